@@ -17,7 +17,7 @@ use paramcheck_labs_engine::{self as packed, states::states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
 use paramcheck_rcheck::semantics::step::{self, MAX_FEW_VALUES, step_by, steps_within};
-use paramcheck_rcheck_engine::{Engine, Unfit};
+use paramcheck_rcheck_engine::{Engine, NoStart};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Status;
@@ -181,7 +181,7 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
 fn initial_states_of_rcheck_are_listed_within_the_limits() {
     for name in ["attack-many-starts.rcp", "attack-parity-init.rcp", "hostile-range.rcp"] {
         let (system, stopped) = (rcheck(name), Stop::Work.into());
-        assert_eq!(Engine::new(&system, None, &work(3)).err(), Some(Unfit::Stopped(Stop::Work)), "{name}");
+        assert_eq!(Engine::new(&system, None, &work(3)).err(), Some(NoStart::Stopped(Stop::Work)), "{name}");
         let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, Default::default()));
         let goals: Vec<_> = specs.chain([Goal::Deadlock]).collect();
         for outcome in decide(&system, &goals, &Options::default(), &work(3)).unwrap() {
@@ -196,7 +196,7 @@ fn initial_states_of_rcheck_are_listed_within_the_limits() {
     let system = rcheck("attack-many-starts.rcp");
     assert_eq!(
         Engine::new(&system, Some(1 << 20), &Budget::unlimited()).err(),
-        Some(Unfit::Stopped(Stop::Memory))
+        Some(NoStart::Stopped(Stop::Memory))
     );
     let mut last = initial_states(&system, &Budget::unlimited()).unwrap().get(809_999).unwrap();
     assert_eq!(last.locals, [[0, 29]; 4]);

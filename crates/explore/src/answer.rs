@@ -36,7 +36,16 @@ impl<'a> Limits<'a> {
     /// One thread, and no limit but `budget`.
     pub fn new(budget: &'a Budget) -> Self {
         let order = Order::DepthFirst;
-        Limits { threads: 1, max_states: usize::MAX, memory: None, depth: None, job: None, order, counts_frontier: false, budget }
+        Limits {
+            threads: 1,
+            max_states: usize::MAX,
+            memory: None,
+            depth: None,
+            job: None,
+            order,
+            counts_frontier: false,
+            budget,
+        }
     }
 }
 

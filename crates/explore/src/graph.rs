@@ -253,7 +253,7 @@ impl<'a> Graph<'a> {
         let product = self.cursor.product;
         let pairs = (0..self.table.len() as u32).map(|number| self.table.get(number));
         let frontier = product.take_frontier();
-if frontier.is_empty() && !pairs.clone().any(|pair| product.has_history(pair)) {
+        if frontier.is_empty() && !pairs.clone().any(|pair| product.has_history(pair)) {
             return self.table.len();
         }
         let mut states = pairs.map(|pair| product.state(pair)).chain(frontier).peekable();

@@ -76,7 +76,7 @@ impl<'a> Product<'a> {
             system,
             monitor,
             assumptions: &[],
-frontier: None,
+            frontier: None,
             keeps_last,
             step_atoms: step_atoms(kinds),
             last_atoms,
@@ -305,10 +305,11 @@ impl Cursor<'_> {
                 assumed = read(product, at, step_letter, moves);
             }
             if let Some(frontier) = product.frontier.as_ref().filter(|_| moves.is_empty()) {
-let target = Packed::from_words(&target[..product.state_words]);
-frontier.lock().unwrap_or_else(PoisonError::into_inner).insert(target);
-}
-for &(to, marks) in moves.iter() { product.push_pair(&mut edges.targets, target, to, step.atoms);
+                let target = Packed::from_words(&target[..product.state_words]);
+                frontier.lock().unwrap_or_else(PoisonError::into_inner).insert(target);
+            }
+            for &(to, marks) in moves.iter() {
+                product.push_pair(&mut edges.targets, target, to, step.atoms);
                 let summary = Summary { marks, taken: taken | assumed.taken, ..assumed };
                 edges.list.push(Edge { action: Some(step.action), summary, taken: begin..edges.taken.len() });
             }

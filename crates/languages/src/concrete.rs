@@ -66,8 +66,10 @@ pub(crate) fn fault_position(source: &SourceFile, span: Span) -> String {
 fn proof(found: verdict::Proof, search: String) -> Proof {
     match found {
         verdict::Proof::Rechecked => Proof::new(search, CheckedBy::ReferenceSemantics),
-        verdict::Proof::StatesRechecked => Proof::new(search + ", states and transitions rechecked", CheckedBy::None),
-verdict::Proof::Explored => Proof::new(search, CheckedBy::None),
+        verdict::Proof::StatesRechecked => {
+            Proof::new(search + ", states and transitions rechecked", CheckedBy::None)
+        }
+        verdict::Proof::Explored => Proof::new(search, CheckedBy::None),
         verdict::Proof::Values => Proof::new("value analysis", CheckedBy::ReferenceSemantics),
         verdict::Proof::Verifier(title, is_tested) => {
             let untested = if is_tested { "" } else { ", untested" };

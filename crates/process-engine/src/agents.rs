@@ -44,7 +44,9 @@ pub(crate) fn triples(
         let number = agents.len() as u32;
         let (scope, begin) = positions.agent(number, term, work)?;
         let mut own = of_agent(&operators, positions, scope, number, work)?;
-        own.iter_mut().for_each(|draft| draft.parts = draft.label().into_iter().collect());
+        for draft in &mut own {
+            draft.parts = draft.label().into_iter().collect();
+        }
         work.triple()?;
         let start = positions.offer();
         let first = Draft {

@@ -3,18 +3,19 @@
 use rustc_hash::FxHashMap;
 
 use super::agents::Drafts;
+use super::joint::Draft;
 use super::position::{ContinuationId, PositionId, Positions};
 use crate::work::Work;
-use paramcheck_emulation::expression::Expression;
+
 use paramcheck_emulation::triple::{
     Agent, Counter, CounterId, Location, LocationId, NotEncoded, OfferId, Structure, Triple, counter_name,
 };
-use paramcheck_process::Language;
+
 use paramcheck_process::model::{System, TermId};
-use paramcheck_process::show::{self, Level, Todo};
+use paramcheck_process::show::{self, Level};
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// The longest name of an agent, as everywhere, and of a location.
+/// The maximum length of the name of a location.
 const MAX_NAME_LENGTH: usize = 24;
 
 /// How much of what comes after is in the name of a location.
@@ -29,7 +30,7 @@ pub(crate) fn finish(
     work: &mut Work<'_>,
 ) -> Result<(), NotEncoded> {
     let agents: Vec<TermId> = drafts.agents.iter().map(|(term, ..)| *term).collect();
-    let names = agent_names(system, &agents);
+    let names = show::agents(system, &agents);
     let mut children = vec![0; names.len()];
     for (id, draft) in positions.counters.enumerate() {
         let agent = &names[draft.agent as usize];
@@ -75,38 +76,10 @@ pub(crate) fn finish(
     }
     for draft in drafts.triples {
         let exit = locations.exit(&draft.exit, structure, work)?;
-        structure.triples.push(Triple {
-            entry: draft.entry,
-            guard: Expression::TRUE,
-            action: draft.action,
-            assignments: Vec::new(),
-            exit,
-            agents: draft.agents,
-            cases: Vec::new(),
-            via: draft.via,
-            parts: draft.parts,
-        });
+        let Draft { entry, action, agents, via, parts, .. } = draft;
+        structure.triples.push(Triple { agents, via, parts, ..Triple::new(0, entry, action, exit) });
     }
     Ok(())
-}
-
-/// Peers by name, others by what they are at first, numbered where several are the same.
-pub(crate) fn agent_names(system: &System, agents: &[TermId]) -> Vec<String> {
-    if system.language == Language::Chor {
-        return system.peers.iter().map(|peer| peer.name.clone()).collect();
-    }
-    let plain: Vec<String> = agents.iter().map(|term| show::term(system, *term, MAX_NAME_LENGTH)).collect();
-    let mut totals: FxHashMap<&str, usize> = FxHashMap::default();
-    plain.iter().for_each(|name| *totals.entry(name).or_default() += 1);
-    let mut so_far: FxHashMap<&str, usize> = FxHashMap::default();
-    let mut names = Vec::with_capacity(plain.len());
-    for name in &plain {
-        let number = so_far.entry(name).or_default();
-        *number += 1;
-        let is_only = totals.get(name.as_str()).is_none_or(|total| *total < 2);
-        names.push(if is_only { name.clone() } else { format!("{name}#{number}") });
-    }
-    names
 }
 
 /// The locations made so far.
@@ -177,10 +150,6 @@ impl Locations<'_> {
 
     /// What is left to do, shortened; numbered where a name is wanted again.
     fn name(&mut self, counter: CounterId, term: TermId, next: ContinuationId) -> String {
-        enum Part {
-            All,
-            Term(TermId),
-        }
         let mut terms = vec![term];
         let mut after = self.positions.continuations[next];
         while let Some((term, _, next)) = after.filter(|_| terms.len() < FOLLOWING) {
@@ -188,13 +157,11 @@ impl Locations<'_> {
             after = self.positions.continuations[next];
         }
         let system = self.system;
-        let mut name = show::write(Part::All, MAX_NAME_LENGTH, |part| match part {
-            Part::All if terms.len() > 1 => {
-                let parts = terms.iter().map(|term| Part::Term(*term));
-                (Level::Sequence, show::joined(parts, "; ", Level::Postfix))
+        let mut name = show::write(None, MAX_NAME_LENGTH, |part| match part {
+            None if terms.len() > 1 => {
+                (Level::Sequence, show::joined(terms.iter().copied().map(Some), "; ", Level::Postfix))
             }
-            Part::All => part_of(system, term, Part::Term),
-            Part::Term(term) => part_of(system, term, Part::Term),
+            part => show::expand(system, part.unwrap_or(term), Some),
         });
         if after.is_some() && !name.ends_with('…') {
             name.push_str("; …");
@@ -203,13 +170,4 @@ impl Locations<'_> {
         *count += 1;
         if *count > 1 { format!("{name}#{count}") } else { name }
     }
-}
-
-fn part_of<T>(system: &System, term: TermId, wrap: impl Fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
-    let (level, parts) = show::expand(system, term);
-    let parts = parts.into_iter().map(|part| match part {
-        Todo::Text(text) => Todo::Text(text),
-        Todo::Term(term, level) => Todo::Term(wrap(term), level),
-    });
-    (level, parts.collect())
 }

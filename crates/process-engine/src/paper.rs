@@ -12,7 +12,7 @@ use std::fmt::Write as _;
 
 use super::agents::combined;
 use super::joint::{Draft, Operators};
-use super::location::agent_names;
+
 use crate::work::Work;
 use paramcheck_emulation::table::{Row, Section, write};
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId, counter_name};
@@ -362,7 +362,7 @@ impl Encoder<'_> {
     }
 
     fn table(&self, agents: &[TermId], drafts: &[Draft<Printed>]) -> String {
-        let names = agent_names(self.system, agents);
+        let names = show::agents(self.system, agents);
         let mut numbers = vec![0; names.len()];
         let counters: Vec<String> = self
             .counters

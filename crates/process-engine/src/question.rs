@@ -1,12 +1,9 @@
 //! The checks of a process as properties of its triples.
 
-use std::convert::Infallible;
-
 use paramcheck_emulation::question::{Condition, Demand, Question};
 use paramcheck_process::model::{Atom, Check, Formula, Goal};
 use paramcheck_temporal::formula::{Atom as AtomId, Formula as Ltl};
 use paramcheck_temporal::system::Kind;
-use rustc_hash::FxHashMap;
 
 /// Translates a check, unless it is an LTL property.
 pub fn question_of_check(check: &Check) -> Option<Question> {
@@ -56,25 +53,7 @@ impl TemporalProperties {
                     in_state.finally()
                 })
             }
-            Goal::Ltl(formula) => {
-                let ids: FxHashMap<_, _> =
-                    formula.atoms().into_iter().map(|atom| (atom, self.atom(atom))).collect();
-                let Ok(formula) =
-                    formula.try_map::<_, Infallible>(&mut |atom| Ok(Ltl::Atom(ids[atom])), &mut |atom| {
-                        Ok(ids[atom])
-                    });
-                Some(formula)
-            }
-        }
-    }
-
-    fn atom(&mut self, atom: &Atom) -> AtomId {
-        match atom {
-            Atom::Did(labels) => self.intern(Kind::Last, Condition::Did(labels.clone())),
-            Atom::Can(labels) => self.intern(Kind::State, Condition::Can(labels.clone())),
-            Atom::Terminated => self.intern(Kind::State, Condition::Terminated),
-            Atom::Takes(labels) => self.intern(Kind::Step, Condition::Did(labels.clone())),
-            Atom::TakesAny => self.intern(Kind::Step, Condition::Constant(true)),
+            Goal::Ltl(formula) => Some(formula.map(|atom| self.intern(kind(atom), of_atom(atom)))),
         }
     }
 
@@ -91,11 +70,27 @@ impl TemporalProperties {
 
 fn of_formula(formula: &Formula) -> Condition {
     match formula {
-        Formula::Did(labels) => Condition::Did(labels.clone()),
-        Formula::Can(labels) => Condition::Can(labels.clone()),
-        Formula::Terminated => Condition::Terminated,
+        Formula::Atom(atom) => of_atom(atom),
         Formula::Not(inside) => Condition::Not(Box::new(of_formula(inside))),
         Formula::And(parts) => Condition::And(parts.iter().map(of_formula).collect()),
         Formula::Or(parts) => Condition::Or(parts.iter().map(of_formula).collect()),
+        _ => unreachable!("a condition has no other operators"),
+    }
+}
+
+fn of_atom(atom: &Atom) -> Condition {
+    match atom {
+        Atom::Did(labels) | Atom::Takes(labels) => Condition::Did(labels.clone()),
+        Atom::Can(labels) => Condition::Can(labels.clone()),
+        Atom::Terminated => Condition::Terminated,
+        Atom::TakesAny => Condition::Constant(true),
+    }
+}
+
+fn kind(atom: &Atom) -> Kind {
+    match atom {
+        Atom::Did(_) => Kind::Last,
+        Atom::Can(_) | Atom::Terminated => Kind::State,
+        Atom::Takes(_) | Atom::TakesAny => Kind::Step,
     }
 }

@@ -77,7 +77,7 @@ pub(crate) enum Goal {
     /// `eventually φ`
     Eventually(Formula),
     /// `ltl φ`
-    Ltl(paramcheck_temporal::formula::Formula<Atom>),
+    Ltl(Formula),
 }
 
 /// An atom of a temporal formula.
@@ -95,22 +95,8 @@ pub(crate) enum Atom {
     TakesAny(Span),
 }
 
-/// A formula about one moment of a run. Its depth is bounded by the parser.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Formula {
-    /// `did a`
-    Did(Action),
-    /// `can a`
-    Can(Action),
-    /// `terminated`
-    Terminated(Span),
-    /// `!φ`
-    Not(Box<Formula>),
-    /// `φ & ψ & …`, at least two
-    And(Vec<Formula>),
-    /// `φ | ψ | …`, at least two
-    Or(Vec<Formula>),
-}
+/// A formula. That of `always` or `eventually` has only `!`, `&`, `|` and atoms about one moment of a run.
+pub(crate) type Formula = paramcheck_temporal::formula::Formula<Atom>;
 
 /// An action where it is written.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -185,7 +185,7 @@ pub enum Goal {
     /// Every maximal run has a state, the first included, in which the formula holds.
     Eventually(Formula),
     /// Every maximal run satisfies the formula; where it has ended, its last state repeats for ever.
-    Ltl(paramcheck_temporal::formula::Formula<Atom>),
+    Ltl(Formula),
 }
 
 /// An atom of a temporal formula: about one moment of a run. Sets of labels are ascending and never empty.
@@ -203,23 +203,9 @@ pub enum Atom {
     TakesAny,
 }
 
-/// A formula about one moment of a run: a state and the step before it. Sets of labels are ascending and
-/// never empty. Its depth is bounded by the parser.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Formula {
-    /// The last step was one of these; false at first.
-    Did(Vec<LabelId>),
-    /// A step with one of these labels is possible.
-    Can(Vec<LabelId>),
-    /// The state is terminated.
-    Terminated,
-    /// Not.
-    Not(Box<Formula>),
-    /// All of these.
-    And(Vec<Formula>),
-    /// One of these.
-    Or(Vec<Formula>),
-}
+/// A formula. That of `always` or `eventually` is a *condition*: it has only `!`, `&`, `|` and the atoms `did`, `can`
+/// and `terminated`. Its depth is bounded by the parser.
+pub type Formula = paramcheck_temporal::formula::Formula<Atom>;
 
 impl System {
     /// For each label the co-action, if it has one that is a label of the system.

@@ -236,9 +236,6 @@ impl Writer {
             self.text("(");
         }
         match formula {
-            Formula::Did(action) => self.text(&format!("did {}", self::action(action))),
-            Formula::Can(action) => self.text(&format!("can {}", self::action(action))),
-            Formula::Terminated(_) => self.text("terminated"),
             Formula::Not(inner) => {
                 self.text("!");
                 self.formula(inner, 2);
@@ -252,6 +249,7 @@ impl Writer {
                     self.formula(part, level + 1);
                 }
             }
+            atom => self.text(&atom.to_string()),
         }
         if level < least {
             self.text(")");

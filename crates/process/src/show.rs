@@ -5,6 +5,9 @@
 
 use std::convert::Infallible;
 
+use itertools::Itertools;
+use rustc_hash::FxHashMap;
+
 use super::model::{
     Atom, Formula, Goal, Label, LabelId, RelabellingId, RestrictionId, Synchronisation, System, Term, TermId,
 };
@@ -28,6 +31,25 @@ pub fn label(system: &System, id: LabelId) -> String {
 /// All labels as they are written.
 pub fn labels(system: &System) -> IndexVec<LabelId, String> {
     system.labels.indices().map(|id| label(system, id)).collect()
+}
+
+/// The names of agents that start as these terms: those of peers, or else the terms, numbered where they are equal.
+pub fn agents(system: &System, agents: &[TermId]) -> Vec<String> {
+    const MAX_SHOWN: usize = 24;
+    if system.language == super::Language::Chor {
+        return system.peers.iter().map(|peer| peer.name.clone()).collect();
+    }
+    let names: Vec<String> = agents.iter().map(|id| term(system, *id, MAX_SHOWN)).collect();
+    let mut numbers: FxHashMap<&str, usize> =
+        names.iter().duplicates().map(|name| (name.as_str(), 0)).collect();
+    let numbered = |name: &String| match numbers.get_mut(name.as_str()) {
+        Some(number) => {
+            *number += 1;
+            format!("{name}#{number}")
+        }
+        None => name.clone(),
+    };
+    names.iter().map(numbered).collect()
 }
 
 /// How tightly a construct binds, in trees of syntax as in resolved terms; a part that binds less needs
@@ -106,18 +128,19 @@ pub fn whole_term(
     limit: usize,
     budget: &Budget,
 ) -> Result<Option<String>, Stop> {
-    let text = try_write(id, limit, |id| expand(system, id), &mut budget.pace())?;
+    let text = try_write(id, limit, |id| expand(system, id, |part| part), &mut budget.pace())?;
     Ok(Some(text).filter(|text| text.len() <= limit))
 }
 
 /// A term as it is written, up to about `limit` bytes.
 pub fn term(system: &System, id: TermId, limit: usize) -> String {
-    write(id, limit, |id| expand(system, id))
+    write(id, limit, |id| expand(system, id, |part| part))
 }
 
-/// A term's level and parts, for [`write`](fn@write).
-pub fn expand(system: &System, id: TermId) -> (Level, Vec<Todo<TermId>>) {
+/// A term's level and its parts, each converted by `wrap`, for [`write`](fn@write).
+pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
     let text = |text: &str| Todo::Text(text.to_owned());
+    let part = |part: &TermId, level| Todo::Term(wrap(*part), level);
     match &system.terms[id] {
         Term::Nil => (Level::Atom, vec![text("0")]),
         Term::Constant(constant) => (Level::Atom, vec![text(&system.constants[*constant].name)]),
@@ -126,29 +149,26 @@ pub fn expand(system: &System, id: TermId) -> (Level, Vec<Todo<TermId>>) {
             match system.language {
                 super::Language::Chor => (Level::Atom, vec![Todo::Text(action)]),
                 super::Language::Ccs => {
-                    (Level::Prefix, vec![Todo::Text(action + "."), Todo::Term(*rest, Level::Prefix)])
+                    (Level::Prefix, vec![Todo::Text(action + "."), part(rest, Level::Prefix)])
                 }
             }
         }
-        Term::Sequence(first, second) => (
-            Level::Sequence,
-            vec![Todo::Term(*first, Level::Postfix), text("; "), Todo::Term(*second, Level::Sequence)],
-        ),
+        Term::Sequence(first, second) => {
+            (Level::Sequence, vec![part(first, Level::Postfix), text("; "), part(second, Level::Sequence)])
+        }
         Term::Choice(parts) | Term::InternalChoice(parts) => {
-            (Level::Choice, joined(parts.iter().copied(), " + ", Level::Sequence))
+            (Level::Choice, joined(parts.iter().copied().map(wrap), " + ", Level::Sequence))
         }
-        Term::Loop(inside) => {
-            (Level::Atom, vec![text("*("), Todo::Term(*inside, Level::Parallel), text(")")])
-        }
+        Term::Loop(inside) => (Level::Atom, vec![text("*("), part(inside, Level::Parallel), text(")")]),
         Term::Parallel(synchronisation, parts) => {
             let operator = operator(system, &system.synchronisations[*synchronisation]);
-            (Level::Parallel, joined(parts.iter().copied(), &operator, Level::Choice))
+            (Level::Parallel, joined(parts.iter().copied().map(wrap), &operator, Level::Choice))
         }
         Term::Restrict(inside, set) => {
-            (Level::Postfix, vec![Todo::Term(*inside, Level::Postfix), Todo::Text(restriction(system, *set))])
+            (Level::Postfix, vec![part(inside, Level::Postfix), Todo::Text(restriction(system, *set))])
         }
         Term::Relabel(inside, map) => {
-            (Level::Postfix, vec![Todo::Term(*inside, Level::Postfix), Todo::Text(relabelling(system, *map))])
+            (Level::Postfix, vec![part(inside, Level::Postfix), Todo::Text(relabelling(system, *map))])
         }
     }
 }
@@ -203,11 +223,12 @@ fn plain(system: &System, id: LabelId) -> Option<&str> {
 
 /// A check's goal: `always !did nok`.
 pub fn goal(system: &System, goal: &Goal) -> String {
+    let formula = |formula: &Formula| formula.map(|one| atom(system, one));
     match goal {
         Goal::NoDeadlock => "deadlock".to_owned(),
-        Goal::Always(inner) => format!("always {}", formula(system, inner, 0)),
-        Goal::Eventually(inner) => format!("eventually {}", formula(system, inner, 0)),
-        Goal::Ltl(inner) => format!("ltl {}", inner.map(|one| atom(system, one))),
+        Goal::Always(inner) => format!("always {}", formula(inner)),
+        Goal::Eventually(inner) => format!("eventually {}", formula(inner)),
+        Goal::Ltl(inner) => format!("ltl {}", formula(inner)),
     }
 }
 
@@ -220,24 +241,6 @@ fn atom(system: &System, atom: &Atom) -> String {
         Atom::Takes(labels) => action(system, labels),
         Atom::TakesAny => "true".to_owned(),
     }
-}
-
-/// `least`: 0 for any formula, 1 for conjunctions, 2 for atoms and negations. Recursion is bounded by the
-/// parser's limit on nesting.
-fn formula(system: &System, inner: &Formula, least: u8) -> String {
-    let join = |parts: &[Formula], sign: &str, least| {
-        let parts: Vec<String> = parts.iter().map(|part| formula(system, part, least)).collect();
-        parts.join(sign)
-    };
-    let (text, level) = match inner {
-        Formula::Did(labels) => (format!("did {}", action(system, labels)), 2),
-        Formula::Can(labels) => (format!("can {}", action(system, labels)), 2),
-        Formula::Terminated => ("terminated".to_owned(), 2),
-        Formula::Not(inner) => (format!("!{}", formula(system, inner, 2)), 2),
-        Formula::And(parts) => (join(parts, " & ", 2), 1),
-        Formula::Or(parts) => (join(parts, " | ", 1), 0),
-    };
-    if level < least { format!("({text})") } else { text }
 }
 
 /// The action of a check that these labels stand for: several are one action at all its places.

@@ -7,8 +7,8 @@ use std::sync::OnceLock;
 
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
-use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, StateAtom, Term};
-use paramcheck_temporal::formula::{self, Atom, Binary, Modality, Unary};
+use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, Proposition, StateAtom, Term};
+use paramcheck_temporal::formula::{self, Atom};
 use paramcheck_temporal::letter::{self, Letter, set};
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::index::Idx;
@@ -22,7 +22,7 @@ use super::successors::{self, is_enabled};
 pub const NO_VALUE: FaultId = FaultId(1);
 
 /// A formula over atoms.
-type Made = formula::Formula<Atom>;
+type Ltl = formula::Formula<Atom>;
 
 /// The meaning of an atom.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,7 +51,7 @@ pub(super) struct OfProducer {
 pub struct Property<'a> {
     source: &'a Formula,
     observations: &'a [Observation],
-    formula: Made,
+    formula: Ltl,
     pub(super) meanings: Vec<Meaning>,
     kinds: Vec<AtomKind>,
     /// For each command, compiled on demand.
@@ -66,18 +66,21 @@ impl<'a> Property<'a> {
         let mut property = Property {
             source,
             observations,
-            formula: Made::True,
+            formula: Ltl::True,
             meanings: Vec::new(),
             kinds: Vec::new(),
             of_producers: (0..engine.machine.commands).map(|_| OnceLock::new()).collect(),
             executed: vec![None; engine.machine.commands],
         };
-        property.formula = property.made(engine, source);
+        property.formula = source.substitute(|atom| match atom {
+            Proposition::State(term) => property.condition(engine, term),
+            Proposition::Observed(at) => Ltl::Atom(property.atom(Meaning::Observed(*at))),
+        });
         property
     }
 
     /// Its formula.
-    pub fn formula(&self) -> &Made {
+    pub fn formula(&self) -> &Ltl {
         &self.formula
     }
 
@@ -86,61 +89,31 @@ impl<'a> Property<'a> {
         format!("{:?} {:?}", self.source, self.observations)
     }
 
-    /// The recursion is bounded by the height of formulas.
-    fn made(&mut self, engine: &Engine<'_>, formula: &Formula) -> Made {
-        match formula {
-            Formula::State(term) => self.condition(engine, term),
-            Formula::Not(inner) => self.made(engine, inner).negated(),
-            Formula::All(all) => Made::And(all.iter().map(|one| self.made(engine, one)).collect()),
-            Formula::Any(all) => Made::Or(all.iter().map(|one| self.made(engine, one)).collect()),
-            Formula::Iff(left, right) => {
-                let [left, right] = [left, right].map(|one| Box::new(self.made(engine, one)));
-                Made::Iff(left, right)
-            }
-            Formula::Next(inner) => Made::Unary(Unary::Next, Box::new(self.made(engine, inner))),
-            Formula::Finally(inner) => Made::Unary(Unary::Finally, Box::new(self.made(engine, inner))),
-            Formula::Globally(inner) => Made::Unary(Unary::Globally, Box::new(self.made(engine, inner))),
-            Formula::Until(left, right) => self.binary(engine, Binary::Until, left, right),
-            Formula::Release(left, right) => self.binary(engine, Binary::Release, left, right),
-            Formula::WeakUntil(left, right) => self.binary(engine, Binary::WeakUntil, left, right),
-            Formula::Observed { is_diamond, observation, body } => {
-                let modality = if *is_diamond { Modality::Diamond } else { Modality::Box };
-                let atom = self.atom(Meaning::Observed(*observation));
-                Made::Observation(modality, atom, Box::new(self.made(engine, body)))
-            }
-        }
-    }
-
-    fn binary(&mut self, engine: &Engine<'_>, operator: Binary, left: &Formula, right: &Formula) -> Made {
-        let [left, right] = [left, right].map(|one| Box::new(self.made(engine, one)));
-        Made::Binary(operator, left, right)
-    }
-
     /// A condition: one atom if it is about the state alone; labels are atoms of their own.
-    fn condition(&mut self, engine: &Engine<'_>, term: &Term<StateAtom>) -> Made {
+    fn condition(&mut self, engine: &Engine<'_>, term: &Term<StateAtom>) -> Ltl {
         let mut is_plain = true;
         term.atoms(&mut |atom| is_plain &= matches!(atom, StateAtom::Local(..) | StateAtom::Location(_)));
         if is_plain {
             return match plain(engine, term) {
-                Code::Constant(0) => Made::False,
-                Code::Constant(_) => Made::True,
-                code => Made::Atom(self.atom(Meaning::State(code))),
+                Code::Constant(0) => Ltl::False,
+                Code::Constant(_) => Ltl::True,
+                code => Ltl::Atom(self.atom(Meaning::State(code))),
             };
         }
         let mut part = |term: &Term<StateAtom>| self.condition(engine, term);
         match term {
             Term::Not(inner) => part(inner).negated(),
-            Term::All(all) => Made::And(all.iter().map(part).collect()),
-            Term::Any(all) => Made::Or(all.iter().map(part).collect()),
-            Term::Implies(left, right) => Made::Implies(Box::new(part(left)), Box::new(part(right))),
+            Term::All(all) => Ltl::And(all.iter().map(part).collect()),
+            Term::Any(all) => Ltl::Or(all.iter().map(part).collect()),
+            Term::Implies(left, right) => Ltl::Implies(Box::new(part(left)), Box::new(part(right))),
             // What compares a label compares truth values.
             Term::Iff(left, right) | Term::Compare(Comparison::Equal, left, right) => {
-                Made::Iff(Box::new(part(left)), Box::new(part(right)))
+                Ltl::Iff(Box::new(part(left)), Box::new(part(right)))
             }
             Term::Compare(Comparison::NotEqual, left, right) => {
-                Made::Iff(Box::new(part(left)), Box::new(part(right))).negated()
+                Ltl::Iff(Box::new(part(left)), Box::new(part(right))).negated()
             }
-            Term::Atom(StateAtom::Progress) => Made::Atom(self.atom(Meaning::Progress)),
+            Term::Atom(StateAtom::Progress) => Ltl::Atom(self.atom(Meaning::Progress)),
             Term::Atom(StateAtom::Label(instance, command, moment)) => {
                 let first = engine.machine.units[instance.index()].first_command;
                 let meaning = match moment {
@@ -148,11 +121,11 @@ impl<'a> Property<'a> {
                     Moment::After => Meaning::Executed(first + command),
                     Moment::Enabled => Meaning::Enabled(first + command),
                 };
-                Made::Atom(self.atom(meaning))
+                Ltl::Atom(self.atom(meaning))
             }
             // Types rule out that labels are computed with.
             Term::Constant(_) | Term::Atom(_) | Term::Negative(_) | Term::Compare(..) | Term::Compute(..) => {
-                Made::Atom(self.atom(Meaning::State(Code::Nothing)))
+                Ltl::Atom(self.atom(Meaning::State(Code::Nothing)))
             }
         }
     }

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use paramcheck_explore::answer::Run;
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State as _, TransitionSystem};
 use paramcheck_rcheck::model::System;
-use paramcheck_rcheck::semantics::initial::{Unfit, initial_states};
+use paramcheck_rcheck::semantics::initial::{NoStart, initial_states};
 use paramcheck_rcheck::semantics::step::{Executed, State};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -47,17 +47,17 @@ impl<'a> Engine<'a> {
     ///
     /// # Errors
     /// The initial states are not known.
-    pub fn new(system: &'a System, memory: Option<usize>, budget: &Budget) -> Result<Engine<'a>, Unfit> {
+    pub fn new(system: &'a System, memory: Option<usize>, budget: &Budget) -> Result<Engine<'a>, NoStart> {
         let machine = Machine::new(system);
         let states = initial_states(system, budget)?;
         let bytes = states.len().saturating_mul(machine.layout.words() * size_of::<u64>());
         if memory.is_some_and(|memory| bytes > memory) {
-            return Err(Unfit::Stopped(Stop::Memory));
+            return Err(NoStart::Stopped(Stop::Memory));
         }
         let alike = Classes::new(system, &machine, &states);
         let mut engine = Engine { system, machine, alike, whole: Quotient::default() };
         for (count, state) in (1..).zip(states.iter()) {
-            engine.pace(count, budget).map_err(Unfit::Stopped)?;
+            engine.pace(count, budget).map_err(NoStart::Stopped)?;
             let packed =
                 engine.pack(&state).unwrap_or_else(|| unreachable!("initial values are within bounds"));
             engine.whole.initial.extend_from_slice(packed.words());

@@ -23,6 +23,6 @@ mod values;
 
 pub use atoms::{Checked, NO_VALUE, Property};
 pub use engine::{Engine, Space, Trace};
-pub use paramcheck_rcheck::semantics::initial::Unfit;
+pub use paramcheck_rcheck::semantics::initial::NoStart;
 pub use reduce::{Counts, Explored, Reducer};
 pub use successors::RUNTIME_ERROR;

@@ -336,17 +336,7 @@ impl Compiler<'_> {
     }
 
     fn edge(&mut self, id: AgentId, position: usize, command: &Command) -> Edge {
-        let mut needed = Vec::new();
-        let mut need = |expr: &Expr| {
-            expr.atoms(&mut |atom| {
-                if let Atom::Message(id) = atom {
-                    needed.push(id);
-                }
-            });
-        };
-        need(&command.guard);
-        command.update.iter().for_each(|(_, value)| need(value));
-        let needs = FixedBitSet::from_iter(needed);
+        let needs: FixedBitSet = command.needs().collect();
         // What sends sees nothing of a message in its guard and its update.
         let is_send = matches!(command.action, Action::Send { .. });
         let is_receive = matches!(command.action, Action::Receive { .. });

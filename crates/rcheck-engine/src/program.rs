@@ -80,7 +80,7 @@ pub enum NotProgrammed {
     Stopped(Stop),
 }
 
-type Made<T> = Result<T, NotProgrammed>;
+type Built<T> = Result<T, NotProgrammed>;
 
 /// What a triple is in the system.
 #[derive(Clone, Debug)]
@@ -263,18 +263,18 @@ impl<'e, 'a> Builder<'e, 'a> {
     }
 
     /// An expression by a name that begins with `what`.
-    fn named(&mut self, what: &str, expression: Expression) -> Made<Expression> {
+    fn named(&mut self, what: &str, expression: Expression) -> Built<Expression> {
         self.budget.check().map_err(NotProgrammed::Stopped)?;
         let name = format!("{what}_{}", self.definitions.structure.definitions.len());
         self.definitions.named(&name, expression).map_err(|_| NotProgrammed::TooLarge)
     }
 
     /// A disjunction by a name.
-    fn any(&mut self, what: &str, parts: Vec<Expression>) -> Made<Expression> {
+    fn any(&mut self, what: &str, parts: Vec<Expression>) -> Built<Expression> {
         self.named(what, fields::any(parts))
     }
 
-    fn add(&mut self, draft: Draft, from: Phase, to: Phase) -> Made<()> {
+    fn add(&mut self, draft: Draft, from: Phase, to: Phase) -> Built<()> {
         let Draft { label, guard, assignments, meaning } = draft;
         let structure = &mut self.definitions.structure;
         if structure.triples.len() >= MAX_TRIPLES {

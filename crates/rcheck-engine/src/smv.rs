@@ -23,7 +23,8 @@ mod terms;
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{
-    Action, Arithmetic, Atom, Command, Expr, InstanceId, Moment, Spec, StateAtom, System, Term, Type,
+    Action, Arithmetic, Atom, Command, Expr, InstanceId, Moment, Proposition, Spec, StateAtom, System, Term,
+    Type,
 };
 use rustc_hash::FxHashSet;
 
@@ -67,12 +68,12 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
     let chosen: Vec<(usize, &Spec)> =
         specs.iter().filter_map(|spec| Some((*spec, system.specs.get(*spec)?))).collect();
     let mut labels = FxHashSet::default();
-    for (_, spec) in &chosen {
-        spec.formula.state_atoms(&mut |atom| {
-            if let StateAtom::Label(instance, command, Moment::Before | Moment::After) = atom {
-                labels.insert((instance, command));
-            }
-        });
+    for atom in chosen.iter().flat_map(|(_, spec)| spec.formula.atoms()) {
+        let Proposition::State(term) = atom else { continue };
+        labels.extend(term.select(|atom| match atom {
+            StateAtom::Label(instance, command, Moment::Before | Moment::After) => Some((instance, command)),
+            _ => None,
+        }));
     }
     let writer = Writer { system, names: &names, labels, values: Values::new(system) };
     writer.check()?;
@@ -155,9 +156,9 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// The bounds of a type, all of which have some.
+    /// The bounds of a local, a range, or a property variable that an observation or a send guard mentions.
     fn bounds(&self, ty: Type) -> (i64, i64) {
-        self.system.bounds(ty).unwrap_or((0, 0))
+        self.system.bounds(ty).unwrap_or_else(|| unreachable!("an `int` was rejected"))
     }
 
     /// An atom as a number.
@@ -295,11 +296,6 @@ impl Writer<'_> {
         bits
     }
 
-    /// The channel on which a command sends, as a number.
-    fn channel(&self, id: InstanceId, channel: &Expr) -> String {
-        self.number(View::of(id), channel)
-    }
-
     /// That an instance is where a command begins.
     fn at(&self, id: InstanceId, command: &Command) -> String {
         format!("({} = {})", self.names.location(id), command.source)
@@ -308,17 +304,7 @@ impl Writer<'_> {
 
 /// Whether a command needs a message variable that another one does not send.
 fn lacks(command: &Command, sent: &Command) -> bool {
-    let mut is_lacking = false;
-    let mut look = |term: &Expr| {
-        term.atoms(&mut |atom| {
-            if let Atom::Message(id) = atom {
-                is_lacking |= !sent.data.iter().any(|(variable, _)| *variable == id);
-            }
-        });
-    };
-    look(&command.guard);
-    command.update.iter().for_each(|(_, term)| look(term));
-    is_lacking
+    command.needs().any(|id| sent.data.iter().all(|(variable, _)| *variable != id))
 }
 
 fn numbers(numbers: &[i64]) -> Result<(), NotWritten> {

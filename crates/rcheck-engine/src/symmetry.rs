@@ -100,6 +100,8 @@ fn has_identity(system: &System, agent: &Agent) -> bool {
             Action::Supply { .. } => found |= are_suppliers_named,
         }
     }
-    terms.iter().for_each(|term| term.atoms(&mut |atom| found |= atom == Atom::Myself));
+    for term in terms {
+        term.atoms(&mut |atom| found |= atom == Atom::Myself);
+    }
     found
 }

@@ -302,6 +302,20 @@ pub enum Word {
     Getter,
 }
 
+impl Word {
+    /// Its spelling in a syntax.
+    pub(crate) fn spelling(self, syntax: Syntax) -> &'static str {
+        match self {
+            Word::Chan if syntax == Syntax::Article => "channel",
+            Word::Chan => "chan",
+            Word::Star => "*",
+            Word::Myself => "myself",
+            Word::Sender => "sender",
+            Word::Getter => "getter",
+        }
+    }
+}
+
 define_spellings! {
     /// A temporal operator of one operand.
     pub enum Temporal {

@@ -5,10 +5,10 @@
 
 use paramcheck_text::diagnostic::Diagnostic;
 
-use crate::model::{Formula, Observation, StateAtom, System, Term};
+use crate::model::{Formula, Observation, Proposition, StateAtom, System, Term};
 use crate::parser::Options;
 use crate::semantics::evaluate::{NoValue, evaluate};
-use crate::semantics::observe::Sight;
+use crate::semantics::observe::Environment;
 use crate::semantics::step::{Message, State, steps};
 use crate::vocabulary::Syntax;
 
@@ -38,7 +38,7 @@ impl Constraint {
             Ok(loaded.system.and_then(|longer| longer.specs.into_iter().nth(system.specs.len())))
         };
         let of_state = match within("", "").map(|spec| spec.map(|spec| spec.formula)) {
-            Ok(Some(Formula::State(term))) => return Ok(Constraint::State(term)),
+            Ok(Some(Formula::Atom(Proposition::State(term)))) => return Ok(Constraint::State(term)),
             Ok(_) => {
                 return Err(
                     "give a condition on a state or a message, without temporal operators or `<< >>`"
@@ -73,7 +73,7 @@ impl Constraint {
         match self {
             Constraint::State(term) => evaluate(term, &mut value).is_ok_and(|value| value != 0),
             Constraint::Message(wanted) => step.is_some_and(|(state, message)| {
-                Sight { system, state, message }.satisfies(wanted) == Ok(true)
+                Environment { system, state, message }.satisfies(wanted) == Ok(true)
             }),
         }
     }

@@ -13,7 +13,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning::OTHER_SEMANTICS;
 
 use crate::model::{
-    Action, Comparison, Formula, MessageAtom, Moment, Observation, Spec, StateAtom, System, Term,
+    Action, Comparison, MessageAtom, Moment, Observation, Proposition, Spec, StateAtom, System, Term,
 };
 use crate::semantics::step::Fault;
 
@@ -56,7 +56,13 @@ pub(crate) fn published(system: System) -> System {
 pub fn translate(system: &System, spec: &Spec) -> Translation {
     let mut translator = Translator { system, differences: BTreeSet::new() };
     let mut spec = spec.clone();
-    translator.formula(&mut spec.formula);
+    spec.formula = spec.formula.map(|atom| {
+        let mut atom = atom.clone();
+        if let Proposition::State(term) = &mut atom {
+            translator.condition(term);
+        }
+        atom
+    });
     for observation in &mut spec.observations {
         translator.observation(observation);
     }
@@ -70,25 +76,6 @@ struct Translator<'a> {
 }
 
 impl Translator<'_> {
-    fn formula(&mut self, formula: &mut Formula) {
-        match formula {
-            Formula::State(term) => self.condition(term),
-            Formula::All(all) | Formula::Any(all) => all.iter_mut().for_each(|one| self.formula(one)),
-            Formula::Not(inner)
-            | Formula::Next(inner)
-            | Formula::Finally(inner)
-            | Formula::Globally(inner)
-            | Formula::Observed { body: inner, .. } => self.formula(inner),
-            Formula::Iff(left, right)
-            | Formula::Until(left, right)
-            | Formula::Release(left, right)
-            | Formula::WeakUntil(left, right) => {
-                self.formula(left);
-                self.formula(right);
-            }
-        }
-    }
-
     fn condition(&mut self, term: &mut Term<StateAtom>) {
         if let Term::Atom(StateAtom::Label(instance, position, moment @ Moment::Before)) = term
             && let Some(command) = self.system.agent_of(*instance).commands.get(*position)

@@ -7,7 +7,7 @@
 //! locations the instance.
 
 use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
 use crate::vocabulary::Syntax;
@@ -297,40 +297,16 @@ impl Spec {
     }
 }
 
-/// A formula of LTOL, with quantifiers expanded.
+/// A formula of LTOL, with quantifiers expanded. It has no `True`, `False` or `Implies`.
+pub type Formula = paramcheck_temporal::formula::Formula<Proposition>;
+
+/// An atom of a formula.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Formula {
-    /// Of the state, and the steps before and behind it.
+pub enum Proposition {
+    /// A condition on the state, and on the steps before and after it.
     State(Term<StateAtom>),
-    /// Negation.
-    Not(Box<Formula>),
-    /// Conjunction.
-    All(Vec<Formula>),
-    /// Disjunction.
-    Any(Vec<Formula>),
-    /// Equivalence.
-    Iff(Box<Formula>, Box<Formula>),
-    /// `X`
-    Next(Box<Formula>),
-    /// `F`
-    Finally(Box<Formula>),
-    /// `G`
-    Globally(Box<Formula>),
-    /// `U`
-    Until(Box<Formula>, Box<Formula>),
-    /// `R`
-    Release(Box<Formula>, Box<Formula>),
-    /// `W`
-    WeakUntil(Box<Formula>, Box<Formula>),
-    /// `<<O>>`, `[[O]]`, by position among the observations of the property.
-    Observed {
-        /// Whether it is the former.
-        is_diamond: bool,
-        /// The observation.
-        observation: usize,
-        /// What holds after the step.
-        body: Box<Formula>,
-    },
+    /// The observation within `<<O>>` or `[[O]]`, by its position among those of the property.
+    Observed(usize),
 }
 
 /// What properties say of a state.
@@ -422,6 +398,13 @@ impl<A> Term<A> {
 }
 
 impl<A: Copy> Term<A> {
+    /// The values that `select` returns for its atoms, from left to right.
+    pub fn select<T>(&self, select: impl Fn(A) -> Option<T>) -> Vec<T> {
+        let mut found = Vec::new();
+        self.atoms(&mut |atom| found.extend(select(atom)));
+        found
+    }
+
     /// Calls `visit` on every atom.
     pub fn atoms(&self, visit: &mut impl FnMut(A)) {
         match self {
@@ -440,25 +423,45 @@ impl<A: Copy> Term<A> {
     }
 }
 
-impl Formula {
-    /// Calls `visit` on every atom of conditions on states.
-    pub fn state_atoms(&self, visit: &mut impl FnMut(StateAtom)) {
+impl Expr {
+    /// The property variables that it mentions, with repetitions.
+    pub fn properties(&self) -> Vec<usize> {
+        self.select(|atom| if let Atom::Property(id) = atom { Some(id) } else { None })
+    }
+}
+
+impl Command {
+    /// The message variables that its guard and its update read, with repetitions.
+    pub fn needs(&self) -> impl Iterator<Item = usize> {
+        let terms = std::iter::once(&self.guard).chain(self.update.iter().map(|(_, value)| value));
+        terms.flat_map(|term| term.select(|atom| if let Atom::Message(id) = atom { Some(id) } else { None }))
+    }
+}
+
+impl Observation {
+    /// Calls `visit` on every atom.
+    pub fn atoms(&self, visit: &mut impl FnMut(MessageAtom)) {
         match self {
-            Formula::State(term) => term.atoms(visit),
-            Formula::All(all) | Formula::Any(all) => all.iter().for_each(|one| one.state_atoms(visit)),
-            Formula::Not(inner)
-            | Formula::Next(inner)
-            | Formula::Finally(inner)
-            | Formula::Globally(inner)
-            | Formula::Observed { body: inner, .. } => inner.state_atoms(visit),
-            Formula::Iff(left, right)
-            | Formula::Until(left, right)
-            | Formula::Release(left, right)
-            | Formula::WeakUntil(left, right) => {
-                left.state_atoms(visit);
-                right.state_atoms(visit);
+            Observation::Truth(_) => {}
+            Observation::Not(inner) | Observation::Addressed { body: inner, .. } => inner.atoms(visit),
+            Observation::All(all) | Observation::Any(all) => all.iter().for_each(|one| one.atoms(visit)),
+            Observation::Iff(left, right) => {
+                left.atoms(visit);
+                right.atoms(visit);
             }
+            Observation::Atom(term) => term.atoms(visit),
         }
+    }
+
+    /// The property variables of addressed instances that it mentions, with repetitions.
+    pub fn properties(&self) -> Vec<usize> {
+        let mut found = Vec::new();
+        self.atoms(&mut |atom| {
+            if let MessageAtom::Property(id) = atom {
+                found.push(id);
+            }
+        });
+        found
     }
 }
 
@@ -481,7 +484,7 @@ impl System {
 
     /// The least and the greatest value of a type; `int` has neither.
     pub fn bounds(&self, ty: Type) -> Option<(i64, i64)> {
-        let below = |count: usize| i64::try_from(count).unwrap_or(i64::MAX) - 1;
+        let below = |count: usize| count as i64 - 1;
         Some(match ty {
             Type::Bool => (0, 1),
             Type::Int => return None,
@@ -501,7 +504,6 @@ impl System {
 impl InstanceId {
     /// The instance as a value.
     pub fn number(self) -> u32 {
-        use paramcheck_text::index::Idx;
-        u32::try_from(self.index()).unwrap_or(u32::MAX)
+        self.index() as u32
     }
 }

@@ -23,6 +23,7 @@ mod print;
 #[cfg(test)]
 mod tests;
 
+use std::cell::RefCell;
 use std::convert::Infallible;
 
 /// What an atom is about, once a language has given it a meaning: one bit of a [letter](crate::system).
@@ -116,12 +117,12 @@ impl<A> Formula<A> {
     ///
     /// # Errors
     /// The first that `atom` gives, in source order.
-    pub fn try_map<B, E>(
-        &self,
-        atom: &mut impl FnMut(&A) -> Result<Formula<B>, E>,
-        observation: &mut impl FnMut(&A) -> Result<B, E>,
+    pub fn try_map<'a, B, E>(
+        &'a self,
+        atom: &mut impl FnMut(&'a A) -> Result<Formula<B>, E>,
+        observation: &mut impl FnMut(&'a A) -> Result<B, E>,
     ) -> Result<Formula<B>, E> {
-        let mut part = |part: &Formula<A>| part.try_map(atom, observation);
+        let mut part = |part: &'a Formula<A>| part.try_map(atom, observation);
         Ok(match self {
             Formula::True => Formula::True,
             Formula::False => Formula::False,
@@ -143,10 +144,23 @@ impl<A> Formula<A> {
     }
 
     /// The formula with each atom, those of observations included, replaced by its image under `atom`.
-    pub fn map<B>(&self, atom: impl Fn(&A) -> B) -> Formula<B> {
-        let Ok(mapped) =
-            self.try_map::<B, Infallible>(&mut |one| Ok(Formula::Atom(atom(one))), &mut |one| Ok(atom(one)));
-        mapped
+    pub fn map<B>(&self, mut atom: impl FnMut(&A) -> B) -> Formula<B> {
+        self.substitute(|one| Formula::Atom(atom(one)))
+    }
+
+    /// The formula with each atom replaced by a formula, in source order.
+    ///
+    /// # Panics
+    /// The atom of an observation is not replaced by an atom.
+    pub fn substitute<'a, B>(&'a self, atom: impl FnMut(&'a A) -> Formula<B>) -> Formula<B> {
+        let atom = RefCell::new(atom);
+        let mut observation = |one| match atom.borrow_mut()(one) {
+            Formula::Atom(image) => Ok(image),
+            _ => unreachable!("an observation has an atom"),
+        };
+        let Ok(result) =
+            self.try_map::<B, Infallible>(&mut |one| Ok(atom.borrow_mut()(one)), &mut observation);
+        result
     }
 
     /// Its atoms, those of observations included, in source order.

@@ -34,7 +34,7 @@ pub use evidence::{Run, truth};
 pub use foreign::Foreign;
 pub use judge::starved;
 pub use paramcheck_rcheck_engine::program::Goal;
-pub use paramcheck_rcheck_engine::{Counts, Unfit};
+pub use paramcheck_rcheck_engine::{Counts, NoStart};
 
 /// The maximum number of states of a system whose proofs are rechecked.
 pub const MAX_RECHECKED_STATES: usize = 500;
@@ -134,17 +134,17 @@ pub fn started<'a>(
 ) -> Result<Engine<'a>, Failure> {
     match Engine::new(system, limits(options, budget).memory, budget) {
         Ok(engine) if engine.initial().next().is_none() => Err(no_start(None)),
-        engine => engine.map_err(|unfit| no_start(Some(unfit))),
+        engine => engine.map_err(|why| no_start(Some(why))),
     }
 }
 
 /// The failure for a system whose initial states are not known, or which has none.
-pub fn no_start(reason: Option<Unfit>) -> Failure {
+pub fn no_start(reason: Option<NoStart>) -> Failure {
     let message = match reason {
         None => "there is no initial state: no values satisfy all conditions",
-        Some(Unfit::TooManyInitial) => "there are too many initial states",
-        Some(Unfit::NoValue(..)) => "there is no initial state: a condition has no value",
-        Some(Unfit::Stopped(stop)) => return stop.into(),
+        Some(NoStart::TooManyInitial) => "there are too many initial states",
+        Some(NoStart::NoValue(..)) => "there is no initial state: a condition has no value",
+        Some(NoStart::Stopped(stop)) => return stop.into(),
     };
     Failure::input(&NO_START, message, "look at `init` of the agents, and at the conditions of the instances")
 }
@@ -240,7 +240,7 @@ impl<'a> Decider<'a> {
     fn shared_first(&mut self, job: Job<'a>, goals: &[Goal]) -> Vec<Outcome> {
         let (specs, budget) = (&self.system.specs, self.budget);
         self.limits.job = Some(job);
-        let together = |&goal: &Goal| {
+        let distributed = |&goal: &Goal| {
             let Goal::Spec(position, _) = goal else { return Some(self.outcome(goal)) };
             let Spec { formula, observations, .. } = &specs[position];
             let is_shared = is_safety(Property::new(self.engine, formula, observations).formula());
@@ -249,7 +249,7 @@ impl<'a> Decider<'a> {
                 Outcome { is_alone: self.reducer.is_alone, ..outcome }
             }))
         };
-        let shared: Vec<Option<Outcome>> = goals.iter().map(together).collect();
+        let shared: Vec<Option<Outcome>> = goals.iter().map(distributed).collect();
         if self.engine.may_fail() {
             self.explored();
         }

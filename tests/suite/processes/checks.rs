@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use paramcheck_process::Language::{Ccs, Chor};
 use paramcheck_process::load;
-use paramcheck_process::model::{Formula, Goal, LabelId, System};
+use paramcheck_process::model::{Atom, Formula, Goal, LabelId, System};
 use paramcheck_process::semantics::check::{Outcome, Schedule, decide, replay};
 use paramcheck_process::semantics::explore::{explore_turns_with, explore_with, with_interpreter};
 use paramcheck_process::semantics::lts::Lts;
@@ -99,7 +99,7 @@ fn reserved_words_ask_for_actions_of_any_place() {
         .checks
         .iter()
         .map(|check| match &check.goal {
-            Goal::Always(Formula::Did(labels)) => {
+            Goal::Always(Formula::Atom(Atom::Did(labels))) => {
                 labels.iter().map(|label| show::label(&system, *label)).collect()
             }
             other => panic!("{other:?}"),
@@ -137,11 +137,14 @@ fn naive_eventually(lts: &Lts, formula: &Formula) -> bool {
 
 fn naive_holds(lts: &Lts, formula: &Formula, last: Option<LabelId>, state: u32) -> bool {
     match formula {
-        Formula::Did(labels) => last.is_some_and(|last| labels.contains(&last)),
-        Formula::Can(labels) => lts.transitions(state).iter().any(|one| labels.contains(&one.label)),
-        Formula::Terminated => lts.is_terminated(state),
+        Formula::Atom(Atom::Did(labels)) => last.is_some_and(|last| labels.contains(&last)),
+        Formula::Atom(Atom::Can(labels)) => {
+            lts.transitions(state).iter().any(|one| labels.contains(&one.label))
+        }
+        Formula::Atom(Atom::Terminated) => lts.is_terminated(state),
         Formula::Not(inner) => !naive_holds(lts, inner, last, state),
         Formula::And(parts) => parts.iter().all(|part| naive_holds(lts, part, last, state)),
         Formula::Or(parts) => parts.iter().any(|part| naive_holds(lts, part, last, state)),
+        other => panic!("{other:?}"),
     }
 }

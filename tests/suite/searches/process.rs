@@ -21,7 +21,8 @@ const LOCK: &str = r"
 fn ccs_gets_every_search() {
     let (system, budget) = (load(LOCK, Language::Ccs).system.unwrap(), &Budget::unlimited());
     let structure = encode(&system, budget).unwrap();
-    let TemporalProperties { kinds, conditions, .. } = &TemporalProperties::new(&[system.checks[0].goal.clone()]);
+    let TemporalProperties { kinds, conditions, .. } =
+        &TemporalProperties::new(&[system.checks[0].goal.clone()]);
     let is_served = |schedule| {
         let system = &PackedTriples::new(&structure, schedule, budget).unwrap();
         let observed = Observed { system, kinds, conditions, within: None, budget };

@@ -40,8 +40,8 @@ pub(super) fn judge(
     let formula = match goal {
         Goal::NoDeadlock if is_stuck && !rules.is_terminated(&state) => return Ok(Truth::Violated),
         Goal::NoDeadlock => return not_violated("the run does not end in a deadlock"),
-        Goal::Always(formula) => formula.to_temporal().globally(),
-        Goal::Eventually(formula) => formula.to_temporal().finally(),
+        Goal::Always(formula) => formula.clone().globally(),
+        Goal::Eventually(formula) => formula.clone().finally(),
         Goal::Ltl(formula) => formula.clone(),
     };
     let end = match run.end {

@@ -12,6 +12,7 @@ use paramcheck_interface::{
 };
 use paramcheck_process::model::{Goal, LabelId};
 use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::check::holds;
 use paramcheck_process::semantics::check::{Execution, RunEnd, Schedule};
 use paramcheck_process::semantics::explore::{after, take_turn};
 use paramcheck_process::semantics::network::{self, Interpreter};
@@ -162,7 +163,7 @@ impl Semantics for Rules<'_, '_> {
             Goal::Always(formula) => {
                 let moves = self.moves(state)?;
                 let can = |labels: &[LabelId]| moves.iter().any(|it| labels.contains(&it.step.label));
-                !formula.holds(state.last, self.is_terminated(state), &can)
+                !holds(formula, state.last, self.is_terminated(state), &can)
             }
             Goal::Eventually(_) | Goal::Ltl(_) => false,
         })

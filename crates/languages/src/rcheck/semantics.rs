@@ -11,7 +11,7 @@ use paramcheck_interface::{
 };
 use paramcheck_rcheck::constraint::Constraint;
 use paramcheck_rcheck::model::{BROADCAST, InstanceId, System, Type};
-use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, Unfit, initial_values};
+use paramcheck_rcheck::semantics::initial::{Quota, initial_values};
 use paramcheck_rcheck::semantics::step::{self, Executed, Fault, State, Step, steps};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
@@ -42,12 +42,11 @@ impl<'a> Rules<'a> {
         let mut rules = Rules::new(model);
         for id in model.system.instances.indices() {
             budget.check()?;
-            rules.initial.push(match initial_values(&model.system, id, usize::MAX, MAX_INITIAL) {
-                Initial::Values(values) if values.is_empty() => return Err(no_start(None)),
-                Initial::Values(values) => values,
-                Initial::TooMany => return Err(no_start(Some(Unfit::TooManyInitial))),
-                Initial::NoValue(id, why) => return Err(no_start(Some(Unfit::NoValue(id, why)))),
-            });
+            let values = initial_values(&model.system, id, Quota::ALL).map_err(|why| no_start(Some(why)))?;
+            if values.is_empty() {
+                return Err(no_start(None));
+            }
+            rules.initial.push(values);
         }
         Ok(rules)
     }

@@ -1,5 +1,6 @@
 //! Which definitions there are, and which of them are reachable from the system.
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::{Report, end, systems};
@@ -96,7 +97,6 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
     };
     let mut is_reached = vec![false; scope.definitions.len()];
     let mut peers: Vec<&Ident> = Vec::new();
-    let mut known: FxHashMap<&str, ()> = FxHashMap::default();
     let mut stack = vec![system];
     while let Some(process) = stack.pop() {
         match &process.kind {
@@ -110,15 +110,10 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
             }
             ProcessKind::Action(action) => {
                 let ActionKind::Visible { place, .. } = &action.kind else { continue };
-                let (first, second) = match place {
-                    Place::Anywhere => (None, None),
-                    Place::At(peer) => (Some(peer), None),
-                    Place::Between(one, other) => (Some(one), Some(other)),
-                };
-                for peer in first.into_iter().chain(second) {
-                    if known.insert(&peer.text, ()).is_none() {
-                        peers.push(peer);
-                    }
+                match place {
+                    Place::Anywhere => {}
+                    Place::At(peer) => peers.push(peer),
+                    Place::Between(one, other) => peers.extend([one, other]),
                 }
             }
             ProcessKind::Prefix(_, inside) | ProcessKind::Loop(inside) | ProcessKind::Postfix(inside, _) => {
@@ -130,5 +125,6 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
         }
     }
     let definitions = (0..is_reached.len()).filter(|position| is_reached[*position]).collect();
+    let peers = peers.into_iter().unique_by(|peer| peer.text.clone()).collect();
     Some(Reach { definitions, peers, system: system.span })
 }

@@ -4,10 +4,10 @@
 //! written. A cycle that is not in tail position would make unboundedly many program counters; one that is
 //! not guarded does not determine its first step. Choreographies have no recursion at all.
 
-use std::collections::VecDeque;
+use std::convert::Infallible;
 
 use itertools::Itertools;
-use rustc_hash::FxHashMap;
+use paramcheck_reference::graph::{Graph, Visit};
 
 use super::Report;
 use super::terms::{Construct, Reference, Terms};
@@ -120,7 +120,7 @@ fn diagnostic(
     let name = |constant: ConstantId| terms.constants[constant].name.as_str();
     let from = reference.from.unwrap_or(reference.to);
     let mut cycle = vec![from];
-    cycle.extend(cycles.way(reference.to, from));
+    cycle.extend(cycles.path(reference.to, from));
     let shown = if cycle.len() > MAX_CYCLE_LENGTH {
         let (first, last) = (&cycle[..MAX_CYCLE_LENGTH / 2], &cycle[cycle.len() - MAX_CYCLE_LENGTH / 2..]);
         let names = |part: &[ConstantId]| part.iter().map(|constant| name(*constant)).join(" -> ");
@@ -165,28 +165,15 @@ impl Cycles {
             .is_some_and(|from| self.component[from.index()] == self.component[reference.to.index()])
     }
 
-    /// The shortest way from `start` to `end`, both included; they are on one cycle.
-    fn way(&self, start: ConstantId, end: ConstantId) -> Vec<ConstantId> {
-        let mut before: FxHashMap<u32, u32> = FxHashMap::default();
-        let mut queue = VecDeque::from([start.index() as u32]);
-        while let Some(node) = queue.pop_front() {
-            if node as usize == end.index() {
-                break;
+    /// A shortest path from `start` to `end`, both included; they are on one cycle.
+    fn path(&self, start: ConstantId, end: ConstantId) -> Vec<ConstantId> {
+        let found = Graph::search([start], |node, each| {
+            for next in &self.successors[node.index()] {
+                each((), ConstantId::new(*next as usize));
             }
-            for next in &self.successors[node as usize] {
-                if *next as usize != start.index() && !before.contains_key(next) {
-                    before.insert(*next, node);
-                    queue.push_back(*next);
-                }
-            }
-        }
-        let mut way = vec![end];
-        let mut node = end.index() as u32;
-        while let Some(previous) = before.get(&node) {
-            way.push(ConstantId::new(*previous as usize));
-            node = *previous;
-        }
-        way.reverse();
-        way
+            Ok::<_, Infallible>(if *node == end { Visit::Goal } else { Visit::Expanded })
+        });
+        let Ok(Some(path)) = found else { unreachable!("a cycle connects them") };
+        path.positions.into_iter().map(|(constant, _)| constant).collect()
     }
 }

@@ -19,12 +19,8 @@ pub(crate) fn warn(
     system: &System,
     report: &mut Report,
 ) {
-    let mut is_used = vec![false; scope.definitions.len()];
-    for position in &reach.definitions {
-        is_used[*position] = true;
-    }
-    for (definition, _) in scope.definitions.iter().zip(&is_used).filter(|(_, is_used)| !**is_used) {
-        let name = &definition.name;
+    for unused in (0..scope.definitions.len()).filter(|at| reach.definitions.binary_search(at).is_err()) {
+        let name = &scope.definitions[unused].name;
         let message = format!("the process `{}` is never used", name.text);
         let label = "the system does not come to it";
         report.push(Diagnostic::new(&codes::UNUSED_CONSTANT, message, name.span, label));
@@ -69,9 +65,11 @@ impl Idle<'_, '_> {
                                 self.name("restricted", &name.text, name.span);
                             }
                         }
-                        PostfixKind::Relabel(renamings) => renamings.iter().for_each(|renaming| {
-                            self.name("relabelled", &renaming.old.text, renaming.old.span)
-                        }),
+                        PostfixKind::Relabel(renamings) => {
+                            for renaming in renamings {
+                                self.name("relabelled", &renaming.old.text, renaming.old.span);
+                            }
+                        }
                         PostfixKind::Power(_) => {}
                     }
                 }

@@ -20,21 +20,26 @@ const MAX_PARTS: usize = 200;
 pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
     let restricted = restricted(system);
     for (item, check) in checks(model).zip(&system.checks) {
-        if let (ast::Goal::Ltl(written), Goal::Ltl(formula)) = (&item.goal, &check.goal) {
-            for (written, atom) in written.atoms().into_iter().zip(formula.atoms()) {
-                if let (
-                    ast::Atom::Did(action) | ast::Atom::Can(action) | ast::Atom::Takes(action),
-                    Atom::Did(labels) | Atom::Can(labels) | Atom::Takes(labels),
-                ) = (written, atom)
-                {
-                    warn_if_restricted(action, labels, &restricted, report);
-                }
+        let (ast::Goal::Always(written) | ast::Goal::Eventually(written) | ast::Goal::Ltl(written)) =
+            &item.goal
+        else {
+            continue;
+        };
+        let (Goal::Always(formula) | Goal::Eventually(formula) | Goal::Ltl(formula)) = &check.goal else {
+            continue;
+        };
+        for (written, atom) in written.atoms().into_iter().zip(formula.atoms()) {
+            if let (
+                ast::Atom::Did(action) | ast::Atom::Can(action) | ast::Atom::Takes(action),
+                Atom::Did(labels) | Atom::Can(labels) | Atom::Takes(labels),
+            ) = (written, atom)
+            {
+                warn_if_restricted(action, labels, &restricted, report);
             }
         }
-        let (ast::Goal::Always(written) | ast::Goal::Eventually(written)) = &item.goal else { continue };
-        let (Goal::Always(formula) | Goal::Eventually(formula)) = &check.goal else { continue };
-        actions(written, formula, &restricted, report);
-        if let Some((holds, first, second)) = constant(written, formula) {
+        if !matches!(check.goal, Goal::Ltl(_))
+            && let Some((holds, first, second)) = constant(written, formula)
+        {
             let message = match holds {
                 true => "one of these parts always holds, whatever the system does",
                 false => "these parts never hold at once, whatever the system does",
@@ -56,25 +61,6 @@ fn restricted(system: &System) -> BTreeSet<LabelId> {
         root = *inside;
     }
     restricted
-}
-
-/// Warns of restricted actions. Recursion is bounded by the parser's limit on nesting.
-fn actions(written: &ast::Formula, formula: &Formula, restricted: &BTreeSet<LabelId>, report: &mut Report) {
-    match (written, formula) {
-        (ast::Formula::Did(action), Formula::Did(labels))
-        | (ast::Formula::Can(action), Formula::Can(labels)) => {
-            warn_if_restricted(action, labels, restricted, report);
-        }
-        (ast::Formula::Not(written), Formula::Not(formula)) => actions(written, formula, restricted, report),
-        (ast::Formula::And(written), Formula::And(formula))
-        | (ast::Formula::Or(written), Formula::Or(formula)) => {
-            let parts = written.iter().zip(formula);
-            for (written, formula) in parts {
-                actions(written, formula, restricted, report);
-            }
-        }
-        _ => {}
-    }
 }
 
 /// Warns of an action if all its labels are restricted.
@@ -119,7 +105,9 @@ fn constant<'a>(written: &'a ast::Formula, formula: &Formula) -> Option<(bool, &
 /// `did a`: the action and its labels.
 fn did<'a, 'f>(written: &'a ast::Formula, formula: &'f Formula) -> Option<(&'a Action, &'f [LabelId])> {
     match (written, formula) {
-        (ast::Formula::Did(action), Formula::Did(labels)) => Some((action, labels)),
+        (ast::Formula::Atom(ast::Atom::Did(action)), Formula::Atom(Atom::Did(labels))) => {
+            Some((action, labels))
+        }
         _ => None,
     }
 }

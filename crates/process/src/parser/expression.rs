@@ -165,10 +165,7 @@ fn chor_action(input: Input<'_>) -> ParseResult<'_, Action> {
 }
 
 fn bare_action(input: Input<'_>, action: &Action, rest: Input<'_>) -> Diagnostic {
-    let text: String = match &action.kind {
-        ActionKind::Tau => "tau".to_owned(),
-        ActionKind::Visible { name, is_co, .. } => (if *is_co { "'" } else { "" }).to_owned() + &name.text,
-    };
+    let text = crate::print::action(action);
     let is_ended =
         matches!(&action.kind, ActionKind::Visible { name, is_co: false, .. } if is_foreign_end(&name.text));
     let help = if rest.at(Symbol::Not) && !text.starts_with('\'') {

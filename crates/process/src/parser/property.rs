@@ -28,7 +28,7 @@ fn start<'a>(
         "(" => Start::Open(Unclosed::Fail, Box::new(|inner, _| inner)),
         _ => {
             let (rest, atom) = atom(input, "`did`, `can`, `terminated`, `!` or `(`")?;
-            return Ok((rest, Start::Operand(atom)));
+            return Ok((rest, Start::Operand(Formula::Atom(atom))));
         }
     };
     if pending.nesting() >= MAX_DEPTH {
@@ -60,17 +60,17 @@ fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
 }
 
 /// An atom; where there is none, `expected` says what might stand there.
-fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Formula> {
+fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
     let span = input.peek().span;
     match input.kind() {
-        TokenKind::Keyword(Keyword::Terminated) => Ok((input.advance(), Formula::Terminated(span))),
+        TokenKind::Keyword(Keyword::Terminated) => Ok((input.advance(), Atom::Terminated(span))),
         TokenKind::Keyword(Keyword::Did) => {
             let (input, action) = queried(input.advance())?;
-            Ok((input, Formula::Did(action)))
+            Ok((input, Atom::Did(action)))
         }
         TokenKind::Keyword(Keyword::Can) => {
             let (input, action) = queried(input.advance())?;
-            Ok((input, Formula::Can(action)))
+            Ok((input, Atom::Can(action)))
         }
         TokenKind::Keyword(Keyword::Always | Keyword::Eventually | Keyword::Ltl | Keyword::Deadlock) => input
             .fail(
@@ -118,14 +118,7 @@ impl Notation for Temporal {
     const AMBIGUOUS_ARROWS: Code = &codes::AMBIGUOUS_ARROWS;
 
     fn atom(input: Input<'_>) -> ParseResult<'_, Atom> {
-        let expected = "`did`, `can`, `terminated`, `X`, `F`, `G`, `<<`, `[[`, `!` or `(`";
-        let (rest, atom) = atom(input, expected)?;
-        match atom {
-            Formula::Did(action) => Ok((rest, Atom::Did(action))),
-            Formula::Can(action) => Ok((rest, Atom::Can(action))),
-            Formula::Terminated(span) => Ok((rest, Atom::Terminated(span))),
-            Formula::Not(_) | Formula::And(_) | Formula::Or(_) => input.expected("an atom"),
-        }
+        atom(input, "`did`, `can`, `terminated`, `X`, `F`, `G`, `<<`, `[[`, `!` or `(`")
     }
 
     fn observation(input: Input<'_>) -> ParseResult<'_, Atom> {

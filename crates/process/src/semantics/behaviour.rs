@@ -7,7 +7,7 @@
 
 use std::rc::Rc;
 
-use rustc_hash::FxHashMap;
+use paramcheck_reference::graph::Numbering;
 
 use super::combine::Algebra;
 use crate::model::{
@@ -51,8 +51,7 @@ pub(crate) struct Behaviours<'a> {
     pub(super) system: &'a System,
     algebra: &'a Algebra<'a>,
     budget: &'a Budget,
-    pub(super) items: IndexVec<BehaviourId, Behaviour>,
-    ids: FxHashMap<Behaviour, BehaviourId>,
+    items: Numbering<Behaviour>,
     is_terminated: IndexVec<BehaviourId, bool>,
     moves: IndexVec<BehaviourId, Option<Rc<[Move]>>>,
     /// Each term as a behaviour.
@@ -68,8 +67,7 @@ impl<'a> Behaviours<'a> {
             system,
             algebra,
             budget,
-            items: IndexVec::new(),
-            ids: FxHashMap::default(),
+            items: Numbering::default(),
             is_terminated: IndexVec::new(),
             moves: IndexVec::new(),
             of_term: IndexVec::new(),
@@ -109,8 +107,8 @@ impl<'a> Behaviours<'a> {
     }
 
     pub(super) fn intern(&mut self, behaviour: Behaviour) -> BehaviourId {
-        if let Some(id) = self.ids.get(&behaviour) {
-            return *id;
+        if let Some(known) = self.items.get_index_of(&behaviour) {
+            return BehaviourId::new(known);
         }
         let is_terminated = match &behaviour {
             Behaviour::Term(term) => self.terminated_terms[*term],
@@ -119,11 +117,9 @@ impl<'a> Behaviours<'a> {
             Behaviour::Parallel(_, parts) => parts.iter().all(|part| self.is_terminated[*part]),
             Behaviour::Restrict(inside, _) | Behaviour::Relabel(inside, _) => self.is_terminated[*inside],
         };
-        let id = self.items.push(behaviour.clone());
-        self.ids.insert(behaviour, id);
+        self.items.insert(behaviour);
         self.is_terminated.push(is_terminated);
-        self.moves.push(None);
-        id
+        self.moves.push(None)
     }
 
     /// `first; second`
@@ -153,11 +149,7 @@ impl<'a> Behaviours<'a> {
                 continue;
             }
             let before = stack.len();
-            self.each_needed(next, |needed, is_known| {
-                if !is_known {
-                    stack.push(needed);
-                }
-            });
+            stack.extend(self.needed(next).into_iter().filter(|needed| self.moves[*needed].is_none()));
             if stack.len() > before {
                 continue;
             }
@@ -170,36 +162,32 @@ impl<'a> Behaviours<'a> {
         Ok(self.known(id))
     }
 
-    /// The behaviours whose steps are needed for those of `id`, and whether they are known.
-    fn each_needed(&self, id: BehaviourId, mut visit: impl FnMut(BehaviourId, bool)) {
-        let mut visit = |id: BehaviourId| visit(id, self.moves[id].is_some());
-        match &self.items[id] {
+    /// The behaviors whose steps are needed for those of `id`.
+    fn needed(&self, id: BehaviourId) -> Vec<BehaviourId> {
+        match self.get(id) {
             Behaviour::Term(term) => match &self.system.terms[*term] {
-                Term::Constant(constant) => visit(self.of_term[self.system.constants[*constant].body]),
-                Term::Choice(parts) => {
-                    for part in parts {
-                        visit(self.of_term[*part]);
-                    }
-                }
-                _ => {}
+                Term::Constant(constant) => vec![self.of_term[self.system.constants[*constant].body]],
+                Term::Choice(parts) => parts.iter().map(|part| self.of_term[*part]).collect(),
+                _ => Vec::new(),
             },
-            Behaviour::Sequence(first, _) => visit(*first),
-            Behaviour::Parallel(_, parts) => {
-                for part in parts {
-                    visit(*part);
-                }
+            Behaviour::Parallel(_, parts) => parts.to_vec(),
+            Behaviour::Sequence(part, _) | Behaviour::Restrict(part, _) | Behaviour::Relabel(part, _) => {
+                vec![*part]
             }
-            Behaviour::Restrict(inside, _) | Behaviour::Relabel(inside, _) => visit(*inside),
         }
     }
 
+    pub(super) fn get(&self, id: BehaviourId) -> &Behaviour {
+        &self.items[id.index()]
+    }
+
     fn known(&self, id: BehaviourId) -> Rc<[Move]> {
-        self.moves[id].as_ref().map_or_else(|| Rc::from([]), Rc::clone)
+        self.moves[id].clone().unwrap_or_else(|| unreachable!("the steps of parts are computed first"))
     }
 
     /// The steps of a behaviour; those that it needs are known.
     fn step(&mut self, id: BehaviourId) -> Result<Vec<Move>, Stop> {
-        match self.items[id].clone() {
+        match self.get(id).clone() {
             Behaviour::Term(term) => Ok(self.step_of_term(term)),
             Behaviour::Sequence(first, second) => {
                 let moves = self.known(first);
@@ -272,12 +260,12 @@ impl<'a> Behaviours<'a> {
         }
         show::write(Either::Behaviour(id), limit, |next| {
             let id = match next {
-                Either::Term(term) => return of_terms(self.system, term, Either::Term),
+                Either::Term(term) => return show::expand(self.system, term, Either::Term),
                 Either::Behaviour(id) => id,
             };
             let part = |id: &BehaviourId, level| Todo::Term(Either::Behaviour(*id), level);
-            match &self.items[id] {
-                Behaviour::Term(term) => of_terms(self.system, *term, Either::Term),
+            match self.get(id) {
+                Behaviour::Term(term) => show::expand(self.system, *term, Either::Term),
                 Behaviour::Sequence(first, second) => {
                     let sign = Todo::Text("; ".to_owned());
                     (Level::Sequence, vec![part(first, Level::Postfix), sign, part(second, Level::Sequence)])
@@ -298,14 +286,4 @@ impl<'a> Behaviours<'a> {
             }
         })
     }
-}
-
-/// The parts of a term, as parts of something else.
-fn of_terms<T>(system: &System, term: TermId, wrap: impl Fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
-    let (level, parts) = show::expand(system, term);
-    let parts = parts.into_iter().map(|part| match part {
-        Todo::Text(text) => Todo::Text(text),
-        Todo::Term(term, level) => Todo::Term(wrap(term), level),
-    });
-    (level, parts.collect())
 }

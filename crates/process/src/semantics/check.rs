@@ -23,7 +23,7 @@ mod runs;
 #[cfg(test)]
 mod tests;
 
-pub use atoms::Atoms;
+pub use atoms::{Atoms, holds};
 pub use execution::{Execution, ExecutionStep, RunEnd};
 pub use paramcheck_reference::Schedule;
 pub use replay::{Evidence, Mismatch, replay};
@@ -33,11 +33,11 @@ use runs::Runs;
 
 /// The answer to a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum Outcome<R = Run> {
     /// It holds in every run that counts.
     Holds,
     /// This run violates it.
-    Violated(Run),
+    Violated(R),
     /// Not all states are known, and those that are do not violate it.
     Unknown(Incomplete),
 }
@@ -85,16 +85,8 @@ pub fn decide(space: &Space, goal: &Goal, schedule: Schedule, budget: &Budget) -
     })
 }
 
-/// The answer to a check, in states of a labelled transition system.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Finding {
-    /// It holds in every run that counts.
-    Holds,
-    /// This run violates it.
-    Violated(Path),
-    /// Not all states are known, and those that are do not violate it.
-    Unknown(Incomplete),
-}
+/// The result of a check, in states of a labeled transition system.
+pub type Finding = Outcome<Path>;
 
 /// A run through a labelled transition system, from its initial state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -120,7 +112,7 @@ pub fn find(lts: &Lts, goal: &Goal, schedule: Schedule, budget: &Budget) -> Resu
     let found = match goal {
         Goal::NoDeadlock => Ok(runs.deadlock()?),
         Goal::Always(formula) => Ok(runs.always(formula)?),
-        Goal::Eventually(formula) => runs.ltl(&formula.to_temporal().finally()),
+        Goal::Eventually(formula) => runs.ltl(&formula.clone().finally()),
         Goal::Ltl(formula) => runs.ltl(formula),
     };
     let found = match (found, lts.incomplete) {

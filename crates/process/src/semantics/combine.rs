@@ -1,5 +1,6 @@
 //! Which steps of the operands of a parallel composition are steps of the whole.
 
+use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::model::{Label, LabelId, Synchronisation, System, tau};
@@ -137,23 +138,12 @@ fn together(
         steps.push(found);
     }
     for label in wanted {
-        let choices: Vec<&[usize]> =
-            steps.iter().map(|found| found.get(&label).map_or(&[][..], Vec::as_slice)).collect();
-        // All combinations, counted like a number whose digits are the operands' choices.
-        let mut digits = vec![0; choices.len()];
-        loop {
-            let parts: Vec<Part> = digits
-                .iter()
-                .enumerate()
-                .map(|(operand, digit)| (operand, choices[operand][*digit]))
-                .collect();
+        let choices = steps
+            .iter()
+            .enumerate()
+            .map(|(operand, found)| found[&label].iter().map(move |step| (operand, *step)));
+        for parts in choices.multi_cartesian_product() {
             emit(label, &parts)?;
-            let Some(position) = (0..digits.len()).rev().find(|at| digits[*at] + 1 < choices[*at].len())
-            else {
-                break;
-            };
-            digits[position] += 1;
-            digits[position + 1..].fill(0);
         }
     }
     Ok(())

@@ -69,7 +69,7 @@ impl Behaviours<'_> {
     fn head(&self, id: BehaviourId, mut visit: impl FnMut(Around)) -> Head<'_> {
         let mut at = id;
         loop {
-            at = match &self.items[at] {
+            at = match self.get(at) {
                 Behaviour::Sequence(first, second) => {
                     visit(Around::Before(*second));
                     *first

@@ -12,7 +12,7 @@ use rustc_hash::FxHashMap;
 use super::behaviour::{BehaviourId, Behaviours, Move};
 use super::combine::Algebra;
 use super::inner::Inner;
-use crate::Language;
+
 use crate::model::{
     LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term, TermId, tau,
 };
@@ -106,13 +106,13 @@ impl Network {
 
 /// Whether a parallel composition stands under constants, restrictions and relabellings alone.
 fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>) -> bool {
-    let mut way = Vec::new();
+    let mut path = Vec::new();
     let mut at = term;
     let answer = loop {
         if let Some(answer) = known.get(&at) {
             break *answer;
         }
-        way.push(at);
+        path.push(at);
         at = match &system.terms[at] {
             Term::Parallel(..) => break true,
             Term::Constant(constant) => system.constants[*constant].body,
@@ -120,7 +120,7 @@ fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>
             _ => break false,
         };
     };
-    known.extend(way.into_iter().map(|term| (term, answer)));
+    known.extend(path.into_iter().map(|term| (term, answer)));
     answer
 }
 
@@ -164,27 +164,9 @@ impl<'a> Interpreter<'a> {
         self.network.agents.len()
     }
 
-    /// What to call the agents: peers by name, others by what they are at first, numbered where several are
-    /// the same.
+    /// The names of the agents.
     pub fn agent_names(&self) -> Vec<String> {
-        const MAX_SHOWN: usize = 24;
-        if self.system.language == Language::Chor {
-            return self.system.peers.iter().map(|peer| peer.name.clone()).collect();
-        }
-        let names: Vec<String> =
-            self.network.agents.iter().map(|term| show::term(self.system, *term, MAX_SHOWN)).collect();
-        let mut count: FxHashMap<&str, (usize, usize)> = FxHashMap::default();
-        for name in &names {
-            count.entry(name).or_default().0 += 1;
-        }
-        let numbered = |name: &String| match count.get_mut(name.as_str()) {
-            Some((2.., number)) => {
-                *number += 1;
-                format!("{name}#{number}")
-            }
-            _ => name.clone(),
-        };
-        names.iter().map(numbered).collect()
+        show::agents(self.system, &self.network.agents)
     }
 
     /// The first state: a behaviour per agent.

@@ -17,7 +17,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::fields::{Value, all, any};
-use super::{Builder, Draft, Made, Meaning, NotProgrammed, Phase};
+use super::{Builder, Built, Draft, Meaning, NotProgrammed, Phase};
 use crate::atoms::Meaning as AtomMeaning;
 use crate::code::Code;
 use crate::observed::{Observer, Seen};
@@ -43,7 +43,7 @@ impl<'a> Claim<'a> {
         spec: &'a Spec,
         fairness: Fairness,
         budget: &Budget,
-    ) -> Made<Self> {
+    ) -> Built<Self> {
         let property = Property::new(engine, &spec.formula, &spec.observations);
         let mut arena = Arena::new();
         let negation = arena.add_negated(property.formula());
@@ -62,7 +62,7 @@ impl Builder<'_, '_> {
         claim: &Claim<'_>,
         mut steps: Vec<Draft>,
         is_stuck: Expression,
-    ) -> Made<Expression> {
+    ) -> Built<Expression> {
         let automaton = &claim.automaton;
         steps.push(Draft {
             label: "stutter".to_owned(),
@@ -91,7 +91,7 @@ impl Builder<'_, '_> {
     }
 
     /// The flag in which steps leave the value that an atom had when they were taken.
-    fn atom(&mut self, property: &Property<'_>, atom: usize, steps: &mut [Draft]) -> Made<VariableId> {
+    fn atom(&mut self, property: &Property<'_>, atom: usize, steps: &mut [Draft]) -> Built<VariableId> {
         let flag = self.flag(format!("atom {atom}"));
         let of_state = match &property.meanings[atom] {
             AtomMeaning::State(code) => {
@@ -121,7 +121,7 @@ impl Builder<'_, '_> {
     }
 
     /// When a step makes an atom true.
-    fn of_step(&self, property: &Property<'_>, atom: usize, step: &Draft) -> Made<Expression> {
+    fn of_step(&self, property: &Property<'_>, atom: usize, step: &Draft) -> Built<Expression> {
         let mut commands = step.commands().iter().map(|(command, _)| *command);
         let Some(producer) = commands.next().map(|one| property.of_producer(self.engine, one)) else {
             return Ok(FALSE);
@@ -138,7 +138,7 @@ impl Builder<'_, '_> {
         code: &Code<Seen>,
         getter: usize,
         properties: &[(usize, i64)],
-    ) -> Made<Expression> {
+    ) -> Built<Expression> {
         sure(self.value(code, &|seen| match seen {
             Seen::Field(field) => Ok(self.fields[field].clone()),
             Seen::Getter => Ok(number(machine::number(getter))),
@@ -151,7 +151,7 @@ impl Builder<'_, '_> {
     }
 
     /// A quantifier over the property variables, written out.
-    fn addressed(&self, observer: &Observer, at: usize) -> Made<Expression> {
+    fn addressed(&self, observer: &Observer, at: usize) -> Built<Expression> {
         let addressed = &observer.addressed[at];
         let ranges = addressed.ranges.as_ref().ok_or(NotProgrammed::TooLarge)?;
         let values = ranges.iter().map(|&(id, low, high)| (low..=high).map(move |value| (id, value)));
@@ -175,7 +175,7 @@ impl Builder<'_, '_> {
         state: VariableId,
         steps: &mut [Draft],
         reads: &mut [(Draft, u64)],
-    ) -> Made<Expression> {
+    ) -> Built<Expression> {
         let saved = self.flag("saved".to_owned());
         // Without marks any loop is accepting, but it must have a step: the empty set is on every transition.
         let marks = (0..u64::BITS).map(|bit| claim.automaton.marks & 1 << bit).filter(|mark| *mark != 0);
@@ -210,7 +210,7 @@ impl Builder<'_, '_> {
     }
 
     /// The condition that the steps since the state was saved are fair to every instance.
-    fn fair(&mut self, fairness: Fairness, saved: VariableId, steps: &mut [Draft]) -> Made<Expression> {
+    fn fair(&mut self, fairness: Fairness, saved: VariableId, steps: &mut [Draft]) -> Built<Expression> {
         let schedule = match fairness {
             Fairness::None => return Ok(TRUE),
             Fairness::Weak => Schedule::WeaklyFair,
@@ -267,6 +267,6 @@ fn executes(step: &Draft, is_meant: impl Fn(usize) -> bool) -> Expression {
 }
 
 /// A condition that always has a value.
-fn sure(made: Value) -> Made<Expression> {
+fn sure(made: Value) -> Built<Expression> {
     if made.fails == FALSE { Ok(truth(made.value)) } else { Err(NotProgrammed::NoValue) }
 }

@@ -5,10 +5,10 @@
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{Atom, InstanceId};
-use paramcheck_rcheck::semantics::initial::{Initial, MAX_INITIAL, initial_values};
+use paramcheck_rcheck::semantics::initial::{Quota, initial_values};
 use paramcheck_text::index::Idx;
 
-use super::{Builder, Made, NotProgrammed};
+use super::{Builder, Built, NotProgrammed};
 use crate::code::{Code, compile};
 use crate::machine;
 use crate::values::Values;
@@ -40,7 +40,7 @@ pub(super) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
 
 impl Builder<'_, '_> {
     /// Declares the location and the locals of each instance, with their initial values.
-    pub(super) fn declare_fields(&mut self) -> Made<()> {
+    pub(super) fn declare_fields(&mut self) -> Built<()> {
         let system = self.engine.system;
         let values = Values::new(system);
         let assumptions: Vec<Expression> =
@@ -50,12 +50,10 @@ impl Builder<'_, '_> {
     }
 
     /// Declares the fields of an instance; gives what its initial values must satisfy together.
-    fn declare(&mut self, id: InstanceId, values: &Values) -> Made<Expression> {
+    fn declare(&mut self, id: InstanceId, values: &Values) -> Built<Expression> {
         let system = self.engine.system;
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
-        let Initial::Values(initial) = initial_values(system, id, usize::MAX, MAX_INITIAL) else {
-            return Err(NotProgrammed::TooLarge);
-        };
+        let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
         let layout = &self.engine.machine.layout;
         self.field(&format!("{} at", instance.name), layout.bounds(self.fields.len()), vec![0]);
         let base = self.fields.len();
@@ -114,8 +112,8 @@ impl Builder<'_, '_> {
     pub(super) fn value<A: Copy>(
         &self,
         code: &Code<A>,
-        place: &dyn Fn(A) -> Made<Expression>,
-    ) -> Made<Value> {
+        place: &dyn Fn(A) -> Built<Expression>,
+    ) -> Built<Value> {
         let of = |code: &Code<A>| self.value(code, place);
         let sure = |value| Value { value, fails: FALSE };
         let made = match code {
@@ -144,7 +142,7 @@ impl Builder<'_, '_> {
         }
     }
 
-    fn binary(&self, operator: Operator, left: Value, right: Value) -> Made<Value> {
+    fn binary(&self, operator: Operator, left: Value, right: Value) -> Built<Value> {
         let (mut fails, left, mut right) = (or(left.fails, right.fails), left.value, right.value);
         if operator == Operator::Divide {
             let is_zero = self.same(right.clone(), number(0));

@@ -8,7 +8,7 @@ use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
-use super::{Builder, MAX_TRIPLES, Made, Meaning, NotProgrammed, Phase};
+use super::{Builder, Built, MAX_TRIPLES, Meaning, NotProgrammed, Phase};
 use crate::code::Code;
 use crate::machine::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
 use paramcheck_emulation::expression::terms::{
@@ -36,22 +36,22 @@ impl Draft {
 
 /// What places stand for.
 #[derive(Clone, Copy)]
-struct Sight<'v> {
+struct View<'v> {
     myself: usize,
     yourself: usize,
     sent: &'v [Expression],
     channel: &'v Expression,
 }
 
-impl Sight<'_> {
+impl View<'_> {
     fn of(myself: usize) -> Self {
-        Sight { myself, yourself: myself, sent: &[], channel: &Expression::Constant(BROADCAST) }
+        View { myself, yourself: myself, sent: &[], channel: &Expression::Constant(BROADCAST) }
     }
 }
 
 /// A command that may take part in a step.
 struct Part<'v> {
-    sight: Sight<'v>,
+    view: View<'v>,
     edge: &'v Edge,
     /// When it can.
     is_ready: Expression,
@@ -60,14 +60,14 @@ struct Part<'v> {
 }
 
 impl<'v> Part<'v> {
-    fn sure(sight: Sight<'v>, edge: &'v Edge) -> Self {
-        Part { sight, edge, is_ready: TRUE, is_taken: TRUE }
+    fn sure(view: View<'v>, edge: &'v Edge) -> Self {
+        Part { view, edge, is_ready: TRUE, is_taken: TRUE }
     }
 }
 
 impl<'e> Builder<'e, '_> {
     /// All steps. The triples that choose among receives are added.
-    pub(super) fn steps(&mut self) -> Made<Vec<Draft>> {
+    pub(super) fn steps(&mut self) -> Built<Vec<Draft>> {
         let mut drafts = Vec::new();
         for myself in 0..self.engine.machine.units.len() {
             for (is_there, commands) in self.locations(myself) {
@@ -84,7 +84,9 @@ impl<'e> Builder<'e, '_> {
         }
         drafts.retain(|draft| draft.guard != FALSE);
         for choice in self.choices.clone().into_iter().flatten() {
-            drafts.iter_mut().for_each(|draft| draft.assignments.push((choice, number(0))));
+            for draft in &mut drafts {
+                draft.assignments.push((choice, number(0)));
+            }
             let variable = self.definitions.structure.variables[choice].clone();
             for value in 1..=variable.greatest {
                 let (label, assignments) =
@@ -110,31 +112,31 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// The value of a code as an instance sees it.
-    fn seen(&self, code: &Code<Place>, sight: Sight<'_>) -> Made<Value> {
+    fn seen(&self, code: &Code<Place>, view: View<'_>) -> Built<Value> {
         let local = |of: usize, at: usize| self.fields[self.engine.machine.units[of].base + 1 + at].clone();
         self.value(code, &|place| {
             Ok(match place {
-                Place::Own(at) => local(sight.myself, at),
-                Place::Other(at) => local(sight.yourself, at),
-                Place::Sent(at) => sight.sent[at].clone(),
-                Place::Channel => sight.channel.clone(),
-                Place::Myself => number(machine::number(sight.myself)),
-                Place::Yourself => number(machine::number(sight.yourself)),
+                Place::Own(at) => local(view.myself, at),
+                Place::Other(at) => local(view.yourself, at),
+                Place::Sent(at) => view.sent[at].clone(),
+                Place::Channel => view.channel.clone(),
+                Place::Myself => number(machine::number(view.myself)),
+                Place::Yourself => number(machine::number(view.yourself)),
             })
         })
     }
 
     /// The condition that no value is outside its limit.
-    fn fits(&self, limits: &[Limit], sight: Sight<'_>) -> Made<Expression> {
+    fn fits(&self, limits: &[Limit], view: View<'_>) -> Built<Expression> {
         let fits = |(code, bounds): &Limit| {
-            self.seen(code, sight).map(|made| or(made.fails, within(&made.value, *bounds)))
+            self.seen(code, view).map(|made| or(made.fails, within(&made.value, *bounds)))
         };
-        Ok(all(limits.iter().map(fits).collect::<Made<Vec<_>>>()?))
+        Ok(all(limits.iter().map(fits).collect::<Built<Vec<_>>>()?))
     }
 
     /// The value of a code that is evaluated `when` this holds: an error of the model, if it has none then.
-    fn evaluate(&mut self, code: &Code<Place>, sight: Sight<'_>, when: &Expression) -> Made<Expression> {
-        let made = self.seen(code, sight)?;
+    fn evaluate(&mut self, code: &Code<Place>, view: View<'_>, when: &Expression) -> Built<Expression> {
+        let made = self.seen(code, view)?;
         if made.fails != FALSE {
             let fault = self.named("fails", and(when.clone(), made.fails))?;
             self.faults.push(fault);
@@ -143,27 +145,27 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// That `when` holds, and then a condition.
-    fn then(&mut self, when: &Expression, code: &Code<Place>, sight: Sight<'_>) -> Made<Expression> {
-        Ok(and(when.clone(), truth(self.evaluate(code, sight, when)?)))
+    fn then(&mut self, when: &Expression, code: &Code<Place>, view: View<'_>) -> Built<Expression> {
+        Ok(and(when.clone(), truth(self.evaluate(code, view, when)?)))
     }
 
     /// The condition that `when` holds, the guard of a command holds, and its update is within its limits.
-    fn admits(&mut self, when: &Expression, edge: &Edge, sight: Sight<'_>) -> Made<Expression> {
-        Ok(and(self.then(when, &edge.guard, sight)?, self.fits(&edge.update_limits, sight)?))
+    fn admits(&mut self, when: &Expression, edge: &Edge, view: View<'_>) -> Built<Expression> {
+        Ok(and(self.then(when, &edge.guard, view)?, self.fits(&edge.update_limits, view)?))
     }
 
     /// Per message variable what a command sends.
-    fn data(&mut self, myself: usize, edge: &Edge, when: &Expression) -> Made<Vec<Expression>> {
+    fn data(&mut self, myself: usize, edge: &Edge, when: &Expression) -> Built<Vec<Expression>> {
         let mut sent = vec![number(0); self.engine.machine.messages];
         for assign in &edge.data {
-            sent[assign.to] = self.evaluate(&assign.value, Sight::of(myself), when)?;
+            sent[assign.to] = self.evaluate(&assign.value, View::of(myself), when)?;
         }
         Ok(sent)
     }
 
-    fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Made<Draft> {
+    fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Built<Draft> {
         let machine = &self.engine.machine;
-        let own = Sight::of(myself);
+        let own = View::of(myself);
         let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
         let channel = &self.evaluate(&send.channel, own, &sends)?;
         let sent = &self.data(myself, &send.edge, &sends)?;
@@ -171,11 +173,11 @@ impl<'e> Builder<'e, '_> {
         let multicasts = and(sends.clone(), not(is_broadcast.clone()));
         let (mut guard, mut parts) = (vec![sends.clone()], vec![Part::sure(own, &send.edge)]);
         for (yourself, other) in machine.units.iter().enumerate().filter(|(other, _)| *other != myself) {
-            let theirs = Sight { sent, channel, ..Sight::of(yourself) };
+            let theirs = View { sent, channel, ..View::of(yourself) };
             let listens = self.evaluate(&machine.kinds[other.kind].receive_guard, theirs, &multicasts)?;
             let is_connected = or(is_broadcast.clone(), truth(listens));
             let when = and(sends.clone(), is_connected.clone());
-            let is_addressed = self.evaluate(&send.to[other.kind], Sight { myself, ..theirs }, &when)?;
+            let is_addressed = self.evaluate(&send.to[other.kind], View { myself, ..theirs }, &when)?;
             let is_meant = and(is_connected.clone(), truth(is_addressed));
             let receives = self.receives(theirs, &send.edge, &sends, &is_meant)?;
             let is_ready = any(receives.iter().map(|part| part.is_ready.clone()));
@@ -188,41 +190,40 @@ impl<'e> Builder<'e, '_> {
     /// The commands by which an instance may receive what is sent, where it `is_meant`: connected and addressed.
     fn receives<'v>(
         &mut self,
-        sight: Sight<'v>,
+        view: View<'v>,
         sent: &Edge,
         sends: &Expression,
         is_meant: &Expression,
-    ) -> Made<Vec<Part<'v>>>
+    ) -> Built<Vec<Part<'v>>>
     where
         'e: 'v,
     {
         let mut parts = Vec::new();
-        for (is_there, commands) in self.locations(sight.myself) {
+        for (is_there, commands) in self.locations(view.myself) {
             let begin = parts.len();
             let is_asked = and(is_there, is_meant.clone());
             for receive in &commands.receives {
-                let channel =
-                    self.evaluate(&receive.channel, sight, &and(sends.clone(), is_asked.clone()))?;
+                let channel = self.evaluate(&receive.channel, view, &and(sends.clone(), is_asked.clone()))?;
                 if !receive.edge.needs.is_subset(&sent.gives) {
                     continue;
                 }
-                let hears = and(is_asked.clone(), self.same(channel, sight.channel.clone()));
-                let guard = self.evaluate(&receive.edge.guard, sight, &and(sends.clone(), hears.clone()))?;
-                let fits = self.fits(&receive.edge.update_limits, sight)?;
+                let hears = and(is_asked.clone(), self.same(channel, view.channel.clone()));
+                let guard = self.evaluate(&receive.edge.guard, view, &and(sends.clone(), hears.clone()))?;
+                let fits = self.fits(&receive.edge.update_limits, view)?;
                 let is_ready = self.named("ready", and(and(hears, truth(guard)), fits))?;
                 if is_ready != FALSE {
-                    parts.push(Part { sight, edge: &receive.edge, is_taken: is_ready.clone(), is_ready });
+                    parts.push(Part { view, edge: &receive.edge, is_taken: is_ready.clone(), is_ready });
                 }
             }
             if parts.len() > begin + 1 {
-                self.choose_among(sight.myself, &mut parts[begin..])?;
+                self.choose_among(view.myself, &mut parts[begin..])?;
             }
         }
         Ok(parts)
     }
 
     /// Sees to it that exactly one of the receives at a location is taken, if some are ready.
-    fn choose_among(&mut self, instance: usize, parts: &mut [Part<'_>]) -> Made<()> {
+    fn choose_among(&mut self, instance: usize, parts: &mut [Part<'_>]) -> Built<()> {
         let name = &self.engine.system.instances[Idx::new(instance)].name;
         let choice = self.choices[instance].unwrap_or_else(|| self.flag(format!("{name} prefers")));
         self.choices[instance] = Some(choice);
@@ -243,7 +244,7 @@ impl<'e> Builder<'e, '_> {
         supply: (usize, &Supply),
         is_there: &Expression,
         drafts: &mut Vec<Draft>,
-    ) -> Made<()> {
+    ) -> Built<()> {
         for getter in (0..self.engine.machine.units.len()).filter(|other| *other != supply.0) {
             for (is_also_there, commands) in self.locations(getter) {
                 let are_there = and(is_there.clone(), is_also_there);
@@ -260,8 +261,8 @@ impl<'e> Builder<'e, '_> {
         (supplier, supply): (usize, &Supply),
         (getter, get): (usize, &Get),
         are_there: &Expression,
-    ) -> Made<Option<Draft>> {
-        let theirs = Sight { yourself: supplier, ..Sight::of(getter) };
+    ) -> Built<Option<Draft>> {
+        let theirs = View { yourself: supplier, ..View::of(getter) };
         let meet = match &get.whom {
             Whom::Named(whom) => {
                 let is_named = Code::same(whom.clone(), Code::Constant(machine::number(supplier)));
@@ -272,13 +273,13 @@ impl<'e> Builder<'e, '_> {
                 self.then(are_there, &kinds[self.engine.machine.units[supplier].kind], theirs)?
             }
         };
-        let meet = and(meet, self.fits(&supply.edge.data_limits, Sight::of(supplier))?);
+        let meet = and(meet, self.fits(&supply.edge.data_limits, View::of(supplier))?);
         let meet = and(meet, self.fits(&get.edge.data_limits, theirs)?);
         let (sent, reply) = (self.data(supplier, &supply.edge, &meet)?, self.data(getter, &get.edge, &meet)?);
         if !supply.edge.needs.is_subset(&get.edge.gives) || !get.edge.needs.is_subset(&supply.edge.gives) {
             return Ok(None);
         }
-        let (own, theirs) = (Sight { sent: &reply, ..Sight::of(supplier) }, Sight { sent: &sent, ..theirs });
+        let (own, theirs) = (View { sent: &reply, ..View::of(supplier) }, View { sent: &sent, ..theirs });
         let supplies = self.admits(&meet, &supply.edge, own)?;
         let guard = self.admits(&supplies, &get.edge, theirs)?;
         let label = format!("{} to {}", self.title(supplier, &supply.edge), self.title(getter, &get.edge));
@@ -287,15 +288,15 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// The step in which these commands are executed together.
-    fn joined(&mut self, label: String, guard: Expression, parts: Vec<Part<'_>>) -> Made<Draft> {
+    fn joined(&mut self, label: String, guard: Expression, parts: Vec<Part<'_>>) -> Built<Draft> {
         let guard = self.named("possible", guard)?;
         let (mut assigned, mut commands) = (std::collections::BTreeMap::new(), Vec::new());
-        for Part { sight, edge, is_ready, is_taken } in parts {
-            let unit = self.engine.machine.units[sight.myself];
+        for Part { view, edge, is_ready, is_taken } in parts {
+            let unit = self.engine.machine.units[view.myself];
             let when = and(guard.clone(), is_ready);
             let mut values = vec![(unit.base, number(edge.target))];
             for assign in &edge.update {
-                values.push((unit.base + 1 + assign.to, self.evaluate(&assign.value, sight, &when)?));
+                values.push((unit.base + 1 + assign.to, self.evaluate(&assign.value, view, &when)?));
             }
             for (field, value) in values {
                 let Expression::Atom(Reference::Variable(id)) = self.fields[field] else { continue };

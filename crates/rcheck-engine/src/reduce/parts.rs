@@ -3,7 +3,9 @@
 //! `forall k : Client . φ` names every client, but each of its conjuncts only one. And conjuncts that differ by
 //! an exchange of instances have the same answer, so one of them is enough.
 
+use paramcheck_rcheck::model::Proposition::{self, Observed, State};
 use paramcheck_rcheck::model::{Comparison, Formula, MessageAtom, Observation, StateAtom, Term};
+use paramcheck_temporal::formula::{Modality, Unary};
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashSet;
 
@@ -24,8 +26,7 @@ pub(super) fn parts(formula: &Formula, observations: &[Observation], classes: &C
     for formula in conjuncts(formula) {
         let mut renamer =
             Renamer { classes, observations, met: Vec::new(), named: Vec::new(), names_all: false };
-        let mut shape = formula.clone();
-        renamer.formula(&mut shape);
+        let shape = formula.map(|atom| renamer.proposition(atom.clone()));
         if renamer.names_all {
             parts.push(Part { formula, named: classes.members.concat() });
         } else if shapes.insert(format!("{shape:?} {:?}", renamer.met)) {
@@ -40,15 +41,16 @@ pub(super) fn parts(formula: &Formula, observations: &[Observation], classes: &C
 fn conjuncts(formula: &Formula) -> Vec<Formula> {
     let inside = |inner: &Formula| conjuncts(inner).into_iter().map(Box::new);
     match formula {
-        Formula::All(all) => all.iter().flat_map(conjuncts).collect(),
-        Formula::State(Term::All(all)) => {
-            all.iter().flat_map(|one| conjuncts(&Formula::State(one.clone()))).collect()
+        Formula::And(all) => all.iter().flat_map(conjuncts).collect(),
+        Formula::Atom(State(Term::All(all))) => {
+            all.iter().flat_map(|one| conjuncts(&Formula::Atom(State(one.clone())))).collect()
         }
-        Formula::Globally(inner) => inside(inner).map(Formula::Globally).collect(),
-        Formula::Next(inner) => inside(inner).map(Formula::Next).collect(),
-        Formula::Observed { is_diamond: false, observation, body } => inside(body)
-            .map(|body| Formula::Observed { is_diamond: false, observation: *observation, body })
-            .collect(),
+        Formula::Unary(operator @ (Unary::Globally | Unary::Next), inner) => {
+            inside(inner).map(|inner| Formula::Unary(*operator, inner)).collect()
+        }
+        Formula::Observation(Modality::Box, observed, body) => {
+            inside(body).map(|body| Formula::Observation(Modality::Box, observed.clone(), body)).collect()
+        }
         other => vec![other.clone()],
     }
 }
@@ -77,29 +79,17 @@ impl Renamer<'_> {
         class[earlier.filter(|one| has(class, **one)).count()]
     }
 
-    fn formula(&mut self, formula: &mut Formula) {
-        match formula {
-            Formula::State(term) => self.condition(term),
-            Formula::All(all) | Formula::Any(all) => all.iter_mut().for_each(|one| self.formula(one)),
-            Formula::Not(inner)
-            | Formula::Next(inner)
-            | Formula::Finally(inner)
-            | Formula::Globally(inner) => self.formula(inner),
-            Formula::Iff(left, right)
-            | Formula::Until(left, right)
-            | Formula::Release(left, right)
-            | Formula::WeakUntil(left, right) => {
-                self.formula(left);
-                self.formula(right);
-            }
-            Formula::Observed { observation, body, .. } => {
-                let mut renamed = self.observations[*observation].clone();
+    fn proposition(&mut self, mut atom: Proposition) -> Proposition {
+        match &mut atom {
+            State(term) => self.condition(term),
+            Observed(at) => {
+                let mut renamed = self.observations[*at].clone();
                 self.observation(&mut renamed);
-                *observation = self.met.len();
+                *at = self.met.len();
                 self.met.push(renamed);
-                self.formula(body);
             }
         }
+        atom
     }
 
     fn condition(&mut self, term: &mut Term<StateAtom>) {
@@ -107,7 +97,9 @@ impl Renamer<'_> {
         {
             *id = Idx::new(self.instance(id.index()));
         }
-        term.operands_mut().into_iter().for_each(|operand| self.condition(operand));
+        for operand in term.operands_mut() {
+            self.condition(operand);
+        }
     }
 
     fn observation(&mut self, observation: &mut Observation) {
@@ -116,7 +108,9 @@ impl Renamer<'_> {
             Observation::Atom(term) => self.of_message(term),
             Observation::Not(inner) | Observation::Addressed { body: inner, .. } => self.observation(inner),
             Observation::All(all) | Observation::Any(all) => {
-                all.iter_mut().for_each(|one| self.observation(one))
+                for one in all {
+                    self.observation(one);
+                }
             }
             Observation::Iff(left, right) => {
                 self.observation(left);
@@ -136,7 +130,9 @@ impl Renamer<'_> {
             return;
         }
         self.names_all |= matches!(term, Term::Atom(atom) if is_role(*atom));
-        term.operands_mut().into_iter().for_each(|operand| self.of_message(operand));
+        for operand in term.operands_mut() {
+            self.of_message(operand);
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! When a step would leave a range: an error of the model, behind which NuSMV has no next state.
 
-use paramcheck_rcheck::model::{Atom, Command, Expr, InstanceId, Term, Type};
+use paramcheck_rcheck::model::{Command, Expr, InstanceId, Term, Type};
 
 use super::terms::{all, within};
 use super::{View, Writer};
@@ -12,15 +12,10 @@ impl Writer<'_> {
         for ((id, position), command, channel, to) in self.sends() {
             let send = self.names.of_command(id, position, "send");
             let can = self.names.of_command(id, position, "can");
-            let on = self.channel(id, channel);
+            let on = self.number(View::of(id), channel);
             faults.extend(self.data(&send, id, command));
             faults.extend(self.updates(&can, id, command, View::of(id)));
-            let mut mentioned = Vec::new();
-            to.atoms(&mut |atom| {
-                if let Atom::Property(property) = atom {
-                    mentioned.push(property);
-                }
-            });
+            let mentioned = to.properties();
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let is_connected = self.names.of_pair(id, position, other, "connected");
                 for property in &mentioned {

@@ -29,9 +29,10 @@ impl<'a> Observed<'a> {
     pub(super) fn new(writer: &'a Writer<'a>, specs: &'a [(usize, &'a Spec)]) -> Result<Self, NotWritten> {
         for observation in specs.iter().flat_map(|(_, spec)| &spec.observations) {
             check(observation)?;
-            // Whatever the send guard mentions, these are at most as many.
+            // Whatever the send guard mentions, these are at most as many. It mentions no `int`.
             if mentions(observation) {
-                let bounds = writer.system.properties.iter().map(|declared| writer.bounds(declared.ty));
+                let bounds =
+                    writer.system.properties.iter().filter_map(|declared| writer.system.bounds(declared.ty));
                 let sizes = bounds.map(|(low, high)| low.abs_diff(high).saturating_add(1));
                 if sizes.fold(1_u64, u64::saturating_mul) > MAX_CASES {
                     return Err(NotWritten::Cases);
@@ -141,20 +142,10 @@ impl<'a> Observed<'a> {
     fn addressed(&self, message: Message<'_>, is_universal: bool, body: &Observation) -> String {
         let Some((to, _)) = message.on else { return self.holds(message, body) };
         let properties = &self.writer.system.properties;
-        let mut mentioned = vec![false; properties.len()];
-        to.atoms(&mut |atom| {
-            if let Atom::Property(id) = atom {
-                mentioned[id] = true;
-            }
-        });
-        body.atoms(&mut |atom| {
-            if let MessageAtom::Property(id) = atom {
-                mentioned[id] = true;
-            }
-        });
-        let values = properties.iter().zip(mentioned).map(|(declared, is_mentioned)| {
-            let (low, high) = self.writer.bounds(declared.ty);
-            if is_mentioned { (low..=high).map(Some).collect() } else { vec![None] }
+        let mentioned = [to.properties(), body.properties()].concat();
+        let values = properties.iter().enumerate().map(|(id, declared)| {
+            let bounds = mentioned.contains(&id).then(|| self.writer.bounds(declared.ty));
+            bounds.map_or(vec![None], |(low, high)| (low..=high).map(Some).collect())
         });
         let case = |values: Vec<Option<i64>>| {
             let to = self.send_guard(message, to, &values);

@@ -5,7 +5,9 @@
 //! step; that of a send or a SUPPLY is `X` of its bit. A stutter clears all bits. A label that means *enabled*
 //! needs no bit.
 
+use paramcheck_rcheck::model::Proposition::{Observed, State};
 use paramcheck_rcheck::model::{Formula, InstanceId, Moment, StateAtom, Term};
+use paramcheck_temporal::formula::{Binary, Modality};
 
 use super::names::Names;
 use super::terms::{FALSE, TRUE, Terms, joined};
@@ -25,24 +27,23 @@ impl Specs<'_> {
         let parts =
             |parts: &[Formula], sign, none| joined(&parts.iter().map(part).collect::<Vec<_>>(), sign, none);
         match formula {
-            Formula::State(term) => self.state(term),
+            Formula::Atom(State(term)) => self.state(term),
             Formula::Not(inner) => format!("!{}", part(inner)),
-            Formula::All(all) => parts(all, " & ", TRUE),
-            Formula::Any(all) => parts(all, " | ", FALSE),
+            Formula::And(all) => parts(all, " & ", TRUE),
+            Formula::Or(all) => parts(all, " | ", FALSE),
             Formula::Iff(left, right) => format!("({} <-> {})", part(left), part(right)),
-            Formula::Next(inner) => format!("(X {})", part(inner)),
-            Formula::Finally(inner) => format!("(F {})", part(inner)),
-            Formula::Globally(inner) => format!("(G {})", part(inner)),
-            Formula::Until(left, right) => format!("({} U {})", part(left), part(right)),
-            Formula::Release(left, right) => format!("({} V {})", part(left), part(right)),
-            Formula::WeakUntil(left, right) => {
+            Formula::Unary(operator, inner) => format!("({} {})", operator.spelling(), part(inner)),
+            Formula::Binary(Binary::Until, left, right) => format!("({} U {})", part(left), part(right)),
+            Formula::Binary(Binary::Release, left, right) => format!("({} V {})", part(left), part(right)),
+            Formula::Binary(Binary::WeakUntil, left, right) => {
                 let (left, right) = (part(left), part(right));
                 format!("(({left} U {right}) | (G {left}))")
             }
-            Formula::Observed { is_diamond, observation, body } => {
-                let sign = if *is_diamond { "&" } else { "->" };
+            Formula::Observation(modality, Observed(observation), body) => {
+                let sign = if *modality == Modality::Diamond { "&" } else { "->" };
                 format!("(X ({} {sign} {}))", self.names.observation(spec, *observation), part(body))
             }
+            _ => unreachable!("R-CHECK has no other formulas"),
         }
     }
 

@@ -16,7 +16,7 @@ impl Writer<'_> {
             let name = |what: &str| self.names.of_command(id, position, what);
             let mut define = |name: &str, value: &str| *text += &format!("DEFINE {name} := {value};\n");
             let (send, is_possible) = (name("send"), name("can"));
-            let on = self.channel(id, channel);
+            let on = self.number(View::of(id), channel);
             define(&send, &all(&[self.at(id, command), self.admits(View::of(id), command)]));
             let mut free = vec![send.clone()];
             for other in self.instances().into_iter().filter(|other| *other != id) {
@@ -157,7 +157,7 @@ impl Writer<'_> {
     pub(super) fn steps(&self, observed: &Observed<'_>, text: &mut String) {
         let mut steps: Vec<Vec<String>> = Vec::new();
         for ((id, position), command, channel, to) in self.sends() {
-            let on = self.channel(id, channel);
+            let on = self.number(View::of(id), channel);
             let mut parts = vec![self.names.of_command(id, position, "can")];
             parts.push(self.executes((id, position), command, View::of(id)));
             for other in self.instances().into_iter().filter(|other| *other != id) {

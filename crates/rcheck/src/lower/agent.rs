@@ -6,12 +6,12 @@ use super::Context;
 use super::automaton::{self, Edge};
 use super::names::{Global, Names};
 use super::scope::{Messages, ModelScope, constant};
-use super::value::{Maker, Scope, Value};
+use super::value::{Lowering, Scope, Value};
 use crate::ast::{self, Assignment, Expr, PartKind};
 use crate::model::{Action, Agent, AgentId, Atom, Command, Instance, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
-use paramcheck_text::index::Idx;
+
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -31,7 +31,7 @@ pub(super) fn guards(context: &mut Context<'_>, names: &Names<'_>, system: &Syst
         let parameters = guard.tree.parameters.iter().zip(&guard.types);
         let parameters = parameters.map(|(one, ty)| (one.name.text.as_str(), constant(0, *ty))).collect();
         context.guards.push(position);
-        Maker { names, system, scope: &scope }.body(context, &guard.tree.body, &parameters);
+        Lowering { names, system, scope: &scope }.body(context, &guard.tree.body, &parameters);
         context.guards.pop();
     }
 }
@@ -39,21 +39,18 @@ pub(super) fn guards(context: &mut Context<'_>, names: &Names<'_>, system: &Syst
 /// Fills in the agents.
 pub(super) fn agents(context: &mut Context<'_>, names: &Names<'_>, system: &mut System) {
     for (id, agent) in names.agents.enumerate() {
-        let made = AgentMaker { names, system, id }.agent(context, agent.tree);
-        if let Some(place) = system.agents.iter_mut().nth(id.index()) {
-            *place = made;
-        }
+        system.agents[id] = AgentLowering { names, system, id }.agent(context, agent.tree);
     }
 }
 
 /// Makes one agent.
-struct AgentMaker<'a, 'f> {
+struct AgentLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
     id: AgentId,
 }
 
-impl AgentMaker<'_, '_> {
+impl AgentLowering<'_, '_> {
     fn scope(&self, place: &'static str) -> ModelScope<'_, '_> {
         ModelScope {
             names: self.names,
@@ -99,8 +96,8 @@ impl AgentMaker<'_, '_> {
 
     /// The value of an expression. One that is wrong is reported, and the system not used.
     fn of(&self, context: &mut Context<'_>, scope: &ModelScope<'_, '_>, expr: &Expr, ty: Type) -> Term<Atom> {
-        let maker = Maker { names: self.names, system: self.system, scope };
-        maker.of(context, expr, ty).unwrap_or(Term::Constant(1))
+        let lowering = Lowering { names: self.names, system: self.system, scope };
+        lowering.of(context, expr, ty).unwrap_or(Term::Constant(1))
     }
 
     fn relabel(&self, context: &mut Context<'_>, agent: &mut Agent, all: &[(Ident, Expr)]) {
@@ -116,15 +113,11 @@ impl AgentMaker<'_, '_> {
                 });
                 continue;
             };
-            let Some(ty) = self.system.properties.get(id).map(|one| one.ty) else { continue };
-            let value = self.of(context, &self.scope("`relabel`"), value, ty);
-            let (Some(place), Some(relabel)) = (places.get_mut(id), agent.relabels.get_mut(id)) else {
-                continue;
-            };
-            if let Some(first) = place.replace(name.span) {
+            let ty = self.system.properties[id].ty;
+            agent.relabels[id] = Some(self.of(context, &self.scope("`relabel`"), value, ty));
+            if let Some(first) = places[id].replace(name.span) {
                 context.report(assigned_twice(name, "relabelled", first));
             }
-            *relabel = Some(value);
         }
     }
 
@@ -134,17 +127,14 @@ impl AgentMaker<'_, '_> {
         let sent: FxHashSet<usize> = data.iter().map(|(id, _)| *id).collect();
         let action = self.action(context, &command.action, &sent);
         let hears = !matches!(command.action, ast::Action::Send(..));
-        let messages = if hears { Messages::All } else { Messages::None };
-        let guard = match hears {
-            true => "this condition",
-            false => "the condition of a sending command",
+        let (messages, guard, update) = match hears {
+            true => (Messages::All, "this condition", "an assignment"),
+            false => {
+                (Messages::None, "the condition of a sending command", "an assignment of a sending command")
+            }
         };
         let scope = ModelScope { messages, ..self.scope(guard) };
         let guard = self.condition(context, &scope, &command.guard);
-        let update = match hears {
-            true => "an assignment",
-            false => "an assignment of a sending command",
-        };
         let scope = ModelScope { messages, ..self.scope(update) };
         let update = self.update(context, &scope, &command.update);
         Command {
@@ -175,8 +165,8 @@ impl AgentMaker<'_, '_> {
             ast::Action::Receive(channel) => Action::Receive { channel: self.channel(context, channel) },
             ast::Action::Get(whom) => {
                 let scope = ModelScope { has_properties: true, ..self.scope("`GET@`") };
-                let maker = Maker { names: self.names, system: self.system, scope: &scope };
-                match maker.any(context, whom) {
+                let lowering = Lowering { names: self.names, system: self.system, scope: &scope };
+                match lowering.any(context, whom) {
                     Some(Value { term, ty: Type::Location, .. }) => Action::GetFrom(term),
                     Some(Value { term, ty: Type::Bool, .. }) => Action::GetBy(term),
                     Some(_) => {
@@ -305,9 +295,9 @@ pub(super) fn instances(context: &mut Context<'_>, names: &Names<'_>, system: &m
     }
     let mut inits = Vec::new();
     for (tree, instance) in names.instances.iter().zip(system.instances.iter()) {
-        let maker = AgentMaker { names, system, id: instance.agent };
-        let scope = maker.scope("the condition of an instance");
-        inits.push(maker.condition(context, &scope, &tree.init));
+        let lowering = AgentLowering { names, system, id: instance.agent };
+        let scope = lowering.scope("the condition of an instance");
+        inits.push(lowering.condition(context, &scope, &tree.init));
     }
     for (instance, init) in system.instances.iter_mut().zip(inits) {
         instance.init = init;

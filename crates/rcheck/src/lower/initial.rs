@@ -8,7 +8,7 @@ use super::Context;
 use super::names::Names;
 use crate::ast::PartKind;
 use crate::model::{Arithmetic, Atom, Comparison, Expr, InstanceId, System, Term, Type};
-use crate::semantics::initial::{Initial, initial_values};
+use crate::semantics::initial::{Quota, initial_values};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 
@@ -81,8 +81,8 @@ fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: 
 /// Warns if an instance has no initial state.
 fn satisfiable(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     for (id, tree) in system.instances.indices().zip(&names.instances) {
-        if let Initial::Values(found) = initial_values(system, id, 1, MAX_TRIED)
-            && found.is_empty()
+        if initial_values(system, id, Quota { wanted: 1, tries: MAX_TRIED })
+            .is_ok_and(|found| found.is_empty())
         {
             let message = format!("`{}` has no initial state, so the system has no run", tree.name.text);
             let label = "nothing satisfies this and the `init` of its agent";

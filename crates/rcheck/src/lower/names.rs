@@ -74,6 +74,25 @@ impl<'f> Names<'f> {
         self.globals.get(name).map(|(global, _)| *global)
     }
 
+    /// The property variable with this name. Another name is reported.
+    pub(super) fn property(
+        &self,
+        context: &mut Context<'_>,
+        system: &System,
+        name: &str,
+        span: Span,
+    ) -> Option<usize> {
+        if let Some(Global::Property(id)) = self.global(name) {
+            return Some(id);
+        }
+        let near = nearest(name, system.properties.iter().map(|one| one.name.as_str()));
+        let message = format!("there is no property variable `{name}`");
+        let help = near.map(|near| format!("did you mean `@{near}`?"));
+        context
+            .report(Diagnostic { help, ..Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown") });
+        None
+    }
+
     /// The agent with this name. Another is reported.
     pub(super) fn agent(&self, context: &mut Context<'_>, name: &Ident) -> Option<AgentId> {
         if let Some(Global::Agent(id)) = self.global(&name.text) {
@@ -103,7 +122,7 @@ fn declare<'f>(
     global: Global,
 ) -> bool {
     if let Some((first, span)) = globals.get(name.text.as_str()) {
-        context.report(taken(name, "it is", first.what(), *span));
+        context.report(taken(name, first.what(), *span));
         return false;
     }
     globals.insert(&name.text, (global, name.span));
@@ -111,8 +130,8 @@ fn declare<'f>(
 }
 
 /// A name that is taken.
-pub(super) fn taken(name: &Ident, is: &str, what: &str, first: Span) -> Diagnostic {
-    let message = format!("the name `{}` is taken: {is} {what}", name.text);
+pub(super) fn taken(name: &Ident, what: &str, first: Span) -> Diagnostic {
+    let message = format!("the name `{}` is taken: it is {what}", name.text);
     Diagnostic::new(&codes::DUPLICATE, message, name.span, "again").label(first, "here it is first")
 }
 
@@ -131,21 +150,15 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
     for item in &file.items {
         match &item.kind {
             ItemKind::Channels(_) | ItemKind::Enum(..) | ItemKind::System(_) | ItemKind::Spec(_) => {}
-            ItemKind::Messages(all) => {
+            ItemKind::Messages(all) | ItemKind::Properties(all) => {
+                let (variables, global): (_, fn(usize) -> Global) = match item.kind {
+                    ItemKind::Messages(_) => (&mut system.messages, Global::Message),
+                    _ => (&mut system.properties, Global::Property),
+                };
                 for one in all {
                     let Some(ty) = types.of(context, one) else { continue };
-                    let global = Global::Message(system.messages.len());
-                    if declare(context, &mut names.globals, &one.name, global) {
-                        system.messages.push(Variable { name: one.name.text.clone(), ty });
-                    }
-                }
-            }
-            ItemKind::Properties(all) => {
-                for one in all {
-                    let Some(ty) = types.of(context, one) else { continue };
-                    let global = Global::Property(system.properties.len());
-                    if declare(context, &mut names.globals, &one.name, global) {
-                        system.properties.push(Variable { name: one.name.text.clone(), ty });
+                    if declare(context, &mut names.globals, &one.name, global(variables.len())) {
+                        variables.push(Variable { name: one.name.text.clone(), ty });
                     }
                 }
             }
@@ -169,16 +182,14 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
     }
     instances(context, file, &mut names);
     parameters(context, file, &names);
-    let mut variables: Vec<Vec<Variable>> = Vec::new();
+
     let Names { agents, globals, .. } = &mut names;
     for agent in agents.iter_mut() {
-        variables.push(locals(context, &types, globals, agent));
+        let locals = locals(context, &types, globals, agent);
+        system.agents.push(model::Agent::idle(agent.tree.name.text.clone(), locals));
         labels(context, globals, agent);
     }
     bound_variables(context, file, &names);
-    for (agent, locals) in names.agents.iter().zip(variables.iter()) {
-        system.agents.push(model::Agent::idle(agent.tree.name.text.clone(), locals.clone()));
-    }
     (system, names)
 }
 
@@ -337,9 +348,9 @@ fn parameters(context: &mut Context<'_>, file: &File, names: &Names<'_>) {
             let hides =
                 |global: Global| matches!(global, Global::Channel(_)) && file.syntax == Syntax::Article;
             if let Some(first) = seen.insert(&name.text, name.span) {
-                context.report(taken(name, "it is", "a parameter", first));
+                context.report(taken(name, "a parameter", first));
             } else if let Some((global, span)) = global.filter(|(global, _)| !hides(*global)) {
-                context.report(taken(name, "it is", global.what(), *span));
+                context.report(taken(name, global.what(), *span));
             }
         }
     }
@@ -356,9 +367,9 @@ fn locals<'f>(
         let name = &declaration.name;
         let ty = types.of(context, declaration);
         if let Some((global, span)) = globals.get(name.text.as_str()) {
-            context.report(taken(name, "it is", global.what(), *span));
+            context.report(taken(name, global.what(), *span));
         } else if let Some(first) = agent.locals.get(name.text.as_str()) {
-            context.report(taken(name, "it is", "a local variable", agent.places[*first]));
+            context.report(taken(name, "a local variable", agent.places[*first]));
         } else if let Some(ty) = ty {
             agent.locals.insert(&name.text, variables.len());
             agent.places.push(name.span);
@@ -376,11 +387,11 @@ fn labels<'f>(
     for label in agent.tree.commands().into_iter().filter_map(|(_, command)| command.label.as_ref()) {
         let local = agent.locals.get(label.text.as_str()).and_then(|local| agent.places.get(*local));
         if let Some((global, span)) = globals.get(label.text.as_str()) {
-            context.report(taken(label, "it is", global.what(), *span));
+            context.report(taken(label, global.what(), *span));
         } else if let Some(span) = local {
-            context.report(taken(label, "it is", "a local variable", *span));
+            context.report(taken(label, "a local variable", *span));
         } else if let Some(span) = agent.labels.get(label.text.as_str()) {
-            context.report(taken(label, "it is", "a label", *span));
+            context.report(taken(label, "a label", *span));
         } else {
             agent.labels.insert(&label.text, label.span);
         }
@@ -404,9 +415,9 @@ fn bound_in<'f>(
 ) {
     if let ast::ExprKind::Quantified { variable, .. } = &expr.kind {
         if let Some((global, span)) = names.globals.get(variable.text.as_str()) {
-            context.report(taken(variable, "it is", global.what(), *span));
+            context.report(taken(variable, global.what(), *span));
         } else if let Some(outer) = around.iter().find(|outer| outer.text == variable.text) {
-            context.report(taken(variable, "it is", "the variable of a quantifier around this", outer.span));
+            context.report(taken(variable, "the variable of a quantifier around this", outer.span));
         }
         around.push(variable);
     }

@@ -4,13 +4,13 @@ use super::Context;
 use super::names::{Global, Names};
 use super::scope::constant;
 use super::spec::{Bound, Who, constant_of, identity, no_value, who};
-use super::value::{Maker, Scope, Value};
+use super::value::{Lowering, Scope, Value};
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
-use crate::model::{Action, Atom, MessageAtom, Observation, System, Type};
+use crate::model::{Action, MessageAtom, Observation, System, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
-use paramcheck_text::nearest::nearest;
+
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
@@ -22,16 +22,16 @@ pub(super) fn make(
     bound: &Bound,
     expr: &Expr,
 ) -> Option<Observation> {
-    ObservationMaker { names, system, bound }.observation(context, expr, false)
+    ObservationLowering { names, system, bound }.observation(context, expr, false)
 }
 
-struct ObservationMaker<'a, 'f> {
+struct ObservationLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
     bound: &'a Bound,
 }
 
-impl ObservationMaker<'_, '_> {
+impl ObservationLowering<'_, '_> {
     /// The recursion is bounded by the height of trees.
     fn observation(&self, context: &mut Context<'_>, expr: &Expr, is_inside: bool) -> Option<Observation> {
         context.nodes += 1;
@@ -87,12 +87,10 @@ impl ObservationMaker<'_, '_> {
     }
 
     fn atom(&self, context: &mut Context<'_>, expr: &Expr, is_inside: bool) -> Option<Observation> {
-        let maker = Maker { names: self.names, system: self.system, scope: self };
-        let term = maker.condition(context, expr)?;
-        let mut has_properties = false;
-        term.atoms(&mut |atom| has_properties |= matches!(atom, MessageAtom::Property(_)));
+        let lowering = Lowering { names: self.names, system: self.system, scope: self };
+        let term = lowering.condition(context, expr)?;
         let atom = Observation::Atom(term);
-        if !has_properties || is_inside {
+        if is_inside || atom.properties().is_empty() {
             return Some(atom);
         }
         self.check_properties(context, &atom, expr.span)?;
@@ -102,19 +100,10 @@ impl ObservationMaker<'_, '_> {
     /// All values of the property variables are gone through that are mentioned here or in a send guard: they
     /// must be finitely many.
     fn check_properties(&self, context: &mut Context<'_>, body: &Observation, span: Span) -> Option<()> {
-        let mut mentioned = Vec::new();
-        body.atoms(&mut |atom| {
-            if let MessageAtom::Property(id) = atom {
-                mentioned.push(id);
-            }
-        });
+        let mut mentioned = body.properties();
         for command in self.system.agents.iter().flat_map(|agent| &agent.commands) {
             if let Action::Send { to, .. } = &command.action {
-                to.atoms(&mut |atom| {
-                    if let Atom::Property(id) = atom {
-                        mentioned.push(id);
-                    }
-                });
+                mentioned.extend(to.properties());
             }
         }
         let infinite = mentioned.iter().filter_map(|id| self.system.properties.get(*id));
@@ -128,7 +117,7 @@ impl ObservationMaker<'_, '_> {
     }
 }
 
-impl Scope for ObservationMaker<'_, '_> {
+impl Scope for ObservationLowering<'_, '_> {
     type Atom = MessageAtom;
 
     fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<MessageAtom>> {
@@ -163,17 +152,8 @@ impl Scope for ObservationMaker<'_, '_> {
     }
 
     fn property(&self, context: &mut Context<'_>, name: &str, span: Span) -> Option<Value<MessageAtom>> {
-        if let Some(Global::Property(id)) = self.names.global(name) {
-            return Some(Value::atom(MessageAtom::Property(id), self.system.properties.get(id)?.ty));
-        }
-        let message = format!("there is no property variable `{name}`");
-        let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown");
-        let near = nearest(name, self.system.properties.iter().map(|one| one.name.as_str()));
-        context.report(match near {
-            Some(near) => diagnostic.help(format!("did you mean `@{near}`?")),
-            None => diagnostic,
-        });
-        None
+        let id = self.names.property(context, self.system, name, span)?;
+        Some(Value::atom(MessageAtom::Property(id), self.system.properties[id].ty))
     }
 
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<MessageAtom>> {
@@ -195,9 +175,8 @@ impl Scope for ObservationMaker<'_, '_> {
             let identity = who.and_then(|who| identity(self.names, who, &field.text));
             return identity.or_else(|| self.place(context, of));
         }
-        let Value { ty, .. } = self.property(context, &field.text, of.span.to(field.span))?;
-        let Some(Global::Property(id)) = self.names.global(&field.text) else { return None };
-        Some(Value::atom(MessageAtom::SupplierProperty(id), ty))
+        let id = self.names.property(context, self.system, &field.text, of.span.to(field.span))?;
+        Some(Value::atom(MessageAtom::SupplierProperty(id), self.system.properties[id].ty))
     }
 
     fn place(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<MessageAtom>> {
@@ -217,22 +196,6 @@ impl Scope for ObservationMaker<'_, '_> {
                 Diagnostic::new(&codes::MISPLACED_OPERATOR, message, expr.span, "")
                     .help("an observation speaks of one message; put this behind it: `<<O>> φ`"),
             );
-        }
-    }
-}
-
-impl Observation {
-    /// Calls `visit` on every atom.
-    pub fn atoms(&self, visit: &mut impl FnMut(MessageAtom)) {
-        match self {
-            Observation::Truth(_) => {}
-            Observation::Not(inner) | Observation::Addressed { body: inner, .. } => inner.atoms(visit),
-            Observation::All(all) | Observation::Any(all) => all.iter().for_each(|one| one.atoms(visit)),
-            Observation::Iff(left, right) => {
-                left.atoms(visit);
-                right.atoms(visit);
-            }
-            Observation::Atom(term) => term.atoms(visit),
         }
     }
 }

@@ -62,7 +62,7 @@ impl Reader<'_> {
 
     /// `is_within` an expression without parentheses that has been looked at.
     fn expr(&mut self, expr: &Expr, is_within: bool) {
-        let is_chain = matches!(&expr.kind, ExprKind::Chain(_, rest) if !is_comparison(rest));
+        let is_chain = chain(expr).is_some();
         match self.syntax {
             Syntax::Today if is_chain && !is_within && differs(expr, self.text) => {
                 self.warn(expr);
@@ -113,6 +113,16 @@ impl Reader<'_> {
             );
         }
     }
+}
+
+/// The first operand and the rest of a chain that is no comparison.
+fn chain(expr: &Expr) -> Option<(&Expr, &[(Operator, Expr)])> {
+    let ExprKind::Chain(first, rest) = &expr.kind else { return None };
+    (!is_comparison(rest)).then_some((first, rest))
+}
+
+fn leans_right(rest: &[(Operator, Expr)]) -> bool {
+    rest.len() > 1 && rest.iter().all(|(operator, _)| *operator == Operator::Implies)
 }
 
 fn is_comparison(rest: &[(Operator, Expr)]) -> bool {
@@ -196,24 +206,14 @@ fn written(expr: &Expr, text: &str) -> Option<[String; 2]> {
 }
 
 fn ours_written(expr: &Expr, shown: &impl Fn(&Expr) -> String) -> String {
-    let ExprKind::Chain(first, rest) = &expr.kind else { return shown(expr) };
-    if is_comparison(rest) {
-        return shown(expr);
-    }
-    let inner = |expr: &Expr| match &expr.kind {
-        ExprKind::Chain(_, rest) if !is_comparison(rest) => format!("({})", ours_written(expr, shown)),
-        _ => shown(expr),
-    };
-    let leans_right = rest.iter().all(|(operator, _)| *operator == Operator::Implies);
-    if leans_right && rest.len() > 1 {
-        let operands: Vec<String> =
-            std::iter::once(inner(first)).chain(rest.iter().map(|(_, one)| inner(one))).collect();
-        let mut operands = operands.into_iter().rev();
-        let last = operands.next().unwrap_or_default();
-        return operands.enumerate().fold(last, |right, (position, left)| match position {
-            0 => format!("{left} -> {right}"),
-            _ => format!("{left} -> ({right})"),
-        });
+    let Some((first, rest)) = chain(expr) else { return shown(expr) };
+    let inner =
+        |expr: &Expr| chain(expr).map_or_else(|| shown(expr), |_| format!("({})", ours_written(expr, shown)));
+    if leans_right(rest) {
+        let operands: Vec<String> = rest.iter().map(|(_, one)| inner(one)).collect();
+        let (nested, last) = operands.split_at(operands.len() - 1);
+        let right = nested.iter().rfold(last.concat(), |right, left| format!("({left} -> {right})"));
+        return format!("{} -> {right}", inner(first));
     }
     rest.iter().fold(inner(first), |left, (operator, operand)| {
         format!("{left} {} {}", operator.spelling(), inner(operand))
@@ -222,48 +222,28 @@ fn ours_written(expr: &Expr, shown: &impl Fn(&Expr) -> String) -> String {
 
 /// Operands and operators of logic, from left to right.
 fn flatten<'a>(expr: &'a Expr, operands: &mut Vec<&'a Expr>, operators: &mut Vec<Operator>) {
-    match &expr.kind {
-        ExprKind::Chain(first, rest) if !is_comparison(rest) => {
-            flatten(first, operands, operators);
-            for (operator, operand) in rest {
-                operators.push(*operator);
-                flatten(operand, operands, operators);
-            }
-        }
-        _ => operands.push(expr),
+    let Some((first, rest)) = chain(expr) else { return operands.push(expr) };
+    flatten(first, operands, operators);
+    for (operator, operand) in rest {
+        operators.push(*operator);
+        flatten(operand, operands, operators);
     }
 }
 
 /// Whether the tree leans to the left all the way.
 fn is_left_nested(expr: &Expr) -> bool {
-    let ExprKind::Chain(first, rest) = &expr.kind else { return true };
-    if is_comparison(rest) {
-        return true;
-    }
-    let is_chain = |expr: &Expr| matches!(&expr.kind, ExprKind::Chain(_, rest) if !is_comparison(rest));
-    let leans_right = rest.len() > 1 && rest.iter().all(|(operator, _)| *operator == Operator::Implies);
-    !leans_right && !rest.iter().any(|(_, operand)| is_chain(operand)) && is_left_nested(first)
+    let Some((first, rest)) = chain(expr) else { return true };
+    !leans_right(rest) && rest.iter().all(|(_, operand)| chain(operand).is_none()) && is_left_nested(first)
 }
 
 /// The truth of our reading, with truth values of the operands from left to right.
 fn ours(expr: &Expr, next: &mut impl Iterator<Item = bool>) -> bool {
-    match &expr.kind {
-        ExprKind::Chain(first, rest) if !is_comparison(rest) => {
-            let first = ours(first, next);
-            let values: Vec<bool> = rest.iter().map(|(_, operand)| ours(operand, next)).collect();
-            let all = || std::iter::once(first).chain(values.iter().copied());
-            match rest.first().map(|(operator, _)| *operator) {
-                Some(Operator::And) => all().all(|value| value),
-                Some(Operator::Or) => all().any(|value| value),
-                _ => {
-                    let last = values.last().copied().unwrap_or(true);
-                    let before = all().take(values.len()).collect::<Vec<_>>();
-                    before.into_iter().rev().fold(last, |right, left| !left || right)
-                }
-            }
-        }
-        _ => next.next().unwrap_or(true),
-    }
+    let Some((first, rest)) = chain(expr) else { return next.next().unwrap_or(true) };
+    let mut values = vec![ours(first, next)];
+    values.extend(rest.iter().map(|(_, operand)| ours(operand, next)));
+    // A chain has one operator, and all three may be grouped from the right.
+    let last = values[rest.len()];
+    values.iter().zip(rest).rfold(last, |right, (left, (operator, _))| apply(*operator, *left, right))
 }
 
 fn apply(operator: Operator, left: bool, right: bool) -> bool {

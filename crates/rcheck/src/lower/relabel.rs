@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use super::Context;
 use super::names::Names;
-use crate::model::{Action, AgentId, Atom, System};
+use crate::model::{Action, AgentId, System};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::source::Span;
@@ -20,8 +20,7 @@ pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &Syste
                 continue;
             };
             let is_get = matches!(command.action, Action::GetBy(_));
-            let mut mentioned = Vec::new();
-            condition.atoms(&mut |atom| mentioned.extend(property(atom)));
+            let mentioned = condition.properties();
             for (asked, count) in &counts {
                 let agent = &system.agents[*asked];
                 let supplies = agent.commands.iter().any(|one| matches!(one.action, Action::Supply { .. }));
@@ -36,13 +35,6 @@ pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &Syste
                 }
             }
         }
-    }
-}
-
-fn property(atom: Atom) -> Option<usize> {
-    match atom {
-        Atom::Property(id) => Some(id),
-        _ => None,
     }
 }
 

@@ -113,16 +113,7 @@ impl Scope for ModelScope<'_, '_> {
     }
 
     fn property(&self, context: &mut Context<'_>, name: &str, span: Span) -> Option<Value<Atom>> {
-        let Some(Global::Property(id)) = self.names.global(name) else {
-            let message = format!("there is no property variable `{name}`");
-            let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown");
-            let known = self.system.properties.iter().map(|one| one.name.as_str());
-            context.report(match nearest(name, known) {
-                Some(near) => diagnostic.help(format!("did you mean `@{near}`?")),
-                None => diagnostic,
-            });
-            return None;
-        };
+        let id = self.names.property(context, self.system, name, span)?;
         if !self.has_properties {
             self.misplaced(context, &format!("the property variable `{name}`"), span);
             return None;
@@ -135,7 +126,7 @@ impl Scope for ModelScope<'_, '_> {
             Word::Chan if self.has_channel => Some(Value::atom(Atom::Channel, Type::Channel)),
             Word::Myself if self.agent.is_some() => Some(Value::atom(Atom::Myself, Type::Location)),
             _ => {
-                let spelling = spelling(word, self.system);
+                let spelling = word.spelling(self.system.syntax);
                 self.misplaced(context, &format!("`{spelling}`"), span);
                 None
             }
@@ -156,18 +147,6 @@ impl Scope for ModelScope<'_, '_> {
     }
 }
 
-/// How a word is written.
-pub(super) fn spelling(word: Word, system: &System) -> &'static str {
-    match word {
-        Word::Chan if system.syntax == crate::vocabulary::Syntax::Article => "channel",
-        Word::Chan => "chan",
-        Word::Star => "*",
-        Word::Myself => "myself",
-        Word::Sender => "sender",
-        Word::Getter => "getter",
-    }
-}
-
 pub(super) fn constant<A>(position: usize, ty: Type) -> Value<A> {
-    Value::new(Term::Constant(i64::try_from(position).unwrap_or(i64::MAX)), ty)
+    Value::new(Term::Constant(position as i64), ty)
 }

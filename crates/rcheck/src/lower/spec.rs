@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 
 use super::names::{Global, Names};
-use super::scope::{constant, spelling};
-use super::value::{Maker, Scope, Value, type_name};
+use super::scope::constant;
+use super::value::{Lowering, Scope, Value, type_name};
 use super::{Context, MAX_NODES, misplaced, observation};
 use crate::ast::{self, Expr, ExprKind, File, ItemKind, Level, Operator, Temporal, Word};
+use crate::model::Proposition::{Observed, State};
 use crate::model::{AgentId, Formula, InstanceId, Moment, Observation, Spec, StateAtom, System, Term, Type};
+use paramcheck_temporal::formula::{Binary, Modality};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
@@ -31,18 +33,23 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
     let mut specs = Vec::new();
     for item in &file.items {
         let ItemKind::Spec(expr) = &item.kind else { continue };
-        let mut maker =
-            SpecMaker { names, system, bound: Vec::new(), observations: Vec::new(), fields: BTreeMap::new() };
-        let formula = maker.formula(context, expr);
+        let mut lowering = SpecLowering {
+            names,
+            system,
+            bound: Vec::new(),
+            observations: Vec::new(),
+            fields: BTreeMap::new(),
+        };
+        let formula = lowering.formula(context, expr);
         let text = super::precedence::check(expr, context.text, &mut context.diagnostics);
-        let (number, observations) = (specs.len() + 1, maker.observations);
+        let (number, observations) = (specs.len() + 1, lowering.observations);
         specs.extend(formula.map(|formula| Spec { number, text, span: expr.span, formula, observations }));
     }
     system.specs = specs;
 }
 
 /// Makes one property.
-struct SpecMaker<'a, 'f> {
+struct SpecLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
     bound: Bound,
@@ -51,7 +58,7 @@ struct SpecMaker<'a, 'f> {
     fields: BTreeMap<(Span, String), (Type, AgentId)>,
 }
 
-impl SpecMaker<'_, '_> {
+impl SpecLowering<'_, '_> {
     /// The recursion is bounded by the height of trees.
     fn formula(&mut self, context: &mut Context<'_>, expr: &Expr) -> Option<Formula> {
         context.nodes += 1;
@@ -67,11 +74,11 @@ impl SpecMaker<'_, '_> {
             ExprKind::Parenthesised(inner) => self.formula(context, inner),
             ExprKind::Not(inner) => Some(not(self.formula(context, inner)?)),
             ExprKind::Temporal(operator, inner) => {
-                let inner = Box::new(self.formula(context, inner)?);
+                let inner = self.formula(context, inner)?;
                 Some(match operator {
-                    Temporal::Next => Formula::Next(inner),
-                    Temporal::Finally => Formula::Finally(inner),
-                    Temporal::Globally => Formula::Globally(inner),
+                    Temporal::Next => inner.next(),
+                    Temporal::Finally => inner.finally(),
+                    Temporal::Globally => inner.globally(),
                 })
             }
             ExprKind::Observed { is_diamond, observation, body } => {
@@ -83,7 +90,8 @@ impl SpecMaker<'_, '_> {
                     self.observations.push(made);
                     self.observations.len() - 1
                 });
-                Some(Formula::Observed { is_diamond: *is_diamond, observation, body: Box::new(body) })
+                let modality = if *is_diamond { Modality::Diamond } else { Modality::Box };
+                Some(Formula::Observation(modality, Observed(observation), Box::new(body)))
             }
             ExprKind::Quantified { is_universal, variable, kinds, body } => {
                 self.quantified(context, *is_universal, variable, kinds, body)
@@ -96,10 +104,10 @@ impl SpecMaker<'_, '_> {
     }
 
     fn state(&self, context: &mut Context<'_>, expr: &Expr) -> Option<Formula> {
-        let scope = StateScope { names: self.names, system: self.system, maker: self };
-        let maker = Maker { names: self.names, system: self.system, scope: &scope };
-        let value = maker.condition(context, expr)?;
-        Some(Formula::State(value))
+        let scope = StateScope { names: self.names, system: self.system, lowering: self };
+        let lowering = Lowering { names: self.names, system: self.system, scope: &scope };
+        let value = lowering.condition(context, expr)?;
+        Some(Formula::Atom(State(value)))
     }
 
     fn chain(
@@ -120,13 +128,16 @@ impl SpecMaker<'_, '_> {
                 let last = made.next_back()?;
                 made.rfold(last, |right, left| any(vec![not(left), right]))
             }
-            level => {
+            _ => {
                 let first = made.next()?;
-                rest.iter().zip(made).fold(first, |left, ((operator, _), right)| match (level, operator) {
-                    (Level::Until, Operator::Until) => Formula::Until(Box::new(left), Box::new(right)),
-                    (Level::Until, Operator::Release) => Formula::Release(Box::new(left), Box::new(right)),
-                    (Level::Until, _) => Formula::WeakUntil(Box::new(left), Box::new(right)),
-                    _ => iff(left, right),
+                rest.iter().zip(made).fold(first, |left, ((operator, _), right)| {
+                    let operator = match operator {
+                        Operator::Until => Binary::Until,
+                        Operator::Release => Binary::Release,
+                        Operator::WeakUntil => Binary::WeakUntil,
+                        _ => return iff(left, right),
+                    };
+                    Formula::Binary(operator, Box::new(left), Box::new(right))
                 })
             }
         })
@@ -211,7 +222,7 @@ impl SpecMaker<'_, '_> {
 
 fn not(formula: Formula) -> Formula {
     match formula {
-        Formula::State(term) => Formula::State(Term::Not(Box::new(term))),
+        Formula::Atom(State(term)) => Formula::Atom(State(Term::Not(Box::new(term)))),
         other => Formula::Not(Box::new(other)),
     }
 }
@@ -219,22 +230,22 @@ fn not(formula: Formula) -> Formula {
 /// Conjunction; of conditions on states alone, one such condition.
 fn all(made: Vec<Formula>) -> Formula {
     match states(&made) {
-        Some(terms) => Formula::State(Term::All(terms)),
-        None => Formula::All(made),
+        Some(terms) => Formula::Atom(State(Term::All(terms))),
+        None => Formula::And(made),
     }
 }
 
 fn any(made: Vec<Formula>) -> Formula {
     match states(&made) {
-        Some(terms) => Formula::State(Term::Any(terms)),
-        None => Formula::Any(made),
+        Some(terms) => Formula::Atom(State(Term::Any(terms))),
+        None => Formula::Or(made),
     }
 }
 
 fn iff(left: Formula, right: Formula) -> Formula {
     match (left, right) {
-        (Formula::State(left), Formula::State(right)) => {
-            Formula::State(Term::Iff(Box::new(left), Box::new(right)))
+        (Formula::Atom(State(left)), Formula::Atom(State(right))) => {
+            Formula::Atom(State(Term::Iff(Box::new(left), Box::new(right))))
         }
         (left, right) => Formula::Iff(Box::new(left), Box::new(right)),
     }
@@ -242,7 +253,7 @@ fn iff(left: Formula, right: Formula) -> Formula {
 
 fn states(made: &[Formula]) -> Option<Vec<Term<StateAtom>>> {
     let terms = made.iter().map(|one| match one {
-        Formula::State(term) => Some(term.clone()),
+        Formula::Atom(State(term)) => Some(term.clone()),
         _ => None,
     });
     terms.collect()
@@ -295,12 +306,12 @@ pub(super) fn constant_of<A>(global: Global) -> Option<Value<A>> {
 struct StateScope<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
-    maker: &'a SpecMaker<'a, 'f>,
+    lowering: &'a SpecLowering<'a, 'f>,
 }
 
 impl StateScope<'_, '_> {
     fn who(&self, context: &mut Context<'_>, of: &Ident) -> Option<Who> {
-        let found = who(self.names, self.system, &self.maker.bound, &of.text);
+        let found = who(self.names, self.system, &self.lowering.bound, &of.text);
         if found.is_none() {
             let message = format!("there is no instance `{}`", of.text);
             let known: Vec<&str> = self.names.instances.iter().map(|one| one.name.text.as_str()).collect();
@@ -320,7 +331,7 @@ impl Scope for StateScope<'_, '_> {
     type Atom = StateAtom;
 
     fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<StateAtom>> {
-        if let Some(Who { instance, .. }) = who(self.names, self.system, &self.maker.bound, name) {
+        if let Some(Who { instance, .. }) = who(self.names, self.system, &self.lowering.bound, name) {
             return Some(constant(instance.index(), Type::Location));
         }
         let global = self.names.global(name);
@@ -344,7 +355,7 @@ impl Scope for StateScope<'_, '_> {
     }
 
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<StateAtom>> {
-        let word = spelling(word, self.system);
+        let word = word.spelling(self.system.syntax);
         let message = format!("`{word}` has no value in a state");
         context.report(
             Diagnostic::new(&codes::MISPLACED_NAME, message, span, "").help(
@@ -388,7 +399,7 @@ impl Scope for StateScope<'_, '_> {
 
     fn place(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<StateAtom>> {
         let Who { agent, instance } = self.who(context, of)?;
-        let last = i64::try_from(self.system.agents[agent].locations).unwrap_or(i64::MAX) - 1;
+        let last = self.system.agents[agent].locations as i64 - 1;
         Some(Value::atom(StateAtom::Location(instance), Type::Range(0, last)))
     }
 

@@ -3,6 +3,7 @@
 use pretty_assertions::assert_eq;
 
 use crate::load;
+use crate::model::Proposition::State;
 use crate::model::{Formula, StateAtom, System, Term};
 use crate::parser::Options;
 use crate::semantics::check::{Answer, Fairness, check};
@@ -113,10 +114,10 @@ fn properties_are_checked_for_what_they_name() {
 fn quantifiers_are_expanded_in_the_order_of_the_system() {
     let made =
         system(&format!("{MODEL}SPEC forall k : A . k-x; SPEC exists k : A . forall j : A . k = j | F j-x"));
-    let Formula::State(Term::All(all)) = &made.specs[0].formula else { panic!("{:?}", made.specs[0]) };
+    let Formula::Atom(State(Term::All(all))) = &made.specs[0].formula else { panic!("{:?}", made.specs[0]) };
     let ids: Vec<_> = made.instances.indices().collect();
     assert_eq!(all[..], [0, 1].map(|at| Term::Atom(StateAtom::Local(ids[at], 0))));
-    let Formula::Any(any) = &made.specs[1].formula else { panic!("{:?}", made.specs[1]) };
+    let Formula::Or(any) = &made.specs[1].formula else { panic!("{:?}", made.specs[1]) };
     assert_eq!(any.len(), 2);
 }
 

@@ -64,13 +64,13 @@ pub(super) trait Scope {
 type Arguments<'f, A> = FxHashMap<&'f str, Value<A>>;
 
 /// Makes values in a scope.
-pub(super) struct Maker<'a, 'f, S: Scope> {
+pub(super) struct Lowering<'a, 'f, S: Scope> {
     pub(super) names: &'a Names<'f>,
     pub(super) system: &'a System,
     pub(super) scope: &'a S,
 }
 
-impl<'f, S: Scope> Maker<'_, 'f, S> {
+impl<'f, S: Scope> Lowering<'_, 'f, S> {
     /// The value of an expression, of whatever type.
     pub(super) fn any(&self, context: &mut Context<'_>, expr: &Expr) -> Option<Value<S::Atom>> {
         self.value(context, expr, None)
@@ -138,8 +138,8 @@ impl<'f, S: Scope> Maker<'_, 'f, S> {
             ExprKind::Qualified(of, field) => self.scope.qualified(context, of, field)?,
             ExprKind::Place(of) => self.scope.place(context, of)?,
             ExprKind::Call(guard, actual) => self.call(context, guard, actual, expr.span, arguments)?,
-            ExprKind::Not(inner) => self.negation(context, inner, arguments)?,
-            ExprKind::Negative(inner) => self.negative(context, inner, arguments)?,
+            ExprKind::Not(inner) => self.unary(context, Term::Not, Type::Bool, inner, arguments)?,
+            ExprKind::Negative(inner) => self.unary(context, Term::Negative, Type::Int, inner, arguments)?,
             ExprKind::Chain(first, rest) => self.chain(context, expr, first, rest, arguments)?,
             ExprKind::Parenthesised(inner) => self.value(context, inner, arguments)?,
             ExprKind::Temporal(..)
@@ -156,26 +156,18 @@ impl<'f, S: Scope> Maker<'_, 'f, S> {
         Some(value)
     }
 
-    fn negation(
+    /// An operator with one operand, which has the type of the result.
+    fn unary(
         &self,
         context: &mut Context<'_>,
+        operator: impl Fn(Box<Term<S::Atom>>) -> Term<S::Atom>,
+        ty: Type,
         inner: &Expr,
         arguments: Option<&Arguments<'_, S::Atom>>,
     ) -> Option<Value<S::Atom>> {
         let value = self.value(context, inner, arguments)?;
-        let Value { term, height, .. } = self.check(context, value, Type::Bool, inner.span)?;
-        Some(Value { term: Term::Not(Box::new(term)), ty: Type::Bool, height: height + 1 })
-    }
-
-    fn negative(
-        &self,
-        context: &mut Context<'_>,
-        inner: &Expr,
-        arguments: Option<&Arguments<'_, S::Atom>>,
-    ) -> Option<Value<S::Atom>> {
-        let value = self.value(context, inner, arguments)?;
-        let Value { term, height, .. } = self.check(context, value, Type::Int, inner.span)?;
-        Some(Value { term: Term::Negative(Box::new(term)), ty: Type::Int, height: height + 1 })
+        let Value { term, height, .. } = self.check(context, value, ty, inner.span)?;
+        Some(Value { term: operator(Box::new(term)), ty, height: height + 1 })
     }
 
     fn chain(

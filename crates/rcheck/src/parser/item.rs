@@ -52,12 +52,10 @@ fn enumeration(input: Input<'_>) -> ParseResult<'_, ItemKind> {
         input.report_other_syntax(enumeration.span, "`channels: a, b`");
     }
     let (rest, brace) = open(rest, Symbol::LeftBrace, "and the values of the enum")?;
-    let (rest, cases) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
+    let (mut rest, cases) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
     if rest.kind() == TokenKind::Name {
         rest.report_missing_comma("values are separated by commas");
-        let (rest, _) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
-        let (rest, ()) = rest.close(brace, Symbol::RightBrace)?;
-        return Ok((rest, ItemKind::Enum(enumeration, cases)));
+        (rest, _) = rest.list(Symbol::Comma, |input| name(input, "a value"))?;
     }
     let (rest, ()) = rest.close(brace, Symbol::RightBrace)?;
     Ok((rest, ItemKind::Enum(enumeration, cases)))

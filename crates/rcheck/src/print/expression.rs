@@ -2,7 +2,7 @@
 //! take what follows, or where standard LTL would read the text differently.
 
 use super::Printer;
-use crate::ast::{Expr, ExprKind, Level, Operator, Word};
+use crate::ast::{Expr, ExprKind, Level, Operator};
 use crate::vocabulary::Syntax;
 use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
@@ -65,7 +65,7 @@ impl Printer<'_> {
             ExprKind::Number(number) => vec![self.text(number.to_string(), start)],
             ExprKind::Name(name) => vec![self.text(name, start)],
             ExprKind::Property(name) => vec![self.text(format!("@{name}"), start)],
-            ExprKind::Word(word) => vec![self.text(self.word(*word), start)],
+            ExprKind::Word(word) => vec![self.text(word.spelling(self.syntax), start)],
             ExprKind::Qualified(of, field) => {
                 vec![self.name(of), self.behind("-", of.span.end), self.name(field)]
             }
@@ -108,17 +108,6 @@ impl Printer<'_> {
             (false, Syntax::Today) => "false",
             (true, Syntax::Article) => "TRUE",
             (false, Syntax::Article) => "FALSE",
-        }
-    }
-
-    fn word(self, word: Word) -> &'static str {
-        match word {
-            Word::Chan if self.is_article() => "channel",
-            Word::Chan => "chan",
-            Word::Star => "*",
-            Word::Myself => "myself",
-            Word::Sender => "sender",
-            Word::Getter => "getter",
         }
     }
 

@@ -5,10 +5,9 @@ use std::ops::Deref;
 
 use paramcheck_reference::graph::Graph;
 
-use super::evaluate::NoValue;
-use super::initial::{Unfit, initial_states};
+use super::initial::{NoStart, initial_states};
 use super::step::{Fault, Halt, MAX_FEW_VALUES, Message, State, steps_within};
-use crate::model::{InstanceId, System};
+use crate::model::System;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// All states, and the steps between them.
@@ -36,10 +35,8 @@ pub enum Incomplete {
     TooManyStates,
     /// A message could be received in too many ways.
     TooManySteps,
-    /// There are too many initial states, or values to try for them.
-    TooManyInitial,
-    /// A condition on initial states has no value.
-    NoValue(InstanceId, NoValue),
+    /// The initial states are not known.
+    Initial(NoStart),
     /// A limit of the run.
     Stopped(Stop),
 }
@@ -49,11 +46,7 @@ pub enum Incomplete {
 /// # Errors
 /// Why it could not be explored completely.
 pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Space, Incomplete> {
-    let initial = initial_states(system, budget).map_err(|why| match why {
-        Unfit::TooManyInitial => Incomplete::TooManyInitial,
-        Unfit::NoValue(id, why) => Incomplete::NoValue(id, why),
-        Unfit::Stopped(stop) => Incomplete::Stopped(stop),
-    })?;
+    let initial = initial_states(system, budget).map_err(Incomplete::Initial)?;
     if initial.len() > max_states {
         return Err(Incomplete::TooManyStates);
     }

@@ -17,7 +17,7 @@ const TRIES_PER_CHECK: usize = 1 << 10;
 
 /// The reason why the initial states of a system are not known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unfit {
+pub enum NoStart {
     /// There are too many, or too many values to try for them.
     TooManyInitial,
     /// A condition on them has no value.
@@ -26,24 +26,26 @@ pub enum Unfit {
     Stopped(Stop),
 }
 
-/// What is found.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Initial<T> {
-    /// All, or as many as were wanted.
-    Values(Vec<T>),
-    /// There is no saying: more would have to be tried than may be.
-    TooMany,
-    /// A condition has no value.
-    NoValue(InstanceId, NoValue),
+/// The limits of a search for initial values.
+#[derive(Clone, Copy, Debug)]
+pub struct Quota {
+    /// The search ends when it has found this many.
+    pub wanted: usize,
+    /// The maximum number of values that it tries.
+    pub tries: usize,
 }
 
-/// At most `wanted` of the initial values of the locals of an instance, for which at most `most` are tried.
-pub fn initial_values(system: &System, id: InstanceId, wanted: usize, most: usize) -> Initial<Vec<i64>> {
-    match search(system, id, &system.instances[id].bounds, (wanted, most), &Budget::unlimited()) {
-        Ok(values) => Initial::Values(values),
-        Err(Unfit::NoValue(id, why)) => Initial::NoValue(id, why),
-        Err(Unfit::TooManyInitial | Unfit::Stopped(_)) => Initial::TooMany,
-    }
+impl Quota {
+    /// All initial values, if [`MAX_INITIAL`] tries suffice.
+    pub const ALL: Quota = Quota { wanted: usize::MAX, tries: MAX_INITIAL };
+}
+
+/// The initial values of the locals of an instance.
+///
+/// # Errors
+/// More would have to be tried, or a condition has no value.
+pub fn initial_values(system: &System, id: InstanceId, quota: Quota) -> Result<Vec<Vec<i64>>, NoStart> {
+    search(system, id, &system.instances[id].bounds, quota, &Budget::unlimited())
 }
 
 /// Like [`initial_values`], but within `bounds` and `budget`.
@@ -51,37 +53,22 @@ fn search(
     system: &System,
     id: InstanceId,
     bounds: &[(i64, i64)],
-    (wanted, most): (usize, usize),
+    quota: Quota,
     budget: &Budget,
-) -> Result<Vec<Vec<i64>>, Unfit> {
+) -> Result<Vec<Vec<i64>>, NoStart> {
     let instance = &system.instances[id];
     let mut conjuncts = Vec::new();
     conjuncts_of(&system.agents[instance.agent].init, &mut conjuncts);
     conjuncts_of(&instance.init, &mut conjuncts);
-    // Per variable what can be looked at once it has a value; the last place is for what mentions none.
+    // Per variable what can be looked at once it has a value; the first place is for what mentions none.
     let mut ready: Vec<Vec<&Expr>> = vec![Vec::new(); instance.bounds.len() + 1];
     for conjunct in conjuncts {
-        let mut last = 0;
-        conjunct.atoms(&mut |atom| {
-            if let Atom::Local(local) = atom {
-                last = last.max(local + 1);
-            }
-        });
-        if let Some(place) = ready.get_mut(last) {
-            place.push(conjunct);
-        }
+        let mentioned =
+            conjunct.select(|atom| if let Atom::Local(local) = atom { Some(local + 1) } else { None });
+        ready[mentioned.into_iter().max().unwrap_or(0)].push(conjunct);
     }
-    let mut search = Search {
-        ready: &ready,
-        bounds,
-        id,
-        budget,
-        wanted,
-        most,
-        tried: 0,
-        values: Vec::new(),
-        found: Vec::new(),
-    };
+    let mut search =
+        Search { ready: &ready, bounds, id, budget, quota, tried: 0, values: Vec::new(), found: Vec::new() };
     search.run().map(|()| search.found)
 }
 
@@ -101,8 +88,7 @@ struct Search<'a> {
     bounds: &'a [(i64, i64)],
     id: InstanceId,
     budget: &'a Budget,
-    wanted: usize,
-    most: usize,
+    quota: Quota,
     tried: usize,
     values: Vec<i64>,
     found: Vec<Vec<i64>>,
@@ -110,7 +96,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// Finds all that are wanted. Without recursion: there may be very many variables.
-    fn run(&mut self) -> Result<(), Unfit> {
+    fn run(&mut self) -> Result<(), NoStart> {
         if !self.holds()? {
             return Ok(());
         }
@@ -120,7 +106,7 @@ impl Search<'_> {
                 Some((low, _)) => Some(*low),
                 None => {
                     self.found.push(self.values.clone());
-                    if self.found.len() >= self.wanted {
+                    if self.found.len() >= self.quota.wanted {
                         return Ok(());
                     }
                     None
@@ -139,11 +125,11 @@ impl Search<'_> {
                     continue;
                 }
                 self.tried += 1;
-                if self.tried > self.most {
-                    return Err(Unfit::TooManyInitial);
+                if self.tried > self.quota.tries {
+                    return Err(NoStart::TooManyInitial);
                 }
                 if self.tried.is_multiple_of(TRIES_PER_CHECK) {
-                    self.budget.check().map_err(Unfit::Stopped)?;
+                    self.budget.check().map_err(NoStart::Stopped)?;
                 }
                 self.values.push(value);
                 if self.holds()? {
@@ -156,7 +142,7 @@ impl Search<'_> {
     }
 
     /// Whether what can be looked at now holds.
-    fn holds(&self) -> Result<bool, Unfit> {
+    fn holds(&self) -> Result<bool, NoStart> {
         let Some(conjuncts) = self.ready.get(self.values.len()) else { return Ok(true) };
         for conjunct in conjuncts {
             let mut atom = |atom| match atom {
@@ -164,7 +150,7 @@ impl Search<'_> {
                 Atom::Myself => Ok(i64::from(self.id.number())),
                 Atom::Message(_) | Atom::Property(_) | Atom::Channel => Err(NoValue::Missing),
             };
-            if evaluate(conjunct, &mut atom).map_err(|why| Unfit::NoValue(self.id, why))? == 0 {
+            if evaluate(conjunct, &mut atom).map_err(|why| NoStart::NoValue(self.id, why))? == 0 {
                 return Ok(false);
             }
         }
@@ -183,7 +169,7 @@ pub fn is_initial(system: &System, state: &State) -> bool {
             .map(|(value, (low, high))| (*value.max(low), *value.min(high)))
             .collect();
         locals.len() == bounds.len()
-            && search(system, id, &only, (1, usize::MAX), &Budget::unlimited())
+            && search(system, id, &only, Quota { wanted: 1, tries: usize::MAX }, &Budget::unlimited())
                 .is_ok_and(|found| !found.is_empty())
     };
     state.locations == vec![0; count]
@@ -240,13 +226,13 @@ impl InitialStates {
 ///
 /// # Errors
 /// There are more than [`MAX_INITIAL`], a condition has no value, or the budget is exhausted.
-pub fn initial_states(system: &System, budget: &Budget) -> Result<InitialStates, Unfit> {
+pub fn initial_states(system: &System, budget: &Budget) -> Result<InitialStates, NoStart> {
     let mut states = InitialStates { values: IndexVec::new(), len: 1 };
     for (id, instance) in system.instances.enumerate() {
-        let values = search(system, id, &instance.bounds, (usize::MAX, MAX_INITIAL), budget)?;
+        let values = search(system, id, &instance.bounds, Quota::ALL, budget)?;
         states.len = states.len.saturating_mul(values.len());
         if states.len > MAX_INITIAL {
-            return Err(Unfit::TooManyInitial);
+            return Err(NoStart::TooManyInitial);
         }
         states.values.push(values);
     }

@@ -3,6 +3,7 @@
 use super::evaluate::{NoValue, evaluate};
 use super::step::{Message, State, property};
 use crate::model::{Action, Atom, Expr, MessageAtom, Observation, System, Term};
+use itertools::Itertools;
 use paramcheck_text::index::Idx;
 
 /// The most values of all property variables together that are gone through.
@@ -10,7 +11,7 @@ pub const MAX_ASSIGNMENTS: u64 = 1_000_000;
 
 /// What a message is held against: the system, and the state in which it is sent.
 #[derive(Clone, Copy)]
-pub struct Sight<'a> {
+pub struct Environment<'a> {
     /// The system.
     pub system: &'a System,
     /// The state.
@@ -19,7 +20,7 @@ pub struct Sight<'a> {
     pub message: &'a Message,
 }
 
-impl<'a> Sight<'a> {
+impl<'a> Environment<'a> {
     /// Whether the message satisfies the observation.
     ///
     /// # Errors
@@ -81,13 +82,8 @@ impl<'a> Sight<'a> {
             MessageAtom::Supplier => is_point_to_point.then_some(producer),
             MessageAtom::Getter => getter,
             MessageAtom::Producer => Some(producer),
-            MessageAtom::Initiator => {
-                if is_point_to_point {
-                    getter
-                } else {
-                    Some(producer)
-                }
-            }
+            MessageAtom::Initiator if is_point_to_point => getter,
+            MessageAtom::Initiator => Some(producer),
             MessageAtom::PointToPoint => Some(i64::from(is_point_to_point)),
             MessageAtom::Message(id) => message.data.get(id).copied().flatten(),
             MessageAtom::SupplierProperty(id) if is_point_to_point => return self.of_supplier(id),
@@ -123,52 +119,27 @@ impl<'a> Sight<'a> {
         }
         let Some(to) = self.send_guard() else { return Ok(is_universal) };
         // Those that nothing mentions may have any value: they are left out.
-        let mut mentioned = vec![false; count];
-        to.atoms(&mut |atom| {
-            if let Atom::Property(id) = atom {
-                mentioned[id] = true;
-            }
-        });
-        body.atoms(&mut |atom| {
-            if let MessageAtom::Property(id) = atom {
-                mentioned[id] = true;
-            }
-        });
-        let mut bounds = Vec::new();
-        let mut size: u64 = 1;
-        for (id, variable) in self.system.properties.iter().enumerate() {
-            if !mentioned[id] {
-                continue;
-            }
-            let (low, high) = self.system.bounds(variable.ty).ok_or(NoValue::TooMany)?;
+        let mentioned = [to.properties(), body.properties()].concat();
+        let (mut ranges, mut size) = (Vec::new(), 1_u64);
+        // The first variable varies fastest.
+        for id in (0..count).rev().filter(|id| mentioned.contains(id)) {
+            let (low, high) = self.system.bounds(self.system.properties[id].ty).ok_or(NoValue::TooMany)?;
             size = size.saturating_mul(low.abs_diff(high).saturating_add(1));
-            bounds.push((id, low, high));
+            ranges.push((low..=high).map(move |value| (id, value)));
         }
         if size > MAX_ASSIGNMENTS {
             return Err(NoValue::TooMany);
         }
-        let mut values: Vec<Option<i64>> = vec![None; count];
-        for (id, low, _) in &bounds {
-            values[*id] = Some(*low);
-        }
-        loop {
+        let mut values = vec![None; count];
+        for assignment in ranges.into_iter().multi_cartesian_product() {
+            for (id, value) in assignment {
+                values[id] = Some(value);
+            }
             if self.addresses(to, &values)? && self.holds(body, Some(&values))? != is_universal {
                 return Ok(!is_universal);
             }
-            // The next ones, as a number is counted up.
-            let mut goes_on = false;
-            for (id, low, high) in &bounds {
-                if let Some(value) = values[*id].filter(|value| value < high) {
-                    values[*id] = Some(value + 1);
-                    goes_on = true;
-                    break;
-                }
-                values[*id] = Some(*low);
-            }
-            if !goes_on {
-                return Ok(is_universal);
-            }
         }
+        Ok(is_universal)
     }
 
     fn send_guard(self) -> Option<&'a Expr> {

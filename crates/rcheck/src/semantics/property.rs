@@ -3,14 +3,14 @@
 //! A run that has ended repeats its last state forever, without a message.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
-use paramcheck_temporal::formula::{self as temporal, Atom, Binary, Modality};
+use paramcheck_temporal::formula::{self as temporal, Atom};
 use paramcheck_temporal::letter::Letter;
 use paramcheck_temporal::system::{End, Kind, Run};
 
 use super::evaluate::{NoValue, evaluate};
-use super::observe::Sight;
+use super::observe::Environment;
 use super::step::{Executed, Message, State, is_enabled, steps};
-use crate::model::{Comparison, Formula, Moment, Observation, Spec, StateAtom, System, Term};
+use crate::model::{Comparison, Moment, Observation, Proposition, Spec, StateAtom, System, Term};
 
 type Ltl = temporal::Formula<Atom>;
 
@@ -27,41 +27,18 @@ enum Meaning<'a> {
 /// A property of a system.
 pub(super) struct Property<'a> {
     system: &'a System,
-    spec: &'a Spec,
     meanings: Vec<Meaning<'a>>,
     pub(super) formula: Ltl,
 }
 
 impl<'a> Property<'a> {
     pub(super) fn new(system: &'a System, spec: &'a Spec) -> Self {
-        let mut property = Property { system, spec, meanings: Vec::new(), formula: Ltl::True };
-        property.formula = property.translate(&spec.formula);
+        let mut property = Property { system, meanings: Vec::new(), formula: Ltl::True };
+        property.formula = spec.formula.substitute(|atom| match atom {
+            Proposition::State(term) => property.condition(term),
+            Proposition::Observed(at) => Ltl::Atom(property.atom(Meaning::Observed(&spec.observations[*at]))),
+        });
         property
-    }
-
-    /// The recursion is bounded by the height of formulas.
-    fn translate(&mut self, formula: &'a Formula) -> Ltl {
-        let mut part = |part: &'a Formula| self.translate(part);
-        let mut binary =
-            |operator, left, right| Ltl::Binary(operator, Box::new(part(left)), Box::new(part(right)));
-        match formula {
-            Formula::State(term) => self.condition(term),
-            Formula::Not(inner) => part(inner).negated(),
-            Formula::All(all) => Ltl::And(all.iter().map(part).collect()),
-            Formula::Any(all) => Ltl::Or(all.iter().map(part).collect()),
-            Formula::Iff(left, right) => Ltl::Iff(Box::new(part(left)), Box::new(part(right))),
-            Formula::Next(inner) => part(inner).next(),
-            Formula::Finally(inner) => part(inner).finally(),
-            Formula::Globally(inner) => part(inner).globally(),
-            Formula::Until(left, right) => binary(Binary::Until, left, right),
-            Formula::Release(left, right) => binary(Binary::Release, left, right),
-            Formula::WeakUntil(left, right) => binary(Binary::WeakUntil, left, right),
-            Formula::Observed { is_diamond, observation, body } => {
-                let modality = if *is_diamond { Modality::Diamond } else { Modality::Box };
-                let atom = self.atom(Meaning::Observed(&self.spec.observations[*observation]));
-                Ltl::Observation(modality, atom, Box::new(self.translate(body)))
-            }
-        }
     }
 
     /// Takes a condition apart until each atom is about either a state or a step.
@@ -130,7 +107,7 @@ impl<'a> Property<'a> {
             Meaning::Label(command, _) => Ok(message.executes(command)),
             Meaning::Progress => Ok(true),
             Meaning::Observed(observation) => {
-                Sight { system: self.system, state, message }.satisfies(observation)
+                Environment { system: self.system, state, message }.satisfies(observation)
             }
         })
     }

@@ -6,6 +6,7 @@
 //! type of its variable is a [`Fault`]: an error of the model. With [`System::as_rcheck`] it disables its
 //! command instead.
 
+use itertools::Itertools;
 use paramcheck_text::source::Span;
 
 use super::evaluate::{NoValue, evaluate};
@@ -401,31 +402,15 @@ impl<'a> Now<'a> {
         if !offer.is_possible() {
             return Ok(());
         }
-        let ways =
-            offer.roles.iter().map(|(_, role)| if let Role::Receives(all) = role { all.len() } else { 1 });
-        if ways.fold(1, usize::saturating_mul) > MAX_STEPS.min(most.saturating_sub(steps.len())) {
+        let choices = offer.roles.iter().filter_map(|(id, role)| match role {
+            Role::Receives(commands) => Some(commands.iter().map(move |command| (*id, *command))),
+            Role::Stays(_) | Role::Blocks(_) => None,
+        });
+        let count = choices.clone().map(|commands| commands.len()).fold(1, usize::saturating_mul);
+        if count > MAX_STEPS.min(most.saturating_sub(steps.len())) {
             return Err(Halt::TooMany);
         }
-        let mut choices: Vec<Vec<Executed>> = vec![Vec::new()];
-        for (id, role) in &offer.roles {
-            let Role::Receives(commands) = role else { continue };
-            if let [only] = commands[..] {
-                for choice in &mut choices {
-                    choice.push((*id, only));
-                }
-                continue;
-            }
-            let with = |choice: &Vec<Executed>, command: usize| {
-                let mut longer = choice.clone();
-                longer.push((*id, command));
-                longer
-            };
-            choices = choices
-                .iter()
-                .flat_map(|choice| commands.iter().map(move |command| with(choice, *command)))
-                .collect();
-        }
-        for receivers in choices {
+        for receivers in choices.multi_cartesian_product() {
             let mut target = self.state.clone();
             self.execute(&mut target, offer.sender, &[])?;
             for receiver in &receivers {
@@ -446,21 +431,7 @@ impl<'a> Now<'a> {
 
 /// A message variable that a command needs and a message lacks.
 fn lacks(command: &Command, data: &[Option<i64>]) -> Option<usize> {
-    let mut lacking = None;
-    let mut look = |expr: &Expr| {
-        expr.atoms(&mut |atom| {
-            if let Atom::Message(id) = atom
-                && data.get(id).copied().flatten().is_none()
-            {
-                lacking = Some(id);
-            }
-        });
-    };
-    look(&command.guard);
-    for (_, value) in &command.update {
-        look(value);
-    }
-    lacking
+    command.needs().filter(|id| data.get(*id).copied().flatten().is_none()).last()
 }
 
 /// What all agents can send on channels, whether or not somebody blocks it.

@@ -15,7 +15,7 @@ pub(crate) struct Systems {
 
 /// What an expression may be about.
 #[derive(Clone, Copy, Default)]
-struct Sight<'a> {
+struct Environment<'a> {
     sent: &'a [usize],
     has_properties: bool,
     has_channel: bool,
@@ -71,7 +71,7 @@ impl Systems {
     }
 
     /// An atom of a type.
-    fn atom(&mut self, ty: usize, sight: Sight<'_>) -> String {
+    fn atom(&mut self, ty: usize, sight: Environment<'_>) -> String {
         match self.below(7) {
             0 | 1 => self.constant(ty),
             2 if sight.has_properties => format!("@{}", PROPERTIES[ty]),
@@ -83,7 +83,7 @@ impl Systems {
     }
 
     /// A value that can be assigned.
-    fn value(&mut self, ty: usize, sight: Sight<'_>) -> String {
+    fn value(&mut self, ty: usize, sight: Environment<'_>) -> String {
         match (ty, self.below(6)) {
             (1, 0) if self.is_wild => format!("{} + 1", self.atom(ty, sight)),
             (1, 1) if self.is_wild => format!("{} * {}", self.atom(ty, sight), self.atom(ty, sight)),
@@ -93,7 +93,7 @@ impl Systems {
         }
     }
 
-    fn condition(&mut self, depth: usize, sight: Sight<'_>) -> String {
+    fn condition(&mut self, depth: usize, sight: Environment<'_>) -> String {
         let kind = if depth == 0 { self.below(3) } else { self.below(9) };
         match kind {
             0 => self.atom(BOOL, sight),
@@ -112,7 +112,7 @@ impl Systems {
     }
 
     /// A condition that is often true.
-    fn guard(&mut self, sight: Sight<'_>) -> String {
+    fn guard(&mut self, sight: Environment<'_>) -> String {
         if self.below(3) == 0 { "true".to_owned() } else { self.condition(1, sight) }
     }
 
@@ -120,7 +120,7 @@ impl Systems {
         (0..5).filter(|_| self.below(2) == 0).collect()
     }
 
-    fn update(&mut self, sight: Sight<'_>) -> String {
+    fn update(&mut self, sight: Environment<'_>) -> String {
         let mut parts = Vec::new();
         for (ty, local) in LOCALS.iter().enumerate() {
             if self.below(4) == 0 {
@@ -134,7 +134,7 @@ impl Systems {
         let parts: Vec<String> = types
             .iter()
             .map(|ty| {
-                let sight = Sight::default();
+                let sight = Environment::default();
                 format!("{} := {}", SENT[*ty], self.value(*ty, sight))
             })
             .collect();
@@ -151,11 +151,11 @@ impl Systems {
         };
         let (types, heard) = (self.some_types(), self.some_types());
         let channel = self.one(&["*", "*", "c", "c", "d", "h"]);
-        let plain = Sight::default();
-        let hears = Sight { sent: &heard, ..plain };
+        let plain = Environment::default();
+        let hears = Environment { sent: &heard, ..plain };
         let body = match self.below(9) {
             0..4 => {
-                let sees = Sight { sent: &types, has_properties: true, has_channel: true };
+                let sees = Environment { sent: &types, has_properties: true, has_channel: true };
                 let to = self.guard(sees);
                 format!(
                     "{{{}}} {channel}! ({to}){}{}",
@@ -169,7 +169,7 @@ impl Systems {
                 let whom = if self.below(2) == 0 {
                     self.one(&["l", "u", "v"])
                 } else {
-                    self.condition(1, Sight { has_properties: true, ..plain })
+                    self.condition(1, Environment { has_properties: true, ..plain })
                 };
                 format!("{{{}}} GET@({whom}){}{}", self.guard(hears), self.data(&types), self.update(hears))
             }
@@ -212,7 +212,7 @@ impl Systems {
         if init.is_empty() {
             init.push("true".to_owned());
         }
-        let connected = self.guard(Sight { has_channel: true, ..Sight::default() });
+        let connected = self.guard(Environment { has_channel: true, ..Environment::default() });
         let all = [self.process(2), self.process(1)].join(" + ");
         format!(
             "agent {name}\n  local: b : bool, n : 0..2, i : item, h : channel, l : location\n  init: {}\n  relabel: {}\n  receive-guard: {connected}\n  repeat: ( {all} )\n",

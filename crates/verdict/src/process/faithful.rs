@@ -21,7 +21,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
-use paramcheck_emulation::expression::Expression;
+
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId,
 };
@@ -192,17 +192,9 @@ impl<'a> Parts<'a> {
             alone.agents.push(Agent { name: about.name.clone(), counter: *counter });
         }
         let mut add = |action, entry: &[(CounterId, OfferId)], exit: &[(CounterId, LocationId)]| {
-            alone.triples.push(Triple {
-                entry: entry.iter().filter_map(|(at, offer)| Some((*ids.get(at)?, *offer))).collect(),
-                exit: exit.iter().filter_map(|(at, to)| Some((*ids.get(at)?, *to))).collect(),
-                action,
-                guard: Expression::TRUE,
-                assignments: Vec::new(),
-                agents: vec![0],
-                cases: Vec::new(),
-                via: None,
-                parts: Vec::new(),
-            });
+            let entry = entry.iter().filter_map(|(at, offer)| Some((*ids.get(at)?, *offer))).collect();
+            let exit = exit.iter().filter_map(|(at, to)| Some((*ids.get(at)?, *to))).collect();
+            alone.triples.push(Triple::new(0, entry, action, exit));
         };
         for part in used.iter().filter_map(|id| self.parts[agent as usize].get(*id)) {
             add(Action::Step(part.label), &part.entry, &part.exit);
@@ -221,9 +213,9 @@ impl<'a> Parts<'a> {
         let mut steps: FxHashSet<(LabelId, &[(u32, PartId)])> = FxHashSet::default();
         for (label, parts) in &self.steps {
             pace()?;
-            parts.iter().for_each(|(agent, part)| {
+            for (agent, part) in parts {
                 used[*agent as usize].insert(*part);
-            });
+            }
             steps.insert((*label, parts));
         }
         let moves = |(own, used): (&IndexVec<PartId, Part>, &BTreeSet<PartId>)| {
@@ -275,9 +267,9 @@ fn agents_by_rules(
             offered.iter().map(|own| own.iter().map(|label| (*label, *label)).collect()).collect();
         let mut combined: Vec<BTreeSet<LabelId>> = vec![BTreeSet::new(); offered.len()];
         for step in interpreter.joint_steps(&moves)? {
-            step.changes.iter().for_each(|(agent, label)| {
-                combined[*agent as usize].insert(*label);
-            });
+            for (agent, label) in step.changes {
+                combined[agent as usize].insert(label);
+            }
         }
         if combined == offered {
             return Ok(Some(agents));

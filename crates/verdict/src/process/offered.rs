@@ -12,7 +12,7 @@ use paramcheck_explore::cluster::Job;
 use paramcheck_explore::system::{Packed, State};
 use paramcheck_process::model::{Atom, Formula, Goal, LabelId};
 use paramcheck_process::semantics::lts::Lts;
-use paramcheck_temporal::formula as temporal;
+
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -37,30 +37,28 @@ pub(super) fn spoken_of(goal: &Goal) -> BTreeSet<ActionLabels> {
     while let Some((formula, demand)) = waiting.pop() {
         match (formula, demand) {
             // That it never happens is what the proof says.
-            (Formula::Did(_) | Formula::Can(_), Some(false)) | (Formula::Terminated, _) => {}
-            (Formula::Did(labels) | Formula::Can(labels), _) => {
+            (Formula::Atom(_), Some(false)) => {}
+            (Formula::Atom(Atom::Did(labels) | Atom::Can(labels)), _) => {
                 actions.insert(labels.clone());
             }
             (Formula::Not(inner), _) => waiting.push((inner, demand.map(|holds| !holds))),
             (Formula::And(parts), Some(true)) | (Formula::Or(parts), Some(false)) => {
                 waiting.extend(parts.iter().map(|part| (part, demand)));
             }
-            (Formula::And(parts) | Formula::Or(parts), _) => {
-                waiting.extend(parts.iter().map(|part| (part, None)));
-            }
+            _ => waiting.extend(formula.parts().map(|part| (part, None))),
         }
     }
     actions
 }
 
 /// The actions of which a temporal formula speaks, but for those that it mentions right behind `!`.
-fn spoken_of_in_time(formula: &temporal::Formula<Atom>) -> BTreeSet<ActionLabels> {
+fn spoken_of_in_time(formula: &Formula) -> BTreeSet<ActionLabels> {
     let mut actions = BTreeSet::new();
     let mut open = vec![formula];
     while let Some(formula) = open.pop() {
         match formula {
-            temporal::Formula::Not(inner) if matches!(**inner, temporal::Formula::Atom(_)) => {}
-            temporal::Formula::Atom(atom) | temporal::Formula::Observation(_, atom, _) => {
+            Formula::Not(inner) if matches!(**inner, Formula::Atom(_)) => {}
+            Formula::Atom(atom) | Formula::Observation(_, atom, _) => {
                 if let Atom::Did(labels) | Atom::Can(labels) | Atom::Takes(labels) = atom {
                     actions.insert(labels.clone());
                 }

@@ -142,7 +142,7 @@ impl<'a> Task<'a, '_> {
         };
         let explored = Explored {
             states: reached.states,
-            transitions: usize::try_from(reached.transitions).unwrap_or(usize::MAX),
+            transitions: reached.transitions as usize,
             deadlocks: incomplete.is_none().then(|| reached.goals[never.len()].count as usize),
             incomplete,
         };

@@ -2,8 +2,10 @@
 //! after never holds.
 
 use paramcheck_explore::answer::{Answer, Limits};
+use paramcheck_rcheck::model::Proposition::{self, State};
 use paramcheck_rcheck::model::{Formula, Spec, Term};
 use paramcheck_rcheck_engine::Reducer;
+use paramcheck_temporal::formula::{Modality, Unary};
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 
@@ -17,7 +19,7 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
     let Parts { left_sides, observations } = parts;
     let limits = Limits { max_states: MAX_STATES, ..Limits::new(budget) };
     let mut never = |formula: &Formula| {
-        let formula = Formula::Globally(Box::new(formula.clone()));
+        let formula = formula.clone().globally();
         reducer.check(&formula, &spec.observations, Fairness::None, &limits) == Answer::Holds
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
@@ -26,11 +28,9 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
     if all(left_sides, &mut never) {
         return Some("the left side of `->` never holds: nothing is demanded");
     }
-    let unobserved = observations.iter().map(|observation| Formula::Observed {
-        is_diamond: false,
-        observation: *observation,
-        body: Box::new(Formula::State(Term::Constant(0))),
-    });
+    let never_true = || Box::new(Formula::Atom(State(Term::Constant(0))));
+    let unobserved =
+        observations.into_iter().map(|observed| Formula::Observation(Modality::Box, observed, never_true()));
     all(unobserved.collect(), &mut never).then_some("no step satisfies what it observes: nothing is demanded")
 }
 
@@ -41,42 +41,50 @@ struct Parts {
     left_sides: Vec<Formula>,
     /// The observations behind which something is demanded that may hold or not. (`G [[o]] false` says that there
     /// are none.)
-    observations: Vec<usize>,
+    observations: Vec<Proposition>,
 }
 
 impl Parts {
     /// Adds the parts of a formula. The recursion is bounded by the height of formulas.
     fn add(&mut self, formula: &Formula, is_always: bool) {
         match formula {
-            Formula::Globally(inner) => self.add(inner, true),
-            Formula::All(parts) => parts.iter().for_each(|part| self.add(part, is_always)),
-            Formula::State(Term::Implies(left, _)) if is_always => {
-                self.left_sides.push(Formula::State(Term::Not(left.clone())));
-            }
-            Formula::State(Term::All(parts)) => {
-                parts.iter().for_each(|part| self.add(&Formula::State(part.clone()), is_always));
-            }
-            // An implication was written, or what is the same.
-            Formula::State(Term::Any(parts)) if is_always => {
-                if let [negated @ Term::Not(_), _] = parts.as_slice() {
-                    self.left_sides.push(Formula::State(negated.clone()));
+            Formula::Unary(Unary::Globally, inner) => self.add(inner, true),
+            Formula::And(parts) => {
+                for part in parts {
+                    self.add(part, is_always);
                 }
             }
-            Formula::Any(parts) => {
-                if let Some(negated @ (Formula::Not(_) | Formula::State(Term::Not(_)))) = parts.first()
+            Formula::Atom(State(Term::Implies(left, _))) if is_always => {
+                self.left_sides.push(Formula::Atom(State(Term::Not(left.clone()))));
+            }
+            Formula::Atom(State(Term::All(parts))) => {
+                for part in parts {
+                    self.add(&Formula::Atom(State(part.clone())), is_always);
+                }
+            }
+            // An implication was written, or what is the same.
+            Formula::Atom(State(Term::Any(parts))) if is_always => {
+                if let [negated @ Term::Not(_), _] = parts.as_slice() {
+                    self.left_sides.push(Formula::Atom(State(negated.clone())));
+                }
+            }
+            Formula::Or(parts) => {
+                if let Some(negated @ (Formula::Not(_) | Formula::Atom(State(Term::Not(_))))) = parts.first()
                     && is_always
                 {
                     self.left_sides.push(negated.clone());
                 }
-                parts.iter().skip(1).for_each(|part| self.add(part, false));
+                for part in parts.iter().skip(1) {
+                    self.add(part, false);
+                }
             }
-            Formula::Observed { is_diamond: false, observation, body } => {
-                if !matches!(body.as_ref(), Formula::State(Term::Constant(_))) {
-                    self.observations.push(*observation);
+            Formula::Observation(Modality::Box, observed, body) => {
+                if !matches!(body.as_ref(), Formula::Atom(State(Term::Constant(_)))) {
+                    self.observations.push(observed.clone());
                 }
                 self.add(body, false);
             }
-            Formula::Finally(inner) | Formula::Next(inner) => self.add(inner, false),
+            Formula::Unary(_, inner) => self.add(inner, false),
             _ => {}
         }
     }

@@ -10,36 +10,23 @@ use paramcheck_temporal::system::{Kind, Run};
 
 use crate::model::{Atom, Formula, LabelId};
 
-impl Formula {
-    /// Whether it holds after the step `last` (none at first), where `can` says whether a step with one of some
-    /// labels is possible. Recursion is bounded by the parser's limit on nesting.
-    pub fn holds(
-        &self,
-        last: Option<LabelId>,
-        is_terminated: bool,
-        can: &dyn Fn(&[LabelId]) -> bool,
-    ) -> bool {
-        let holds = |part: &Formula| part.holds(last, is_terminated, can);
-        match self {
-            Formula::Did(labels) => last.is_some_and(|last| labels.binary_search(&last).is_ok()),
-            Formula::Can(labels) => can(labels),
-            Formula::Terminated => is_terminated,
-            Formula::Not(inner) => !holds(inner),
-            Formula::And(parts) => parts.iter().all(holds),
-            Formula::Or(parts) => parts.iter().any(holds),
-        }
-    }
-
-    /// The same condition as an LTL formula.
-    pub fn to_temporal(&self) -> temporal::Formula<Atom> {
-        match self {
-            Formula::Did(labels) => temporal::Formula::Atom(Atom::Did(labels.clone())),
-            Formula::Can(labels) => temporal::Formula::Atom(Atom::Can(labels.clone())),
-            Formula::Terminated => temporal::Formula::Atom(Atom::Terminated),
-            Formula::Not(inner) => inner.to_temporal().negated(),
-            Formula::And(parts) => temporal::Formula::And(parts.iter().map(Self::to_temporal).collect()),
-            Formula::Or(parts) => temporal::Formula::Or(parts.iter().map(Self::to_temporal).collect()),
-        }
+/// Whether a condition holds after the step `last` (none at first), where `can` is whether a step with one of some
+/// labels is possible. Recursion is bounded by the parser's limit on nesting.
+pub fn holds(
+    condition: &Formula,
+    last: Option<LabelId>,
+    is_terminated: bool,
+    can: &dyn Fn(&[LabelId]) -> bool,
+) -> bool {
+    let value = |part: &Formula| holds(part, last, is_terminated, can);
+    match condition {
+        Formula::Atom(Atom::Did(labels)) => last.is_some_and(|last| labels.binary_search(&last).is_ok()),
+        Formula::Atom(Atom::Can(labels)) => can(labels),
+        Formula::Atom(Atom::Terminated) => is_terminated,
+        Formula::Not(inner) => !value(inner),
+        Formula::And(parts) => parts.iter().all(value),
+        Formula::Or(parts) => parts.iter().any(value),
+        _ => unreachable!("a condition has no other operators"),
     }
 }
 
@@ -52,7 +39,7 @@ pub struct Atoms<'f> {
 
 impl<'f> Atoms<'f> {
     /// Numbers the atoms of a formula.
-    pub fn new(formula: &'f temporal::Formula<Atom>) -> Self {
+    pub fn new(formula: &'f Formula) -> Self {
         let atoms: Numbering<&Atom> = formula.atoms().into_iter().collect();
         let formula = formula.map(|atom| match atoms.get_index_of(atom) {
             Some(number) => Bit(number as u32),

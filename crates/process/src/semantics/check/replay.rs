@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::atoms::Atoms;
+use super::atoms::{Atoms, holds};
 use super::{Run, Schedule};
 use crate::model::{Formula, Goal, LabelId};
 use crate::semantics::behaviour::BehaviourId;
@@ -194,7 +194,7 @@ impl Moments<'_, '_> {
 
     fn holds(&self, formula: &Formula, moment: usize) -> bool {
         let state: &[BehaviourId] = &self.run.states[moment];
-        formula.holds(self.last(moment), self.interpreter.is_terminated(state), &|labels| {
+        holds(formula, self.last(moment), self.interpreter.is_terminated(state), &|labels| {
             self.can(labels, moment)
         })
     }

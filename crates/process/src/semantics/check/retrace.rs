@@ -17,7 +17,7 @@ use crate::semantics::explore::after;
 use crate::semantics::network::Interpreter;
 
 /// More runs are not followed side by side.
-const MAX_WAYS: usize = 10_000;
+const MAX_PATHS: usize = 10_000;
 /// A loop is not gone through more often.
 const MAX_ROUNDS: usize = 64;
 
@@ -62,26 +62,26 @@ fn search(
     let first = (interpreter.initial(), 0);
     let (before, round) = steps.split_at(loop_start.unwrap_or(steps.len()).min(steps.len()));
     let mut reason = Mismatch::Wrong("the system has no run with these steps");
-    for way in ways(interpreter, schedule, first, before, merge)? {
+    for path in paths(interpreter, schedule, first, before, merge)? {
         if round.is_empty() {
-            let run = as_run(&way, before, None);
+            let run = as_run(&path, before, None);
             match replay(interpreter, goal, schedule, &run) {
                 Ok(found) => return Ok((run, found)),
                 Err(mismatch) => reason = mismatch,
             }
             continue;
         }
-        // Round by round, depth first: the way so far, and where each round began.
-        let mut open: Vec<(Vec<Node>, Vec<usize>)> = vec![(way, vec![before.len()])];
+        // Round by round, depth first: the path so far, and where each round began.
+        let mut open: Vec<(Vec<Node>, Vec<usize>)> = vec![(path, vec![before.len()])];
         let mut tried = 0;
-        while let Some((way, begins)) = open.pop() {
+        while let Some((path, begins)) = open.pop() {
             tried += 1;
-            let Some(last) = way.last().filter(|_| tried <= MAX_WAYS) else { break };
-            let again = begins.iter().rev().skip(1).find(|begin| way.get(**begin) == Some(last));
+            let Some(last) = path.last().filter(|_| tried <= MAX_PATHS) else { break };
+            let again = begins.iter().rev().skip(1).find(|begin| path.get(**begin) == Some(last));
             if let Some(begin) = again {
                 let all: Vec<RunStep> =
-                    before.iter().chain(round.iter().cycle()).take(way.len() - 1).cloned().collect();
-                let run = as_run(&way, &all, Some(*begin));
+                    before.iter().chain(round.iter().cycle()).take(path.len() - 1).cloned().collect();
+                let run = as_run(&path, &all, Some(*begin));
                 match replay(interpreter, goal, schedule, &run) {
                     Ok(found) => return Ok((run, found)),
                     Err(mismatch) => reason = mismatch,
@@ -91,8 +91,8 @@ fn search(
             if begins.len() > MAX_ROUNDS {
                 continue;
             }
-            for next in ways(interpreter, schedule, last.clone(), round, merge)? {
-                let longer: Vec<Node> = way.iter().chain(next.iter().skip(1)).cloned().collect();
+            for next in paths(interpreter, schedule, last.clone(), round, merge)? {
+                let longer: Vec<Node> = path.iter().chain(next.iter().skip(1)).cloned().collect();
                 let begins = begins.iter().copied().chain([longer.len() - 1]).collect();
                 open.push((longer, begins));
             }
@@ -102,7 +102,7 @@ fn search(
 }
 
 /// The paths from a node by these steps, one for each class of `merge`.
-fn ways(
+fn paths(
     interpreter: &mut Interpreter<'_>,
     schedule: Schedule,
     from: Node,
@@ -134,7 +134,7 @@ fn ways(
             let history = *numbers.entry((histories[position], enabled)).or_insert(count);
             for step in possible.iter().filter(|step| wanted.is(step)) {
                 let node = (after(state, step), turn);
-                if next.len() < MAX_WAYS && known.insert((node.clone(), history)) {
+                if next.len() < MAX_PATHS && known.insert((node.clone(), history)) {
                     next.push((node, position));
                     next_histories.push(history);
                 }
@@ -144,20 +144,20 @@ fn ways(
         histories = next_histories;
     }
     let ends = 0..moments[steps.len()].len();
-    let way = |end: usize| {
+    let path = |end: usize| {
         let mut position = end;
-        let mut way: Vec<Node> = Vec::new();
+        let mut path: Vec<Node> = Vec::new();
         for moment in moments.iter().rev() {
             let (node, before) = &moment[position];
-            way.push(node.clone());
+            path.push(node.clone());
             position = *before;
         }
-        way.reverse();
-        way
+        path.reverse();
+        path
     };
-    Ok(ends.map(way).collect())
+    Ok(ends.map(path).collect())
 }
 
-fn as_run(way: &[Node], steps: &[RunStep], loop_start: Option<usize>) -> Run {
-    Run { states: way.iter().map(|(state, _)| state.clone()).collect(), steps: steps.to_vec(), loop_start }
+fn as_run(path: &[Node], steps: &[RunStep], loop_start: Option<usize>) -> Run {
+    Run { states: path.iter().map(|(state, _)| state.clone()).collect(), steps: steps.to_vec(), loop_start }
 }

@@ -7,11 +7,11 @@ use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::{bad_prefix, lasso};
 use paramcheck_reference::lts::{Lts, Transition};
 use paramcheck_reference::{Incomplete, Meter, Schedule};
-use paramcheck_temporal::formula::Formula as Temporal;
+
 use paramcheck_temporal::system::{End, Run};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::atoms::Atoms;
+use super::atoms::{Atoms, holds};
 use crate::model::{Atom, Formula, LabelId};
 
 /// The number of atoms whose evaluation is one unit of work.
@@ -84,12 +84,11 @@ impl<'a> Runs<'a> {
 
     /// A shortest run to a moment at which a formula is false.
     pub(super) fn always(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Stop> {
-        let temporal = formula.to_temporal();
-        let atoms = temporal.atoms();
+        let atoms = formula.atoms();
         let needs_steps = atoms.iter().any(|atom| matches!(atom, Atom::Can(_)));
         self.reach(atoms.len(), |node, last| {
             (self.lts.is_expanded(node.state) || !needs_steps)
-                && !formula.holds(last, self.lts.is_terminated(node.state), &|labels| self.can(node, labels))
+                && !holds(formula, last, self.lts.is_terminated(node.state), &|labels| self.can(node, labels))
         })
     }
 
@@ -115,7 +114,7 @@ impl<'a> Runs<'a> {
     }
 
     /// A fair run that violates an LTL formula; a shortest one if it is a safety property.
-    pub(super) fn ltl(&self, formula: &Temporal<Atom>) -> Result<Option<Counterexample<'a>>, Incomplete> {
+    pub(super) fn ltl(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Incomplete> {
         let (lts, atoms, mut meter) = (self.lts, Atoms::new(formula), Meter::new(self.budget));
         let graph = Graph::explore([START], usize::MAX, |node, each| {
             for (transition, target) in self.steps(*node) {

@@ -176,7 +176,9 @@ impl Decider<'_> {
             || self.checker.lts(&[States::InTurn, States::All], recheck_limit(max_lts_states), budget);
         let reference =
             (whole.explored.states <= max_lts_states).then(|| self.reference.get_or_init(explore));
-        let Some(Ok((lts, schedule))) = reference else { return Ok(Ok(Status::Proved(Proof::StatesRechecked))) };
+        let Some(Ok((lts, schedule))) = reference else {
+            return Ok(Ok(Status::Proved(Proof::StatesRechecked)));
+        };
         Ok(match find(lts, goal, *schedule, &budget.with_work(REFERENCE_WORK)) {
             Ok(Finding::Holds) => status,
             Ok(Finding::Violated(_)) => Err(Bug::new(REFUTED)),
