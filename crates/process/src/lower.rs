@@ -9,17 +9,17 @@
 //! nothing but the tree, whose depth the parser bounds.
 
 use crate::Language;
-use crate::ast::{Item, Model};
+use crate::ast::Model;
 use crate::model::System;
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::reading::MAX_DIAGNOSTICS;
-use paramcheck_text::source::Span;
+use report::Report;
 
 mod arena;
 mod projection;
 mod property;
 mod reach;
 mod recursion;
+mod report;
 mod terms;
 mod unused;
 mod vacuous;
@@ -31,30 +31,6 @@ pub struct Lowered {
     pub system: Option<System>,
     /// What is wrong, by place.
     pub diagnostics: Vec<Diagnostic>,
-}
-
-/// Collects what is wrong.
-#[derive(Default)]
-struct Report {
-    diagnostics: Vec<Diagnostic>,
-}
-
-impl Report {
-    /// Keeps a diagnostic, unless there are more than will be shown.
-    fn push(&mut self, diagnostic: Diagnostic) {
-        if !self.is_full() {
-            self.diagnostics.push(diagnostic);
-        }
-    }
-
-    /// Whether there are as many as will be shown.
-    fn is_full(&self) -> bool {
-        self.diagnostics.len() > MAX_DIAGNOSTICS
-    }
-
-    fn has_errors(&self) -> bool {
-        self.diagnostics.iter().any(Diagnostic::is_error)
-    }
 }
 
 /// Gives a syntax tree its meaning. Total: any tree gives a system or at least one error.
@@ -85,18 +61,4 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
         vacuous::warn(model, &system, report);
     }
     Some(system)
-}
-
-/// The places of all items that are not definitions or checks: the systems.
-fn systems(model: &Model) -> impl Iterator<Item = &crate::ast::SystemItem> {
-    model.items.iter().filter_map(|item| match item {
-        Item::System(system) => Some(system),
-        _ => None,
-    })
-}
-
-/// The end of the text as far as the tree knows it.
-fn end(model: &Model) -> Span {
-    let end = model.items.last().map_or(0, |item| item.span().end);
-    Span::new(end, end)
 }

@@ -30,8 +30,6 @@ mod claim;
 mod fields;
 mod steps;
 
-use steps::Draft;
-
 /// The most triples.
 const MAX_TRIPLES: usize = 20_000;
 
@@ -93,6 +91,24 @@ enum Meaning {
     Loop,
     /// Nothing: a choice is made, or the automaton moves.
     Nothing,
+}
+
+/// A triple without its entry and exit conditions.
+struct Draft {
+    label: String,
+    guard: Expression,
+    assignments: Vec<(VariableId, Expression)>,
+    meaning: Meaning,
+}
+
+impl Draft {
+    /// The commands that it may execute, each with when it does; of the producer first.
+    fn commands(&self) -> &[(usize, Expression)] {
+        match &self.meaning {
+            Meaning::Step(commands) => commands,
+            Meaning::Stutter | Meaning::Loop | Meaning::Nothing => &[],
+        }
+    }
 }
 
 /// A program, and what leads back from it.

@@ -15,6 +15,7 @@ use crate::model::System;
 
 mod agent;
 mod automaton;
+mod context;
 mod initial;
 mod misplaced;
 mod names;
@@ -28,10 +29,8 @@ mod spec;
 mod tests;
 mod value;
 
-/// The most instances of a system.
-pub const MAX_INSTANCES: usize = 10_000;
-/// The most nodes of all expressions, with guards inlined and quantifiers expanded.
-pub const MAX_NODES: usize = 1_000_000;
+use context::Context;
+pub use context::{MAX_INSTANCES, MAX_NODES};
 
 /// What [`lower`] makes of a tree.
 #[derive(Clone, Debug)]
@@ -40,26 +39,6 @@ pub struct Lowered {
     pub system: Option<System>,
     /// What is wrong or strange, by place.
     pub diagnostics: Vec<Diagnostic>,
-}
-
-/// What the steps share.
-struct Context<'f> {
-    diagnostics: Vec<Diagnostic>,
-    /// The guards that are being inlined.
-    guards: Vec<usize>,
-    /// Nodes made so far.
-    nodes: usize,
-    text: &'f str,
-}
-
-impl Context<'_> {
-    fn report(&mut self, diagnostic: Diagnostic) {
-        self.diagnostics.push(diagnostic);
-    }
-
-    fn is_sound(&self) -> bool {
-        !self.diagnostics.iter().any(Diagnostic::is_error)
-    }
 }
 
 /// Gives a tree its meaning. `text` is the source: properties keep theirs.

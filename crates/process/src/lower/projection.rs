@@ -7,9 +7,9 @@
 
 use std::collections::BTreeMap;
 
-use super::Report;
 use super::arena::{Arena, intern};
 use super::reach::Reach;
+use super::report::Report;
 use super::terms::Terms;
 use crate::Language;
 use crate::model::{Constant, ConstantId, Label, Peer, PeerId, Synchronisation, System, Term, TermId, tau};

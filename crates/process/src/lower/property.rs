@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::Report;
+use super::report::{Report, end, systems};
 use crate::ast::{self, Action, ActionKind, CheckItem, Item, Model, Place};
 use crate::model::{Atom, Check, Formula, Goal, Label, LabelId, System, Term, tau};
 use crate::show;
@@ -69,7 +69,7 @@ pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report
         resolved.push(Check { name: name.to_owned(), goal, span });
     }
     if resolved.is_empty() {
-        let span = super::systems(model).next().map_or(super::end(model), |system| system.span);
+        let span = systems(model).next().map_or(end(model), |system| system.span);
         resolved.push(Check { name: "deadlock".to_owned(), goal: Goal::NoDeadlock, span });
     }
     system.checks = resolved;

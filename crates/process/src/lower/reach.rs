@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use super::{Report, end, systems};
+use super::report::{Report, end, systems};
 use crate::ast::{ActionKind, Definition, Item, Model, Place, Process, ProcessKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;

@@ -9,7 +9,7 @@ use std::convert::Infallible;
 use itertools::Itertools;
 use paramcheck_reference::graph::{Graph, Visit};
 
-use super::Report;
+use super::report::Report;
 use super::terms::{Construct, Reference, Terms};
 use crate::Language;
 use crate::model::{ConstantId, terminated};

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use super::Report;
 use super::arena::{Arena, Table, intern};
 use super::reach::Scope;
+use super::report::Report;
 use crate::Language;
 use crate::ast::{
     Action, ActionKind, ParallelOperator, Place, Postfix, PostfixKind, Process, ProcessKind, Renaming,

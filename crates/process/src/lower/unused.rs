@@ -2,8 +2,9 @@
 
 use rustc_hash::FxHashSet;
 
+use super::property;
 use super::reach::{Reach, Scope};
-use super::{Report, property, systems};
+use super::report::{Report, systems};
 use crate::ast::{Action, ActionKind, Model, ParallelOperator, PostfixKind, Process, ProcessKind};
 use crate::model::{Label, System};
 use paramcheck_text::diagnostic::Diagnostic;

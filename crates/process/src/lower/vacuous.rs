@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use super::Report;
 use super::property::checks;
+use super::report::Report;
 use crate::ast::{self, Action, Model};
 use crate::model::{Atom, Formula, Goal, LabelId, System, Term};
 use paramcheck_text::diagnostic::Diagnostic;

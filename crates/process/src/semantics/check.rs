@@ -7,11 +7,10 @@
 //! violates the check. Where not all states are known, a violation in the known part counts, and otherwise
 //! nothing is known.
 
-use super::behaviour::BehaviourId;
 use super::explore::Space;
 use super::lts::Lts;
-use super::network::{Incomplete, Step};
-use crate::model::{Goal, LabelId};
+use super::network::Incomplete;
+use crate::model::Goal;
 use paramcheck_text::limits::{Budget, Stop};
 
 mod atoms;
@@ -19,6 +18,7 @@ mod execution;
 mod replay;
 mod retrace;
 mod runs;
+mod trace;
 
 #[cfg(test)]
 mod tests;
@@ -28,6 +28,7 @@ pub use execution::{Execution, ExecutionStep, RunEnd};
 pub use paramcheck_reference::Schedule;
 pub use replay::{Evidence, Mismatch, replay};
 pub use retrace::retrace;
+pub use trace::{Run, RunStep};
 
 use runs::Runs;
 
@@ -40,33 +41,6 @@ pub enum Outcome<R = Run> {
     Violated(R),
     /// Not all states are known, and those that are do not violate it.
     Unknown(Incomplete),
-}
-
-/// A run of a system from its initial state.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Run {
-    /// The states; one more than steps. Of an infinite run, the last is where the loop began.
-    pub(crate) states: Vec<Vec<BehaviourId>>,
-    /// The steps.
-    pub(crate) steps: Vec<RunStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat for ever.
-    pub loop_start: Option<usize>,
-}
-
-/// A step of a run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RunStep {
-    /// What is done.
-    pub label: LabelId,
-    /// Who takes part, ascending.
-    pub agents: Vec<u32>,
-}
-
-impl RunStep {
-    /// Whether a step of the interpreter is this one, apart from where it leads.
-    fn is(&self, step: &Step) -> bool {
-        self.label == step.label && step.changes.iter().map(|(agent, _)| agent).eq(&self.agents)
-    }
 }
 
 /// Answers a check.

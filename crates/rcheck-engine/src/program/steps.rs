@@ -8,31 +8,13 @@ use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
-use super::{Builder, Built, MAX_TRIPLES, Meaning, NotProgrammed, Phase};
+use super::{Builder, Built, Draft, MAX_TRIPLES, Meaning, NotProgrammed, Phase};
 use crate::code::Code;
 use crate::machine::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, choose, equal, is, not, number, or, truth, variable, within,
 };
-use paramcheck_emulation::expression::{Expression, Reference, VariableId};
-
-/// A triple without its entry and exit conditions.
-pub(super) struct Draft {
-    pub(super) label: String,
-    pub(super) guard: Expression,
-    pub(super) assignments: Vec<(VariableId, Expression)>,
-    pub(super) meaning: Meaning,
-}
-
-impl Draft {
-    /// The commands that it may execute, each with when it does; of the producer first.
-    pub(super) fn commands(&self) -> &[(usize, Expression)] {
-        match &self.meaning {
-            Meaning::Step(commands) => commands,
-            Meaning::Stutter | Meaning::Loop | Meaning::Nothing => &[],
-        }
-    }
-}
+use paramcheck_emulation::expression::{Expression, Reference};
 
 /// What places stand for.
 #[derive(Clone, Copy)]

@@ -2,8 +2,8 @@
 
 use rustc_hash::FxHashSet;
 
-use super::Context;
 use super::automaton::{self, Edge};
+use super::context::Context;
 use super::names::{Global, Names};
 use super::scope::{Messages, ModelScope, constant};
 use super::value::{Lowering, Scope, Value};

@@ -4,7 +4,7 @@
 //! numbered, the left one first. In today's syntax `a; b; c` is `(a; b); c`, in the article's `a; (b; c)`.
 //! `rep` loops where it starts: nothing behind it is ever reached.
 
-use super::Context;
+use super::context::Context;
 use crate::ast::{Command, Process, ProcessKind};
 use crate::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;

@@ -4,7 +4,7 @@
 //! enumerates initial states most of the work. Intervals are narrowed to a fixed point, or for a few rounds;
 //! what they leave out satisfies the conditions in no way.
 
-use super::Context;
+use super::context::Context;
 use super::names::Names;
 use crate::ast::PartKind;
 use crate::model::{Arithmetic, Atom, Comparison, Expr, InstanceId, System, Term, Type};

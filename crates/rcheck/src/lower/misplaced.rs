@@ -1,6 +1,6 @@
 //! Temporal operators, observations and quantifiers in the model: they belong to properties.
 
-use super::Context;
+use super::context::Context;
 use crate::ast::{Expr, ExprKind, File};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;

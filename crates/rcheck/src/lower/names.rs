@@ -5,7 +5,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{Context, MAX_INSTANCES};
+use super::context::{Context, MAX_INSTANCES};
 use crate::ast::{self, Declaration, File, ItemKind, TypeName};
 use crate::model::{self, AgentId, Enum, EnumId, InstanceId, System, Type, Variable};
 use crate::vocabulary::Syntax;

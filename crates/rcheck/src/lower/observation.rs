@@ -1,6 +1,6 @@
 //! Observations: conditions on messages.
 
-use super::Context;
+use super::context::Context;
 use super::names::{Global, Names};
 use super::scope::constant;
 use super::spec::{Bound, Who, constant_of, identity, no_value, who};

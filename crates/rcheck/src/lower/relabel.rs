@@ -2,7 +2,7 @@
 
 use rustc_hash::FxHashSet;
 
-use super::Context;
+use super::context::Context;
 use super::names::Names;
 use crate::model::{Action, AgentId, System};
 use paramcheck_text::diagnostic::Diagnostic;

@@ -2,9 +2,10 @@
 
 use rustc_hash::FxHashSet;
 
+use super::context::Context;
+use super::misplaced;
 use super::names::{Global, Names};
 use super::value::{Scope, Value};
-use super::{Context, misplaced};
 use crate::ast::{Expr, Word};
 use crate::model::{AgentId, Atom, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use super::context::{Context, MAX_NODES};
 use super::names::{Global, Names};
 use super::scope::constant;
 use super::value::{Lowering, Scope, Value, type_name};
-use super::{Context, MAX_NODES, misplaced, observation};
+use super::{misplaced, observation};
 use crate::ast::{self, Expr, ExprKind, File, ItemKind, Level, Operator, Temporal, Word};
 use crate::model::Proposition::{Observed, State};
 use crate::model::{AgentId, Formula, InstanceId, Moment, Observation, Spec, StateAtom, System, Term, Type};

@@ -5,8 +5,8 @@
 
 use rustc_hash::FxHashMap;
 
+use super::context::{Context, MAX_NODES};
 use super::names::Names;
-use super::{Context, MAX_NODES};
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
 use crate::model::{Arithmetic, BROADCAST, Comparison, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;

@@ -1,6 +1,7 @@
 //! A run that was replayed, written out: it needs no interpreter any more.
 
-use super::{Evidence, Run};
+use super::replay::Evidence;
+use super::trace::Run;
 use crate::model::LabelId;
 use crate::semantics::network::{Interpreter, Step};
 

@@ -6,11 +6,12 @@
 use std::collections::BTreeSet;
 
 use super::atoms::{Atoms, holds};
-use super::{Run, Schedule};
+use super::trace::Run;
 use crate::model::{Formula, Goal, LabelId};
 use crate::semantics::behaviour::BehaviourId;
 use crate::semantics::explore::after;
 use crate::semantics::network::{Interpreter, Step};
+use paramcheck_reference::Schedule;
 use paramcheck_reference::starved;
 use paramcheck_temporal::system::{self, End};
 use paramcheck_text::limits::Stop;
