@@ -12,7 +12,7 @@ use paramcheck_labs::Parameters;
 use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, replay_all};
 use paramcheck_labs::semantics::step::{Rules, Stepper};
-use paramcheck_labs_engine::triples::{NotEncoded, encode};
+use paramcheck_labs_engine::triples::encode;
 use paramcheck_labs_engine::{self as packed, states::states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_rcheck::semantics::initial::{initial_states, is_initial};
@@ -111,8 +111,16 @@ fn the_simulator_takes_no_incomplete_list_for_a_deadlock() {
 #[test]
 fn triples_are_bounded_even_where_there_are_none() {
     for name in ["hostile-no-steps.labs", "hostile-operands.labs"] {
-        assert_eq!(encode(&labs(name), &work(3)).err(), Some(NotEncoded::Stopped(Stop::Work)), "{name}");
-        assert_eq!(encode(&labs(name), &Budget::unlimited()).err(), Some(NotEncoded::TooMany), "{name}");
+        assert_eq!(
+            encode(&labs(name), &work(3)).err(),
+            Some(packed::Unsupported::Stopped(Stop::Work)),
+            "{name}"
+        );
+        assert_eq!(
+            encode(&labs(name), &Budget::unlimited()).err(),
+            Some(packed::Unsupported::TooLarge),
+            "{name}"
+        );
     }
 }
 
@@ -123,7 +131,7 @@ fn deeply_nested_calls_overflow_no_stack() {
         "system {{ spawn = A: 1 }} agent A {{ interface = x: 0 Behavior = P0 {calls} P100000 = Skip }}"
     ));
     let check = || {
-        assert_eq!(encode(&system, &Budget::unlimited()).err(), Some(NotEncoded::TooMany));
+        assert_eq!(encode(&system, &Budget::unlimited()).err(), Some(packed::Unsupported::TooLarge));
         let mut stepper = Stepper::new(&system, Rules::default());
         let state = stepper.initial(first_values(&system));
         assert!(stepper.successors(&state).is_empty() && stepper.is_cut());
@@ -161,7 +169,7 @@ fn preparing_a_thousand_agents_stops() {
         let simulator = |engine: packed::Engine<'_>| {
             engine.simulator(&system.properties, 1, 1, &Budget::unlimited()).map(drop)
         };
-        assert_eq!(engine.and_then(simulator), Err(packed::Unfit::Stopped(Stop::Work)), "{name}");
+        assert_eq!(engine.and_then(simulator), Err(packed::Unsupported::Stopped(Stop::Work)), "{name}");
     }
 }
 
@@ -173,7 +181,7 @@ fn a_simulation_stops_within_a_step_and_between_large_formulas() {
         let (system, rules) = (labs_of(&text), Rules { is_sync, ..Rules::default() });
         let engine = packed::Engine::new(&system, rules, &Budget::unlimited()).unwrap();
         let simulator = engine.simulator(&system.properties, steps, 1, &work(5)).unwrap();
-        assert_eq!(simulator.judge(0), Err(packed::Unfit::Stopped(Stop::Work)), "{text}");
+        assert_eq!(simulator.judge(0), Err(packed::Unsupported::Stopped(Stop::Work)), "{text}");
     }
 }
 

@@ -1,5 +1,6 @@
 //! A language that implements the two traits of `explore` gets every search. Each is compared with `reference`.
 
+mod labs;
 mod nets;
 mod persistence;
 mod process;

@@ -28,6 +28,8 @@ pub struct Limits<'a> {
     /// Whether the states in the report of [`ltl`](crate::ltl::ltl) include the *frontier*: the targets of steps that
     /// the automaton does not follow.
     pub counts_frontier: bool,
+    /// Whether a fault that a product has met is the answer even if there are more than `max_states` pairs.
+    pub prefers_faults: bool,
     /// The time limit and interrupts.
     pub budget: &'a Budget,
 }
@@ -35,15 +37,15 @@ pub struct Limits<'a> {
 impl<'a> Limits<'a> {
     /// One thread, and no limit but `budget`.
     pub fn new(budget: &'a Budget) -> Self {
-        let order = Order::DepthFirst;
         Limits {
             threads: 1,
             max_states: usize::MAX,
             memory: None,
             depth: None,
             job: None,
-            order,
+            order: Order::DepthFirst,
             counts_frontier: false,
+            prefers_faults: false,
             budget,
         }
     }
@@ -120,7 +122,7 @@ pub enum Answer {
     /// A counterexample.
     Violated(Run),
     /// The search was exhaustive, and found a fault but no violation. It sees only the faults in the product:
-    /// `F p` says nothing about what comes after `p`.
+    /// `F p` says nothing about what comes after `p`. With [`Limits::prefers_faults`] it may have hit the state limit.
     Fault(Fault),
     /// There is no verdict.
     Unknown(Incomplete),

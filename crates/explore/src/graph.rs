@@ -46,6 +46,8 @@ pub(crate) struct Graph<'a> {
     /// The reason why edges are missing, if any are.
     incomplete: Option<Incomplete>,
     has_fault: bool,
+    /// [`Limits::prefers_faults`], in the last round.
+    prefers_faults: bool,
     max_states: usize,
     memory: Option<usize>,
     budget: Budget,
@@ -67,6 +69,7 @@ impl<'a> Graph<'a> {
             targets: Vec::new(),
             other_bytes: 0,
             has_fault: false,
+            prefers_faults: limits.prefers_faults && max_states == limits.max_states,
             max_states,
             memory: limits.memory,
             budget: limits.budget.clone(),
@@ -233,7 +236,9 @@ impl<'a> Graph<'a> {
 
     /// The verdict of a search that has found no violation.
     fn without_violation(&mut self) -> Result<Answer, Stop> {
-        if let Some(incomplete) = self.incomplete {
+        let is_preferred =
+            self.has_fault && self.prefers_faults && self.incomplete == Some(Incomplete::States);
+        if let Some(incomplete) = self.incomplete.filter(|_| !is_preferred) {
             return Ok(Answer::Unknown(incomplete));
         }
         if !self.has_fault {

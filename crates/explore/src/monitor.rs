@@ -32,6 +32,13 @@ pub trait Monitor: Sync {
     fn is_violated(&self, _at: u32, _letter: &[u64]) -> bool {
         false
     }
+
+    /// Whether it is a history variable: it is deterministic, reads only atoms about states, and reading a letter
+    /// twice is like reading it once. [`bad_prefix`](crate::safety::bad_prefix) then reads the letter of a state on
+    /// arrival, which merges pairs, and counts the pairs as states.
+    fn is_history(&self) -> bool {
+        false
+    }
 }
 
 /// The monitor that accepts the runs in which an atom never holds: the counterexamples to `F atom`. Without an atom,

@@ -269,6 +269,28 @@ impl Cursor<'_> {
         self.edges.halt.is_none()
     }
 
+    /// Advances a [history variable](Monitor::is_history) by the letter of the pair's own state. A pair without a
+    /// letter or a transition is left for its expansion to judge.
+    pub(crate) fn arrive(&mut self, pair: &mut [u64]) {
+        let Cursor { product, stepper, letter, .. } = self;
+        letter.fill(0);
+        if stepper.state_atoms(product.state(pair).words(), letter).is_ok() {
+            product.monitor.read(product.at(pair), letter, &mut |to, _| {
+                let word = &mut pair[product.first_word];
+                *word = *word & !low_bits(product.monitor_bits) | u64::from(to);
+            });
+        }
+    }
+
+    /// Calls [`Cursor::arrive`] with the target of each edge.
+    pub(crate) fn arrive_at_targets(&mut self) {
+        let mut targets = std::mem::take(&mut self.edges.targets);
+        for target in targets.chunks_mut(self.edges.words) {
+            self.arrive(target);
+        }
+        self.edges.targets = targets;
+    }
+
     /// Whether the monitor has accepted at the pair that was entered.
     pub(crate) fn is_violated(&self, pair: &[u64]) -> bool {
         self.product.monitor.is_violated(self.product.at(pair), &self.letter)

@@ -9,11 +9,11 @@ use std::ops::ControlFlow;
 use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Stop;
 
-use crate::answer::{Answer, Fault, Limits, Report, Run};
+use crate::answer::{Answer, Fault, Incomplete, Limits, Report, Run};
 use crate::breadth_first::{Reached, Source, VIOLATION, Worker, search};
 use crate::distinct::distinct;
 use crate::product::{Cursor, Product};
-use crate::system::{Action, Expanded, Goal, Hints, Packed};
+use crate::system::{Action, Expanded, Goal, Hints, Packed, State};
 
 /// The action by which a dead state repeats.
 const REPEAT: Action = Action::MAX;
@@ -31,13 +31,16 @@ pub fn bad_prefix(product: &Product<'_>, limits: &Limits<'_>) -> Report {
 pub(crate) fn bad_prefix_of_pairs(product: &Product<'_>, limits: &Limits<'_>) -> Report {
     let mut reached = search(product, vec![Goal::of_halt(|halt| halt == VIOLATION)], limits);
     let (pairs, mut states) = (reached.states, reached.states);
-    let answer = match (reached.goals[0].run.take(), reached.incomplete, reached.fault.take()) {
+    let is_preferred = limits.prefers_faults && reached.fault.is_some();
+    let incomplete = reached.incomplete.filter(|reason| !is_preferred || *reason != Incomplete::States);
+    let answer = match (reached.goals[0].run.take(), incomplete, reached.fault.take()) {
         (Some(run), ..) => Answer::Violated(without_repeats(run)),
         (None, Some(incomplete), _) => Answer::Unknown(incomplete),
         (None, None, Some(fault)) => Answer::Fault(Fault {
             run: Run { end: End::Open, ..product.project(&without_repeats(fault.run)) },
             ..fault
         }),
+        (None, None, None) if product.monitor.is_history() => Answer::Holds,
         (None, None, None) => match count_states(product, &reached, limits) {
             Ok(count) => {
                 states = count;
@@ -77,7 +80,11 @@ fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -
 
 impl Source for Product<'_> {
     fn initial(&self) -> Vec<Packed> {
-        self.initial()
+        let (mut pairs, mut cursor) = (self.initial(), self.cursor());
+        for pair in pairs.iter_mut().filter(|_| self.monitor.is_history()) {
+            cursor.arrive(pair.words_mut());
+        }
+        pairs
     }
 
     fn hints(&self) -> Hints {
@@ -101,6 +108,9 @@ impl Worker for Cursor<'_> {
                 return Expanded::halted(VIOLATION);
             }
             self.expand(from);
+            if self.product.monitor.is_history() {
+                self.arrive_at_targets();
+            }
         }
         let edges = &self.edges;
         let _ = edges

@@ -7,70 +7,24 @@
 //!
 //! The result may be trusted to be too large only; packing checks every value all the same.
 
-use paramcheck_labs::model::{AgentId, Initial, KindId, NameId, System};
+use paramcheck_labs::model::{Initial, KindId, System};
 use paramcheck_labs::number::Width;
-use paramcheck_text::index::{Idx, IndexVec};
+use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::FxHashMap;
 
-use super::triples::{Structure, Triple};
+use super::triples::Structure;
 use super::values::Values;
+use variables::Variables;
 
 mod expression;
 mod refine;
 mod run;
+mod variables;
 
 /// After so many rounds sets that grow are widened.
 const ROUNDS: usize = 12;
 /// How often all is carried out again afterwards.
 const AGAIN: usize = 4;
-
-/// A variable of the environment, an attribute of a kind, or a variable of a stigmergy.
-type Var = usize;
-
-/// The variables of a system, and which of them each cell belongs to.
-struct Variables<'a> {
-    system: &'a System,
-    width: Width,
-    cells: Vec<Var>,
-    /// Attributes, and variables of stigmergies; these are those of all kinds.
-    of_agents: FxHashMap<(Option<KindId>, NameId), Var>,
-    count: usize,
-}
-
-impl<'a> Variables<'a> {
-    fn new(system: &'a System, width: Width) -> Self {
-        let mut all = Variables {
-            system,
-            width,
-            cells: vec![0; system.initial.len()],
-            of_agents: FxHashMap::default(),
-            count: system.environment.len(),
-        };
-        for (var, variable) in system.environment.iter().enumerate() {
-            all.cells[variable.offset..variable.offset + variable.size()].fill(var);
-        }
-        for (agent, kind) in system.agents.enumerate() {
-            for (name, places) in system.names.enumerate() {
-                let Some(place) = &places.places[*kind] else { continue };
-                let first = system.first_cells[agent] + place.offset;
-                let key = (place.tuple.is_none().then_some(*kind), name);
-                let var = *all.of_agents.entry(key).or_insert_with(|| {
-                    all.count += 1;
-                    all.count - 1
-                });
-                all.cells[first..first + place.size()].fill(var);
-            }
-        }
-        all
-    }
-
-    /// The variable of agents of a kind, if the kind has it and there are agents.
-    fn of(&self, kind: KindId, name: NameId) -> Option<Var> {
-        let place = self.system.names[name].places[kind].as_ref()?;
-        self.of_agents.get(&(place.tuple.is_none().then_some(kind), name)).copied()
-    }
-}
 
 /// Per cell of a system the values it may have.
 ///
@@ -112,28 +66,16 @@ pub fn analyse(
         }
         values = made;
     }
-    let is_shared: Vec<bool> = shared(&variables);
-    let cells = variables.cells.iter().zip(&system.initial);
-    // What is never assigned stays what it is in each agent.
-    let values = cells
-        .map(|(var, own)| match values[*var] == initial[*var] && !is_shared[*var] {
-            true if !run::is_assigned(&variables, triples, *var) => {
-                let own = initial_of(own);
-                own.meet(&values[*var]).or_undefined(own.is_undefined)
-            }
-            _ => values[*var].clone(),
-        })
-        .collect();
-    Ok(values)
-}
-
-/// Which variables are those of stigmergies.
-fn shared(variables: &Variables<'_>) -> Vec<bool> {
-    let mut shared = vec![false; variables.count];
-    for ((kind, _), var) in &variables.of_agents {
-        shared[*var] = kind.is_none();
-    }
-    shared
+    let may_change = run::may_change(&variables, triples);
+    let of_cell = |(var, own): (&usize, &Initial)| {
+        if may_change[*var] || values[*var] != initial[*var] {
+            return values[*var].clone();
+        }
+        // A constant keeps the initial values of its own agent.
+        let own = initial_of(own);
+        own.meet(&values[*var]).or_undefined(own.is_undefined)
+    };
+    Ok(variables.cells.iter().zip(&system.initial).map(of_cell).collect())
 }
 
 /// A set that grew once more grows to where it can't any more.
@@ -161,28 +103,7 @@ fn initial_values(variables: &Variables<'_>) -> Vec<Values> {
 fn initial_of(initial: &Initial) -> Values {
     match initial {
         Initial::Undefined => Values::undefined(),
-        Initial::OneOf(all) => {
-            let mut values = Values::none();
-            for one in all {
-                values.add(*one, *one);
-            }
-            values
-        }
+        Initial::OneOf(all) => Values::of(all.iter().copied()),
         Initial::Range(low, high) => Values::between(*low, high.saturating_sub(1)),
     }
-}
-
-/// All triples, by kind.
-fn each_triple(triples: &IndexVec<KindId, Structure>) -> impl Iterator<Item = (KindId, &Triple)> {
-    triples.enumerate().flat_map(|(kind, structure)| structure.triples.iter().map(move |one| (kind, one)))
-}
-
-/// The numbers of agents.
-fn ids(agents: impl Iterator<Item = AgentId>) -> Values {
-    let mut values = Values::none();
-    for agent in agents {
-        let id = crate::word::number(agent.index());
-        values.add(id, id);
-    }
-    values
 }

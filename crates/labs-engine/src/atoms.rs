@@ -1,14 +1,16 @@
 //! The atoms of a property: its conditions on a store, compiled and tabulated.
 
+use std::sync::Arc;
+
 use paramcheck_explore::pack::Layout;
-use paramcheck_labs::model::{AgentId, Expr, Modality, Property, Within};
+use paramcheck_labs::model::{AgentId, Expr, Modality, Property};
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
 use paramcheck_text::limits::Budget;
 
-use super::Unfit;
-use super::code::{Cells, Choices, Code, Context};
+use super::Unsupported;
+use super::code::{Cells, Code};
 use super::compile::Compiler;
 use super::machine::Machine;
 use super::tabulate::{Tabulator, size};
@@ -26,9 +28,9 @@ pub(crate) const HOLDS: Atom = Atom(2);
 pub(crate) const FIRST: Atom = Atom(3);
 
 /// Conditions, numbered as atoms.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Atoms {
-    pub(crate) codes: Vec<Code>,
+    pub(crate) codes: Arc<[Code]>,
     width: Width,
 }
 
@@ -39,15 +41,12 @@ impl Atoms {
         values: &[Values],
         property: &Property,
         budget: &Budget,
-    ) -> Result<Atoms, Unfit> {
+    ) -> Result<Atoms, Unsupported> {
         let conditions: Vec<(&Expr, &[AgentId])> = match &property.modality {
             Modality::Ltl(temporal) => temporal.atoms().collect(),
             Modality::Scope { opens, closes, within, .. } => {
-                let mut conditions: Vec<&Expr> = vec![opens, closes, &property.formula];
-                if let Within::Precedes(first) = within {
-                    conditions.push(first);
-                }
-                conditions.into_iter().map(|condition| (condition, [].as_slice())).collect()
+                let conditions = [opens, closes, &property.formula].into_iter().chain(within.first());
+                conditions.map(|condition| (condition, [].as_slice())).collect()
             }
             _ => vec![(&property.formula, &[])],
         };
@@ -55,10 +54,7 @@ impl Atoms {
         let mut compiler = Compiler::new(machine.system, width).within(budget);
         let codes = conditions.into_iter().map(|(condition, bound)| compiler.bound_formula(condition, bound));
         let codes: Vec<Code> = codes.collect();
-        compiler.check(Unfit::Formula)?;
-        if compiler.has_foreign || codes.iter().any(Code::chooses) {
-            return Err(Unfit::Foreign);
-        }
+        compiler.check(Unsupported::Formula)?;
         let mut tabulator = Tabulator::new(values, width);
         Ok(Atoms { codes: codes.into_iter().map(|code| tabulator.tabulated(code)).collect(), width })
     }
@@ -74,9 +70,8 @@ impl Atoms {
     /// A condition causes a runtime error.
     #[inline]
     pub(crate) fn evaluate<C: Cells + ?Sized>(&self, cells: &C, letter: &mut [u64]) -> Result<(), Fault> {
-        let mut context = Context { cells, locals: &[], choices: &mut Choices::default(), width: self.width };
-        for (atom, code) in (0..).map(Atom).zip(&self.codes) {
-            let word = code.word(&mut context);
+        for (atom, code) in (0..).map(Atom).zip(self.codes.iter()) {
+            let word = code.in_store(cells, self.width);
             if is_true(word) {
                 set(letter, atom);
             } else if let Some(fault) = fault(word) {

@@ -131,7 +131,38 @@ pub(crate) struct Context<'a, C: ?Sized> {
     pub(crate) width: Width,
 }
 
+/// The operands of a [`Code`] as a slice: `single` makes one of a single operand, and `mut` makes it mutable.
+macro_rules! operands {
+    ($code:expr, $single:path $(, $mutable:tt)?) => {
+        match $code {
+            Code::Word(_) | Code::Cell(_) | Code::Local(_) | Code::Foreign => &$($mutable)? [],
+            Code::Element(_, parts) | Code::Forall(parts) | Code::Exists(parts) | Code::Count(parts) => parts,
+            // The agent is not among them; callers that need it handle it themselves.
+            Code::Of(_, _, parts) => parts,
+            Code::Agent(part, _)
+            | Code::Table(_, part)
+            | Code::Picked(_, _, part)
+            | Code::Negative(part)
+            | Code::Not(part)
+            | Code::Absolute(part) => $single(&$($mutable)? **part),
+            Code::Both(_, parts)
+            | Code::And(parts)
+            | Code::Or(parts)
+            | Code::AnyOf(parts)
+            | Code::Least(parts)
+            | Code::Greatest(parts) => &$($mutable)? parts[..],
+            Code::If(parts) => &$($mutable)? parts[..],
+        }
+    };
+}
+
 impl Code {
+    /// The word of an expression without locals and choices: a formula or a link.
+    #[inline]
+    pub(crate) fn in_store<C: Cells + ?Sized>(&self, cells: &C, width: Width) -> i64 {
+        self.word(&mut Context { cells, locals: &[], choices: &mut Choices::default(), width })
+    }
+
     /// The word of an expression.
     pub(crate) fn word<C: Cells + ?Sized>(&self, context: &mut Context<'_, C>) -> i64 {
         match self {
@@ -161,10 +192,7 @@ impl Code {
                 let inner = inner.word(context);
                 if is_number(inner) { i64::from(inner == 0) } else { inner }
             }
-            Code::Element(array, indices) => match array.flat(indices, context) {
-                Ok(flat) => context.cells.cell(array.first + flat),
-                Err(word) => word,
-            },
+            Code::Element(array, indices) => array.word(indices, context),
             Code::If(parts) => {
                 let condition = parts[0].word(context);
                 match condition {
@@ -217,11 +245,7 @@ impl Code {
                 let Some(place) = usize::try_from(who).ok().and_then(|who| places.get(who)) else {
                     return NO_AGENT;
                 };
-                let Some(array) = place else { return UNDEFINED };
-                match array.flat(indices, context) {
-                    Ok(flat) => context.cells.cell(array.first + flat),
-                    Err(word) => word,
-                }
+                place.as_ref().map_or(UNDEFINED, |array| array.word(indices, context))
             }
             Code::Agent(number, agents) => {
                 let number = number.word(context);
@@ -246,33 +270,19 @@ impl Code {
                 let inner = inner.word(context);
                 if is_number(inner) { fit(inner.abs(), context.width) } else { inner }
             }
-            Code::Least(operands) | Code::Greatest(operands) => {
+            Code::Least(operands) | Code::Greatest(operands) | Code::AnyOf(operands) => {
                 let left = operands[0].word(context);
                 if is_halt(left) {
                     return left;
                 }
                 let right = operands[1].word(context);
-                match (is_number(left), is_number(right)) {
-                    (true, true) if matches!(self, Code::Least(_)) => left.min(right),
-                    (true, true) => left.max(right),
+                match self {
                     _ if is_halt(right) => right,
-                    _ => UNDEFINED,
-                }
-            }
-            Code::AnyOf(ends) => {
-                let low = ends[0].word(context);
-                if is_halt(low) {
-                    return low;
-                }
-                let high = ends[1].word(context);
-                match (is_number(low), is_number(high)) {
-                    (true, true) if low >= high => NO_CHOICE,
-                    (true, true) => {
-                        let chosen = context.choices.choose(high.abs_diff(low));
-                        low.checked_add_unsigned(chosen).unwrap_or(UNDEFINED)
-                    }
-                    _ if is_halt(high) => high,
-                    _ => UNDEFINED,
+                    _ if !is_number(left) || !is_number(right) => UNDEFINED,
+                    Code::Least(_) => left.min(right),
+                    Code::Greatest(_) => left.max(right),
+                    _ if left >= right => NO_CHOICE,
+                    _ => left.wrapping_add_unsigned(context.choices.choose(right.abs_diff(left))),
                 }
             }
             Code::Count(parts) => {
@@ -302,47 +312,18 @@ impl Code {
 
     /// The parts of an expression.
     pub(crate) fn parts(&self) -> &[Code] {
-        match self {
-            Code::Word(_) | Code::Cell(_) | Code::Local(_) | Code::Foreign => &[],
-            Code::Element(_, parts) | Code::Forall(parts) | Code::Exists(parts) | Code::Count(parts) => parts,
-            // What is computed is looked at where it is used.
-            Code::Of(_, _, parts) => parts,
-            Code::Agent(part, _)
-            | Code::Table(_, part)
-            | Code::Picked(_, _, part)
-            | Code::Negative(part)
-            | Code::Not(part)
-            | Code::Absolute(part) => std::slice::from_ref(part.as_ref()),
-            Code::Both(_, parts)
-            | Code::And(parts)
-            | Code::Or(parts)
-            | Code::AnyOf(parts)
-            | Code::Least(parts)
-            | Code::Greatest(parts) => parts.as_slice(),
-            Code::If(parts) => parts.as_slice(),
-        }
+        operands!(self, std::slice::from_ref)
     }
 
-    /// The same, to be changed.
+    /// Like [`Code::parts`], but mutable.
     pub(crate) fn parts_mut(&mut self) -> &mut [Code] {
-        match self {
-            Code::Word(_) | Code::Cell(_) | Code::Local(_) | Code::Foreign => &mut [],
-            Code::Element(_, parts) | Code::Forall(parts) | Code::Exists(parts) | Code::Count(parts) => parts,
-            Code::Of(_, _, parts) => parts,
-            Code::Agent(part, _)
-            | Code::Table(_, part)
-            | Code::Picked(_, _, part)
-            | Code::Negative(part)
-            | Code::Not(part)
-            | Code::Absolute(part) => std::slice::from_mut(part.as_mut()),
-            Code::Both(_, parts)
-            | Code::And(parts)
-            | Code::Or(parts)
-            | Code::AnyOf(parts)
-            | Code::Least(parts)
-            | Code::Greatest(parts) => parts.as_mut_slice(),
-            Code::If(parts) => parts.as_mut_slice(),
-        }
+        operands!(self, std::slice::from_mut, mut)
+    }
+
+    /// Whether its word depends on nothing but its parts.
+    pub(crate) fn is_pure(&self) -> bool {
+        let is_read = matches!(self, Code::Cell(_) | Code::Element(..) | Code::Of(..) | Code::Table(..));
+        !is_read && !matches!(self, Code::Local(_) | Code::Picked(..) | Code::AnyOf(_) | Code::Foreign)
     }
 
     /// Whether something is chosen in it.
@@ -361,22 +342,29 @@ fn conjunction<C: Cells + ?Sized>(left: &Code, right: &Code, context: &mut Conte
     }
     let right = right.word(context);
     if left == 0 {
-        return match is_number(right) {
-            true => 0,
-            false if fault(right).is_some() => 0,
-            false => right,
-        };
+        return if is_number(right) || fault(right).is_some() { 0 } else { right };
     }
     if is_halt(right) { right } else { and(left, right) }
 }
 
 impl Array {
-    /// The position of an element.
+    /// The cells of its elements.
+    pub(crate) fn cells(&self) -> std::ops::Range<usize> {
+        self.first..self.first + self.extents.iter().product::<usize>()
+    }
+
+    /// The word of an element.
+    #[inline]
+    fn word<C: Cells + ?Sized>(&self, indices: &[Code], context: &mut Context<'_, C>) -> i64 {
+        self.cell(indices, context).map_or_else(|word| word, |cell| context.cells.cell(cell))
+    }
+
+    /// The cell of an element.
     ///
     /// # Errors
     /// The word instead: undefined, or a halt.
     #[inline]
-    pub(crate) fn flat<C: Cells + ?Sized>(
+    pub(crate) fn cell<C: Cells + ?Sized>(
         &self,
         indices: &[Code],
         context: &mut Context<'_, C>,
@@ -394,6 +382,6 @@ impl Array {
                 is_undefined = true;
             }
         }
-        if is_undefined { Err(UNDEFINED) } else { Ok(flat) }
+        if is_undefined { Err(UNDEFINED) } else { Ok(self.first + flat) }
     }
 }

@@ -14,8 +14,8 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use rustc_hash::FxHashMap;
 
-use super::Unfit;
-use super::code::{Array, Choices, Code, Context};
+use super::Unsupported;
+use super::code::{Array, Code};
 use super::word::{self, NO_AGENT, UNDEFINED, fit, is_number};
 
 /// The most parts of all code together.
@@ -36,11 +36,8 @@ impl ActionCode {
         self.statements.iter().any(|statement| match statement {
             StatementCode::Pick { .. } => true,
             StatementCode::Assign(all) => all.iter().any(|(place, code)| {
-                let in_place = match place {
-                    PlaceCode::Element(_, indices) => indices.iter().any(Code::chooses),
-                    PlaceCode::Cell(_) | PlaceCode::Local(_) | PlaceCode::Nowhere => false,
-                };
-                in_place || code.chooses()
+                code.chooses()
+                    || matches!(place, PlaceCode::Element(_, indices) if indices.iter().any(Code::chooses))
             }),
         })
     }
@@ -84,7 +81,7 @@ pub(crate) struct Compiler<'a> {
     budget: Budget,
     stop: Option<Stop>,
     /// Whether a function of the C program is called.
-    pub(crate) has_foreign: bool,
+    has_foreign: bool,
 }
 
 impl<'a> Compiler<'a> {
@@ -109,16 +106,19 @@ impl<'a> Compiler<'a> {
     }
 
     /// Whether there is more code than is allowed, or the budget is exhausted; what was made then is of no use.
-    pub(crate) fn is_too_large(&self) -> bool {
+    fn is_too_large(&self) -> bool {
         self.parts > MAX_CODE || self.stop.is_some()
     }
 
     /// Checks that all code so far is complete.
     ///
     /// # Errors
-    /// The budget is exhausted; or `too_large`, if there is more code than is allowed.
-    pub(crate) fn check(&self, too_large: Unfit) -> Result<(), Unfit> {
-        if self.is_too_large() { Err(self.stop.map_or(too_large, Unfit::Stopped)) } else { Ok(()) }
+    /// The budget is exhausted; a C function is called; or `too_large`, if there is more code than is allowed.
+    pub(crate) fn check(&self, too_large: Unsupported) -> Result<(), Unsupported> {
+        if self.is_too_large() {
+            return Err(self.stop.map_or(too_large, Unsupported::Stopped));
+        }
+        if self.has_foreign { Err(Unsupported::Foreign) } else { Ok(()) }
     }
 
     fn count_part(&mut self) {
@@ -151,14 +151,11 @@ impl<'a> Compiler<'a> {
     /// An expression of two agents.
     pub(crate) fn pair(&mut self, first: AgentId, second: AgentId, expr: &Expr) -> Code {
         (self.first, self.second) = (Some(first), Some(second));
-        let code = self.expr(expr);
-        self.second = None;
-        code
+        self.expr(expr)
     }
 
     /// An action of an agent.
     pub(crate) fn action(&mut self, agent: AgentId, action: &Action) -> ActionCode {
-        (self.first, self.second) = (Some(agent), None);
         let statements = action.statements.iter().map(|one| self.statement(agent, one)).collect();
         ActionCode { statements, locals: action.locals }
     }
@@ -198,10 +195,7 @@ impl<'a> Compiler<'a> {
             Target::Local(at) => return PlaceCode::Local(*at),
         };
         let indices: Vec<Code> = indices.iter().map(|index| self.own(agent, index)).collect();
-        match known(&array, &indices) {
-            Some(cell) => PlaceCode::Cell(cell),
-            None => PlaceCode::Element(array, indices),
-        }
+        known(&array, &indices).map_or(PlaceCode::Element(array, indices), PlaceCode::Cell)
     }
 
     fn array(&self, agent: AgentId, place: &Place) -> Array {
@@ -238,8 +232,7 @@ impl<'a> Compiler<'a> {
             Expr::Number(number) => Code::Word(fit(*number, self.width)),
             Expr::Id(who) => self.who(who),
             Expr::Environment(at, indices) => {
-                let array = environment(&self.system.environment[*at]);
-                element(array, self.all(indices))
+                element(environment(&self.system.environment[*at]), self.all(indices))
             }
             Expr::Of(who, name, indices) => {
                 let who = self.who(who);
@@ -269,10 +262,7 @@ impl<'a> Compiler<'a> {
             Expr::Absolute(inner) => Code::Absolute(Box::new(self.expr(inner))),
             Expr::Least(operands) => Code::Least(self.two(operands)),
             Expr::Greatest(operands) => Code::Greatest(self.two(operands)),
-            Expr::If(parts) => {
-                let [condition, then, otherwise] = parts.as_ref();
-                Code::If(Box::new([self.expr(condition), self.expr(then), self.expr(otherwise)]))
-            }
+            Expr::If(parts) => Code::If(Box::new(parts.each_ref().map(|part| self.expr(part)))),
             Expr::Foreign(..) => {
                 self.has_foreign = true;
                 Code::Foreign
@@ -311,26 +301,10 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// The word, if all parts are.
+    /// Replaces an operator on constants by its word.
     fn folded(&self, code: Code) -> Code {
-        let is_open = matches!(
-            code,
-            Code::Word(_)
-                | Code::Cell(_)
-                | Code::Element(..)
-                | Code::Of(..)
-                | Code::Local(_)
-                | Code::Picked(..)
-                | Code::AnyOf(_)
-                | Code::Foreign
-        );
-        if is_open || code.parts().iter().any(|part| part.constant().is_none()) {
-            return code;
-        }
-        let mut choices = Choices::default();
-        let no_cells: &[i64] = &[];
-        let mut context = Context { cells: no_cells, locals: &[], choices: &mut choices, width: self.width };
-        Code::Word(code.word(&mut context))
+        let is_constant = code.is_pure() && code.parts().iter().all(|part| part.constant().is_some());
+        if is_constant { Code::Word(code.in_store::<[i64]>(&[], self.width)) } else { code }
     }
 }
 
@@ -354,8 +328,5 @@ fn known(array: &Array, indices: &[Code]) -> Option<usize> {
 }
 
 fn element(array: Array, indices: Box<[Code]>) -> Code {
-    match known(&array, &indices) {
-        Some(cell) => Code::Cell(cell),
-        None => Code::Element(array, indices),
-    }
+    known(&array, &indices).map_or(Code::Element(array, indices), Code::Cell)
 }

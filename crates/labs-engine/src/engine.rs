@@ -5,6 +5,8 @@
 //! ([`Evidence`]). A search that reaches a limit proves nothing.
 
 use paramcheck_explore::answer::{Answer, Incomplete, Limits};
+use paramcheck_explore::labelled::Labelled;
+use paramcheck_explore::system::Packed;
 use paramcheck_labs::model::{Expr, KindId, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Rules;
@@ -18,9 +20,9 @@ use super::reduce::symmetry::{self, is_symmetric};
 use super::reduce::unfold::unfold;
 use super::reduce::{Reduction, Reductions};
 use super::successors::{Space, fault_of};
-use super::triples::{NotEncoded, Structure, encode};
+use super::triples::{Structure, encode};
 use super::values::Values;
-use super::{Unfit, analysis, initial, slice};
+use super::{Unsupported, analysis, initial, slice};
 use search::Found;
 
 mod count;
@@ -62,18 +64,15 @@ impl<'a> Engine<'a> {
     ///
     /// # Errors
     /// It cannot be explored.
-    pub fn new(system: &'a System, rules: Rules, budget: &Budget) -> Result<Engine<'a>, Unfit> {
-        let triples = encode(system, budget).map_err(|error| match error {
-            NotEncoded::TooMany => Unfit::TooLarge,
-            NotEncoded::Stopped(stop) => Unfit::Stopped(stop),
-        })?;
+    pub fn new(system: &'a System, rules: Rules, budget: &Budget) -> Result<Engine<'a>, Unsupported> {
+        let triples = encode(system, budget)?;
         let values = analysis::analyse(system, &triples, rules.width, budget)?;
         let machine = Machine::new(system, rules, &triples, &values, None, budget)?;
         Ok(Engine { triples, values, machine, budget: budget.clone() })
     }
 
     /// An engine in which agents of one kind have the same sets of values, so that they can be permuted.
-    fn symmetric(&self) -> Result<Engine<'a>, Unfit> {
+    fn symmetric(&self) -> Result<Engine<'a>, Unsupported> {
         let Machine { system, rules, .. } = self.machine;
         let (triples, values) = (self.triples.clone(), symmetry::joined(system, &self.values));
         let machine = Machine::new(system, rules, &triples, &values, None, &self.budget)?;
@@ -89,7 +88,7 @@ impl<'a> Engine<'a> {
         &self.machine
     }
 
-    pub(crate) fn atoms(&self, property: &Property) -> Result<Atoms, Unfit> {
+    pub(crate) fn atoms(&self, property: &Property) -> Result<Atoms, Unsupported> {
         Atoms::new(&self.machine, &self.values, property, &self.budget)
     }
 
@@ -107,25 +106,33 @@ impl<'a> Engine<'a> {
     ///
     /// # Errors
     /// There is no initial state.
-    pub fn explore(&self, ends: Option<&Expr>, limits: &Limits<'_>) -> Result<Counts, Unfit> {
+    pub fn explore(&self, ends: Option<&Expr>, limits: &Limits<'_>) -> Result<Counts, Unsupported> {
         let ends = ends.map(|ends| Compiler::new(self.machine.system, self.machine.width()).formula(ends));
-        let mut space = space(&self.machine, None, limits)?;
+        let mut space = space(&self.machine, Atoms::default(), limits)?;
         space.ends = ends.as_ref();
         count::count(&space, &Limits { job: limits.job.map(|job| job.part("count")), ..*limits })
+    }
+
+    /// The unreduced state space, for any search of `paramcheck_explore`. Its atoms are the conditions of `property`.
+    ///
+    /// # Errors
+    /// There is no initial state, or the conditions are too large.
+    pub fn labelled(&self, property: &Property) -> Result<impl Labelled<State = Packed>, Unsupported> {
+        space(&self.machine, self.atoms(property)?, &Limits::new(&self.budget))
     }
 
     /// Decides a property, for the runs of at most [`Limits::depth`] steps. Bounded runs are not reduced.
     ///
     /// # Errors
-    /// There is no initial state, or the property has no meaning for bounded runs ([`Unfit::Unbounded`]).
+    /// There is no initial state, or the property has no meaning for bounded runs ([`Unsupported::Unbounded`]).
     pub fn decide(
         &self,
         property: &Property,
         reductions: Reductions,
         limits: &Limits<'_>,
-    ) -> Result<Outcome, Unfit> {
+    ) -> Result<Outcome, Unsupported> {
         if limits.depth.is_some() && property.modality.is_unbounded() {
-            return Err(Unfit::Unbounded);
+            return Err(Unsupported::Unbounded);
         }
         let Machine { system, rules, .. } = &self.machine;
         let symmetry = reductions.symmetry && is_symmetric(system, property, rules);
@@ -139,7 +146,7 @@ impl<'a> Engine<'a> {
         let engine = if symmetry { &self.symmetric()? } else { self };
         let found = match engine.sliced(property, reductions, limits) {
             // The counterexample could not be unfolded.
-            Err(Unfit::NoRoom) => return unreduced(limits),
+            Err(Unsupported::NoRoom) => return unreduced(limits),
             Ok(found @ (Outcome::Violated(_) | Outcome::Fault(..))) => found,
             other => return other,
         };
@@ -159,10 +166,10 @@ impl<'a> Engine<'a> {
         property: &Property,
         reductions: Reductions,
         limits: &Limits<'_>,
-    ) -> Result<Outcome, Unfit> {
+    ) -> Result<Outcome, Unsupported> {
         let atoms = self.atoms(property)?;
         let decide = |machine: &Machine<'_>| {
-            let mut space = space(machine, Some(&atoms), limits)?;
+            let mut space = space(machine, atoms.clone(), limits)?;
             if let Some(reduction) = Reduction::new(machine, reductions) {
                 space.reduce(reduction)?;
             }
@@ -175,12 +182,12 @@ impl<'a> Engine<'a> {
         };
         let Machine { system, rules, .. } = self.machine;
         match decide(&Machine::new(system, rules, &self.triples, &self.values, Some(&kept), &self.budget)?) {
-            Err(Unfit::NoRoom) => decide(&self.machine),
+            Err(Unsupported::NoRoom) => decide(&self.machine),
             other => other,
         }
     }
 
-    fn outcome(&self, space: &Space<'_>, found: Found, limits: &Limits<'_>) -> Result<Outcome, Unfit> {
+    fn outcome(&self, space: &Space<'_>, found: Found, limits: &Limits<'_>) -> Result<Outcome, Unsupported> {
         let Found { report, closed } = found;
         let is_bounded = limits.depth.is_some_and(|bound| report.depth.is_none_or(|depth| depth >= bound));
         Ok(match report.answer {
@@ -196,20 +203,16 @@ impl<'a> Engine<'a> {
                 let step = found.action.map(|action| (action, fault));
                 Outcome::Fault(fault, unfold(space, &self.machine, &found.run, step)?)
             }
-            Answer::Unknown(Incomplete::NoRoom) => return Err(Unfit::NoRoom),
+            Answer::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
             Answer::Unknown(incomplete) => Outcome::Unknown(incomplete),
         })
     }
 }
 
 /// The state space of a machine, from all its initial states.
-fn space<'a>(
-    machine: &'a Machine<'a>,
-    atoms: Option<&'a Atoms>,
-    limits: &Limits<'a>,
-) -> Result<Space<'a>, Unfit> {
+fn space<'a>(machine: &'a Machine<'a>, atoms: Atoms, limits: &Limits<'a>) -> Result<Space<'a>, Unsupported> {
     limits.budget.progress.enter(Phase::Exploring);
     let mut space = Space::new(machine, atoms, limits.budget);
     (space.initial, space.is_cut) = initial::states(machine, limits.max_states, limits.budget)?;
-    if space.initial.is_empty() { Err(Unfit::NoInitialState) } else { Ok(space) }
+    if space.initial.is_empty() { Err(Unsupported::NoInitialState) } else { Ok(space) }
 }

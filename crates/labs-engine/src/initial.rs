@@ -1,21 +1,25 @@
 //! Initial states: every combination of initial values that the assumptions allow.
 
-use paramcheck_explore::system::Packed;
+use paramcheck_explore::system::State;
+use paramcheck_labs::model::Initial;
 use paramcheck_text::limits::Budget;
 
-use crate::Unfit;
+use crate::Unsupported;
+use crate::code::Code;
 use crate::machine::Machine;
-use crate::step::Scratch;
 use crate::word::{UNDEFINED, fault, is_halt, is_true};
 
-/// How many combinations lie between two looks at the budget.
-const PACE: u64 = 1 << 12;
+/// The initial value with this number, as a word.
+pub(crate) fn word(values: &Initial, number: u64) -> i64 {
+    values.value(number).unwrap_or(UNDEFINED)
+}
 
-/// The fields of a state with nothing pending, all else as in the beginning; the values of cells are to come.
+/// The fields of the initial state in which every cell has its first value.
 pub(crate) fn fields(machine: &Machine<'_>) -> Vec<i64> {
-    let mut fields = vec![0; machine.layout.field_count()];
+    let mut fields: Vec<i64> = machine.system.initial.iter().map(|values| word(values, 0)).collect();
+    fields.resize(machine.layout.field_count(), 0);
     for agent in &machine.agents {
-        fields[agent.counter] = agent.initial;
+        fields[agent.counter] = agent.initial.word();
     }
     for tuple in &machine.tuples {
         for (rank, copy) in (0..).zip(&tuple.copies) {
@@ -25,74 +29,65 @@ pub(crate) fn fields(machine: &Machine<'_>) -> Vec<i64> {
     fields
 }
 
-/// Whether the assumptions allow the values of the cells.
+/// Whether all assumptions hold. Those after a false one are not evaluated.
 ///
 /// # Errors
-/// An assumption has no value.
-pub(crate) fn is_allowed(machine: &Machine<'_>, scratch: &mut Scratch) -> Result<bool, Unfit> {
-    for assumption in &machine.assumptions {
-        let word = scratch.formula(assumption, machine.width());
-        if is_halt(word) {
-            return Err(fault(word).map_or(Unfit::Foreign, Unfit::Assumption));
-        }
-        if !is_true(word) {
-            return Ok(false);
-        }
+/// An assumption causes a runtime error.
+pub(crate) fn is_allowed(
+    machine: &Machine<'_>,
+    assumptions: &[Code],
+    fields: &[i64],
+) -> Result<bool, Unsupported> {
+    match assumptions.iter().map(|code| code.in_store(fields, machine.width())).find(|word| !is_true(*word)) {
+        Some(word) if is_halt(word) => Err(fault(word).map_or(Unsupported::Foreign, Unsupported::Assumption)),
+        other => Ok(other.is_none()),
     }
-    Ok(true)
 }
 
-/// The initial states, each once, and whether there are more than `max`: then these are not all.
+/// The words of the initial states, which are distinct and ascending, and whether there are more than `max`. If so,
+/// some may be missing.
 pub(crate) fn states(
     machine: &Machine<'_>,
     max: usize,
     budget: &Budget,
-) -> Result<(Vec<Packed>, bool), Unfit> {
-    let mut states = Vec::new();
-    each(machine, budget, |scratch| {
-        states.push(machine.layout.pack_values(&scratch.fields).ok_or(Unfit::NoRoom)?);
-        Ok(states.len() <= max)
+) -> Result<(Vec<u64>, bool), Unsupported> {
+    budget.check()?;
+    let is_kept = |cell: &usize| machine.kept.as_ref().is_none_or(|kept| kept[*cell]);
+    let cells: Vec<usize> = (0..machine.system.initial.len()).filter(is_kept).collect();
+    let mut words = Vec::new();
+    let is_complete = each(machine, &cells, &machine.assumptions, &mut fields(machine), budget, |fields| {
+        words.extend_from_slice(machine.layout.pack_values(fields).ok_or(Unsupported::NoRoom)?.words());
+        Ok(words.len() / machine.layout.words() <= max)
     })?;
-    let is_cut = states.len() > max;
-    states.sort_unstable();
-    states.dedup();
-    Ok((states, is_cut))
+    Ok((words, !is_complete))
 }
 
-/// Calls with the fields of each combination of initial values that the assumptions allow, as long as it says so.
+/// Calls `each` with every combination of initial values of `cells` that `assumptions` allow, in ascending order, as
+/// long as it returns `true`. Returns whether it always did.
 pub(crate) fn each(
     machine: &Machine<'_>,
+    cells: &[usize],
+    assumptions: &[Code],
+    fields: &mut [i64],
     budget: &Budget,
-    mut each: impl FnMut(&mut Scratch) -> Result<bool, Unfit>,
-) -> Result<(), Unfit> {
-    let initial = &machine.system.initial;
-    let mut scratch = Scratch::of(fields(machine));
-    let mut numbers = vec![0u64; initial.len()];
-    for (cell, values) in initial.iter().enumerate() {
-        scratch.fields[cell] = values.value(0).unwrap_or(UNDEFINED);
-    }
-    let mut tried = 0;
+    mut each: impl FnMut(&[i64]) -> Result<bool, Unsupported>,
+) -> Result<bool, Unsupported> {
+    let (initial, mut numbers, mut pace) = (&machine.system.initial, vec![0; cells.len()], budget.pace());
     loop {
-        if tried % PACE == 0 || machine.is_large() {
-            budget.check()?;
+        if machine.is_large {
+            budget.check()?
+        } else {
+            pace()?
         }
-        tried += 1;
-        if is_allowed(machine, &mut scratch)? && !each(&mut scratch)? {
-            return Ok(());
+        for (cell, number) in cells.iter().zip(&numbers) {
+            fields[*cell] = word(&initial[*cell], *number);
         }
-        let mut cells = (0..initial.len()).rev();
-        let is_over = cells.all(|cell| {
-            numbers[cell] += 1;
-            let is_kept = machine.kept.as_ref().is_none_or(|kept| kept[cell]);
-            let is_over = !is_kept || numbers[cell] >= initial[cell].count();
-            if is_over {
-                numbers[cell] = 0;
-            }
-            scratch.fields[cell] = initial[cell].value(numbers[cell]).unwrap_or(UNDEFINED);
-            is_over
-        });
-        if is_over {
-            return Ok(());
+        if is_allowed(machine, assumptions, fields)? && !each(fields)? {
+            return Ok(false);
         }
+        let has_next = |position: &usize| numbers[*position] + 1 < initial[cells[*position]].count();
+        let Some(position) = (0..cells.len()).rfind(has_next) else { return Ok(true) };
+        numbers[position] += 1;
+        numbers[position + 1..].fill(0);
     }
 }

@@ -3,21 +3,24 @@
 //! In: a system, its triples, the rules of a run, and the values of its cells. Out: what [`step`](super::step)
 //! needs to make successors without looking anything up by name.
 
+use std::sync::Arc;
+
+use itertools::Itertools;
 use paramcheck_explore::pack::{Layout, ValueSet};
-use paramcheck_labs::model::{AgentId, GuardId, KindId, NameId, System, TupleId};
+use paramcheck_labs::model::{self, AgentId, KindId, System, TupleId};
 use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
+use paramcheck_labs::semantics::step::{Rules, Schedule};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::Unfit;
+use super::Unsupported;
 use super::code::Code;
 use super::compile::{ActionCode, Compiler, MAX_CODE};
 use super::slice;
 use super::tabulate::Tabulator;
-use super::triples::{Structure, Triple};
+use super::triples::{Component, ComponentId, LocationId, Structure, TripleId};
 use super::values::Values;
-use super::word::{UNDEFINED, is_halt, is_true, number};
+use super::word::{UNDEFINED, index, is_halt, is_true, number};
 
 /// The most members of a set that is kept as bits of a word: the tuples of an agent, and who hears an agent.
 const MAX_BITS: usize = 60;
@@ -44,7 +47,8 @@ pub(crate) struct Machine<'a> {
     pub(crate) assumptions: Vec<Code>,
     /// The cells that are not left out, if some are.
     pub(crate) kept: Option<Vec<bool>>,
-    is_large: bool,
+    /// Whether the budget is checked for each step and each formula, not once in many.
+    pub(crate) is_large: bool,
 }
 
 /// An agent.
@@ -55,15 +59,21 @@ pub(crate) struct Agent {
     pub(crate) propagate: usize,
     /// The field of its first component.
     pub(crate) counter: usize,
-    pub(crate) components: Vec<Component>,
-    pub(crate) triples: Vec<Prepared>,
+    pub(crate) components: Arc<IndexVec<ComponentId, Component>>,
+    pub(crate) triples: IndexVec<TripleId, Prepared>,
     /// The tuples of which it has copies, and its position among those that have.
     pub(crate) held: Vec<(TupleId, usize)>,
     /// Where it is at first.
-    pub(crate) initial: i64,
+    pub(crate) initial: LocationId,
 }
 
 impl Agent {
+    /// The location of a component.
+    #[inline]
+    pub(crate) fn location(&self, fields: &[i64], component: ComponentId) -> LocationId {
+        LocationId::new(index(fields[self.counter + component.index()]))
+    }
+
     /// The field of its pending messages of one kind.
     #[inline]
     pub(crate) fn pending(&self, message: Message) -> usize {
@@ -102,28 +112,14 @@ pub(crate) struct Pending {
     pub(crate) message: Message,
 }
 
-/// An element of the program counter.
-#[derive(Debug)]
-pub(crate) struct Component {
-    pub(crate) parent: Option<usize>,
-    pub(crate) children: Vec<usize>,
-    /// Per location the triples offered.
-    pub(crate) offers: Vec<Vec<usize>>,
-    /// Per location where it goes when all operands have ended.
-    pub(crate) joined: Vec<Option<i64>>,
-}
-
 /// A triple of an agent.
 #[derive(Debug)]
 pub(crate) struct Prepared {
     pub(crate) guards: Vec<(Code, bool)>,
     pub(crate) action: Option<ActionCode>,
-    /// Fields of components, and where they are put.
-    pub(crate) exit: Vec<(usize, i64)>,
+    pub(crate) exit: Vec<(ComponentId, LocationId)>,
     /// The component that acts, if it is an operand.
-    pub(crate) operand: Option<usize>,
-    /// Positions among the agent's tuples: those assigned.
-    pub(crate) renewed: Vec<usize>,
+    pub(crate) operand: Option<ComponentId>,
     /// The bits of the tuples to be propagated, and to be confirmed.
     pub(crate) propagates: i64,
     pub(crate) confirms: i64,
@@ -202,9 +198,9 @@ impl<'a> Machine<'a> {
         values: &[Values],
         kept: Option<&[bool]>,
         budget: &Budget,
-    ) -> Result<Machine<'a>, Unfit> {
+    ) -> Result<Machine<'a>, Unsupported> {
         if system.agents.iter().map(|kind| triples[*kind].triples.len()).sum::<usize>() > MAX_TRIPLES {
-            return Err(Unfit::TooLarge);
+            return Err(Unsupported::TooLarge);
         }
         let mut fields: Vec<Values> = values.to_vec();
         for (cell, _) in kept.into_iter().flatten().enumerate().filter(|(_, kept)| !**kept) {
@@ -216,39 +212,36 @@ impl<'a> Machine<'a> {
         };
         let mut compiler = Compiler::new(system, rules.width).within(budget);
         let mut tabulator = Tabulator::new(values, rules.width);
+        let components: IndexVec<KindId, _> =
+            triples.iter().map(|own| Arc::new(own.components.clone())).collect();
         let mut agents = Vec::new();
-        for (_, kind) in system.agents.enumerate() {
-            let held: Vec<(TupleId, usize)> = held(system, *kind).map(|tuple| (tuple, 0)).collect();
-            if held.len() > MAX_BITS {
-                return Err(Unfit::TooLarge);
+        for kind in &system.agents {
+            let is_held = |tuple: &&model::Tuple| system.kinds[*kind].stigmergies.contains(&tuple.stigmergy);
+            let held = system.tuples.iter().filter(is_held).count();
+            if held > MAX_BITS {
+                return Err(Unsupported::TooLarge);
             }
-            let pending = Values::between(0, (1 << held.len()) - 1);
-            let (confirm, propagate) = (add(pending.clone()), add(pending));
             agents.push(Agent {
-                confirm,
-                propagate,
+                confirm: add(Values::between(0, (1 << held) - 1)),
+                propagate: add(Values::between(0, (1 << held) - 1)),
                 counter: 0,
-                components: Vec::new(),
-                triples: Vec::new(),
-                held,
-                initial: 0,
+                components: Arc::clone(&components[*kind]),
+                triples: IndexVec::new(),
+                held: Vec::new(),
+                initial: triples[*kind].initial,
             });
         }
         let mut tuples = Vec::new();
         for (id, tuple) in system.tuples.enumerate() {
             let holders: Vec<AgentId> = system.holders(id).collect();
             if holders.len().saturating_pow(2) > MAX_CODE {
-                return Err(Unfit::TooLarge);
+                return Err(Unsupported::TooLarge);
             }
             let mut copies = Vec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let agent = &mut agents[holder.index()];
-                let mut bit = 0;
-                for (at, (held, own)) in agent.held.iter_mut().enumerate() {
-                    if *held == id {
-                        (*own, bit) = (position, 1 << at);
-                    }
-                }
+                let bit = 1 << agent.held.len();
+                agent.held.push((id, position));
                 let cells = system.cells_of(id, *holder).collect();
                 let rank = add(Values::between(0, number(holders.len()) - 1));
                 let Agent { confirm, propagate, .. } = *agent;
@@ -257,7 +250,7 @@ impl<'a> Machine<'a> {
             let link = &system.stigmergies[tuple.stigmergy].link;
             let mut links = Vec::new();
             for first in &holders {
-                compiler.check(Unfit::TooLarge)?;
+                compiler.check(Unsupported::TooLarge)?;
                 links.extend(holders.iter().map(|second| {
                     let code = compiler.pair(*first, *second, link);
                     tabulator.tabulated(slice::folded(code, values, rules.width))
@@ -266,45 +259,45 @@ impl<'a> Machine<'a> {
             let ranks = copies.first().map_or(0, |copy| copy.rank);
             tuples.push(Tuple::new(copies, ranks, links));
         }
-        let mut counters: Vec<usize> = Vec::new();
-        for (id, kind) in system.agents.enumerate() {
-            let structure = &triples[*kind];
-            let agent = &mut agents[id.index()];
-            for (at, component) in structure.components.iter().enumerate() {
-                let field = add(Values::between(0, number(component.locations.len()) - 1));
-                counters.push(field);
-                if at == 0 {
-                    agent.counter = field;
-                }
-            }
-        }
-        // They follow one another.
-        let counters = counters.first().map_or(0..0, |first| *first..first + counters.len());
-        let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
-        let turn = add(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
-        for (id, kind) in system.agents.enumerate() {
-            compiler.check(Unfit::TooLarge)?;
-            prepare(
-                &mut agents[id.index()],
-                system,
-                &rules,
-                id,
-                &triples[*kind],
-                &mut Compilers { compiler: &mut compiler, tabulator: &mut tabulator },
+        let first_counter = fields.len();
+        for agent in &mut agents {
+            agent.counter = fields.len();
+            fields.extend(
+                agent.components.iter().map(|own| Values::between(0, number(own.locations.len()) - 1)),
             );
         }
-        for triple in agents.iter_mut().flat_map(|agent| &mut agent.triples) {
-            if let (Some(kept), Some(action)) = (kept, &mut triple.action) {
-                slice::leave_out(action, kept);
-                let guards = triple.guards.iter().any(|(guard, _)| guard.chooses());
-                triple.chooses = guards || action.chooses();
+        let (counters, turn) = (first_counter..fields.len(), fields.len());
+        let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
+        fields.push(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
+        for ((id, kind), agent) in system.agents.enumerate().zip(&mut agents) {
+            compiler.check(Unsupported::TooLarge)?;
+            for triple in &triples[*kind].triples {
+                let guards = triple.guards.iter().map(|(guard, is_positive)| {
+                    (tabulator.tabulated(compiler.own(id, &system.guards[*guard].condition)), *is_positive)
+                });
+                let guards: Vec<(Code, bool)> = guards.collect();
+                let mut action = triple.action.map(|action| compiler.action(id, &system.actions[action]));
+                if let (Some(kept), Some(action)) = (kept, &mut action) {
+                    slice::leave_out(action, kept);
+                }
+                let [confirms, propagates] = triple.messages(system, *kind, rules.semantics).map(|tuples| {
+                    let held = agent.held.iter().positions(|(tuple, _)| tuples.contains(tuple));
+                    held.fold(0, |bits, position| bits | 1 << position)
+                });
+                agent.triples.push(Prepared {
+                    chooses: guards.iter().any(|(guard, _)| guard.chooses())
+                        || action.as_ref().is_some_and(ActionCode::chooses),
+                    guards,
+                    action: action.filter(|action| !action.statements.is_empty()),
+                    exit: triple.exit.clone(),
+                    operand: agent.components[triple.acting].parent.and(Some(triple.acting)),
+                    propagates,
+                    confirms,
+                });
             }
         }
         let assumptions = system.assumptions.iter().map(|one| compiler.formula(&one.formula)).collect();
-        if compiler.has_foreign {
-            return Err(Unfit::Foreign);
-        }
-        compiler.check(Unfit::TooLarge)?;
+        compiler.check(Unsupported::TooLarge)?;
         let formulas = system.properties.iter().map(|one| &one.formula);
         let mut formulas = formulas.chain(system.assumptions.iter().map(|one| &one.formula));
         let is_large = fields.len() > MAX_QUICK_FIELDS
@@ -313,12 +306,6 @@ impl<'a> Machine<'a> {
         let layout = Layout::new(fields.iter().map(value_set));
         let kept = kept.map(<[bool]>::to_vec);
         Ok(Machine { system, rules, layout, agents, tuples, turn, counters, assumptions, kept, is_large })
-    }
-
-    /// Whether limits are to be looked at for each step and each formula, not once in many.
-    #[inline]
-    pub(crate) fn is_large(&self) -> bool {
-        self.is_large
     }
 
     /// Checks the budget, if the machine [is large](Machine::is_large).
@@ -340,115 +327,9 @@ impl<'a> Machine<'a> {
     }
 }
 
-/// The compiler and the tabulator that all agents share.
-struct Compilers<'a, 's, 'v> {
-    compiler: &'a mut Compiler<'s>,
-    tabulator: &'a mut Tabulator<'v>,
-}
-
 /// The words that a field can hold. A cell that never has a value holds 0.
 pub(crate) fn value_set(values: &Values) -> ValueSet {
     let undefined = values.is_undefined.then_some((UNDEFINED, UNDEFINED));
     let ranges: Vec<_> = undefined.into_iter().chain(values.intervals().iter().copied()).collect();
     if ranges.is_empty() { ValueSet::range((0, 0)) } else { ValueSet::of_ranges(&ranges) }
-}
-
-/// The tuples of which agents of a kind have copies.
-fn held(system: &System, kind: KindId) -> impl Iterator<Item = TupleId> + '_ {
-    let stigmergies = &system.kinds[kind].stigmergies;
-    let all = system.tuples.enumerate().filter(|(_, tuple)| stigmergies.contains(&tuple.stigmergy));
-    all.map(|(id, _)| id)
-}
-
-fn prepare(
-    agent: &mut Agent,
-    system: &System,
-    rules: &Rules,
-    id: AgentId,
-    structure: &Structure,
-    compilers: &mut Compilers<'_, '_, '_>,
-) {
-    agent.initial = number(structure.initial.index());
-    agent.components = structure
-        .components
-        .iter()
-        .map(|component| Component {
-            parent: component.parent.map(Idx::index),
-            children: component.children.iter().map(|child| child.index()).collect(),
-            offers: component
-                .locations
-                .iter()
-                .map(|location| location.offers.iter().map(|triple| triple.index()).collect())
-                .collect(),
-            joined: component
-                .locations
-                .iter()
-                .map(|location| location.joined.map(|joined| number(joined.index())))
-                .collect(),
-        })
-        .collect();
-    agent.triples = structure
-        .triples
-        .iter()
-        .map(|triple| prepared(agent, system, rules, id, triple, structure, compilers))
-        .collect();
-}
-
-fn prepared(
-    agent: &Agent,
-    system: &System,
-    rules: &Rules,
-    id: AgentId,
-    triple: &Triple,
-    structure: &Structure,
-    compilers: &mut Compilers<'_, '_, '_>,
-) -> Prepared {
-    let kind = system.agents[id];
-    let (reads, writes) = variables(system, rules, triple);
-    let positions = |names: Vec<NameId>| -> Vec<usize> {
-        let tuples = system.tuples_of(kind, names);
-        let held = agent.held.iter().enumerate();
-        held.filter(|(_, (tuple, _))| tuples.contains(tuple)).map(|(position, _)| position).collect()
-    };
-    let bits = |positions: &[usize]| positions.iter().fold(0i64, |bits, at| bits | 1 << at);
-    let renewed = positions(writes);
-    let confirms = bits(&positions(reads));
-    let guards: Vec<(Code, bool)> = triple
-        .guards
-        .iter()
-        .map(|(guard, positive)| {
-            let code = compilers.compiler.own(id, &system.guards[*guard].condition);
-            (compilers.tabulator.tabulated(code), *positive)
-        })
-        .collect();
-    let action = triple.action.map(|action| &system.actions[action]);
-    let action = action.filter(|action| !action.statements.is_empty());
-    let action = action.map(|action| compilers.compiler.action(id, action));
-    let chooses =
-        guards.iter().any(|(guard, _)| guard.chooses()) || action.as_ref().is_some_and(ActionCode::chooses);
-    let exit = triple.exit.iter();
-    let is_operand = structure.components[triple.acting].parent.is_some();
-    Prepared {
-        guards,
-        action,
-        exit: exit.map(|(at, to)| (agent.counter + at.index(), number(to.index()))).collect(),
-        operand: is_operand.then_some(triple.acting.index()),
-        propagates: bits(&renewed),
-        renewed,
-        confirms,
-        chooses,
-    }
-}
-
-/// The variables of stigmergies that a step has to confirm, and those it assigns.
-fn variables(system: &System, rules: &Rules, triple: &Triple) -> (Vec<NameId>, Vec<NameId>) {
-    let action = triple.action.map(|action| &system.actions[action]);
-    let writes = action.map_or(Vec::new(), |action| action.writes.clone());
-    let guard = |(guard, _): &(GuardId, bool)| system.guards[*guard].reads.clone();
-    let mut reads: Vec<NameId> = triple.guards.iter().flat_map(guard).collect();
-    reads.extend(action.iter().flat_map(|action| action.reads.iter().copied()));
-    if rules.semantics == Semantics::Sliver {
-        reads.retain(|name| !writes.contains(name));
-    }
-    (reads, writes)
 }

@@ -7,8 +7,11 @@ use paramcheck_temporal::letter::holds;
 
 use super::atoms::{CLOSES, CONDITION, FIRST, HOLDS, OPENS};
 
-/// The atom that holds in states without steps. It is computed only for bounded runs.
+/// The atom that holds in states without steps. It is computed only where the end of a bounded run is judged.
 pub(crate) const DEAD: Atom = Atom(4);
+
+/// The atom that holds in states where a condition causes a runtime error. A search that observes it ends there.
+pub(crate) const FAULTY: Atom = Atom(5);
 
 /// The state of a run with respect to scopes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,14 +74,35 @@ impl Monitor for Scope<'_> {
     }
 
     fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
-        if let Some(phase) = self.next(PHASES[at as usize], letter).filter(|_| !holds(letter, DEAD)) {
+        if let Some(phase) = self.next(PHASES[at as usize], letter).filter(|_| !holds(letter, FAULTY)) {
             each(phase as u32, 0);
         }
     }
 
     fn is_violated(&self, at: u32, letter: &[u64]) -> bool {
-        self.next(PHASES[at as usize], letter)
-            .is_none_or(|phase| phase == Phase::Unsatisfied && self.is_liveness() && holds(letter, DEAD))
+        let is_starved = |phase| phase == Phase::Unsatisfied && holds(letter, DEAD);
+        holds(letter, FAULTY) || self.next(PHASES[at as usize], letter).is_none_or(is_starved)
+    }
+
+    fn is_history(&self) -> bool {
+        true
+    }
+}
+
+/// The monitor of `always` on bounded runs.
+pub(crate) struct Invariant;
+
+impl Monitor for Invariant {
+    fn states(&self) -> u32 {
+        1
+    }
+
+    fn read(&self, at: u32, _: &[u64], each: &mut dyn FnMut(u32, Marks)) {
+        each(at, 0);
+    }
+
+    fn is_violated(&self, _: u32, letter: &[u64]) -> bool {
+        !holds(letter, CONDITION)
     }
 }
 

@@ -11,7 +11,7 @@
 //!   triples.
 //! - A message is a triple without program counter for each agent, tuple and kind. With `--sync` messages go
 //!   before acts, and questions do not look at the states between.
-//! - What leaves the language, or the values that analysis found ([`analysis`]), leads to a
+//! - What leaves the language, or the values that analysis found ([`analysis`](super::analysis)), leads to a
 //!   state in which `fault` is set and nothing is possible. So what analysis says is assumed nowhere: where
 //!   no fault is reached, it is true.
 //! - A question about bounded runs is one about reachability: `steps` are counted, and the end of a run is a
@@ -27,9 +27,9 @@ use paramcheck_labs::model::{KindId, System};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::Budget;
 
-use super::analysis;
-use super::machine::{Machine, Tuple};
-use super::triples::{self, NotEncoded, Texts, encode};
+use super::machine::Tuple;
+use super::triples::{self, Texts};
+use super::{Engine, Unsupported};
 
 mod act;
 mod build;
@@ -37,7 +37,6 @@ pub mod cadp;
 mod cells;
 mod counter;
 mod decode;
-mod error;
 mod message;
 mod question;
 mod shared;
@@ -46,7 +45,6 @@ mod value;
 use build::Builder;
 use cells::Cells;
 pub use decode::{AgentProgram, AgentRun};
-pub use error::NotProgrammed;
 use question::Needed;
 pub use question::{FAULT, Goal};
 use shared::Shared;
@@ -62,32 +60,28 @@ pub fn program(
     goal: Goal<'_>,
     steps: Option<usize>,
     budget: &Budget,
-) -> Result<AgentProgram, NotProgrammed> {
-    let kinds = encode(system, budget).map_err(|error| match error {
-        NotEncoded::TooMany => NotProgrammed::TooLarge,
-        NotEncoded::Stopped(stop) => NotProgrammed::Stopped(stop),
-    })?;
-    let values = analysis::analyse(system, &kinds, rules.width, budget).map_err(NotProgrammed::Stopped)?;
-    let machine = Machine::new(system, rules, &kinds, &values, None, budget)?;
+) -> Result<AgentProgram, Unsupported> {
+    let engine = Engine::new(system, rules, budget)?;
+    let (kinds, machine) = (engine.triples(), engine.machine());
     // Each message is written out for all copies, and each new rank for all others.
     if machine.tuples.iter().any(Tuple::is_wide) {
-        return Err(NotProgrammed::TooLarge);
+        return Err(Unsupported::TooLarge);
     }
     let mut structure = Structure { order: Some(shared::words(system, &rules)), ..Structure::default() };
-    let cells = Cells::new(system, &values, &mut structure);
+    let cells = Cells::new(system, engine.values(), &mut structure);
     let cell_count = structure.variables.len();
-    let shared = Shared::new(&machine, &mut structure);
-    let needed = Needed::new(goal.property(), steps, &mut structure);
+    let shared = Shared::new(machine, &mut structure);
+    let needed = Needed::new(goal, steps, &mut structure);
     let texts = Texts { system, text, rules };
     let title = |kind: KindId, triple: triples::TripleId| texts.action(&kinds[kind].triples[triple]);
-    let (counters, joins) = counter::counters(system, &kinds, title, &mut structure);
+    let (counters, joins) = counter::counters(system, kinds, title, &mut structure);
     structure.invariants = cells.invariants(&structure);
     structure.invariants.extend(shared.invariants());
     let others = structure.variables.enumerate().skip(cell_count);
     structure.invariants.extend(others.map(|(id, own)| within(&variable(id), own.bounds())));
     let builder = Builder {
-        machine: &machine,
-        kinds: &kinds,
+        machine,
+        kinds,
         texts,
         counters,
         definitions: Definitions::new(structure),

@@ -5,6 +5,7 @@
 //! so runs can be made by several threads, and made again. In each state every step of an agent that is
 //! possible and every message are equally likely, then each of the step's choices. States are not packed.
 
+use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
 use paramcheck_labs::model::{Modality, Property};
@@ -15,7 +16,7 @@ use paramcheck_temporal::letter::holds;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use super::Unfit;
+use super::Unsupported;
 use super::atoms::{Atoms, CONDITION};
 use super::engine::Engine;
 use super::evidence::{Evidence, Step, store_of};
@@ -23,7 +24,8 @@ use super::machine::{MAX_QUICK_FORMULA, Machine};
 use super::monitors::{Phase, Scope};
 use super::step::Scratch;
 use begin::Beginnings;
-use walk::{Moved, Walker};
+pub use walk::End;
+use walk::Walker;
 
 mod begin;
 mod walk;
@@ -45,17 +47,6 @@ pub struct Judged {
     pub violated: Vec<Option<u64>>,
     /// The first state in which a formula has no value: after how many steps, of which property, and why.
     pub without_value: Option<(u64, usize, Fault)>,
-}
-
-/// How a run ends.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum End {
-    /// It has as many steps as a run may have.
-    Bound,
-    /// Nothing can happen.
-    Stuck,
-    /// This step leads out of the language.
-    Leaves(Label, Fault),
 }
 
 /// Makes runs of a system.
@@ -132,28 +123,19 @@ impl<'a> Engine<'a> {
         steps: u64,
         seed: u64,
         budget: &Budget,
-    ) -> Result<Simulator<'e, 'a>, Unfit> {
+    ) -> Result<Simulator<'e, 'a>, Unsupported> {
         let judges = properties.iter().map(|property| self.judge(property));
         let judges: Vec<Judge> = judges.collect::<Result<_, _>>()?;
         let machine = self.machine();
         let parts: usize = judges.iter().map(|judge| judge.atoms.size()).sum();
-        let is_large = machine.is_large() || parts > MAX_QUICK_FORMULA;
-        let beginnings = Beginnings::new(machine, budget)?;
-        Ok(Simulator {
-            machine,
-            judges,
-            is_large,
-            beginnings,
-            steps,
-            seed,
-            budget: budget.clone(),
-            late: OnceLock::new(),
-        })
+        let is_large = machine.is_large || parts > MAX_QUICK_FORMULA;
+        let (beginnings, budget) = (Beginnings::new(machine, budget)?, budget.clone());
+        Ok(Simulator { machine, judges, is_large, beginnings, steps, seed, budget, late: OnceLock::new() })
     }
 
-    fn judge(&self, property: &Property) -> Result<Judge, Unfit> {
+    fn judge(&self, property: &Property) -> Result<Judge, Unsupported> {
         if property.modality.is_unbounded() {
-            return Err(Unfit::Unbounded);
+            return Err(Unsupported::Unbounded);
         }
         Ok(Judge { atoms: self.atoms(property)?, modality: property.modality.clone() })
     }
@@ -164,7 +146,7 @@ impl Simulator<'_, '_> {
     ///
     /// # Errors
     /// No initial state was found, or a limit was reached.
-    pub fn judge(&self, number: u64) -> Result<Judged, Unfit> {
+    pub fn judge(&self, number: u64) -> Result<Judged, Unsupported> {
         let mut standings = vec![Standing::Open(Phase::Outside); self.judges.len()];
         let (mut steps, mut without_value) = (0, None);
         let mut look = |step: u64, end: Option<&End>, fields: &[i64]| {
@@ -192,7 +174,7 @@ impl Simulator<'_, '_> {
     ///
     /// # Errors
     /// As [`Simulator::judge`].
-    pub fn record(&self, number: u64) -> Result<(Evidence, End), Unfit> {
+    pub fn record(&self, number: u64) -> Result<(Evidence, End), Unsupported> {
         self.record_first(number, self.steps)
     }
 
@@ -200,7 +182,7 @@ impl Simulator<'_, '_> {
     ///
     /// # Errors
     /// As [`Simulator::judge`]; or its stores are too large to be kept.
-    pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unfit> {
+    pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unsupported> {
         let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
         let budget = match self.budget.check() {
             Ok(()) => &self.budget,
@@ -213,7 +195,7 @@ impl Simulator<'_, '_> {
         if let End::Leaves(label, fault) = &end {
             evidence.leaves = Some((label.clone(), *fault));
         }
-        if end == End::Bound && steps > most { Err(Unfit::TooLarge) } else { Ok((evidence, end)) }
+        if end == End::Bound && steps > most { Err(Unsupported::TooLarge) } else { Ok((evidence, end)) }
     }
 
     /// Generates a run, and calls `each` with the position, the last step and the fields of every state. Returns its
@@ -224,20 +206,19 @@ impl Simulator<'_, '_> {
         steps: u64,
         budget: &Budget,
         each: &mut impl FnMut(u64, Option<Label>, &[i64]),
-    ) -> Result<(End, Scratch), Unfit> {
+    ) -> Result<(End, Scratch), Unsupported> {
         // Seeds that follow one another give runs that have nothing to do with one another.
         let mut chance = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
-        let mut walker = Walker::new(self.machine, budget);
-        self.beginnings.choose(self.machine, &mut walker.scratch, &mut chance, budget)?;
+        let fields = self.beginnings.choose(self.machine, &mut chance, budget)?;
+        let mut walker = Walker::new(self.machine, fields, budget);
         each(0, None, &walker.scratch.fields);
         for step in 1..=steps {
             if step % PACE == 0 || self.is_large {
                 budget.check()?;
             }
             match walker.step(&mut chance)? {
-                Moved::To(label) => each(step, Some(label), &walker.scratch.fields),
-                Moved::Nowhere => return Ok((End::Stuck, walker.scratch)),
-                Moved::Leaves(label, fault) => return Ok((End::Leaves(label, fault), walker.scratch)),
+                ControlFlow::Continue(label) => each(step, Some(label), &walker.scratch.fields),
+                ControlFlow::Break(end) => return Ok((end, walker.scratch)),
             }
         }
         Ok((End::Bound, walker.scratch))

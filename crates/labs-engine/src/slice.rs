@@ -9,10 +9,10 @@
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::number::Width;
 
-use super::code::{Array, Code};
+use super::code::Code;
 use super::compile::{ActionCode, PlaceCode, StatementCode};
 use super::machine::Machine;
-use super::values::Values;
+use super::values::{Values, product};
 use super::word::is_number;
 
 /// The cells to be kept; none, if it is all of them.
@@ -30,16 +30,25 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
     reads_all(links.chain(guards).chain(&machine.assumptions).chain(formulas), &mut kept);
     let mut open: Vec<(usize, &Code)> = Vec::new();
     for action in triples().filter_map(|triple| triple.action.as_ref()) {
-        let all = assignments(action);
-        for statement in action.statements.iter().filter(|_| all.is_none()) {
-            statement_reads(statement, &mut kept);
-        }
-        for (place, code) in all.into_iter().flatten() {
-            match place {
-                PlaceCode::Cell(cell) if bounds(code, values, machine.width()).is_some() => {
-                    open.push((*cell, code));
+        // Only a single statement reads nothing but the store before the step.
+        let is_single = action.statements.len() == 1;
+        for statement in &action.statements {
+            match statement {
+                StatementCode::Pick { candidates, .. } => {
+                    reads_all(candidates.iter().filter_map(|(_, code)| code.as_ref()), &mut kept);
                 }
-                _ => assignment_reads(place, code, &mut kept),
+                StatementCode::Assign(all) => {
+                    for (place, code) in all {
+                        match place {
+                            PlaceCode::Cell(cell)
+                                if is_single && bounds(code, values, machine.width()).is_some() =>
+                            {
+                                open.push((*cell, code))
+                            }
+                            _ => assignment_reads(place, code, &mut kept),
+                        }
+                    }
+                }
             }
         }
     }
@@ -54,14 +63,6 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
     kept.contains(&false).then_some(kept)
 }
 
-/// The assignments of an action that is one statement: what they read is the store before the step.
-fn assignments(action: &ActionCode) -> Option<&Vec<(PlaceCode, Code)>> {
-    match action.statements.as_slice() {
-        [StatementCode::Assign(all)] => Some(all),
-        _ => None,
-    }
-}
-
 /// Leaves out what is assigned to cells that are not kept.
 pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
     if let [StatementCode::Assign(all)] = action.statements.as_mut_slice() {
@@ -72,46 +73,28 @@ pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
     }
 }
 
-fn statement_reads(statement: &StatementCode, kept: &mut [bool]) {
-    match statement {
-        StatementCode::Assign(all) => {
-            for (place, code) in all {
-                assignment_reads(place, code, kept);
-            }
-        }
-        StatementCode::Pick { candidates, .. } => {
-            reads_all(candidates.iter().filter_map(|(_, code)| code.as_ref()), kept);
-        }
-    }
-}
-
 /// Keeps what an assignment reads, and where it goes.
 fn assignment_reads(place: &PlaceCode, code: &Code, kept: &mut [bool]) {
     reads(code, kept);
     match place {
         PlaceCode::Cell(cell) => kept[*cell] = true,
         PlaceCode::Element(array, indices) => {
-            keep(array, kept);
+            kept[array.cells()].fill(true);
             reads_all(indices, kept);
         }
         PlaceCode::Local(_) | PlaceCode::Nowhere => {}
     }
 }
 
-fn keep(array: &Array, kept: &mut [bool]) {
-    let size = array.extents.iter().product::<usize>();
-    kept[array.first..array.first + size].fill(true);
-}
-
 /// Keeps the cells that an expression reads.
 pub(crate) fn reads(code: &Code, kept: &mut [bool]) {
     match code {
         Code::Cell(cell) => kept[*cell] = true,
-        Code::Element(array, _) => keep(array, kept),
+        Code::Element(array, _) => kept[array.cells()].fill(true),
         Code::Of(who, places, _) => {
             reads(who, kept);
             for array in places.iter().flatten() {
-                keep(array, kept);
+                kept[array.cells()].fill(true);
             }
         }
         _ => {}
@@ -138,11 +121,7 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
             (0.max(low).max(-high), low.abs().max(high.abs()))
         }
         Code::Not(inner) => of(inner).map(|_| (0, 1))?,
-        Code::And(parts) | Code::Or(parts) => {
-            of(&parts[0])?;
-            of(&parts[1])?;
-            (0, 1)
-        }
+        Code::And(parts) | Code::Or(parts) => of(&parts[0]).and(of(&parts[1])).map(|_| (0, 1))?,
         Code::Least(parts) | Code::Greatest(parts) => {
             let (one, other) = (of(&parts[0])?, of(&parts[1])?);
             match code {
@@ -175,14 +154,8 @@ fn operated(operator: Operator, left: (i64, i64), right: (i64, i64)) -> Option<(
     Some(match operator {
         Operator::Add => (left.0 + right.0, left.1 + right.1),
         Operator::Subtract => (left.0 - right.1, left.1 - right.0),
-        Operator::Multiply => {
-            let all = [left.0 * right.0, left.0 * right.1, left.1 * right.0, left.1 * right.1];
-            (all.into_iter().min()?, all.into_iter().max()?)
-        }
-        _ if matches!(operator, Operator::Divide | Operator::RoundDivide | Operator::Modulo)
-            && right.0 <= 0
-            && right.1 >= 0 =>
-        {
+        Operator::Multiply => product(left, right),
+        Operator::Divide | Operator::RoundDivide | Operator::Modulo if right.0 <= 0 && right.1 >= 0 => {
             return None;
         }
         Operator::Divide | Operator::RoundDivide => {

@@ -15,7 +15,7 @@ use paramcheck_reference::{Incomplete, LabelId};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-use super::Unfit;
+use super::Unsupported;
 
 /// A state of the labelled transition system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -32,15 +32,15 @@ enum Node {
 ///
 /// # Errors
 /// There is no initial state, or which ones there are is not known.
-pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget) -> Result<Lts, Unfit> {
+pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget) -> Result<Lts, Unsupported> {
     budget.progress.enter(Phase::Exploring);
     let mut stepper = Stepper::limited(system, rules, max_states).within(budget);
-    let initial = initial_values(system, &rules, max_states, budget).map_err(unfit)?;
+    let initial = initial_values(system, &rules, max_states, budget).map_err(unsupported)?;
     let mut pace = budget.pace();
     let initial = initial.into_iter().map(|cells| pace().map(|()| stepper.initial(cells)));
     let initial: Vec<State> = initial.collect::<Result<_, _>>()?;
     let first = match initial.as_slice() {
-        [] => return Err(Unfit::NoInitialState),
+        [] => return Err(Unsupported::NoInitialState),
         [only] => Node::At(only.clone()),
         _ => Node::Begin,
     };
@@ -91,12 +91,12 @@ pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget)
     Ok(lts)
 }
 
-fn unfit(reason: NoSpace) -> Unfit {
+fn unsupported(reason: NoSpace) -> Unsupported {
     match reason {
-        NoSpace::TooMany => Unfit::TooLarge,
-        NoSpace::Stopped(stop) => Unfit::Stopped(stop),
-        NoSpace::Fault(fault) => Unfit::Assumption(fault),
-        NoSpace::Foreign => Unfit::Foreign,
+        NoSpace::TooMany => Unsupported::TooLarge,
+        NoSpace::Stopped(stop) => Unsupported::Stopped(stop),
+        NoSpace::Fault(fault) => Unsupported::Assumption(fault),
+        NoSpace::Foreign => Unsupported::Foreign,
     }
 }
 
@@ -112,23 +112,17 @@ fn has_ended(system: &System, stepper: &mut Stepper<'_>, node: &Node) -> bool {
 /// What happens, with the values that change; those of the one who acts come without its name.
 fn words(system: &System, before: &State, label: &Label, outcome: &Outcome) -> String {
     let name = system.agent_name(label.agent());
-    let tuple = |tuple: &paramcheck_labs::model::TupleId| {
-        let names = &system.tuples[*tuple].variables;
-        itertools::join(names.iter().map(|name| &system.names[*name].text), ", ")
-    };
     let who = match label {
         Label::Act(_) => name,
-        Label::Propagate(_, sent) => format!("{name} propagates {}", tuple(sent)),
-        Label::Confirm(_, sent) => format!("{name} confirms {}", tuple(sent)),
+        Label::Propagate(_, sent) => format!("{name} propagates {}", system.tuple_names(*sent)),
+        Label::Confirm(_, sent) => format!("{name} confirms {}", system.tuple_names(*sent)),
     };
     let what = match outcome {
         Err(fault) => format!("fault: {fault}"),
         Ok(after) => {
             let changes = changes(&before.store, &after.store);
-            itertools::join(
-                changes.iter().map(|(at, value)| cell(system, Some(label.agent()), *at, *value)),
-                ", ",
-            )
+            let changes = changes.iter().map(|(at, value)| cell(system, Some(label.agent()), *at, *value));
+            itertools::join(changes, ", ")
         }
     };
     if what.is_empty() { who } else { format!("{who}: {what}") }

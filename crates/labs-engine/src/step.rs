@@ -15,7 +15,8 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
 use super::machine::{Agent, Hearers, Machine, Message, Pending, Prepared, Tuple};
-use super::word::{NO_AGENT, fault, index, is_halt, is_number, is_true, number};
+use super::triples::ComponentId;
+use super::word::{fault, index, is_halt, is_number, is_true, number};
 
 /// An unpacked state, what it was before the step that is being made, and memory for that step.
 #[derive(Clone, Debug, Default)]
@@ -25,8 +26,6 @@ pub(crate) struct Scratch {
     pub(crate) changed: Vec<(usize, i64)>,
     pub(crate) locals: Vec<i64>,
     pub(crate) choices: Choices,
-    /// Links choose nothing; what they would is forgotten.
-    unused: Choices,
     assigned: Vec<(Assigned, i64)>,
     candidates: Vec<i64>,
 }
@@ -86,22 +85,23 @@ impl Scratch {
         }
     }
 
-    /// The word of an expression that chooses nothing: a formula or a link.
     #[inline]
-    pub(crate) fn formula(&mut self, code: &Code, width: Width) -> i64 {
-        if let Some(word) = code.constant() {
-            return word;
-        }
-        self.unused.reset();
-        let cells = self.fields.as_slice();
-        code.word(&mut Context { cells, locals: &[], choices: &mut self.unused, width })
+    fn context(&mut self, width: Width) -> Context<'_, [i64]> {
+        Context { cells: &self.fields, locals: &self.locals, choices: &mut self.choices, width }
     }
 
-    /// The word of an expression.
+    /// Whether a condition is true. An undefined one is not.
     #[inline]
-    pub(crate) fn word(&mut self, code: &Code, width: Width) -> i64 {
-        let (cells, locals) = (self.fields.as_slice(), self.locals.as_slice());
-        code.word(&mut Context { cells, locals, choices: &mut self.choices, width })
+    fn holds(&mut self, condition: &Code, width: Width) -> Result<bool, Blocked> {
+        let word = condition.word(&mut self.context(width));
+        if is_halt(word) { Err(blocked(word)) } else { Ok(is_true(word)) }
+    }
+
+    /// The value to be assigned. An undefined one disables the step.
+    #[inline]
+    fn number(&mut self, code: &Code, width: Width) -> Result<i64, Blocked> {
+        let word = code.word(&mut self.context(width));
+        if is_number(word) { Ok(word) } else { Err(blocked(word)) }
     }
 }
 
@@ -115,9 +115,9 @@ fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: usize, sender: usiz
     }
 }
 
-/// The fault, or that the step is not possible.
-fn halted(word: i64) -> Fired {
-    Err(fault(word).map_or(Blocked::Disabled, Blocked::Fault))
+/// The reason why a step cannot go on with a word that is not a number.
+fn blocked(word: i64) -> Blocked {
+    fault(word).map_or(Blocked::Disabled, Blocked::Fault)
 }
 
 impl Machine<'_> {
@@ -131,30 +131,24 @@ impl Machine<'_> {
     ) -> Fired {
         let agent = &self.agents[actor];
         for (guard, is_positive) in &triple.guards {
-            let word = scratch.word(guard, self.width());
-            if is_halt(word) {
-                return halted(word);
-            }
-            if is_true(word) != *is_positive {
+            if scratch.holds(guard, self.width())? != *is_positive {
                 return Err(Blocked::Disabled);
             }
         }
         if let Some(action) = &triple.action {
             self.execute(scratch, action)?;
         }
-        for position in &triple.renewed {
-            self.renew(scratch, agent.held[*position]);
+        for position in ones(triple.propagates as u64) {
+            self.renew(scratch, agent.held[position]);
         }
-        let propagates = scratch.fields[agent.propagate] | triple.propagates;
-        scratch.set(agent.propagate, propagates);
-        let confirms = scratch.fields[agent.confirm] | triple.confirms;
-        scratch.set(agent.confirm, confirms);
+        scratch.set(agent.propagate, scratch.fields[agent.propagate] | triple.propagates);
+        scratch.set(agent.confirm, scratch.fields[agent.confirm] | triple.confirms);
         if self.rules.schedule != Schedule::Free {
             let next = if actor + 1 == self.agents.len() { 0 } else { actor + 1 };
             scratch.set(self.turn, number(next));
         }
-        for (counter, location) in &triple.exit {
-            scratch.set(*counter, *location);
+        for (component, location) in &triple.exit {
+            scratch.set(agent.counter + component.index(), location.word());
         }
         if let Some(operand) = triple.operand {
             self.join(scratch, agent, operand);
@@ -165,20 +159,14 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Goes on where all operands have ended.
-    fn join(&self, scratch: &mut Scratch, agent: &Agent, operand: usize) {
-        let mut at = operand;
-        while scratch.fields[agent.counter + at] == 0
-            && let Some(parent) = agent.components[at].parent
-        {
+    /// Continues after the compositions around the component `at` whose operands have all ended.
+    fn join(&self, scratch: &mut Scratch, agent: &Agent, mut at: ComponentId) {
+        while let Some(parent) = agent.components[at].parent {
             let component = &agent.components[parent];
-            let has_ended = |child: &usize| scratch.fields[agent.counter + child] == 0;
-            let here = scratch.index(agent.counter + parent);
-            let Some(joined) = component.joined[here].filter(|_| component.children.iter().all(has_ended))
-            else {
-                return;
-            };
-            scratch.set(agent.counter + parent, joined);
+            let has_ended = |child: &ComponentId| agent.location(&scratch.fields, *child).index() == 0;
+            let joined = component.locations[agent.location(&scratch.fields, parent)].joined;
+            let Some(joined) = joined.filter(|_| component.children.iter().all(has_ended)) else { return };
+            scratch.set(agent.counter + parent.index(), joined.word());
             at = parent;
         }
     }
@@ -200,10 +188,7 @@ impl Machine<'_> {
     fn assign(&self, scratch: &mut Scratch, all: &[(PlaceCode, Code)]) -> Fired {
         let width = self.width();
         if let [(PlaceCode::Cell(cell), code)] = all {
-            let word = scratch.word(code, width);
-            if !is_number(word) {
-                return halted(word);
-            }
+            let word = scratch.number(code, width)?;
             scratch.set(*cell, word);
             return Ok(());
         }
@@ -212,20 +197,12 @@ impl Machine<'_> {
             let place = match place {
                 PlaceCode::Cell(cell) => Assigned::Cell(*cell),
                 PlaceCode::Local(local) => Assigned::Local(*local),
-                PlaceCode::Nowhere => return halted(NO_AGENT),
+                PlaceCode::Nowhere => return Err(Blocked::Fault(Fault::NoAgent)),
                 PlaceCode::Element(array, indices) => {
-                    let (cells, locals) = (scratch.fields.as_slice(), scratch.locals.as_slice());
-                    let choices = &mut scratch.choices;
-                    match array.flat(indices, &mut Context { cells, locals, choices, width }) {
-                        Ok(flat) => Assigned::Cell(array.first + flat),
-                        Err(word) => return halted(word),
-                    }
+                    Assigned::Cell(array.cell(indices, &mut scratch.context(width)).map_err(blocked)?)
                 }
             };
-            let word = scratch.word(code, width);
-            if !is_number(word) {
-                return halted(word);
-            }
+            let word = scratch.number(code, width)?;
             scratch.assigned.push((place, word));
         }
         for at in 0..scratch.assigned.len() {
@@ -246,11 +223,7 @@ impl Machine<'_> {
     ) -> Fired {
         scratch.candidates.clear();
         for (candidate, condition) in candidates {
-            let word = condition.as_ref().map_or(1, |condition| scratch.word(condition, self.width()));
-            if is_halt(word) {
-                return halted(word);
-            }
-            if is_true(word) {
+            if condition.as_ref().map_or(Ok(true), |condition| scratch.holds(condition, self.width()))? {
                 scratch.candidates.push(*candidate);
             }
         }
@@ -325,19 +298,15 @@ impl Machine<'_> {
         let Hearers { always, sometimes } = tuple.hearers[own];
         let mut hearing = may & always;
         for at in ones(may & sometimes) {
-            let word = scratch.formula(tuple.link(own, at), self.width());
-            if let Some(fault) = fault(word) {
-                return Err(fault);
-            }
+            let word = tuple.link(own, at).in_store(scratch.fields.as_slice(), self.width());
+            fault(word).map_or(Ok(()), Err)?;
             hearing |= u64::from(is_true(word)) << at;
         }
         let field = agent.pending(message);
-        let rest = scratch.fields[field] & !copy.bit;
-        scratch.set(field, rest);
+        scratch.set(field, scratch.fields[field] & !copy.bit);
         for at in ones(hearing) {
             let receiver = &tuple.copies[at];
-            let pending = scratch.fields[receiver.propagate] | receiver.bit;
-            scratch.set(receiver.propagate, pending);
+            scratch.set(receiver.propagate, scratch.fields[receiver.propagate] | receiver.bit);
         }
         let renewed = hearing & older;
         if renewed == 0 {
@@ -386,7 +355,7 @@ impl Machine<'_> {
         };
         let mut hearing = Vec::new();
         for at in (0..ranks.len()).filter(|at| *at != own && (ranks[*at] < rank || answers(ranks[*at]))) {
-            let word = scratch.formula(tuple.link(own, at), self.width());
+            let word = tuple.link(own, at).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
             hearing.extend(is_true(word).then_some(at));
         }

@@ -9,90 +9,90 @@ use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed,
 use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::{Fairness, Label, Schedule};
+use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
 use paramcheck_text::bits::ones;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::Unfit;
+use super::Unsupported;
 use super::atoms::{Atoms, PackedCells};
 use super::code::Code;
 use super::machine::{Machine, Message, Pending};
-use super::monitors::DEAD;
+use super::monitors::{DEAD, FAULTY};
 use super::reduce::Reduction;
-use super::step::{Blocked, Scratch};
+use super::step::{Blocked, Fired, Scratch};
 use super::word::is_true;
 
 /// The number of choices of a step between two checks of the budget.
 pub(crate) const CHOICES_PER_CHECK: usize = 1 << 10;
 
-/// The runtime errors, by their [`FaultId`].
-const FAULTS: [Fault; 4] = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
-
 /// The number by which searches know a runtime error.
 pub(crate) fn id_of(fault: Fault) -> FaultId {
-    let position = FAULTS.iter().position(|known| *known == fault);
-    FaultId(position.unwrap_or_else(|| unreachable!("all faults are listed")) as u32)
+    FaultId(fault as u32)
 }
 
 /// The runtime error that a search reports by this number.
 pub(crate) fn fault_of(id: FaultId) -> Fault {
-    FAULTS[id.0 as usize]
+    Fault::ALL[id.0 as usize]
 }
 
 /// The result of a step.
-pub(crate) type Target = Result<Packed, Fault>;
+pub(crate) type Target<'a> = Result<&'a Packed, Fault>;
 
 /// The states of a machine that are reachable from given ones.
 pub(crate) struct Space<'a> {
     pub(crate) machine: &'a Machine<'a>,
-    pub(crate) initial: Vec<Packed>,
+    /// The words of the initial states, in a row. There may be as many as other states, and a [`Packed`] is large.
+    pub(crate) initial: Vec<u64>,
     /// Whether initial states are missing, because there are more than the state limit allows.
     pub(crate) is_cut: bool,
     /// The map from states to their representatives, and the initial states before it was applied.
-    pub(crate) reduction: Option<(Reduction, Vec<Packed>)>,
+    pub(crate) reduction: Option<(Reduction, Vec<u64>)>,
     /// A condition under which a state has no steps.
     pub(crate) ends: Option<&'a Code>,
-    atoms: Option<&'a Atoms>,
+    atoms: Atoms,
     kinds: Vec<AtomKind>,
-    has_dead_atom: bool,
+    /// [`DEAD`] or [`FAULTY`], if it is computed beside the conditions.
+    observed: Option<Atom>,
     /// Bounds the work in one state, whose steps may have very many choices.
     pub(crate) budget: &'a Budget,
 }
 
 impl<'a> Space<'a> {
-    pub(crate) fn new(machine: &'a Machine<'a>, atoms: Option<&'a Atoms>, budget: &'a Budget) -> Self {
+    pub(crate) fn new(machine: &'a Machine<'a>, atoms: Atoms, budget: &'a Budget) -> Self {
         Space {
             machine,
             initial: Vec::new(),
             is_cut: false,
             reduction: None,
             ends: None,
+            kinds: vec![AtomKind::State; atoms.codes.len()],
             atoms,
-            kinds: vec![AtomKind::State; atoms.map_or(0, |atoms| atoms.codes.len())],
-            has_dead_atom: false,
+            observed: None,
             budget,
         }
     }
 
-    /// Adds the atom [`DEAD`].
-    pub(crate) fn observe_dead(&mut self) {
-        self.kinds.resize(DEAD.0 as usize + 1, AtomKind::State);
-        self.has_dead_atom = true;
+    /// Adds the atom [`DEAD`] or [`FAULTY`].
+    pub(crate) fn observe(&mut self, atom: Atom) {
+        self.kinds.resize(atom.0 as usize + 1, AtomKind::State);
+        self.observed = Some(atom);
     }
 
     /// Replaces each state by its representative.
-    pub(crate) fn reduce(&mut self, reduction: Reduction) -> Result<(), Unfit> {
+    pub(crate) fn reduce(&mut self, reduction: Reduction) -> Result<(), Unsupported> {
         let (machine, mut scratch) = (self.machine, Scratch::default());
-        let mut settled = Vec::with_capacity(self.initial.len());
-        for state in &self.initial {
+        let mut settled = self.initial();
+        for state in &mut settled {
             machine.check_if_large(self.budget)?;
             scratch.load(&machine.layout, state);
             reduction.settle(machine, &mut scratch);
-            settled.push(machine.layout.pack_values(&scratch.fields).ok_or(Unfit::NoRoom)?);
+            *state = machine.layout.pack_values(&scratch.fields).ok_or(Unsupported::NoRoom)?;
         }
         settled.sort_unstable();
         settled.dedup();
+        let settled = settled.iter().flat_map(State::words).copied().collect();
         self.reduction = Some((reduction, std::mem::replace(&mut self.initial, settled)));
         Ok(())
     }
@@ -102,13 +102,18 @@ impl<'a> Space<'a> {
         &self,
         state: &Packed,
         scratch: &mut Scratch,
-        each: &mut dyn FnMut(Action, Target) -> ControlFlow<()>,
+        each: &mut dyn FnMut(Action, Target<'_>) -> ControlFlow<()>,
     ) -> Expanded {
         scratch.load(&self.machine.layout, state);
-        if self.ends.is_some_and(|ends| is_true(scratch.formula(ends, self.machine.width()))) {
+        if self
+            .ends
+            .is_some_and(|ends| is_true(ends.in_store(scratch.fields.as_slice(), self.machine.width())))
+        {
             return Expanded::complete(0);
         }
-        let mut successors = Successors { space: self, state, scratch, each, expanded: Expanded::default() };
+        let (next, last) = (state.clone(), state.clone());
+        let mut successors =
+            Successors { space: self, state, next, last, scratch, each, expanded: Expanded::default() };
         // A halt is recorded in `expanded`.
         let _ = successors.all();
         successors.expanded
@@ -129,7 +134,7 @@ impl<'a> Space<'a> {
     #[inline]
     pub(crate) fn evaluate(&self, state: &Packed, letter: &mut [u64]) -> Result<(), Fault> {
         let cells = PackedCells { layout: &self.machine.layout, words: state.words() };
-        self.atoms.map_or(Ok(()), |atoms| atoms.evaluate(&cells, letter))
+        self.atoms.evaluate(&cells, letter)
     }
 
     /// The meaning of an action.
@@ -153,8 +158,11 @@ impl<'a> Space<'a> {
 struct Successors<'a, 'b> {
     space: &'a Space<'b>,
     state: &'a Packed,
+    /// The target of the current step, which is built in place, and that of the agent's previous step.
+    next: Packed,
+    last: Packed,
     scratch: &'a mut Scratch,
-    each: &'a mut dyn FnMut(Action, Target) -> ControlFlow<()>,
+    each: &'a mut dyn FnMut(Action, Target<'_>) -> ControlFlow<()>,
     expanded: Expanded,
 }
 
@@ -189,21 +197,21 @@ impl Successors<'_, '_> {
         if agent.is_pending(&self.scratch.fields) {
             return ControlFlow::Continue(());
         }
-        let mut last: Option<Target> = None;
-        for (counter, component) in (agent.counter..).zip(&agent.components) {
-            for triple in &component.offers[self.scratch.index(counter)] {
+        let mut last = None;
+        for (id, component) in agent.components.enumerate() {
+            for triple in &component.locations[agent.location(&self.scratch.fields, id)].offers {
                 let triple = &agent.triples[*triple];
                 self.scratch.choices.reset();
                 for choice in 1.. {
-                    if choice % CHOICES_PER_CHECK == 0 || machine.is_large() {
+                    if choice % CHOICES_PER_CHECK == 0 || machine.is_large {
                         self.check_budget()?;
                     }
                     let fired = machine.act(self.scratch, number, triple, budget);
-                    if let Some(target) = self.target(fired)?
-                        && last.as_ref() != Some(&target)
+                    if let Some(result) = self.finish(fired)?
+                        && (last.replace(result) != Some(result) || result.is_ok() && self.next != self.last)
                     {
-                        last = Some(target.clone());
-                        self.emit(number as Action, target)?;
+                        self.emit(number as Action, result)?;
+                        std::mem::swap(&mut self.next, &mut self.last);
                     }
                     if !triple.chooses || !self.scratch.choices.next() {
                         break;
@@ -218,7 +226,7 @@ impl Successors<'_, '_> {
         let machine = self.space.machine;
         let pending = Message::ALL.map(|message| self.scratch.fields[machine.agents[agent].pending(message)]);
         let any = pending[0] | pending[1];
-        if any != 0 && machine.is_large() {
+        if any != 0 && machine.is_large {
             self.check_budget()?;
         }
         for position in ones(any as u64) {
@@ -226,8 +234,8 @@ impl Successors<'_, '_> {
                 if pending[message as usize] >> position & 1 == 1 {
                     let sent = Pending { agent, position, message };
                     let fired = machine.send(self.scratch, sent).map_err(Blocked::Fault);
-                    if let Some(target) = self.target(fired)? {
-                        self.emit(self.space.action(sent), target)?;
+                    if let Some(result) = self.finish(fired)? {
+                        self.emit(self.space.action(sent), result)?;
                     }
                 }
             }
@@ -235,39 +243,39 @@ impl Successors<'_, '_> {
         ControlFlow::Continue(())
     }
 
-    /// The result of the step that was just tried, if it is enabled. Restores the fields.
+    /// The result of the step that was just tried, if it is enabled. Packs its target, and restores the fields.
     #[inline]
-    fn target(&mut self, fired: Result<(), Blocked>) -> ControlFlow<(), Option<Target>> {
-        let target = match fired {
-            Ok(()) => Some(Ok(self.packed()?)),
+    fn finish(&mut self, fired: Fired) -> ControlFlow<(), Option<Result<(), Fault>>> {
+        let result = match fired {
+            Ok(()) if self.pack() => Some(Ok(())),
+            Ok(()) => return self.halt(Halt::NoRoom),
             Err(Blocked::Disabled) => None,
             Err(Blocked::Fault(fault)) => Some(Err(fault)),
             Err(Blocked::Stopped(stop)) => return self.halt(Halt::Stopped(stop)),
         };
         self.scratch.undo();
-        ControlFlow::Continue(target)
+        ControlFlow::Continue(result)
     }
 
-    /// The representative of the current fields.
+    /// Packs the representative of the current fields into `next`. Returns whether all values fit.
     #[inline]
-    fn packed(&mut self) -> ControlFlow<(), Packed> {
+    fn pack(&mut self) -> bool {
         let machine = self.space.machine;
         if let Some((reduction, _)) = &self.space.reduction {
             reduction.settle(machine, self.scratch);
         }
-        let mut next = self.state.clone();
-        let (words, Scratch { fields, changed, .. }) = (next.words_mut(), &*self.scratch);
-        let fits = changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[*field]));
-        if fits { ControlFlow::Continue(next) } else { self.halt(Halt::NoRoom) }
+        let (words, Scratch { fields, changed, .. }) = (self.next.words_mut(), &*self.scratch);
+        words.copy_from_slice(self.state.words());
+        changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[*field]))
     }
 
     #[inline]
-    fn emit(&mut self, action: Action, target: Target) -> ControlFlow<()> {
+    fn emit(&mut self, action: Action, result: Result<(), Fault>) -> ControlFlow<()> {
         self.expanded.enabled += 1;
-        if let Err(fault) = target {
+        if let Err(fault) = result {
             self.expanded.halt.get_or_insert(Halt::Fault(Some(action), id_of(fault)));
         }
-        (self.each)(action, target)
+        (self.each)(action, result.map(|()| &self.next))
     }
 
     fn check_budget(&mut self) -> ControlFlow<()> {
@@ -286,7 +294,7 @@ impl TransitionSystem for Space<'_> {
     type Scratch = Scratch;
 
     fn initial(&self) -> Vec<Packed> {
-        self.initial.clone()
+        self.initial.chunks(self.machine.layout.words()).map(Packed::from_words).collect()
     }
 
     fn successors(
@@ -297,7 +305,7 @@ impl TransitionSystem for Space<'_> {
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
         self.expand(state, scratch, &mut |action, target| {
-            target.map_or(ControlFlow::Continue(()), |next| each(action, next))
+            target.map_or(ControlFlow::Continue(()), |next| each(action, next.clone()))
         })
     }
 
@@ -325,9 +333,11 @@ impl Labelled for Space<'_> {
 
     fn state_atoms(&self, state: &Packed, scratch: &mut Scratch, letter: &mut [u64]) -> Result<(), Halt> {
         self.machine.check_if_large(self.budget).map_err(Halt::Stopped)?;
-        self.evaluate(state, letter).map_err(|fault| Halt::Fault(None, id_of(fault)))?;
-        if self.has_dead_atom && self.is_dead(state, scratch)? {
-            set(letter, DEAD);
+        match self.evaluate(state, letter) {
+            Err(_) if self.observed == Some(FAULTY) => set(letter, FAULTY),
+            Err(fault) => return Err(Halt::Fault(None, id_of(fault))),
+            Ok(()) if self.observed == Some(DEAD) && self.is_dead(state, scratch)? => set(letter, DEAD),
+            Ok(()) => {}
         }
         Ok(())
     }
@@ -341,7 +351,7 @@ impl Labelled for Space<'_> {
         let is_fair = self.machine.rules.fairness != Fairness::None;
         self.expand(state, scratch, &mut |action, target| {
             let agent = is_fair.then(|| self.label(action).agent());
-            each(Step { action, target: target.as_ref().ok(), atoms: &[], units: agent.as_slice() });
+            each(Step { action, target: target.ok(), atoms: &[], units: agent.as_slice() });
             ControlFlow::Continue(())
         })
     }

@@ -6,7 +6,7 @@
 
 use paramcheck_labs::number::Width;
 
-use super::code::{Cells, Choices, Code, Context};
+use super::code::{Cells, Code};
 use super::values::Values;
 use super::word::UNDEFINED;
 
@@ -67,13 +67,8 @@ pub(crate) struct Tabulator<'a> {
 
 impl<'a> Tabulator<'a> {
     pub(crate) fn new(values: &'a [Values], width: Width) -> Self {
-        Tabulator {
-            values,
-            width,
-            cells: vec![UNDEFINED; values.len()],
-            left: MAX_ALL,
-            work_left: MAX_EVALUATED,
-        }
+        let cells = vec![UNDEFINED; values.len()];
+        Tabulator { values, width, cells, left: MAX_ALL, work_left: MAX_EVALUATED }
     }
 
     /// The same expression, with tables where they help.
@@ -121,14 +116,7 @@ impl<'a> Tabulator<'a> {
                 self.cells[place.cell] =
                     if is_undefined { UNDEFINED } else { place.low.wrapping_add_unsigned(at) };
             }
-            let mut choices = Choices::default();
-            let cells = self.cells.as_slice();
-            words.push(code.word(&mut Context {
-                cells,
-                locals: &[],
-                choices: &mut choices,
-                width: self.width,
-            }));
+            words.push(code.in_store(self.cells.as_slice(), self.width));
         }
         Some(Table { cells: places.into(), words: words.into() })
     }
@@ -149,13 +137,6 @@ fn gather(code: &Code, cells: &mut Vec<usize>) -> bool {
             // So many have too many values together, but for those that have one.
             cells.len() <= 16
         }
-        Code::Element(..)
-        | Code::Of(..)
-        | Code::Local(_)
-        | Code::Picked(..)
-        | Code::AnyOf(_)
-        | Code::Table(..)
-        | Code::Foreign => false,
-        _ => code.parts().iter().all(|part| gather(part, cells)),
+        _ => code.is_pure() && code.parts().iter().all(|part| gather(part, cells)),
     }
 }

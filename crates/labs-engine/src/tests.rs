@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use pretty_assertions::assert_eq;
 
-use super::Unfit;
+use super::Unsupported;
 use super::analysis::analyse;
 use super::code::{Choices, Code, Context};
 use super::compile::Compiler;
@@ -214,7 +214,8 @@ fn limits_are_no_answers() {
         let outcome = engine.decide(property, Reductions::default(), &Limits::new(&stopped));
         let is_stopped = matches!(
             outcome,
-            Ok(Outcome::Unknown(Incomplete::Stopped(Stop::Time))) | Err(super::Unfit::Stopped(Stop::Time))
+            Ok(Outcome::Unknown(Incomplete::Stopped(Stop::Time)))
+                | Err(super::Unsupported::Stopped(Stop::Time))
         );
         assert!(is_stopped, "{}: {outcome:?}", property.name);
     }
@@ -261,7 +262,7 @@ fn limits_hold_before_anything_is_explored() {
         looks += 1;
     }
     // Triples, locations, and values: each looks now and then.
-    assert!(reasons.iter().all(|reason| *reason == Unfit::Stopped(Stop::Work)), "{reasons:?}");
+    assert!(reasons.iter().all(|reason| *reason == Unsupported::Stopped(Stop::Work)), "{reasons:?}");
     assert!(reasons.len() > 10, "{}", reasons.len());
 }
 
@@ -291,4 +292,76 @@ fn what_was_found_is_not_lost_when_no_shorter_run_can_be_looked_for() {
         }
         assert!(is_found && were_open > 0, "{}: {is_found} {were_open}", property.name);
     }
+}
+
+/// The outcomes of the properties of a system with one agent, a variable `e` of the environment, and an attribute `x`.
+fn outcomes(
+    e: i64,
+    behavior: &str,
+    properties: &str,
+    depth: Option<usize>,
+    max_states: usize,
+) -> Vec<Outcome> {
+    let system = system(&format!(
+        "system {{ environment = e: {e}  spawn = A: 1 }}
+        agent A {{ interface = x: 0  Behavior = {behavior} }}
+        check {{ {properties} }}"
+    ));
+    let budget = Budget::unlimited();
+    let engine = Engine::new(&system, Rules::default(), &budget).expect("it fits");
+    let limits = Limits { depth, max_states, ..Limits::new(&budget) };
+    let decide = |property| engine.decide(property, Reductions::default(), &limits).expect("it has states");
+    system.properties.iter().map(decide).collect()
+}
+
+/// The kind of each outcome, and the length of its trace.
+fn traces(outcomes: &[Outcome]) -> Vec<(&'static str, usize)> {
+    let trace = |outcome: &Outcome| match outcome {
+        Outcome::Violated(evidence) => ("violated", evidence.len()),
+        Outcome::Fault(_, evidence) => ("fault", evidence.len()),
+        other => panic!("{other:?}"),
+    };
+    outcomes.iter().map(trace).collect()
+}
+
+#[test]
+fn a_scope_counts_each_state_once_per_phase() {
+    // The state with e = 0 occurs inside and outside of a scope.
+    let properties =
+        "P = between (e = 1) and (e = 2), always e < 2  Q = from (e = 1) until (e = 2), thereIs e = 1";
+    for max_states in [4, usize::MAX] {
+        assert_eq!(
+            outcomes(0, "e <-- [0..3]; Behavior", properties, None, max_states),
+            [4, 4].map(Outcome::Holds)
+        );
+    }
+}
+
+#[test]
+fn a_bounded_scope_holds_one_step_beyond_its_depth() {
+    let property = "P = between (e = 1) and (e = 2), always e = 1";
+    let within = |steps| outcomes(0, "e <-- [1..3]; Behavior", property, Some(steps), usize::MAX);
+    assert_eq!([within(1), within(2)], [[Outcome::Within(3)], [Outcome::Holds(3)]]);
+}
+
+#[test]
+fn the_state_limit_does_not_hide_a_runtime_error() {
+    let behavior = "(e <-- 1 / e; Behavior) ++ (x <- (x + 1) % 50; Behavior)";
+    let properties = "P = from (e = 1) until (e = 2), always x of 0 < 55
+        Q = ltl G x of 0 < 55
+        R = ltl G F x of 0 < 55
+        S = always x of 0 < 55";
+    assert_eq!(traces(&outcomes(0, behavior, properties, None, 5)), [("fault", 1); 4]);
+}
+
+#[test]
+fn a_nearer_error_in_a_condition_precedes_only_violations_of_unbounded_invariants_and_scopes() {
+    let behavior = "(e <-- 0; Behavior) ++ (x <- (x + 1) % 50; Behavior)";
+    let traces = |properties, depth| traces(&outcomes(1, behavior, properties, depth, usize::MAX));
+    let properties = "P = from (e = 1) until (e = 2), always x of 0 / e < 3  Q = always x of 0 / e < 3";
+    assert_eq!(traces(properties, None), [("fault", 1); 2]);
+    assert_eq!(traces(properties, Some(5)), [("violated", 3); 2]);
+    assert_eq!(traces("P = ltl G x of 0 / e < 3  Q = ltl G !(x of 0 / e >= 3)", None), [("violated", 3); 2]);
+    let property = "P = from (e = 1) until (e = 2), always x of 0 + 0 / (3 - x of 0) < 1";
+    assert_eq!(traces(property, None), [("violated", 1)]);
 }

@@ -12,12 +12,18 @@
 //!
 //! `docs/labs.md` says which rules of the papers are changed. Messages have no program counter and are not here.
 
-use paramcheck_labs::model::{ActionId, GuardId, KindId, Process, ProcessId, System};
+use std::collections::BTreeSet;
+
+use indexmap::IndexSet;
+use paramcheck_labs::model::{ActionId, GuardId, KindId, Process, ProcessId, System, TupleId};
 use paramcheck_labs::semantics::control::MAX_DEPTH;
+use paramcheck_labs::semantics::step::Semantics;
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
-use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::{FxHashMap, FxHashSet};
+use paramcheck_text::limits::Budget;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use crate::Unsupported;
 
 mod print;
 mod smallest;
@@ -51,12 +57,6 @@ pub struct Structure {
     pub triples: IndexVec<TripleId, Triple>,
     /// Where the agent itself is at first; all other components are at 0.
     pub initial: LocationId,
-}
-
-impl Default for Structure {
-    fn default() -> Self {
-        Structure { components: IndexVec::new(), triples: IndexVec::new(), initial: LocationId::new(0) }
-    }
 }
 
 /// An element of the program counter.
@@ -94,30 +94,46 @@ pub struct Triple {
     pub exit: Vec<(ComponentId, LocationId)>,
 }
 
-/// Why a system has no triples.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NotEncoded {
-    /// There would be more than [`MAX_TRIPLES`].
-    TooMany,
-    /// A limit of the run was reached.
-    Stopped(Stop),
+impl LocationId {
+    /// The word of the program counter at this location.
+    pub(crate) fn word(self) -> i64 {
+        self.0.into()
+    }
 }
+
+impl Triple {
+    /// The tuples that an agent of `kind` has to confirm after this step, and those that it has to propagate.
+    pub(crate) fn messages(
+        &self,
+        system: &System,
+        kind: KindId,
+        semantics: Semantics,
+    ) -> [BTreeSet<TupleId>; 2] {
+        let action = self.action.map(|action| &system.actions[action]);
+        let writes = action.map_or(&[][..], |action| &action.writes);
+        let guards = self.guards.iter().flat_map(|(guard, _)| &system.guards[*guard].reads);
+        let reads = guards.chain(action.into_iter().flat_map(|action| &action.reads));
+        let reads = reads.filter(|name| semantics != Semantics::Sliver || !writes.contains(name));
+        [system.tuples_of(kind, reads.copied()), system.tuples_of(kind, writes.iter().copied())]
+    }
+}
+
+/// A set that numbers its values in the order of insertion.
+type Numbering<T> = IndexSet<T, FxBuildHasher>;
 
 /// The triples of all kinds.
 ///
 /// # Errors
 /// There are too many, or a limit was reached.
-pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Structure>, NotEncoded> {
+pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Structure>, Unsupported> {
     let mut all = IndexVec::new();
     let mut left = MAX_TRIPLES;
     for kind in system.kinds.iter() {
         let mut encoder = Encoder {
             system,
-            structure: Structure::default(),
-            rests: vec![(ProcessId::new(0), 0, RestId::new(0))].into_iter().collect(),
-            known_rests: FxHashMap::default(),
+            components: IndexVec::new(),
+            rests: Numbering::default(),
             known: FxHashMap::default(),
-            known_triples: FxHashMap::default(),
             open: Vec::new(),
             drafts: 0,
             left,
@@ -127,87 +143,72 @@ pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Struc
         let body = system.definitions[kind.behavior].body;
         let structure = encoder.run(body)?;
         left -= encoder.drafts;
-        all.push(smallest::smallest(structure, budget).map_err(NotEncoded::Stopped)?);
+        all.push(smallest::smallest(structure, budget)?);
     }
     Ok(all)
 }
 
-define_index! {
-    /// What comes after a process; 0 is nothing.
-    struct RestId;
-}
+/// The continuation of a process: a position in [`Encoder::rests`], or nothing.
+type Rest = Option<usize>;
 
 /// What is left to do in a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Key {
-    Done,
-    At(ProcessId, RestId),
+    At(ProcessId, Rest),
     /// Operands run; then there.
     Waiting(LocationId),
 }
 
 struct Encoder<'a> {
     system: &'a System,
-    structure: Structure,
+    components: IndexVec<ComponentId, Component>,
     /// A sequence, the position of its next part, and what comes after that.
-    rests: IndexVec<RestId, (ProcessId, usize, RestId)>,
-    known_rests: FxHashMap<(ProcessId, usize, RestId), RestId>,
+    rests: Numbering<(ProcessId, usize, Rest)>,
     known: FxHashMap<(ComponentId, Key), LocationId>,
-    known_triples: FxHashMap<Triple, TripleId>,
     /// Locations whose offers are to be made.
-    open: Vec<(ComponentId, LocationId, ProcessId, RestId)>,
+    open: Vec<(ComponentId, LocationId, ProcessId, Rest)>,
     drafts: usize,
     left: usize,
     budget: &'a Budget,
     work: usize,
 }
 
-const DONE: RestId = RestId(0);
-
 impl Encoder<'_> {
-    fn spend(&mut self, work: usize) -> Result<(), NotEncoded> {
+    fn spend(&mut self, work: usize) -> Result<(), Unsupported> {
         let before = self.work;
         self.work += work;
         if before / WORK_PER_CHECK != self.work / WORK_PER_CHECK {
-            self.budget.check().map_err(NotEncoded::Stopped)?;
+            self.budget.check()?;
         }
-        if self.work > MAX_WORK { Err(NotEncoded::TooMany) } else { Ok(()) }
+        if self.work > MAX_WORK { Err(Unsupported::TooLarge) } else { Ok(()) }
     }
 
-    fn run(&mut self, body: ProcessId) -> Result<Structure, NotEncoded> {
+    fn run(&mut self, body: ProcessId) -> Result<Structure, Unsupported> {
         let budget = self.budget;
         let root = self.component(None);
-        self.structure.initial = self.begin(root, body, DONE);
+        let (initial, mut triples) = (self.begin(root, body, None), Numbering::default());
         while let Some((component, location, process, rest)) = self.open.pop() {
             let mut pace = budget.pace();
-            let (mut offers, mut offered) = (Vec::new(), FxHashSet::default());
-            pace().map_err(NotEncoded::Stopped)?;
+            let mut offers = Numbering::default();
+            pace()?;
             for triple in self.first(component, process, rest, 0)? {
-                pace().map_err(NotEncoded::Stopped)?;
-                let id = match self.known_triples.get(&triple) {
-                    Some(id) => *id,
-                    None => {
-                        let id = self.structure.triples.push(triple.clone());
-                        self.known_triples.insert(triple, id);
-                        id
-                    }
-                };
-                if offered.insert(id) {
-                    offers.push(id);
-                }
+                pace()?;
+                offers.insert(TripleId::new(triples.insert_full(triple).0));
             }
-            self.structure.components[component].locations[location].offers = offers;
+            self.components[component].locations[location].offers = offers.into_iter().collect();
         }
-        Ok(std::mem::take(&mut self.structure))
+        Ok(Structure {
+            components: std::mem::take(&mut self.components),
+            triples: triples.into_iter().collect(),
+            initial,
+        })
     }
 
     fn component(&mut self, parent: Option<ComponentId>) -> ComponentId {
-        let mut locations = IndexVec::new();
-        locations.push(Location::default());
-        let id = self.structure.components.push(Component { parent, children: Vec::new(), locations });
-        self.known.insert((id, Key::Done), LocationId::new(0));
+        let locations = IndexVec::from_iter([Location::default()]);
+        let id = self.components.push(Component { parent, children: Vec::new(), locations });
         if let Some(parent) = parent {
-            self.structure.components[parent].children.push(id);
+            self.components[parent].children.push(id);
         }
         id
     }
@@ -216,12 +217,9 @@ impl Encoder<'_> {
         if let Some(id) = self.known.get(&(component, key)) {
             return *id;
         }
-        let joined = match key {
-            Key::Waiting(joined) => Some(joined),
-            Key::Done | Key::At(..) => None,
-        };
+        let joined = if let Key::Waiting(joined) = key { Some(joined) } else { None };
         let location = Location { offers: Vec::new(), joined };
-        let id = self.structure.components[component].locations.push(location);
+        let id = self.components[component].locations.push(location);
         self.known.insert((component, key), id);
         if let Key::At(process, rest) = key {
             self.open.push((component, id, process, rest));
@@ -230,8 +228,7 @@ impl Encoder<'_> {
     }
 
     /// Where a process begins: calls are what they call, sequences are their first part and the rest.
-    fn begin(&mut self, component: ComponentId, process: ProcessId, rest: RestId) -> LocationId {
-        let (mut process, mut rest) = (process, rest);
+    fn begin(&mut self, component: ComponentId, mut process: ProcessId, mut rest: Rest) -> LocationId {
         loop {
             match &self.system.processes[process] {
                 Process::Call(definition) => process = self.system.definitions[*definition].body,
@@ -245,25 +242,17 @@ impl Encoder<'_> {
     }
 
     /// The parts of a sequence from a position on, and then the rest.
-    fn then(&mut self, sequence: ProcessId, from: usize, rest: RestId) -> RestId {
+    fn then(&mut self, sequence: ProcessId, from: usize, rest: Rest) -> Rest {
         let Process::Sequence(parts) = &self.system.processes[sequence] else { return rest };
         if from >= parts.len() {
             return rest;
         }
-        let one = (sequence, from, rest);
-        if let Some(id) = self.known_rests.get(&one) {
-            return *id;
-        }
-        let id = self.rests.push(one);
-        self.known_rests.insert(one, id);
-        id
+        Some(self.rests.insert_full((sequence, from, rest)).0)
     }
 
     /// Where a component is after a process.
-    fn after(&mut self, component: ComponentId, rest: RestId) -> LocationId {
-        if rest == DONE {
-            return LocationId::new(0);
-        }
+    fn after(&mut self, component: ComponentId, rest: Rest) -> LocationId {
+        let Some(rest) = rest else { return LocationId::new(0) };
         let (sequence, from, rest) = self.rests[rest];
         let Process::Sequence(parts) = &self.system.processes[sequence] else { return LocationId::new(0) };
         let part = parts[from];
@@ -276,11 +265,11 @@ impl Encoder<'_> {
         &mut self,
         component: ComponentId,
         mut process: ProcessId,
-        mut rest: RestId,
+        mut rest: Rest,
         depth: usize,
-    ) -> Result<Vec<Triple>, NotEncoded> {
+    ) -> Result<Vec<Triple>, Unsupported> {
         if depth > MAX_DEPTH {
-            return Err(NotEncoded::TooMany);
+            return Err(Unsupported::TooLarge);
         }
         let system = self.system;
         loop {
@@ -319,10 +308,10 @@ impl Encoder<'_> {
             }
         };
         self.drafts += triples.len();
-        if self.drafts > self.left { Err(NotEncoded::TooMany) } else { Ok(triples) }
+        if self.drafts > self.left { Err(Unsupported::TooLarge) } else { Ok(triples) }
     }
 
-    fn step(&mut self, component: ComponentId, action: Option<ActionId>, rest: RestId) -> Triple {
+    fn step(&mut self, component: ComponentId, action: Option<ActionId>, rest: Rest) -> Triple {
         let exit = vec![(component, self.after(component, rest))];
         Triple { component, acting: component, guards: Vec::new(), action, exit }
     }
@@ -332,25 +321,25 @@ impl Encoder<'_> {
         &mut self,
         component: ComponentId,
         parts: &[ProcessId],
-        rest: RestId,
+        rest: Rest,
         depth: usize,
-    ) -> Result<Vec<Triple>, NotEncoded> {
+    ) -> Result<Vec<Triple>, Unsupported> {
         // A component takes much more memory than an entry of an exit.
         self.spend(parts.len() * 32)?;
-        while self.structure.components[component].children.len() < parts.len() {
+        while self.components[component].children.len() < parts.len() {
             self.component(Some(component));
         }
-        let children = self.structure.components[component].children.clone();
+        let children = self.components[component].children.clone();
         let joined = self.after(component, rest);
         let waiting = self.location(component, Key::Waiting(joined));
         let starts: Vec<(ComponentId, LocationId)> = children
             .iter()
             .zip(parts)
-            .map(|(child, part)| (*child, self.begin(*child, *part, DONE)))
+            .map(|(child, part)| (*child, self.begin(*child, *part, None)))
             .collect();
         let mut all = Vec::new();
         for (position, part) in parts.iter().enumerate() {
-            for mut triple in self.first(children[position], *part, DONE, depth)? {
+            for mut triple in self.first(children[position], *part, None, depth)? {
                 self.spend(parts.len() * 4)?;
                 triple.component = component;
                 let others = starts.iter().enumerate().filter(|(other, _)| *other != position);

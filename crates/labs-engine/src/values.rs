@@ -36,6 +36,24 @@ impl Values {
         Values::between(number, number)
     }
 
+    /// The union of sets.
+    pub(crate) fn union<'a>(sets: impl IntoIterator<Item = &'a Values>) -> Self {
+        let mut union = Values::none();
+        for set in sets {
+            union.join(set);
+        }
+        union
+    }
+
+    /// The set of these numbers, or a superset with fewer intervals.
+    pub(crate) fn of(numbers: impl IntoIterator<Item = i64>) -> Self {
+        let mut values = Values::none();
+        for number in numbers {
+            values.add(number, number);
+        }
+        values
+    }
+
     /// And undefined, if it may be.
     #[must_use]
     pub fn or_undefined(self, is_undefined: bool) -> Self {
@@ -57,20 +75,12 @@ impl Values {
         Some((self.intervals.first()?.0, self.intervals.last()?.1))
     }
 
-    /// How many numbers there are.
-    pub fn count(&self) -> u64 {
-        self.intervals
-            .iter()
-            .fold(0u64, |sum, (low, high)| sum.saturating_add(high.abs_diff(*low)).saturating_add(1))
-    }
-
     /// Adds an interval.
     pub fn add(&mut self, low: i64, high: i64) {
-        let (low, high) = (low.max(LEAST), high.min(GREATEST));
+        let (mut low, mut high) = (low.max(LEAST), high.min(GREATEST));
         if low > high || self.intervals.iter().any(|(from, to)| *from <= low && high <= *to) {
             return;
         }
-        let (mut low, mut high) = (low, high);
         self.intervals.retain(|(from, to)| {
             let touches = *from <= high.saturating_add(1) && low <= to.saturating_add(1);
             if touches {
@@ -80,14 +90,11 @@ impl Values {
         });
         let at = self.intervals.partition_point(|(from, _)| *from < low);
         self.intervals.insert(at, (low, high));
-        while self.intervals.len() > MAX_INTERVALS {
-            self.close_smallest_gap();
-        }
-    }
-
-    fn close_smallest_gap(&mut self) {
+        // With too many intervals, the smallest gap is closed.
         let gap = |at: &usize| self.intervals[*at].0 - self.intervals[*at - 1].1;
-        if let Some(at) = (1..self.intervals.len()).min_by_key(gap) {
+        if self.intervals.len() > MAX_INTERVALS
+            && let Some(at) = (1..self.intervals.len()).min_by_key(gap)
+        {
             let (_, high) = self.intervals.remove(at);
             self.intervals[at - 1].1 = high;
         }
@@ -163,4 +170,12 @@ impl Values {
         }
         made
     }
+}
+
+/// The bounds of the products of numbers within these bounds.
+pub(crate) fn product(left: (i64, i64), right: (i64, i64)) -> (i64, i64) {
+    let corners = [(left.0, right.0), (left.0, right.1), (left.1, right.0), (left.1, right.1)];
+    let mut corners = corners.map(|(left, right)| left.saturating_mul(right));
+    corners.sort_unstable();
+    (corners[0], corners[3])
 }

@@ -45,7 +45,7 @@ impl Section {
 }
 
 /// `system { extern = …  environment = …  spawn = …  definitions }`
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SystemSection {
     /// Its place.
     pub span: Span,

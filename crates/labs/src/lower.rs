@@ -7,12 +7,12 @@
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
-use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 
 use crate::Parameters;
 use crate::ast::{self, Section};
 use crate::model::{self, System};
+use expression::{Resolver, Setting};
 
 mod constant;
 mod expression;
@@ -77,8 +77,7 @@ pub fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
     // What is the same for many agents, or kinds, is said once.
     diagnostics.dedup();
-    let is_sound = is_sound(&diagnostics);
-    Lowered { system: system.filter(|_| is_sound), diagnostics }
+    Lowered { system: system.filter(|_| is_sound(&diagnostics)), diagnostics }
 }
 
 /// The property in a text of its own, for a system.
@@ -113,7 +112,7 @@ fn meaning(file: &ast::File, parameters: &Parameters, diagnostics: &mut Vec<Diag
         match section {
             Section::Assume(section) => {
                 let all = section.assumptions.iter();
-                assumptions.extend(all.filter_map(|one| property::assumption(&system, one, diagnostics)));
+                assumptions.extend(all.map(|one| property::assumption(&system, one, diagnostics)));
             }
             Section::Check(section) => {
                 let all = section.properties.iter();
@@ -148,28 +147,7 @@ fn links(file: &ast::File, system: &System, diagnostics: &mut Vec<Diagnostic>) -
             diagnostics.push(Diagnostic::new(&codes::NO_LINK, message, section.name.span, "").help(help));
             return None;
         };
-        Some(expression::link(system, id, link, diagnostics))
+        Some(Resolver::new(system, Setting::Link(id), diagnostics).expr(link))
     });
     links.collect()
-}
-
-/// A system with nothing in it.
-fn empty() -> System {
-    System {
-        parameters: Vec::new(),
-        environment: Vec::new(),
-        kinds: IndexVec::new(),
-        agents: IndexVec::new(),
-        first_cells: IndexVec::new(),
-        names: IndexVec::new(),
-        stigmergies: IndexVec::new(),
-        tuples: IndexVec::new(),
-        initial: Vec::new(),
-        processes: IndexVec::new(),
-        definitions: IndexVec::new(),
-        guards: IndexVec::new(),
-        actions: IndexVec::new(),
-        assumptions: Vec::new(),
-        properties: Vec::new(),
-    }
 }

@@ -8,7 +8,7 @@
 //!
 //! What a system does is not here ([`semantics`](crate::semantics)).
 
-mod foreign;
+mod expressions;
 mod temporal;
 
 pub use temporal::Temporal;
@@ -46,7 +46,7 @@ define_index! {
 }
 
 /// A system of agents.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct System {
     /// The values of the parameters, by name without `_`, in the order of their declaration.
     pub parameters: Vec<(String, i64)>,
@@ -97,6 +97,11 @@ impl System {
         places.filter_map(|place| place.tuple).collect()
     }
 
+    /// The names of a tuple's variables, separated by commas.
+    pub fn tuple_names(&self, tuple: TupleId) -> String {
+        itertools::join(self.tuples[tuple].variables.iter().map(|name| &self.names[*name].text), ", ")
+    }
+
     /// The system with initial values that are numbers of this width: itself, unless numbers wrap around.
     ///
     /// # Errors
@@ -126,9 +131,8 @@ impl System {
     pub fn holders(&self, tuple: TupleId) -> impl Iterator<Item = AgentId> + '_ {
         let stigmergy = self.tuples[tuple].stigmergy;
         self.agents
-            .enumerate()
-            .filter(move |(_, kind)| self.kinds[**kind].stigmergies.contains(&stigmergy))
-            .map(|(agent, _)| agent)
+            .indices()
+            .filter(move |agent| self.kinds[self.agents[*agent]].stigmergies.contains(&stigmergy))
     }
 
     /// The cells of an agent's copy of a tuple; none, if the agent has no copy.
@@ -407,7 +411,7 @@ pub enum Statement {
 }
 
 /// What is assigned.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
     /// A variable of the environment, by its position.
     Environment(usize, Vec<Expr>),
@@ -450,14 +454,12 @@ pub enum Expr {
     If(Box<[Expr; 3]>),
     /// A function of the C program.
     Foreign(String, Vec<Expr>),
-    /// For all agents of a kind, or for some, bound to a number.
+    /// For all agents of a kind, or for some.
     Quantified {
         /// Whether it is for all.
         is_universal: bool,
         /// The kind.
         kind: KindId,
-        /// The number of the bound agent.
-        bound: usize,
         /// What is to hold.
         body: Box<Expr>,
     },
@@ -465,8 +467,6 @@ pub enum Expr {
     Count {
         /// The kind.
         kind: KindId,
-        /// The number of the bound agent.
-        bound: usize,
         /// What is to hold.
         body: Box<Expr>,
     },

@@ -18,6 +18,11 @@ pub enum Fault {
     NoAgent,
 }
 
+impl Fault {
+    /// All runtime errors, in the order of their declaration.
+    pub const ALL: [Fault; 4] = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
+}
+
 impl std::fmt::Display for Fault {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {

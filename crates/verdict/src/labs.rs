@@ -33,7 +33,7 @@ pub mod verifiers;
 pub use engine::{Explored, REDUCTIONS, count};
 pub(crate) use engine::{roll_call, share};
 pub(crate) use recheck::for_replay;
-pub use recheck::proof::{MAX_RECHECKED_STATES, formulas};
+pub use recheck::proof::MAX_RECHECKED_STATES;
 
 /// The name of the built-in property [`Goal::Deadlock`].
 pub const DEADLOCK: &str = "deadlock";

@@ -14,9 +14,9 @@ use paramcheck_labs::semantics::explore::{NoSpace, Space, explore};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::semantics::store::Store;
 use paramcheck_labs::{Parameters, load};
-use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Outcome};
-use paramcheck_labs_engine::program::{AgentProgram, Goal, NotProgrammed, program};
+use paramcheck_labs_engine::program::{AgentProgram, Goal, program};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::Budget;
 
@@ -143,7 +143,7 @@ fn made(
     match program(system, "", rules, goal, steps, &Budget::unlimited()) {
         Ok(program) => Some(program),
         // These are honest.
-        Err(NotProgrammed::StaysOpen | NotProgrammed::Choices | NotProgrammed::Unbounded) => None,
+        Err(Unsupported::StaysOpen | Unsupported::Choices | Unsupported::Unbounded) => None,
         Err(error) => panic!("{what}: {error}"),
     }
 }
@@ -217,7 +217,7 @@ fn bounded(
     let is_violated = match outcome {
         Ok(Outcome::Violated(_)) => true,
         Ok(Outcome::Holds(_) | Outcome::Within(..)) => false,
-        Ok(Outcome::Fault(..) | Outcome::Unknown(_)) | Err(Unfit::NoInitialState) => return,
+        Ok(Outcome::Fault(..) | Outcome::Unknown(_)) | Err(Unsupported::NoInitialState) => return,
         Err(reason) => panic!("{what}: {reason}"),
     };
     assert_eq!(all.is_violated(&own), is_violated, "{what} within {steps}: {:?}", own.question.demand);

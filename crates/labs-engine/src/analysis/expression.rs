@@ -4,11 +4,12 @@
 //! go no further and add nothing.
 
 use paramcheck_labs::ast::Operator;
-use paramcheck_labs::model::{Expr, KindId, NameId, Who};
+use paramcheck_labs::model::{AgentId, Expr, KindId, NameId, Target, Who};
+use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
-use super::{Var, Variables, ids};
-use crate::values::Values;
+use super::variables::{Var, Variables};
+use crate::values::{Values, product};
 
 /// The values of variables, as an agent of a kind knows them in one step.
 pub(super) struct View<'a> {
@@ -27,15 +28,8 @@ pub(super) struct View<'a> {
 
 impl<'a> View<'a> {
     pub(super) fn new(variables: &'a Variables<'a>, own: Option<KindId>, values: &'a [Values]) -> Self {
-        View {
-            variables,
-            own,
-            values,
-            known: FxHashMap::default(),
-            added: FxHashMap::default(),
-            locals: Vec::new(),
-            bound: Vec::new(),
-        }
+        let (known, added, locals, bound) = Default::default();
+        View { variables, own, values, known, added, locals, bound }
     }
 
     /// The values of a cell of some agent.
@@ -58,9 +52,9 @@ impl<'a> View<'a> {
     }
 
     /// A cell of the agent is assigned.
-    pub(super) fn assign(&mut self, var: Var, values: Values, is_single: bool) {
+    pub(super) fn assign(&mut self, var: Var, target: &Target, values: Values) {
         self.added.entry(var).or_default().join(&values);
-        if is_single {
+        if target.indices().is_empty() {
             self.known.insert(var, values);
         } else {
             self.known.remove(&var);
@@ -93,11 +87,8 @@ impl<'a> View<'a> {
             }
             Expr::Local(at) => self.locals.get(*at).cloned().unwrap_or_else(Values::undefined),
             Expr::Picked(first, count, index) => {
-                let mut all = Values::none().or_undefined(self.value(index).is_undefined);
-                for one in self.locals.iter().skip(*first).take(*count) {
-                    all.join(one);
-                }
-                all
+                let is_undefined = self.value(index).is_undefined;
+                Values::union(self.locals.iter().skip(*first).take(*count)).or_undefined(is_undefined)
             }
             Expr::Negative(inner) => {
                 let inner = self.value(inner);
@@ -112,7 +103,7 @@ impl<'a> View<'a> {
                 };
                 self.fitted(Values::one(0).combine(&inner, |_, one| absolute(one)))
             }
-            Expr::Not(inner) => self.truth_of(inner),
+            Expr::Not(inner) => Values::between(0, 1).or_undefined(self.value(inner).is_undefined),
             Expr::Binary(operator, operands) => {
                 let (left, right) = (self.value(&operands[0]), self.value(&operands[1]));
                 self.binary(*operator, &left, &right)
@@ -158,10 +149,6 @@ impl<'a> View<'a> {
         Values::between(0, most).or_undefined(is_undefined)
     }
 
-    fn truth_of(&mut self, inner: &Expr) -> Values {
-        Values::between(0, 1).or_undefined(self.value(inner).is_undefined)
-    }
-
     /// Undefined as well, if an index may be.
     fn indexed(&mut self, mut values: Values, indices: &[Expr]) -> Values {
         for index in indices {
@@ -198,10 +185,7 @@ impl<'a> View<'a> {
         };
         let mut values = Values::none();
         for kind in kinds {
-            match self.variables.of(kind, name) {
-                Some(var) => values.join(&self.any(var)),
-                None => values.join(&Values::undefined()),
-            };
+            values.join(&self.variables.of(kind, name).map_or_else(Values::undefined, |var| self.any(var)));
         }
         if let Who::Agent(number) = who {
             values.is_undefined |= self.value(number).is_undefined;
@@ -250,12 +234,7 @@ impl<'a> View<'a> {
     }
 }
 
-fn product(left: (i64, i64), right: (i64, i64)) -> (i64, i64) {
-    let ends = [
-        left.0.saturating_mul(right.0),
-        left.0.saturating_mul(right.1),
-        left.1.saturating_mul(right.0),
-        left.1.saturating_mul(right.1),
-    ];
-    ends.iter().fold((i64::MAX, i64::MIN), |(low, high), end| (low.min(*end), high.max(*end)))
+/// The numbers of agents.
+pub(super) fn ids(agents: impl Iterator<Item = AgentId>) -> Values {
+    Values::of(agents.map(|agent| crate::word::number(agent.index())))
 }

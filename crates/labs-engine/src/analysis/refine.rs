@@ -3,8 +3,8 @@
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::model::Expr;
 
-use super::Variables;
 use super::expression::View;
+use super::variables::Variables;
 use crate::values::Values;
 
 impl View<'_> {
@@ -19,11 +19,12 @@ impl View<'_> {
             }
             Expr::Binary(operator, operands) => {
                 let operator = if is_positive { Some(*operator) } else { opposite(*operator) };
-                let Some(operator) = operator.filter(|one| mirrored(*one).is_some()) else { return true };
+                let Some((operator, mirrored)) = operator.zip(operator.and_then(mirrored)) else {
+                    return true;
+                };
                 let [left, right] = operands.as_ref();
                 self.compare(operator, left, right, is_positive)
-                    && mirrored(operator)
-                        .is_none_or(|operator| self.compare(operator, right, left, is_positive))
+                    && self.compare(mirrored, right, left, is_positive)
             }
             _ => true,
         }

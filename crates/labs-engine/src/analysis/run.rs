@@ -4,8 +4,8 @@ use paramcheck_labs::model::{KindId, Statement, Target};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::expression::View;
-use super::{Var, Variables, each_triple, ids};
+use super::expression::{View, ids};
+use super::variables::{Var, Variables};
 use crate::triples::{Structure, Triple};
 use crate::values::Values;
 
@@ -32,19 +32,27 @@ pub(super) fn round(
     Ok(made)
 }
 
-/// Whether an action assigns a variable.
-pub(super) fn is_assigned(
-    variables: &Variables<'_>,
-    triples: &IndexVec<KindId, Structure>,
-    var: Var,
-) -> bool {
-    each_triple(triples).any(|(kind, triple)| {
-        let action = triple.action.map(|action| &variables.system.actions[action]);
-        action.into_iter().flat_map(|action| &action.statements).any(|statement| match statement {
-            Statement::Assign(all) => all.iter().any(|(to, _)| target(variables, kind, to) == Some(var)),
-            Statement::Pick { .. } => false,
-        })
-    })
+/// For each variable, whether an action assigns it or a message carries it.
+pub(super) fn may_change(variables: &Variables<'_>, triples: &IndexVec<KindId, Structure>) -> Vec<bool> {
+    let mut may_change = vec![false; variables.count];
+    for ((kind, _), var) in &variables.of_agents {
+        may_change[*var] = kind.is_none();
+    }
+    for (kind, triple) in each_triple(triples) {
+        for statement in triple.action.iter().flat_map(|action| &variables.system.actions[*action].statements)
+        {
+            let Statement::Assign(all) = statement else { continue };
+            for var in all.iter().filter_map(|(to, _)| target(variables, kind, to)) {
+                may_change[var] = true;
+            }
+        }
+    }
+    may_change
+}
+
+/// All triples, by kind.
+fn each_triple(triples: &IndexVec<KindId, Structure>) -> impl Iterator<Item = (KindId, &Triple)> {
+    triples.enumerate().flat_map(|(kind, structure)| structure.triples.iter().map(move |one| (kind, one)))
 }
 
 fn target(variables: &Variables<'_>, kind: KindId, target: &Target) -> Option<Var> {
@@ -52,14 +60,6 @@ fn target(variables: &Variables<'_>, kind: KindId, target: &Target) -> Option<Va
         Target::Environment(at, _) => Some(*at),
         Target::Own(name, _) => variables.of(kind, *name),
         Target::Local(_) => None,
-    }
-}
-
-/// Whether a target is a single cell.
-fn is_single(target: &Target) -> bool {
-    match target {
-        Target::Environment(_, indices) | Target::Own(_, indices) => indices.is_empty(),
-        Target::Local(_) => true,
     }
 }
 
@@ -82,14 +82,10 @@ fn act(variables: &Variables<'_>, kind: KindId, triple: &Triple, values: &[Value
                 }
                 for ((to, _), new) in all.iter().zip(news) {
                     match (to, target(variables, kind, to)) {
-                        (Target::Local(at), _) => {
-                            if let Some(local) = view.locals.get_mut(*at) {
-                                *local = new;
-                            }
-                        }
+                        (Target::Local(at), _) => view.locals[*at] = new,
                         (_, Some(var)) => {
                             made[var].join(&new);
-                            view.assign(var, new, is_single(to));
+                            view.assign(var, to, new);
                         }
                         _ => {}
                     }
@@ -98,10 +94,7 @@ fn act(variables: &Variables<'_>, kind: KindId, triple: &Triple, values: &[Value
             Statement::Pick { local, count, kind, .. } => {
                 let of_kind =
                     system.agents.enumerate().filter(|(_, of)| kind.is_none_or(|kind| kind == **of));
-                let picked = ids(of_kind.map(|(agent, _)| agent));
-                for place in view.locals.iter_mut().skip(*local).take(*count) {
-                    *place = picked.clone();
-                }
+                view.locals[*local..local + count].fill(ids(of_kind.map(|(agent, _)| agent)));
             }
         }
     }

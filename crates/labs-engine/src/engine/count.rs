@@ -7,7 +7,7 @@ use paramcheck_explore::system::{Halt, Packed, State};
 use paramcheck_labs::number::Fault;
 use paramcheck_text::limits::{Budget, Stop};
 
-use crate::Unfit;
+use crate::Unsupported;
 use crate::step::Scratch;
 use crate::successors::{Space, fault_of};
 
@@ -33,13 +33,13 @@ pub struct Counts {
     pub fault: Option<Fault>,
 }
 
-pub(super) fn count(space: &Space<'_>, limits: &Limits<'_>) -> Result<Counts, Unfit> {
+pub(super) fn count(space: &Space<'_>, limits: &Limits<'_>) -> Result<Counts, Unsupported> {
     let reached = breadth_first(space, &[], limits);
     if reached.incomplete == Some(Incomplete::NoRoom) {
-        return Err(Unfit::NoRoom);
+        return Err(Unsupported::NoRoom);
     }
     let mut counts = Counts {
-        initial: space.initial.len() as u64,
+        initial: (space.initial.len() / space.machine.layout.words()) as u64,
         states: reached.states as u64,
         stores: reached.states as u64,
         stuck_stores: reached.dead,

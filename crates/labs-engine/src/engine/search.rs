@@ -5,17 +5,17 @@ use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::closed::closed_set;
 use paramcheck_explore::fair::fair_cycle;
 use paramcheck_explore::ltl::ltl;
-use paramcheck_explore::monitor::Avoids;
+use paramcheck_explore::monitor::{Avoids, Monitor};
 use paramcheck_explore::product::Product;
 use paramcheck_explore::safety::bad_prefix;
-use paramcheck_explore::system::{Goal, Packed};
+use paramcheck_explore::system::{Goal, Packed, State, TransitionSystem};
 use paramcheck_labs::model::Modality;
 use paramcheck_labs::number;
 use paramcheck_temporal::letter::holds;
 use paramcheck_temporal::system::End;
 
 use crate::atoms::{Atoms, CONDITION};
-use crate::monitors::{Deadline, Scope, Starves};
+use crate::monitors::{DEAD, Deadline, FAULTY, Invariant, Scope, Starves};
 use crate::successors::{Space, id_of};
 
 /// The number of operators and operands of a condition that make one unit of a goal's weight.
@@ -36,12 +36,15 @@ pub(super) fn search(
     limits: &Limits<'_>,
 ) -> Found {
     let report = match (modality, limits.depth) {
-        (Modality::Ltl(temporal), _) => ltl(&*space, &temporal.formula, limits),
+        (Modality::Ltl(temporal), _) => {
+            ltl(&*space, &temporal.formula, &Limits { prefers_faults: true, ..*limits })
+        }
+        (Modality::Always, Some(_)) => bad_prefix(&Product::new(&*space, &Invariant), limits),
         (Modality::Scope { is_open, within, .. }, _) => {
             scopes(space, Scope { is_open: *is_open, within }, limits)
         }
         (Modality::Eventually { is_finally }, Some(steps)) => {
-            space.observe_dead();
+            space.observe(DEAD);
             let monitor = Deadline { steps, is_finally: *is_finally };
             let report = bad_prefix(&Product::new(&*space, &monitor), limits);
             // A state counts once for each length of the runs that reach it.
@@ -58,14 +61,25 @@ pub(super) fn search(
 
 fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Report {
     if limits.depth.is_some() {
-        space.observe_dead();
+        // A bounded run cannot stay in a scope forever, but it can end in one.
+        if scope.is_liveness() {
+            space.observe(DEAD);
+        }
+        return bad_prefix(&Product::new(&*space, &scope), limits);
     }
-    let report = bad_prefix(&Product::new(&*space, &scope), limits);
-    // A bounded run cannot stay in a scope forever.
-    if report.answer == Answer::Holds && scope.is_liveness() && limits.depth.is_none() {
-        return fair_cycle(&Product::new(&*space, &Starves(scope)), limits);
-    }
-    report
+    space.observe(FAULTY);
+    let report = bad_prefix(&Product::new(&*space, &scope), &Limits { prefers_faults: true, ..*limits });
+    let answer = match report.answer {
+        Answer::Violated(run) => refuted(space, run),
+        Answer::Holds if scope.is_liveness() => {
+            // All states are within the limit. Each may now be paired with any state of the monitor.
+            let monitor = Starves(scope);
+            let max_states = limits.max_states.saturating_mul(monitor.states() as usize);
+            fair_cycle(&Product::new(&*space, &monitor), &Limits { max_states, ..*limits }).answer
+        }
+        answer => answer,
+    };
+    Report { answer, ..report }
 }
 
 /// Decides a modality whose only atom is [`CONDITION`].
@@ -73,12 +87,12 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
     let until = matches!(modality, Modality::Eventually { .. } | Modality::Fairly).then_some(CONDITION);
     // A step may take long, so the initial states are judged first.
     let mut open = Vec::new();
-    for state in std::mem::take(&mut space.initial) {
+    for state in space.initial() {
         let answer = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {
             Err(stop) => Answer::Unknown(stop.into()),
             Ok(Ok(true)) if until.is_some() => continue,
             Ok(Ok(holds)) if holds || *modality != Modality::Always => {
-                open.push(state);
+                open.extend_from_slice(state.words());
                 continue;
             }
             Ok(_) => refuted(space, Run { positions: vec![(state, None)], end: End::Open }),
@@ -110,7 +124,7 @@ fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
     Report { answer, states: reached.states, pairs: reached.states, depth: Some(reached.depth) }
 }
 
-/// The verdict for a run in whose last state the condition is false, or causes a runtime error.
+/// The verdict for a run whose last state violates the property, unless a condition there causes a runtime error.
 fn refuted(space: &Space<'_>, run: Run) -> Answer {
     match condition(space, &run.positions[run.positions.len() - 1].0) {
         Err(fault) => Answer::Fault(Fault { id: id_of(fault), run, action: None }),

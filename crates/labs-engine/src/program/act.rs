@@ -6,15 +6,16 @@ use crate::machine::Prepared;
 use paramcheck_emulation::expression::{Expression, VariableId};
 
 use super::cells::Cells;
-use super::error::{MAX_TRIPLES, NotProgrammed};
 use super::value::{Evaluator, Value};
+use crate::Unsupported;
+use crate::unsupported::MAX_CHOICES;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, all, and, not, or};
 use paramcheck_labs::number::Width;
 use paramcheck_text::limits::Budget;
 
-/// One way to carry out a triple.
-pub(super) struct Way {
+/// The effect of a triple for one combination of choices.
+pub(super) struct Branch {
     /// Where it is possible, and causes no fault.
     pub(super) alive: Expression,
     /// Where it leaves the language, or the room of a variable.
@@ -23,24 +24,23 @@ pub(super) struct Way {
     pub(super) assigned: Vec<(VariableId, Expression)>,
 }
 
-/// All ways to carry out a triple.
-pub(super) fn ways(
+/// The branches of a triple.
+pub(super) fn branches(
     triple: &Prepared,
     cells: &Cells,
     width: Width,
     definitions: &mut Definitions,
     budget: &Budget,
-) -> Result<Vec<Way>, NotProgrammed> {
+) -> Result<Vec<Branch>, Unsupported> {
     let mut enumeration = Choices::default();
-    enumeration.reset();
     let mut all = Vec::new();
     loop {
-        budget.check().map_err(NotProgrammed::Stopped)?;
+        budget.check()?;
         let (cells, locals, choices) = (cells.clone(), Vec::new(), &mut enumeration);
         let execution = Execution { cells, locals, choices, definitions, width, alive: TRUE, fault: FALSE };
         all.push(execution.run(triple)?);
-        if all.len() > MAX_TRIPLES {
-            return Err(NotProgrammed::Choices);
+        if all.len() > MAX_CHOICES {
+            return Err(Unsupported::Choices);
         }
         if !enumeration.next() {
             return Ok(all);
@@ -73,7 +73,7 @@ impl Execution<'_> {
         self.alive = all([self.alive.clone(), not(value.fault.clone()), not(value.blocked.clone()), holds]);
     }
 
-    fn run(mut self, triple: &Prepared) -> Result<Way, NotProgrammed> {
+    fn run(mut self, triple: &Prepared) -> Result<Branch, Unsupported> {
         for (guard, is_positive) in &triple.guards {
             let value = self.evaluator().value(guard)?;
             self.then(&value, if *is_positive { value.is_true() } else { not(value.is_true()) });
@@ -96,16 +96,20 @@ impl Execution<'_> {
         for (_, value) in &mut assigned {
             *value = definitions.shared(std::mem::replace(value, FALSE))?;
         }
-        Ok(Way { alive: definitions.shared(and(alive, fits))?, fault: definitions.shared(fault)?, assigned })
+        Ok(Branch {
+            alive: definitions.shared(and(alive, fits))?,
+            fault: definitions.shared(fault)?,
+            assigned,
+        })
     }
 
     /// Computes all indices and values, and then assigns them.
-    fn assign(&mut self, assignments: &[(PlaceCode, Code)]) -> Result<(), NotProgrammed> {
+    fn assign(&mut self, assignments: &[(PlaceCode, Code)]) -> Result<(), Unsupported> {
         let mut computed = Vec::new();
         for (place, code) in assignments {
             let index = match place {
                 PlaceCode::Element(array, indices) => self.evaluator().flat(array, indices)?,
-                PlaceCode::Nowhere => return Err(NotProgrammed::NoVariable),
+                PlaceCode::Nowhere => return Err(Unsupported::NoVariable),
                 PlaceCode::Cell(_) | PlaceCode::Local(_) => Value::constant(0),
             };
             self.then(&index, index.defined.clone());
@@ -131,7 +135,7 @@ impl Execution<'_> {
         first: usize,
         count: usize,
         candidates: &[(i64, Option<Code>)],
-    ) -> Result<(), NotProgrammed> {
+    ) -> Result<(), Unsupported> {
         let mut fits = Vec::new();
         for (candidate, condition) in candidates {
             let value =
@@ -143,8 +147,8 @@ impl Execution<'_> {
             self.alive = FALSE;
             return Ok(());
         }
-        if (0..count).map(|taken| fits.len() - taken).fold(1, usize::saturating_mul) > MAX_TRIPLES {
-            return Err(NotProgrammed::Choices);
+        if (0..count).map(|taken| fits.len() - taken).fold(1, usize::saturating_mul) > MAX_CHOICES {
+            return Err(Unsupported::Choices);
         }
         for local in &mut self.locals[first..first + count] {
             let (candidate, holds) = fits.remove(self.choices.choose(fits.len() as u64) as usize);
@@ -161,6 +165,6 @@ pub(super) fn of_store(
     cells: &Cells,
     width: Width,
     definitions: &mut Definitions,
-) -> Result<Value, NotProgrammed> {
+) -> Result<Value, Unsupported> {
     Evaluator { cells, locals: &[], choices: None, definitions, width }.value(code)
 }

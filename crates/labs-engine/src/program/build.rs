@@ -2,6 +2,7 @@
 
 use paramcheck_labs::model::{AgentId, KindId};
 use paramcheck_labs::semantics::step::{Label, Schedule};
+use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
@@ -15,10 +16,11 @@ use paramcheck_emulation::triple::{Action, CounterId, LocationId, OfferId, Tripl
 use super::cells::Cells;
 use super::counter::Counters;
 use super::decode::{AgentProgram, Meaning};
-use super::error::{MAX_TRIPLES, NotProgrammed};
 use super::question::{FAULT, Goal, Needed, Posed, Poser, goes_on};
 use super::shared::{self, Shared, is_set, tuple_name};
 use super::{act, message};
+use crate::Unsupported;
+use crate::unsupported::MAX_CHOICES;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
@@ -54,11 +56,7 @@ pub(super) struct Builder<'a, 'm> {
 }
 
 impl Builder<'_, '_> {
-    pub(super) fn finish(
-        mut self,
-        goal: Goal<'_>,
-        joins: Vec<Triple>,
-    ) -> Result<AgentProgram, NotProgrammed> {
+    pub(super) fn finish(mut self, goal: Goal<'_>, joins: Vec<Triple>) -> Result<AgentProgram, Unsupported> {
         let (machine, width) = (self.machine, self.machine.width());
         let system = machine.system;
         let pending = self.pending()?;
@@ -66,12 +64,9 @@ impl Builder<'_, '_> {
         self.acts(&pending)?;
         let may_fault = self.drafts.iter().any(|draft| draft.fault != FALSE);
         let fault = may_fault.then(|| {
-            let id = self.definitions.structure.variables.push(Variable::shared(
-                FAULT.to_owned(),
-                (0, 1),
-                vec![0],
-            ));
-            self.definitions.structure.invariants.push(within(&variable(id), (0, 1)));
+            let structure = &mut self.definitions.structure;
+            let id = structure.variables.push(Variable::shared(FAULT.to_owned(), (0, 1), vec![0]));
+            structure.invariants.push(within(&variable(id), (0, 1)));
             id
         });
         let is_fault = fault.map_or(FALSE, is_set);
@@ -89,9 +84,6 @@ impl Builder<'_, '_> {
             Goal::Fault => poser.fault(),
             Goal::Property(property) => poser.property(&mut compiler, property)?,
         };
-        if compiler.has_foreign {
-            return Err(NotProgrammed::Foreign);
-        }
         // Initial states have no definitions.
         let mut inlined = Definitions::inlined();
         let mut assumption = TRUE;
@@ -101,7 +93,7 @@ impl Builder<'_, '_> {
         self.definitions.structure.assumption = (assumption != TRUE).then_some(assumption);
         let mut meanings = IndexVec::new();
         for draft in std::mem::take(&mut self.drafts) {
-            self.budget.check().map_err(NotProgrammed::Stopped)?;
+            self.budget.check()?;
             self.push(draft, fault, &assigned, &mut meanings);
         }
         for join in joins {
@@ -117,11 +109,20 @@ impl Builder<'_, '_> {
         let structure = self.definitions.finish(expressions);
         let question = Question { name, demand };
         let (cells, shared) = (self.cells, self.shared);
-        Ok(AgentProgram { structure, question, may_fault, meanings, cells, shared, fault })
+        Ok(AgentProgram {
+            structure,
+            question,
+            may_fault,
+            meanings,
+            cells,
+            shared,
+            fault,
+            is_sync: machine.rules.is_sync,
+        })
     }
 
     /// Per agent, the condition that it has messages to send.
-    fn pending(&mut self) -> Result<Vec<Expression>, NotProgrammed> {
+    fn pending(&mut self) -> Result<Vec<Expression>, Unsupported> {
         let pending = |agent| {
             let bits =
                 self.shared.messages(self.machine, agent).into_iter().map(|message| is_set(message.bit));
@@ -135,12 +136,12 @@ impl Builder<'_, '_> {
         if self.machine.rules.is_sync { not(any(pending.to_vec())) } else { TRUE }
     }
 
-    fn messages(&mut self, pending: &[Expression]) -> Result<(), NotProgrammed> {
+    fn messages(&mut self, pending: &[Expression]) -> Result<(), Unsupported> {
         let machine = self.machine;
         for agent in 0..machine.agents.len() {
             let messages = self.shared.messages(machine, agent);
             for (position, message) in messages.iter().enumerate() {
-                self.budget.check().map_err(NotProgrammed::Stopped)?;
+                self.budget.check()?;
                 let sent = message::sent(machine, message, &self.cells, &self.shared, &mut self.definitions)?;
                 let mut guard = vec![is_set(message.bit)];
                 if machine.rules.is_sync {
@@ -165,19 +166,24 @@ impl Builder<'_, '_> {
         Ok(())
     }
 
-    fn acts(&mut self, pending: &[Expression]) -> Result<(), NotProgrammed> {
+    fn acts(&mut self, pending: &[Expression]) -> Result<(), Unsupported> {
         let machine = self.machine;
         let system = machine.system;
         let mut able: Vec<Vec<Expression>> = vec![Vec::new(); machine.agents.len()];
         let first = self.drafts.len();
         for (number, agent) in machine.agents.iter().enumerate() {
             let kind = system.agents[AgentId::new(number)];
-            for (triple, prepared) in agent.triples.iter().enumerate() {
-                let ways =
-                    act::ways(prepared, &self.cells, machine.width(), &mut self.definitions, self.budget)?;
+            for (triple, prepared) in agent.triples.enumerate() {
+                let branches = act::branches(
+                    prepared,
+                    &self.cells,
+                    machine.width(),
+                    &mut self.definitions,
+                    self.budget,
+                )?;
                 let mut renewed = Vec::new();
-                for position in &prepared.renewed {
-                    let (tuple, own) = agent.held[*position];
+                for position in ones(prepared.propagates as u64) {
+                    let (tuple, own) = agent.held[position];
                     let copies = &self.shared.copies[tuple.index()];
                     let name = format!("{number}_{}", tuple.index());
                     renewed.extend(shared::renewed(copies, own, &name, &mut self.definitions)?);
@@ -192,31 +198,30 @@ impl Builder<'_, '_> {
                     let next = (number + 1) % machine.agents.len();
                     renewed.push((turn, terms::number(next as i64)));
                 }
-                let what = self.texts.action(&self.kinds[kind].triples[triples::TripleId::new(triple)]);
-                for way in ways {
-                    if way.alive == FALSE && way.fault == FALSE {
+                let what = self.texts.action(&self.kinds[kind].triples[triple]);
+                for branch in branches {
+                    if branch.alive == FALSE && branch.fault == FALSE {
                         continue;
                     }
-                    if self.drafts.len() >= MAX_TRIPLES {
-                        return Err(NotProgrammed::Choices);
+                    if self.drafts.len() >= MAX_CHOICES {
+                        return Err(Unsupported::Choices);
                     }
-                    let is_offered = self.counters[number].is_offered(triple);
-                    able[number].push(and(is_offered, or(way.alive.clone(), way.fault.clone())));
-                    let mut assigned = way.assigned;
+                    let is_offered = self.counters[number].is_offered(triple.index());
+                    able[number].push(and(is_offered, or(branch.alive.clone(), branch.fault.clone())));
+                    let mut assigned = branch.assigned;
                     assigned.extend(renewed.iter().cloned());
                     let counters = &self.counters[number];
-                    let place = |&(field, to): &(usize, i64)| {
-                        (counters.of(field - agent.counter), LocationId::new(to as usize))
-                    };
-                    let mut exit: Vec<_> = prepared.exit.iter().map(place).collect();
+                    let exit = prepared.exit.iter();
+                    let mut exit: Vec<_> =
+                        exit.map(|(at, to)| (counters.of(at.index()), LocationId::new(to.index()))).collect();
                     exit.sort_unstable();
                     self.drafts.push(Draft {
                         label: Label::Act(AgentId::new(number)),
                         agent: number,
-                        entry: vec![counters.entries[triple]],
+                        entry: vec![counters.entries[triple.index()]],
                         guard: TRUE,
-                        alive: way.alive,
-                        fault: way.fault,
+                        alive: branch.alive,
+                        fault: branch.fault,
                         assigned,
                         exit,
                         title: what.clone(),
@@ -238,7 +243,7 @@ impl Builder<'_, '_> {
         &mut self,
         pending: &[Expression],
         able: Vec<Vec<Expression>>,
-    ) -> Result<Vec<Expression>, NotProgrammed> {
+    ) -> Result<Vec<Expression>, Unsupported> {
         let agents = pending.len();
         let Some(turn) = self.shared.turn else { return Ok(vec![TRUE; agents]) };
         let has_turn = |agent: usize| is(turn, agent as i64);

@@ -15,24 +15,11 @@ use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::index::Idx;
 
-use super::error::NotProgrammed;
-
 mod lnt;
 mod mcl;
 
 pub use lnt::lnt;
 pub use mcl::mcl;
-
-/// Why a text for CADP is not written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotWritten {
-    /// There is no program.
-    #[error("{0}")]
-    Program(#[from] NotProgrammed),
-    /// The modality has no formula here.
-    #[error("properties of scopes are not written in MCL: use `always`, `finally`, `fairly` or `fairly_inf`")]
-    Scope,
-}
 
 /// The operators that LNT and MCL share.
 const SYNTAX: Syntax =

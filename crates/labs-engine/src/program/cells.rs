@@ -66,22 +66,29 @@ impl Cells {
     /// Adds variables for the cells of a system, of which these are the values, to a structure.
     pub(super) fn new(system: &System, values: &[Values], structure: &mut Structure) -> Cells {
         let mut cells = Cells { places: Vec::new(), arrays: Vec::new(), changed: Vec::new() };
-        let sizes = blocks(system);
-        for (name, agent, first, size) in sizes {
+        let environment = system.environment.iter().map(|variable| (None, variable));
+        let of_agents = system.agents.enumerate().flat_map(|(agent, kind)| {
+            system.kinds[*kind].variables.iter().map(move |variable| (Some(agent), variable))
+        });
+        for (agent, variable) in environment.chain(of_agents) {
+            let (first, size) = (cells.places.len(), variable.size());
             let is_array = size > 1;
-            let mut joint = Values::none();
-            for own in &values[first..first + size] {
-                joint.join(own);
-            }
+            let joint = Values::union(&values[first..first + size]);
             let begin = structure.variables.len();
             for (cell, own) in values.iter().enumerate().skip(first).take(size) {
                 let own = if is_array { &joint } else { own };
                 let text = system.cell_name(cell).1;
                 let name = identifier(system, agent, &text);
-                cells.places.push(place(own, &system.initial[cell], is_array, agent, name, structure));
+                cells.places.push(match own.bounds() {
+                    None if !is_array => Place::Fixed(None),
+                    Some((low, high)) if low == high && !own.is_undefined && !is_array => {
+                        Place::Fixed(Some(low))
+                    }
+                    _ => place(own, &system.initial[cell], agent, name, structure),
+                });
             }
             if is_array {
-                let name = identifier(system, agent, &name);
+                let name = identifier(system, agent, &variable.name);
                 cells.arrays.push(first..first + size);
                 structure.arrays.push(Array { name, first: VariableId::new(begin), count: size });
             }
@@ -113,7 +120,7 @@ impl Cells {
 
     /// An element of an array. The result is meaningful only where `index` is in range.
     pub(super) fn element(&self, array: &code::Array, index: &Value) -> Value {
-        let cells = array.first..array.first + array.extents.iter().product::<usize>();
+        let cells = array.cells();
         if let Expression::Constant(position) = index.number {
             let cell = usize::try_from(position).ok().and_then(|position| cells.clone().nth(position));
             return cell.map_or_else(Value::undefined, |cell| self.read(cell));
@@ -137,7 +144,7 @@ impl Cells {
 
     /// Assigns a number to an element of an array. An index out of range is a runtime error of the caller's step.
     pub(super) fn write_element(&mut self, array: &code::Array, index: &Value, value: &Value) {
-        let size: usize = array.extents.iter().product();
+        let size = array.cells().len();
         if let Expression::Constant(position) = index.number {
             let position = (position.max(0) as usize).min(size.saturating_sub(1));
             return self.write(array.first + position, value.clone());
@@ -229,39 +236,14 @@ fn between(own: &Expression, (low, high): (i64, i64)) -> Expression {
     if low == high { equal(own.clone(), number(low)) } else { within(own, (low, high)) }
 }
 
-/// The variables of a system in the order of their cells: name, agent, first cell, how many.
-fn blocks(system: &System) -> Vec<(String, Option<AgentId>, usize, usize)> {
-    let mut all: Vec<(String, Option<AgentId>, usize, usize)> = system
-        .environment
-        .iter()
-        .map(|variable| (variable.name.clone(), None, variable.offset, variable.size()))
-        .collect();
-    for (agent, kind) in system.agents.enumerate() {
-        let first = system.first_cells[agent];
-        let own = system.kinds[*kind].variables.iter();
-        all.extend(own.map(|one| (one.name.clone(), Some(agent), first + one.offset, one.size())));
-    }
-    all.sort_by_key(|(_, _, first, _)| *first);
-    all
-}
-
-/// A cell with these values: a variable, unless it has only one value.
+/// Adds a variable for a cell with these values.
 fn place(
     values: &Values,
     initial: &Initial,
-    is_element: bool,
     agent: Option<AgentId>,
     name: String,
     structure: &mut Structure,
 ) -> Place {
-    let bounds = values.bounds();
-    if !is_element {
-        match bounds {
-            None => return Place::Fixed(None),
-            Some((low, high)) if low == high && !values.is_undefined => return Place::Fixed(Some(low)),
-            Some(_) => {}
-        }
-    }
     let (low, high) = number_bounds(values);
     let undefined = values.is_undefined.then_some(low - 1);
     let is_allowed = |value: i64| values.intervals().iter().any(|(from, to)| (*from..=*to).contains(&value));

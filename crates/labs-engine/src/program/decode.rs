@@ -1,6 +1,6 @@
 //! A finished program, and the mapping from its states and triples to runs of the system.
 
-use paramcheck_labs::model::{AgentId, System};
+use paramcheck_labs::model::System;
 use paramcheck_labs::semantics::run::Run;
 use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
@@ -36,6 +36,8 @@ pub struct AgentProgram {
     pub(super) cells: Cells,
     pub(super) shared: Shared,
     pub(super) fault: Option<VariableId>,
+    /// Whether messages are sent within the step that causes them.
+    pub(super) is_sync: bool,
 }
 
 /// A run of a program as one of the system.
@@ -51,7 +53,7 @@ pub struct AgentRun {
 
 impl AgentProgram {
     /// A run of this program as one of the system.
-    pub fn run(&self, system: &System, replayed: &Replayed, is_sync: bool) -> Option<AgentRun> {
+    pub fn run(&self, system: &System, replayed: &Replayed) -> Option<AgentRun> {
         let first = replayed.states.first()?;
         let mut run = Run { initial: self.cells.decode(&first.values), steps: Vec::new() };
         let mut fault = None;
@@ -59,7 +61,7 @@ impl AgentProgram {
         // Between the messages of a step there is no state of the system: a loop that begins there is gone
         // through a second time, up to the first state that there is.
         let steps = replayed.steps.len();
-        let again = replayed.loop_start.filter(|_| is_sync).map_or(steps..steps, |start| start..steps);
+        let again = replayed.loop_start.filter(|_| self.is_sync).map_or(steps..steps, |start| start..steps);
         // The act whose messages are being sent.
         let mut open: Option<Label> = None;
         for (number, position) in (0..steps).chain(again).enumerate() {
@@ -83,7 +85,7 @@ impl AgentProgram {
             }
             let store = self.store(system, state);
             let is_quiet = !system.agents.indices().any(|agent| store.is_pending(system, agent));
-            if is_sync && !is_quiet {
+            if self.is_sync && !is_quiet {
                 open = Some(label);
                 continue;
             }
@@ -93,30 +95,16 @@ impl AgentProgram {
         Some(AgentRun { run, fault, loop_start })
     }
 
-    /// What a triple is in the system, and whether it leaves the language; nothing for what joins operands.
-    pub fn meaning(&self, triple: TripleId) -> Option<(&Label, bool)> {
-        let meaning = self.meanings.get(triple)?.as_ref()?;
-        Some((&meaning.label, meaning.is_fault))
-    }
-
     /// A state as a store.
     pub fn store(&self, system: &System, state: &State) -> Store {
         let mut store = Store::new(system, self.cells.decode(&state.values));
         let value = |id: Option<VariableId>| id.map(|id| state.values[id.index()]);
         for (tuple, copies) in system.tuples.indices().zip(&self.shared.copies) {
-            let holders: Vec<AgentId> = system.holders(tuple).collect();
-            let mut ranked: Vec<(i64, AgentId)> = Vec::new();
-            for (agent, copy) in holders.iter().zip(copies) {
-                store.set_confirms(system, *agent, tuple, value(copy.confirm) == Some(1));
-                store.set_propagates(system, *agent, tuple, value(copy.propagate) == Some(1));
-                ranked.extend(value(copy.rank).map(|rank| (rank, *agent)));
-            }
-            // From the oldest on each becomes the newest, or as new as the one before.
-            ranked.sort_unstable();
-            for (position, (rank, agent)) in ranked.iter().enumerate() {
-                match position.checked_sub(1).map(|before| ranked[before]) {
-                    Some((before, other)) if before == *rank => store.level(system, &[*agent], other, tuple),
-                    _ => store.renew(system, *agent, tuple),
+            for (agent, copy) in system.holders(tuple).zip(copies) {
+                store.set_confirms(system, agent, tuple, value(copy.confirm) == Some(1));
+                store.set_propagates(system, agent, tuple, value(copy.propagate) == Some(1));
+                if let Some(rank) = value(copy.rank) {
+                    store.set_rank(system, agent, tuple, rank as u32);
                 }
             }
         }

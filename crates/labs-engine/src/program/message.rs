@@ -9,8 +9,8 @@ use paramcheck_emulation::expression::{Expression, VariableId};
 
 use super::act::of_store;
 use super::cells::Cells;
-use super::error::NotProgrammed;
 use super::shared::{Message, Shared, levelled};
+use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, less, not, or, variable};
 
@@ -29,7 +29,7 @@ pub(super) fn sent(
     cells: &Cells,
     shared: &Shared,
     definitions: &mut Definitions,
-) -> Result<Sent, NotProgrammed> {
+) -> Result<Sent, Unsupported> {
     let (tuple, own) = (message.tuple.index(), message.copy);
     let is_confirm = matches!(message.label, Label::Confirm(..));
     let holders = &machine.tuples[tuple];

@@ -4,14 +4,15 @@ use paramcheck_labs::model::{Expr, Modality, Property, Within};
 
 use crate::compile::Compiler;
 use crate::machine::Machine;
+use crate::monitors::Phase;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 use paramcheck_emulation::question::{Condition, Demand};
 
 use super::act::of_store;
 use super::cells::Cells;
-use super::error::NotProgrammed;
 use super::shared::is_set;
+use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
@@ -26,29 +27,17 @@ pub enum Goal<'a> {
     Fault,
 }
 
-impl Goal<'_> {
-    pub(super) fn property(&self) -> Option<&Property> {
-        match self {
-            Goal::Property(property) => Some(property),
-            Goal::Fault => None,
-        }
-    }
-}
-
 /// The name of the question whether a fault is reached.
 pub const FAULT: &str = "fault";
 
 /// The greatest bound on steps.
 const MAX_STEPS: i64 = 1 << 20;
 
-/// In no scope.
-const OUTSIDE: i64 = 0;
-/// In a scope that is not yet as it should be, or is no more.
-const OWING: i64 = 1;
-/// In a scope that is as it should be; of `precedes`: nothing has happened.
-const FINE: i64 = 2;
-/// In a scope of `precedes` in which nothing can go wrong any more.
-const SETTLED: i64 = 3;
+/// The values of the variable `scope`.
+const OUTSIDE: i64 = Phase::Outside as i64;
+const UNSATISFIED: i64 = Phase::Unsatisfied as i64;
+const SATISFIED: i64 = Phase::Satisfied as i64;
+const SETTLED: i64 = Phase::Settled as i64;
 /// The property is violated.
 const VIOLATED: i64 = 4;
 
@@ -64,15 +53,11 @@ pub(super) struct Needed {
 
 impl Needed {
     /// Adds what is needed to a structure.
-    pub(super) fn new(
-        property: Option<&Property>,
-        steps: Option<usize>,
-        structure: &mut Structure,
-    ) -> Needed {
+    pub(super) fn new(goal: Goal<'_>, steps: Option<usize>, structure: &mut Structure) -> Needed {
         let mut add = |name: &str, greatest: i64| {
             structure.variables.push(Variable::shared(name.to_owned(), (0, greatest), vec![0]))
         };
-        let modality = property.map(|property| &property.modality);
+        let modality = if let Goal::Property(property) = goal { Some(&property.modality) } else { None };
         let is_scope = matches!(modality, Some(Modality::Scope { .. }));
         let most = steps.map(|steps| i64::try_from(steps).unwrap_or(i64::MAX).min(MAX_STEPS));
         // Of a scope that stays open it matters whether the run ends there: one more step shows it.
@@ -106,11 +91,9 @@ pub(super) struct Poser<'a, 'm> {
 
 impl Poser<'_, '_> {
     /// Whether a formula is true.
-    fn truth(&mut self, compiler: &mut Compiler<'_>, formula: &Expr) -> Result<Expression, NotProgrammed> {
+    fn truth(&mut self, compiler: &mut Compiler<'_>, formula: &Expr) -> Result<Expression, Unsupported> {
         let code = compiler.formula(formula);
-        if compiler.is_too_large() {
-            return Err(NotProgrammed::Formula);
-        }
+        compiler.check(Unsupported::Formula)?;
         let value = of_store(&code, self.cells, self.machine.width(), self.definitions)?;
         Ok(self.definitions.shared(value.is_true())?)
     }
@@ -125,7 +108,7 @@ impl Poser<'_, '_> {
         &mut self,
         compiler: &mut Compiler<'_>,
         property: &Property,
-    ) -> Result<Posed, NotProgrammed> {
+    ) -> Result<Posed, Unsupported> {
         let holds = self.truth(compiler, &property.formula)?;
         let is_state = self.is_state.clone();
         let never = |condition: Expression| Demand::Never(Condition::Holds(condition));
@@ -135,7 +118,7 @@ impl Poser<'_, '_> {
         };
         let mut assigned = Vec::new();
         let demand = match &property.modality {
-            Modality::Ltl(_) => return Err(NotProgrammed::Temporal),
+            Modality::Ltl(_) => return Err(Unsupported::Temporal),
             Modality::Always => never(and(is_state, not(holds))),
             Modality::Eventually { .. } if self.needed.steps.is_none() => {
                 let reached = or(self.is_fault.clone(), and(is_state, holds));
@@ -149,7 +132,7 @@ impl Poser<'_, '_> {
                 }
             },
             Modality::Fairly | Modality::FairlyInfinite if self.needed.steps.is_some() => {
-                return Err(NotProgrammed::Unbounded);
+                return Err(Unsupported::Unbounded);
             }
             Modality::Fairly | Modality::FairlyInfinite => {
                 // Behind a fault nothing is judged.
@@ -160,10 +143,7 @@ impl Poser<'_, '_> {
             Modality::Scope { is_open, opens, closes, within } => {
                 let opens = self.truth(compiler, opens)?;
                 let closes = self.truth(compiler, closes)?;
-                let first = match within {
-                    Within::Precedes(first) => Some(self.truth(compiler, first)?),
-                    Within::ThereIs | Within::Always => None,
-                };
+                let first = within.first().map(|first| self.truth(compiler, first)).transpose()?;
                 let Some(scope) = self.needed.scope else { unreachable!("a scope has a variable") };
                 let now = now(variable(scope), *is_open, within, [opens, closes, holds], first);
                 let now = self.definitions.named("scope_now", now)?;
@@ -171,12 +151,12 @@ impl Poser<'_, '_> {
                 let is_violated = and(is_state.clone(), equal(now.clone(), number(VIOLATED)));
                 let stays_open = *is_open && matches!(within, Within::ThereIs);
                 match self.needed.steps {
-                    None if stays_open => return Err(NotProgrammed::StaysOpen),
+                    None if stays_open => return Err(Unsupported::StaysOpen),
                     None => never(is_violated),
                     Some((steps, most)) => {
                         let is_early = at_most(variable(steps), number(most - 1));
                         let is_violated = and(is_violated, is_early.clone());
-                        let is_owing = all([is_state, is_early, equal(now, number(OWING))]);
+                        let is_owing = all([is_state, is_early, equal(now, number(UNSATISFIED))]);
                         let ends = Condition::And(vec![Condition::Holds(is_owing), Condition::Stuck]);
                         match stays_open {
                             true => Demand::Never(Condition::Or(vec![Condition::Holds(is_violated), ends])),
@@ -202,17 +182,17 @@ fn now(
     let begins = all([is(OUTSIDE), opens, not(closes.clone())]);
     let stays = and(not(is(OUTSIDE)), not(closes.clone()));
     let inside = or(begins.clone(), stays);
-    let lost = if is_open && !matches!(within, Within::ThereIs) { VIOLATED } else { OWING };
-    let was_fine = or(begins, is(FINE));
+    let lost = if is_open && !matches!(within, Within::ThereIs) { VIOLATED } else { UNSATISFIED };
+    let was_fine = or(begins, is(SATISFIED));
     let after = match (within, first) {
-        (Within::ThereIs, _) => choose(or(holds, is(FINE)), number(FINE), number(OWING)),
+        (Within::ThereIs, _) => choose(or(holds, is(SATISFIED)), number(SATISFIED), number(UNSATISFIED)),
         (Within::Precedes(_), Some(first)) => {
-            let fine = choose(first, number(SETTLED), choose(holds, number(lost), number(FINE)));
+            let fine = choose(first, number(SETTLED), choose(holds, number(lost), number(SATISFIED)));
             choose(was_fine, fine, before.clone())
         }
-        _ => choose(and(was_fine, holds), number(FINE), number(lost)),
+        _ => choose(and(was_fine, holds), number(SATISFIED), number(lost)),
     };
-    let closed = choose(is(OWING), number(VIOLATED), number(OUTSIDE));
+    let closed = choose(is(UNSATISFIED), number(VIOLATED), number(OUTSIDE));
     let is_over = equal(before.clone(), number(VIOLATED));
     let otherwise = choose(and(not(is(OUTSIDE)), closes), closed, number(OUTSIDE));
     choose(is_over, number(VIOLATED), choose(inside, after, otherwise))

@@ -9,7 +9,7 @@ use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 
 use super::cells::identifier;
-use super::error::NotProgrammed;
+use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, all, and, any, at_most, choose, equal, known, less, minus, not, number, or, plus, truth,
@@ -61,11 +61,8 @@ impl Shared {
                 (asks, sends)
             };
             let holders = &machine_tuple.copies;
-            let is_active = holders.len() > 1
-                && holders.iter().any(|copy| {
-                    let (asks, sends) = of(copy.agent, copy.bit);
-                    asks || sends
-                });
+            let is_active =
+                holders.len() > 1 && holders.iter().any(|copy| of(copy.agent, copy.bit) != (false, false));
             let mut own = Vec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let (asks, sends) = of(holder.agent, holder.bit);
@@ -142,7 +139,7 @@ pub(super) fn renewed(
     own: usize,
     name: &str,
     definitions: &mut Definitions,
-) -> Result<Vec<(VariableId, Expression)>, NotProgrammed> {
+) -> Result<Vec<(VariableId, Expression)>, Unsupported> {
     let Some(before) = copies[own].rank else { return Ok(Vec::new()) };
     let others = || copies.iter().enumerate().filter(move |(position, _)| *position != own);
     let ranks = || others().filter_map(|(_, copy)| copy.rank);
@@ -175,7 +172,7 @@ pub(super) fn levelled(
     older: &[Expression],
     name: &str,
     definitions: &mut Definitions,
-) -> Result<Vec<(VariableId, Expression)>, NotProgrammed> {
+) -> Result<Vec<(VariableId, Expression)>, Unsupported> {
     let Some(rank) = copies[with].rank else { return Ok(Vec::new()) };
     let last = copies.len() as i64 - 1;
     let mut news = Vec::new();

@@ -7,11 +7,12 @@ use paramcheck_labs::ast::Operator as Sign;
 use paramcheck_labs::number::Width;
 
 use crate::code::{Array, Choices, Code};
+use crate::values::product;
 use crate::word::{NO_CHOICE, fault, is_number};
 use paramcheck_emulation::expression::{Expression, Operator};
 
 use super::cells::Cells;
-use super::error::NotProgrammed;
+use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, all, and, any, arithmetic, at_most, choose, equal, known, less, minus, not, number, or,
@@ -85,11 +86,16 @@ impl Value {
         if self.low > 0 || self.high < 0 { TRUE } else { truth(self.number.clone()) }
     }
 
-    /// Where there is a fault, or nothing to choose, in this or then in the other.
-    fn halts(&self, other: &Value) -> [Expression; 2] {
+    /// The number 0, which is defined where both values are, and halts where this or then the other does.
+    fn both(&self, other: &Value) -> Value {
         let fault = or(self.fault.clone(), and(not(self.blocked.clone()), other.fault.clone()));
         let blocked = or(self.blocked.clone(), and(not(self.fault.clone()), other.blocked.clone()));
-        [fault, blocked]
+        Value {
+            defined: and(self.defined.clone(), other.defined.clone()),
+            fault,
+            blocked,
+            ..Value::constant(0)
+        }
     }
 
     /// This, and a fault where that holds of the number.
@@ -117,7 +123,7 @@ pub(super) struct Evaluator<'a> {
 
 impl Evaluator<'_> {
     /// The value of some code; what is large in it has a name.
-    pub(super) fn value(&mut self, code: &Code) -> Result<Value, NotProgrammed> {
+    pub(super) fn value(&mut self, code: &Code) -> Result<Value, Unsupported> {
         let mut value = self.plain(code)?;
         value.number = self.definitions.shared(value.number)?;
         for condition in [&mut value.defined, &mut value.fault, &mut value.blocked] {
@@ -126,13 +132,13 @@ impl Evaluator<'_> {
         Ok(value)
     }
 
-    fn plain(&mut self, code: &Code) -> Result<Value, NotProgrammed> {
+    fn plain(&mut self, code: &Code) -> Result<Value, Unsupported> {
         Ok(match code {
             Code::Word(word) => Value::word(*word),
             Code::Cell(cell) => self.cells.read(*cell),
             Code::Table(_, code) => self.plain(code)?,
             Code::Local(at) => self.locals.get(*at).cloned().unwrap_or_else(Value::undefined),
-            Code::Foreign => return Err(NotProgrammed::Foreign),
+            Code::Foreign => return Err(Unsupported::Foreign),
             Code::Both(sign, operands) => {
                 let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
                 self.operate(*sign, &left, &right)
@@ -167,7 +173,6 @@ impl Evaluator<'_> {
             }
             Code::Least(operands) | Code::Greatest(operands) => {
                 let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
-                let [fault, blocked] = left.halts(&right);
                 let is_less = at_most(left.number.clone(), right.number.clone());
                 let (smaller, greater) = (left.number.clone(), right.number.clone());
                 let (number, low, high) = if matches!(code, Code::Least(_)) {
@@ -175,8 +180,7 @@ impl Evaluator<'_> {
                 } else {
                     (choose(is_less, greater, smaller), left.low.max(right.low), left.high.max(right.high))
                 };
-                let defined = and(left.defined, right.defined);
-                Value { number, low, high, defined, fault, blocked }
+                Value { number, low, high, ..left.both(&right) }
             }
             Code::If(parts) => {
                 by_condition(&self.value(&parts[0])?, &self.value(&parts[1])?, &self.value(&parts[2])?)
@@ -201,11 +205,8 @@ impl Evaluator<'_> {
                 let mut sum = Value::constant(0);
                 for part in parts {
                     let part = self.value(part)?;
-                    let [fault, blocked] = sum.halts(&part);
-                    let one = choose(part.truth(), TRUE, FALSE);
-                    let defined = and(sum.defined.clone(), part.defined.clone());
-                    let (low, high) = (0, sum.high + 1);
-                    sum = Value { number: plus(sum.number, one), low, high, defined, fault, blocked };
+                    let number = plus(sum.number.clone(), choose(part.truth(), TRUE, FALSE));
+                    sum = Value { number, high: sum.high + 1, ..sum.both(&part) };
                 }
                 self.fit(sum)
             }
@@ -239,10 +240,8 @@ impl Evaluator<'_> {
 
     /// What an operator makes of two values that are both computed.
     fn operate(&self, sign: Sign, left: &Value, right: &Value) -> Value {
-        let [fault, blocked] = left.halts(right);
-        let defined = and(left.defined.clone(), right.defined.clone());
         let (a, b) = (|| left.number.clone(), || right.number.clone());
-        let both = Value { defined, fault, blocked, ..Value::constant(0) };
+        let both = left.both(right);
         let with = |number, low, high| Value { number, low, high, ..both.clone() };
         let compared = |number: Expression, is_always: bool, is_never: bool| match (is_always, is_never) {
             (true, _) => with(TRUE, 1, 1),
@@ -251,19 +250,13 @@ impl Evaluator<'_> {
         };
         let is_apart = left.high < right.low || right.high < left.low;
         let is_same = left.low == left.high && right.low == right.high && left.low == right.low;
-        let mut corners = [
-            left.low.saturating_mul(right.low),
-            left.low.saturating_mul(right.high),
-            left.high.saturating_mul(right.low),
-            left.high.saturating_mul(right.high),
-        ];
-        corners.sort_unstable();
         let largest = left.low.saturating_abs().max(left.high.saturating_abs());
         match sign {
             Sign::Add => self.fit(with(plus(a(), b()), left.low + right.low, left.high + right.high)),
             Sign::Subtract => self.fit(with(minus(a(), b()), left.low - right.high, left.high - right.low)),
             Sign::Multiply => {
-                self.fit(with(arithmetic(Operator::Multiply, a(), b()), corners[0], corners[3]))
+                let (low, high) = product((left.low, left.high), (right.low, right.high));
+                self.fit(with(arithmetic(Operator::Multiply, a(), b()), low, high))
             }
             Sign::Equal => compared(equal(a(), b()), is_same, is_apart),
             Sign::NotEqual => compared(not(equal(a(), b())), is_apart, is_same),
@@ -329,12 +322,11 @@ impl Evaluator<'_> {
         Value { low, high, ..value }
     }
 
-    fn any_of(&mut self, low: &Value, high: &Value) -> Result<Value, NotProgrammed> {
-        let [fault, blocked] = low.halts(high);
-        let defined = and(low.defined.clone(), high.defined.clone());
+    fn any_of(&mut self, low: &Value, high: &Value) -> Result<Value, Unsupported> {
+        let Value { defined, fault, blocked, .. } = low.both(high);
         let most = high.high.saturating_sub(low.low).max(0).unsigned_abs();
         if most > MAX_CHOICE && self.choices.is_some() {
-            return Err(NotProgrammed::Choices);
+            return Err(Unsupported::Choices);
         }
         let chosen = match &mut self.choices {
             Some(choices) if most > 0 => choices.choose(most) as i64,
@@ -353,28 +345,26 @@ impl Evaluator<'_> {
     }
 
     /// The position in an array.
-    pub(super) fn flat(&mut self, array: &Array, indices: &[Code]) -> Result<Value, NotProgrammed> {
+    pub(super) fn flat(&mut self, array: &Array, indices: &[Code]) -> Result<Value, Unsupported> {
         let mut flat = Value::constant(0);
         for (extent, index) in array.extents.iter().zip(indices) {
             let (index, extent) = (self.index(index, *extent)?, *extent as i64);
-            let [fault, blocked] = flat.halts(&index);
-            let defined = and(flat.defined.clone(), index.defined.clone());
             let before = arithmetic(Operator::Multiply, flat.number.clone(), number(extent));
             let value = plus(before, index.number.clone());
             let (low, high) = (flat.low * extent + index.low, flat.high * extent + index.high);
-            flat = Value { number: value, low, high, defined, fault, blocked };
+            flat = Value { number: value, low, high, ..flat.both(&index) };
         }
         Ok(flat)
     }
 
     /// An element of an array.
-    fn element(&mut self, array: &Array, indices: &[Code]) -> Result<Value, NotProgrammed> {
+    fn element(&mut self, array: &Array, indices: &[Code]) -> Result<Value, Unsupported> {
         let flat = self.flat(array, indices)?;
         Ok(after(&flat, self.cells.element(array, &flat)))
     }
 
     /// A number below `count`. Any other value is a runtime error.
-    fn index(&mut self, code: &Code, count: usize) -> Result<Value, NotProgrammed> {
+    fn index(&mut self, code: &Code, count: usize) -> Result<Value, Unsupported> {
         let (value, last) = (self.value(code)?, count as i64 - 1);
         let below = if value.low < 0 { less(value.number.clone(), FALSE) } else { FALSE };
         let above = if value.high > last { less(number(last), value.number.clone()) } else { FALSE };

@@ -6,7 +6,7 @@
 //! turns, only the next may become the first, and all others move up: rotations of a single kind. Messages that are
 //! delivered at once go by number, so then there is no symmetry.
 
-use paramcheck_labs::model::{Expr, Modality, Property, Statement, System, Target, Who, Within};
+use paramcheck_labs::model::{Expr, Modality, Property, Statement, System, Temporal, Who};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule};
 use paramcheck_text::index::Idx;
 
@@ -40,65 +40,30 @@ fn is_anonymous(system: &System) -> bool {
     let guards = system.guards.iter().map(|guard| &guard.condition);
     let links = system.stigmergies.iter().map(|one| &one.link);
     guards.chain(links).all(is_free)
-        && system.actions.iter().flat_map(|action| &action.statements).all(statement)
-}
-
-fn statement(statement: &Statement) -> bool {
-    match statement {
-        Statement::Assign(all) => all.iter().all(|(target, value)| {
-            let indices = match target {
-                Target::Environment(_, indices) | Target::Own(_, indices) => indices.as_slice(),
-                Target::Local(_) => &[],
-            };
-            is_free(value) && indices.iter().all(is_free)
-        }),
-        Statement::Pick { condition, .. } => condition.iter().all(is_free),
-    }
+        && system
+            .actions
+            .iter()
+            .flat_map(|action| &action.statements)
+            .flat_map(Statement::expressions)
+            .all(is_free)
 }
 
 fn speaks_of_no_number(property: &Property) -> bool {
-    let scope = match &property.modality {
-        Modality::Scope { opens, closes, within, .. } => {
-            let first = match within {
-                Within::Precedes(first) => Some(first),
-                Within::ThereIs | Within::Always => None,
-            };
-            is_free(opens) && is_free(closes) && first.is_none_or(is_free)
-        }
-        // A quantifier in front follows one agent through a run.
-        Modality::Ltl(temporal) => {
-            !temporal.counts_steps() && temporal.atoms().all(|(one, bound)| bound.is_empty() && is_free(one))
-        }
-        _ => true,
-    };
-    scope && is_free(&property.formula)
+    // A quantifier over a temporal formula follows one agent through a run.
+    let is_general = |ltl: &Temporal| !ltl.counts_steps() && ltl.atoms().all(|(_, bound)| bound.is_empty());
+    !matches!(&property.modality, Modality::Ltl(ltl) if !is_general(ltl)) && property.formulas().all(is_free)
 }
 
-/// Whether an expression is without numbers of agents. What was picked is a number of an agent, and may only say
-/// whose variable is meant.
+/// Whether an expression is without numbers of agents. A picked agent may only be the owner of a variable.
 fn is_free(expr: &Expr) -> bool {
-    let all = |parts: &[Expr]| parts.iter().all(is_free);
     match expr {
-        Expr::Number(_) | Expr::Local(_) => true,
         // Functions of another program may do anything.
         Expr::Id(_) | Expr::Picked(..) | Expr::Foreign(..) => false,
-        Expr::Environment(_, indices) => all(indices),
-        Expr::Of(who, _, indices) => {
-            let is_nameless = match who {
-                Who::First | Who::Second | Who::Bound(_) => true,
-                Who::Agent(agent) => match agent.as_ref() {
-                    Expr::Picked(_, _, which) => is_free(which),
-                    _ => false,
-                },
-            };
-            is_nameless && all(indices)
+        Expr::Of(Who::Agent(agent), _, indices) => {
+            matches!(agent.as_ref(), Expr::Picked(_, _, which) if is_free(which))
+                && indices.iter().all(is_free)
         }
-        Expr::Negative(inner) | Expr::Not(inner) | Expr::Absolute(inner) => is_free(inner),
-        Expr::Binary(_, parts) | Expr::AnyOf(parts) | Expr::Least(parts) | Expr::Greatest(parts) => {
-            all(parts.as_slice())
-        }
-        Expr::If(parts) => all(parts.as_slice()),
-        Expr::Quantified { body, .. } | Expr::Count { body, .. } => is_free(body),
+        _ => expr.parts().into_iter().all(is_free),
     }
 }
 
@@ -108,10 +73,7 @@ pub(crate) fn joined(system: &System, values: &[Values]) -> Vec<Values> {
     for kind in system.kinds.iter() {
         for offset in 0..kind.cells {
             let cells = || kind.agents.clone().map(|agent| system.first_cells[Idx::new(agent)] + offset);
-            let mut all = Values::none();
-            for cell in cells() {
-                all.join(&values[cell]);
-            }
+            let all = Values::union(cells().map(|cell| &values[cell]));
             for cell in cells() {
                 joined[cell].clone_from(&all);
             }

@@ -11,11 +11,15 @@ use paramcheck_explore::system::{Action, Halt, Packed, State};
 use paramcheck_labs::number::Fault;
 use paramcheck_temporal::system::End;
 
-use crate::Unfit;
+use crate::Unsupported;
+use crate::atoms::Atoms;
 use crate::evidence::{Evidence, Step, store_of};
 use crate::machine::Machine;
 use crate::step::Scratch;
-use crate::successors::{Space, Target};
+use crate::successors::Space;
+
+/// The result of a step.
+type Target = Result<Packed, Fault>;
 
 /// The maximum number of repetitions of a cycle. No permutation of a dozen agents has a greater order.
 const MAX_ROUNDS: usize = 200;
@@ -23,14 +27,15 @@ const MAX_ROUNDS: usize = 200;
 /// The run of `whole` that a run of `space` represents. `faulty` is a step with a runtime error after its end.
 ///
 /// # Errors
-/// The budget is exhausted; or [`Unfit::NoRoom`], if no such run was found.
+/// The budget is exhausted; or [`Unsupported::NoRoom`], if no such run was found.
 pub(crate) fn unfold(
     space: &Space<'_>,
     whole: &Machine<'_>,
     run: &Run,
     faulty: Option<(Action, Fault)>,
-) -> Result<Evidence, Unfit> {
-    let mut unfolding = Unfolding { space, whole: Space::new(whole, None, space.budget), path: Vec::new() };
+) -> Result<Evidence, Unsupported> {
+    let mut unfolding =
+        Unfolding { space, whole: Space::new(whole, Atoms::default(), space.budget), path: Vec::new() };
     unfolding.start(&run.positions[0].0)?;
     let mut cycle = None;
     match run.end {
@@ -86,9 +91,11 @@ impl Unfolding<'_> {
     }
 
     /// Begins the path in an initial state that `first` represents.
-    fn start(&mut self, first: &Packed) -> Result<(), Unfit> {
-        let starts = self.space.reduction.as_ref().map_or(std::slice::from_ref(first), |(_, starts)| starts);
-        let mut starts = starts.iter().map(|start| fields(self.space.machine, start));
+    fn start(&mut self, first: &Packed) -> Result<(), Unsupported> {
+        let starts = self.space.reduction.as_ref().map_or(first.words(), |(_, starts)| starts);
+        let mut starts = starts
+            .chunks(first.words().len())
+            .map(|start| fields(self.space.machine, &Packed::from_words(start)));
         let start = starts.find(|start| self.representative(start.clone()).as_ref() == Some(first));
         let start = start.and_then(|start| self.whole.machine.layout.pack_values(&start));
         self.path.push((None, start.ok_or_else(|| self.mismatch())?));
@@ -96,7 +103,7 @@ impl Unfolding<'_> {
     }
 
     /// Takes the steps at these positions of `run`.
-    fn follow(&mut self, run: &Run, positions: std::ops::Range<usize>) -> Result<(), Unfit> {
+    fn follow(&mut self, run: &Run, positions: std::ops::Range<usize>) -> Result<(), Unsupported> {
         for position in positions {
             let next = match run.end {
                 End::Loop(begin) if position + 1 == run.positions.len() => begin,
@@ -110,7 +117,7 @@ impl Unfolding<'_> {
     }
 
     /// Goes around the cycle of `run` until a state recurs. Returns its first position in the path.
-    fn repeat(&mut self, run: &Run, begin: usize) -> Result<usize, Unfit> {
+    fn repeat(&mut self, run: &Run, begin: usize) -> Result<usize, Unsupported> {
         let mut rounds: Vec<usize> = Vec::new();
         while rounds.len() <= MAX_ROUNDS {
             self.send_idle()?;
@@ -120,11 +127,11 @@ impl Unfolding<'_> {
             rounds.push(self.path.len() - 1);
             self.follow(run, begin..run.positions.len())?;
         }
-        Err(Unfit::NoRoom)
+        Err(Unsupported::NoRoom)
     }
 
     /// Sends the idle messages, and finds the step of the system that a step of `space` represents.
-    fn matching(&mut self, action: Action, wanted: &Target) -> Result<(Action, Target), Unfit> {
+    fn matching(&mut self, action: Action, wanted: &Target) -> Result<(Action, Target), Unsupported> {
         let (is_reduced, is_sliced) = (self.space.reduction.is_some(), self.space.machine.kept.is_some());
         if !is_reduced && !is_sliced {
             return Ok((action, wanted.clone()));
@@ -142,7 +149,7 @@ impl Unfolding<'_> {
         })
     }
 
-    fn send_idle(&mut self) -> Result<(), Unfit> {
+    fn send_idle(&mut self) -> Result<(), Unsupported> {
         let Some((reduction, _)) = &self.space.reduction else { return Ok(()) };
         let machine = self.whole.machine;
         while let Some(idle) = reduction.idle(machine, &fields(machine, self.last())) {
@@ -155,9 +162,13 @@ impl Unfolding<'_> {
     }
 
     /// The first wanted step from the end of the path.
-    fn find_step(&self, is_wanted: impl Fn(Action, &Target) -> bool) -> Result<(Action, Target), Unfit> {
+    fn find_step(
+        &self,
+        is_wanted: impl Fn(Action, &Target) -> bool,
+    ) -> Result<(Action, Target), Unsupported> {
         let mut found = None;
         let expanded = self.whole.expand(self.last(), &mut Scratch::default(), &mut |action, target| {
+            let target = target.cloned();
             if !is_wanted(action, &target) {
                 return ControlFlow::Continue(());
             }
@@ -165,14 +176,14 @@ impl Unfolding<'_> {
             ControlFlow::Break(())
         });
         found.ok_or_else(|| match expanded.halt {
-            Some(Halt::Stopped(stop)) => Unfit::Stopped(stop),
-            Some(Halt::NoRoom) => Unfit::NoRoom,
+            Some(Halt::Stopped(stop)) => Unsupported::Stopped(stop),
+            Some(Halt::NoRoom) => Unsupported::NoRoom,
             _ => self.mismatch(),
         })
     }
 
-    fn mismatch(&self) -> Unfit {
+    fn mismatch(&self) -> Unsupported {
         assert!(self.space.machine.kept.is_some(), "a reduced run represents a run of the system");
-        Unfit::NoRoom
+        Unsupported::NoRoom
     }
 }

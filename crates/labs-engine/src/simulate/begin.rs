@@ -7,13 +7,11 @@
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
-use crate::Unfit;
+use crate::Unsupported;
 use crate::code::Code;
 use crate::initial;
 use crate::machine::Machine;
 use crate::slice::reads;
-use crate::step::Scratch;
-use crate::word::{UNDEFINED, fault, is_halt, is_true};
 
 /// The combinations of a group are listed if there are so many, before its parts, at most.
 const MAX_LISTED: u128 = 4_000_000;
@@ -47,7 +45,7 @@ impl Beginnings {
     ///
     /// # Errors
     /// There are none, or an assumption has no value.
-    pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unfit> {
+    pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unsupported> {
         let mut parts = Vec::new();
         for one in &machine.assumptions {
             take_apart(one, &mut parts);
@@ -55,7 +53,7 @@ impl Beginnings {
         let cells = machine.system.initial.len();
         let mut groups: Vec<Group> = Vec::new();
         for part in parts {
-            budget.check().map_err(Unfit::Stopped)?;
+            budget.check()?;
             let mut read = vec![false; cells];
             reads(part, &mut read);
             // The groups that it touches become one.
@@ -75,66 +73,56 @@ impl Beginnings {
         }
         let is_free = |cell: &usize| !groups.iter().any(|group| group.cells.contains(cell));
         let free = (0..cells).filter(is_free).collect();
-        let mut scratch = Scratch::of(initial::fields(machine));
-        let mut words = 0;
+        let (mut fields, mut words) = (initial::fields(machine), 0);
         for group in &mut groups {
-            group.listed = listed(machine, group, &mut scratch, MAX_WORDS - words, budget)?;
+            group.listed = listed(machine, group, &mut fields, MAX_WORDS - words, budget)?;
             words += group.listed.as_ref().map_or(0, Vec::len);
         }
         Ok(Beginnings { free, groups })
     }
 
-    /// Chooses the words of all cells.
+    /// The fields of a random initial state.
     ///
     /// # Errors
-    /// None were found, or a limit was reached.
+    /// None was found, or a limit was reached.
     pub(super) fn choose(
         &self,
         machine: &Machine<'_>,
-        scratch: &mut Scratch,
         chance: &mut Random,
         budget: &Budget,
-    ) -> Result<(), Unfit> {
-        scratch.fields = initial::fields(machine);
-        for cell in &self.free {
-            by_chance(machine, *cell, scratch, chance);
-        }
-        for group in &self.groups {
-            if let Some(listed) = &group.listed {
-                let width = group.cells.len().max(1);
-                let count = listed.len() / width;
+    ) -> Result<Vec<i64>, Unsupported> {
+        let mut fields = initial::fields(machine);
+        draw(machine, &self.free, &mut fields, chance);
+        'groups: for Group { cells, parts, listed } in &self.groups {
+            if let Some(listed) = listed {
+                let count = listed.len() / cells.len().max(1);
                 let chosen = chance.below(count.max(1) as u64) as usize;
-                let words = listed.iter().skip(chosen * width);
-                for (cell, word) in group.cells.iter().zip(words) {
-                    scratch.fields[*cell] = *word;
+                for (cell, word) in cells.iter().zip(&listed[chosen * cells.len()..]) {
+                    fields[*cell] = *word;
                 }
                 continue;
             }
-            let mut tries = 0;
-            loop {
-                if tries == MAX_TRIES {
-                    return Err(Unfit::NotFound(MAX_TRIES));
+            for tries in 0..MAX_TRIES {
+                if tries % PACE == 0 || machine.is_large {
+                    budget.check()?;
                 }
-                if tries % PACE == 0 || machine.is_large() {
-                    budget.check().map_err(Unfit::Stopped)?;
-                }
-                tries += 1;
-                for cell in &group.cells {
-                    by_chance(machine, *cell, scratch, chance);
-                }
-                if is_allowed(machine, &group.parts, scratch)? {
-                    break;
+                draw(machine, cells, &mut fields, chance);
+                if initial::is_allowed(machine, parts, &fields)? {
+                    continue 'groups;
                 }
             }
+            return Err(Unsupported::NotFound(MAX_TRIES));
         }
-        Ok(())
+        Ok(fields)
     }
 }
 
-fn by_chance(machine: &Machine<'_>, cell: usize, scratch: &mut Scratch, chance: &mut Random) {
-    let values = &machine.system.initial[cell];
-    let chosen = chance.below(values.count().max(1));
-    scratch.fields[cell] = values.value(chosen).unwrap_or(UNDEFINED);
+/// Gives each of `cells` a random initial value.
+fn draw(machine: &Machine<'_>, cells: &[usize], fields: &mut [i64], chance: &mut Random) {
+    for cell in cells {
+        let values = &machine.system.initial[*cell];
+        fields[*cell] = initial::word(values, chance.below(values.count()));
+    }
 }
 
 /// The parts of a formula that must all hold.
@@ -149,56 +137,24 @@ fn take_apart<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
     }
 }
 
-/// Whether all parts hold; those behind one that does not are not looked at.
-fn is_allowed(machine: &Machine<'_>, parts: &[Code], scratch: &mut Scratch) -> Result<bool, Unfit> {
-    for part in parts {
-        let word = scratch.formula(part, machine.width());
-        if is_halt(word) {
-            return Err(fault(word).map_or(Unfit::Foreign, Unfit::Assumption));
-        }
-        if !is_true(word) {
-            return Ok(false);
-        }
-    }
-    Ok(true)
-}
-
 /// All combinations of a group that its parts allow, unless they are too many.
 fn listed(
     machine: &Machine<'_>,
     group: &Group,
-    scratch: &mut Scratch,
+    fields: &mut [i64],
     most_words: usize,
     budget: &Budget,
-) -> Result<Option<Vec<i64>>, Unfit> {
+) -> Result<Option<Vec<i64>>, Unsupported> {
     let initial = &machine.system.initial;
     let counts = group.cells.iter().map(|cell| u128::from(initial[*cell].count()));
     if counts.fold(1, u128::saturating_mul) > MAX_LISTED {
         return Ok(None);
     }
-    let mut pace = budget.pace();
-    let mut numbers = vec![0u64; group.cells.len()];
-    let (mut listed, mut is_there) = (Vec::new(), false);
-    loop {
-        let checked = if machine.is_large() { budget.check() } else { pace() };
-        checked.map_err(Unfit::Stopped)?;
-        for (cell, number) in group.cells.iter().zip(&numbers) {
-            scratch.fields[*cell] = initial[*cell].value(*number).unwrap_or(UNDEFINED);
-        }
-        if is_allowed(machine, &group.parts, scratch)? {
-            is_there = true;
-            listed.extend(group.cells.iter().map(|cell| scratch.fields[*cell]));
-            if listed.len() > most_words {
-                return Ok(None);
-            }
-        }
-        let mut last = group.cells.iter().zip(&mut numbers).rev();
-        let is_over = last.all(|(cell, number)| {
-            *number = if *number + 1 < initial[*cell].count() { *number + 1 } else { 0 };
-            *number == 0
-        });
-        if is_over {
-            return if is_there { Ok(Some(listed)) } else { Err(Unfit::NoInitialState) };
-        }
-    }
+    let mut listed = None;
+    let is_complete = initial::each(machine, &group.cells, &group.parts, fields, budget, |fields| {
+        let listed = listed.get_or_insert_with(Vec::new);
+        listed.extend(group.cells.iter().map(|cell| fields[*cell]));
+        Ok(listed.len() <= most_words)
+    })?;
+    Ok(is_complete.then_some(listed.ok_or(Unsupported::NoInitialState)?))
 }

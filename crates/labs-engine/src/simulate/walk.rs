@@ -1,5 +1,7 @@
 //! One step after the other on unpacked fields, each by chance.
 
+use std::ops::ControlFlow;
+
 use paramcheck_labs::model::AgentId;
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::{Label, Schedule};
@@ -11,6 +13,7 @@ use crate::code::Choices;
 use crate::machine::{Machine, Message, Pending, Prepared};
 use crate::step::{Blocked, Fired, Scratch};
 use crate::successors::CHOICES_PER_CHECK;
+use crate::triples::TripleId;
 
 /// A walk through a system.
 pub(super) struct Walker<'e, 'a> {
@@ -20,13 +23,14 @@ pub(super) struct Walker<'e, 'a> {
     candidates: Vec<Candidate>,
 }
 
-/// Where a step leads.
-pub(super) enum Moved {
-    /// To another state.
-    To(Label),
-    /// There is none.
-    Nowhere,
-    /// Out of the language.
+/// The end of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum End {
+    /// It has the maximum number of steps.
+    Bound,
+    /// No step is enabled.
+    Stuck,
+    /// This step causes a runtime error.
     Leaves(Label, Fault),
 }
 
@@ -34,21 +38,21 @@ pub(super) enum Moved {
 #[derive(Clone, Copy)]
 enum Candidate {
     /// An agent does what one of its triples says.
-    Act { agent: usize, triple: usize },
+    Act { agent: usize, triple: TripleId },
     /// An agent sends a message.
     Send(Pending),
 }
 
 impl<'e, 'a> Walker<'e, 'a> {
-    pub(super) fn new(machine: &'e Machine<'a>, budget: &'e Budget) -> Self {
-        Walker { machine, budget, scratch: Scratch::default(), candidates: Vec::new() }
+    pub(super) fn new(machine: &'e Machine<'a>, fields: Vec<i64>, budget: &'e Budget) -> Self {
+        Walker { machine, budget, scratch: Scratch::of(fields), candidates: Vec::new() }
     }
 
     /// Goes on by a step.
     ///
     /// # Errors
     /// A limit was reached.
-    pub(super) fn step(&mut self, chance: &mut Random) -> Result<Moved, Stop> {
+    pub(super) fn step(&mut self, chance: &mut Random) -> Result<ControlFlow<End, Label>, Stop> {
         self.candidates.clear();
         let machine = self.machine;
         let (agents, turn) = (machine.agents.len(), self.scratch.index(machine.turn));
@@ -73,17 +77,17 @@ impl<'e, 'a> Walker<'e, 'a> {
             match self.attempt(candidate, chance) {
                 Ok(()) => {
                     self.scratch.changed.clear();
-                    return Ok(Moved::To(self.label(candidate)));
+                    return Ok(ControlFlow::Continue(self.label(candidate)));
                 }
                 Err(Blocked::Disabled) => self.scratch.undo(),
                 Err(Blocked::Fault(fault)) => {
                     self.scratch.undo();
-                    return Ok(Moved::Leaves(self.label(candidate), fault));
+                    return Ok(ControlFlow::Break(End::Leaves(self.label(candidate), fault)));
                 }
                 Err(Blocked::Stopped(stop)) => return Err(stop),
             }
         }
-        Ok(Moved::Nowhere)
+        Ok(ControlFlow::Break(End::Stuck))
     }
 
     /// Adds the triples that an agent offers, whether or not they are enabled.
@@ -92,8 +96,8 @@ impl<'e, 'a> Walker<'e, 'a> {
         if agent.is_pending(&self.scratch.fields) {
             return;
         }
-        for (counter, component) in (agent.counter..).zip(&agent.components) {
-            let offers = component.offers[self.scratch.index(counter)].iter();
+        for (id, component) in agent.components.enumerate() {
+            let offers = component.locations[agent.location(&self.scratch.fields, id)].offers.iter();
             self.candidates.extend(offers.map(|triple| Candidate::Act { agent: number, triple: *triple }));
         }
     }
@@ -155,7 +159,7 @@ impl<'e, 'a> Walker<'e, 'a> {
         let (mut chosen, mut count) = (None, 0);
         self.scratch.choices.in_order();
         for number in 0.. {
-            if number % CHOICES_PER_CHECK == 0 || self.machine.is_large() {
+            if number % CHOICES_PER_CHECK == 0 || self.machine.is_large {
                 self.budget.check()?;
             }
             let fired = self.machine.act(&mut self.scratch, agent, triple, self.budget);

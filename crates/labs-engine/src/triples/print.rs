@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use paramcheck_labs::model::{GuardId, KindId, NameId, System, TupleId};
+use paramcheck_labs::model::{GuardId, KindId, System};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::vocabulary::Labs;
 use paramcheck_text::columns;
@@ -109,7 +109,9 @@ pub fn dot(
     }
     if !texts.system.tuples.is_empty() {
         let mut lines = vec!["messages, without a program counter, of".to_owned()];
-        lines.extend(texts.system.tuples.indices().map(|tuple| format!("  {}", texts.tuple(tuple))));
+        lines.extend(
+            texts.system.tuples.indices().map(|tuple| format!("  {}", texts.system.tuple_names(tuple))),
+        );
         lines.extend(message_rules(texts.rules).map(|(message, rule)| format!("{message}: {rule}")));
         drawing.graph.note("messages", &lines, &[("shape", "note")]);
     }
@@ -224,28 +226,15 @@ impl Texts<'_> {
 
     /// The messages that a triple causes.
     fn caused(&self, kind: KindId, triple: &Triple) -> String {
-        let system = self.system;
-        let action = triple.action.map(|action| &system.actions[action]);
-        let writes: &[NameId] = action.map_or(&[], |action| &action.writes);
-        let mut reads: Vec<NameId> = action.map_or(Vec::new(), |action| action.reads.clone());
-        reads.extend(triple.guards.iter().flat_map(|(guard, _)| &system.guards[*guard].reads));
-        if self.rules.semantics == Semantics::Sliver {
-            reads.retain(|name| !writes.contains(name));
-        }
+        let [confirmed, propagated] = triple.messages(self.system, kind, self.rules.semantics);
         let confirmed =
-            system.tuples_of(kind, reads).into_iter().map(|tuple| format!("confirm {}", self.tuple(tuple)));
-        let propagated = system.tuples_of(kind, writes.iter().copied()).into_iter();
-        let propagated = propagated.map(|tuple| format!("propagate {}", self.tuple(tuple)));
+            confirmed.into_iter().map(|tuple| format!("confirm {}", self.system.tuple_names(tuple)));
+        let propagated =
+            propagated.into_iter().map(|tuple| format!("propagate {}", self.system.tuple_names(tuple)));
         match itertools::join(confirmed.chain(propagated), "; ") {
             caused if caused.is_empty() => caused,
             caused => format!("to send: {caused}"),
         }
-    }
-
-    /// The variables of a tuple.
-    fn tuple(&self, tuple: TupleId) -> String {
-        let names = &self.system.tuples[tuple].variables;
-        itertools::join(names.iter().map(|name| &self.system.names[*name].text), ", ")
     }
 
     /// What stands in the text, in one line and without comments.
@@ -280,7 +269,7 @@ fn messages(texts: Texts<'_>) -> String {
         return out;
     }
     out.push_str("\nmessages, without a program counter: enabled for an agent that is to send one\n");
-    let tuples: Vec<String> = system.tuples.indices().map(|tuple| texts.tuple(tuple)).collect();
+    let tuples: Vec<String> = system.tuples.indices().map(|tuple| texts.system.tuple_names(tuple)).collect();
     let width = columns::width(tuples.iter().map(String::as_str), columns::NAMES);
     for (tuple, variables) in system.tuples.indices().zip(&tuples) {
         let stigmergy = &system.stigmergies[system.tuples[tuple].stigmergy].name;

@@ -7,7 +7,7 @@ use paramcheck_labs::semantics::check::{Answer, decide};
 use paramcheck_labs::semantics::explore::{NoSpace, Space, explore, holds_in};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics, State, Stepper};
 use paramcheck_labs::{Parameters, load};
-use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_labs_engine::reduce::symmetry::is_symmetric;
@@ -69,7 +69,7 @@ fn engine_and_rules_agree_on_random_systems() {
             Err(error) => {
                 let engine = Engine::new(&system, rules, &Budget::unlimited()).expect("it fits");
                 let counts = engine.explore(None, &Limits::new(&Budget::unlimited()));
-                assert!(matches!(counts, Err(Unfit::Assumption(_))), "{what}{error:?} {counts:?}");
+                assert!(matches!(counts, Err(Unsupported::Assumption(_))), "{what}{error:?} {counts:?}");
                 continue;
             }
         };
@@ -78,7 +78,7 @@ fn engine_and_rules_agree_on_random_systems() {
         let limits = Limits { threads: 1 + (seed % 2) as usize, ..Limits::new(&budget) };
         let counts = engine.explore(None, &limits);
         if space.initial == 0 {
-            assert_eq!(counts, Err(Unfit::NoInitialState), "{what}");
+            assert_eq!(counts, Err(Unsupported::NoInitialState), "{what}");
             continue;
         }
         let counts = counts.unwrap_or_else(|error| panic!("{what}{error}"));
@@ -284,7 +284,7 @@ fn assert_bounded(
     let limits = Limits { depth: Some(STEPS as usize), ..Limits::new(&budget) };
     let outcome = engine.decide(property, Reductions::default(), &limits);
     if matches!(property.modality, Modality::Fairly | Modality::FairlyInfinite) {
-        assert_eq!(outcome, Err(Unfit::Unbounded), "{what}");
+        assert_eq!(outcome, Err(Unsupported::Unbounded), "{what}");
         return;
     }
     let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));

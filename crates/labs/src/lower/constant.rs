@@ -5,7 +5,7 @@ use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 
 use super::names::unknown;
 use crate::ast::{Expr, ExprKind};
-use crate::number::apply;
+use crate::number::{Fault, apply};
 
 /// The value of an expression that has the same in every state.
 ///
@@ -17,42 +17,24 @@ pub(super) fn constant(
     id: Option<usize>,
 ) -> Result<i64, Box<Diagnostic>> {
     let value = |expr: &Expr| constant(expr, parameters, id);
-    let fault = |fault| {
-        Box::new(Diagnostic::new(
-            &codes::NOT_CONSTANT,
-            format!("this constant has no value: {fault}"),
-            expr.span,
-            "",
-        ))
-    };
-    let both = |[left, right]: &[Expr; 2]| Ok::<_, Box<Diagnostic>>((value(left)?, value(right)?));
+    let error = |message: &str, label| Diagnostic::new(&codes::NOT_CONSTANT, message, expr.span, label);
+    let fault = |fault| error(&format!("this constant has no value: {fault}"), "");
     Ok(match &expr.kind {
         ExprKind::Number(number) => *number,
         ExprKind::Truth(truth) => i64::from(*truth),
         ExprKind::Extern(name) => parameter(name, expr, parameters)?,
-        ExprKind::Id(None) => match id {
-            Some(id) => i64::try_from(id).unwrap_or(i64::MAX),
-            None => {
-                let message = "`id` has no value here";
-                return Err(Box::new(
-                    Diagnostic::new(&codes::NOT_CONSTANT, message, expr.span, "")
-                        .help("only variables of agents can start with `id`"),
-                ));
-            }
-        },
+        ExprKind::Id(None) => id.and_then(|id| i64::try_from(id).ok()).ok_or_else(|| {
+            error("`id` has no value here", "").help("only variables of agents can start with `id`")
+        })?,
         ExprKind::Parenthesised(inner) => value(inner)?,
-        ExprKind::Negative(inner) => {
-            value(inner)?.checked_neg().ok_or_else(|| fault(crate::number::Fault::Overflow))?
-        }
+        ExprKind::Negative(inner) => value(inner)?.checked_neg().ok_or_else(|| fault(Fault::Overflow))?,
         ExprKind::Not(inner) => i64::from(value(inner)? == 0),
-        ExprKind::Absolute(inner) => {
-            value(inner)?.checked_abs().ok_or_else(|| fault(crate::number::Fault::Overflow))?
-        }
+        ExprKind::Absolute(inner) => value(inner)?.checked_abs().ok_or_else(|| fault(Fault::Overflow))?,
         ExprKind::Binary(operator, left, right) => {
             apply(*operator, value(left)?, value(right)?).map_err(fault)?
         }
         ExprKind::Extreme { is_max, operands } => {
-            let (left, right) = both(operands)?;
+            let (left, right) = (value(&operands[0])?, value(&operands[1])?);
             if *is_max { left.max(right) } else { left.min(right) }
         }
         ExprKind::If(parts) => {
@@ -60,15 +42,8 @@ pub(super) fn constant(
             if value(condition)? != 0 { value(then)? } else { value(otherwise)? }
         }
         _ => {
-            return Err(Box::new(
-                Diagnostic::new(
-                    &codes::NOT_CONSTANT,
-                    "a constant is needed here",
-                    expr.span,
-                    "its value may differ from state to state",
-                )
-                .help("constants are made of numbers, parameters (`_n`) and operators"),
-            ));
+            let error = error("a constant is needed here", "its value may differ from state to state");
+            return Err(error.help("constants are made of numbers, parameters (`_n`) and operators").into());
         }
     })
 }

@@ -51,27 +51,10 @@ pub(super) struct Resolver<'a> {
     pub(super) diagnostics: &'a mut Vec<Diagnostic>,
 }
 
-/// The link of a stigmergy.
-pub(super) fn link(
-    system: &System,
-    stigmergy: StigmergyId,
-    link: &ast::Expr,
-    diagnostics: &mut Vec<Diagnostic>,
-) -> Expr {
-    Resolver::new(system, Setting::Link(stigmergy), diagnostics).expr(link)
-}
-
 impl<'a> Resolver<'a> {
     pub(super) fn new(system: &'a System, setting: Setting, diagnostics: &'a mut Vec<Diagnostic>) -> Self {
-        Resolver {
-            system,
-            setting,
-            locals: Vec::new(),
-            later: Vec::new(),
-            reads: BTreeSet::new(),
-            bound: Vec::new(),
-            diagnostics,
-        }
+        let (locals, later, reads, bound) = Default::default();
+        Resolver { system, setting, locals, later, reads, bound, diagnostics }
     }
 
     fn report(&mut self, diagnostic: Diagnostic) -> Expr {
@@ -116,22 +99,18 @@ impl<'a> Resolver<'a> {
             }
             ExprKind::Absolute(inner) => Expr::Absolute(Box::new(self.expr(inner))),
             ExprKind::Extreme { is_max, operands } => {
-                let [left, right] = operands.as_ref();
-                let pair = self.pair(left, right);
+                let pair = self.pair(&operands[0], &operands[1]);
                 if *is_max { Expr::Greatest(pair) } else { Expr::Least(pair) }
             }
-            ExprKind::If(parts) => {
-                let [condition, then, otherwise] = parts.as_ref();
-                Expr::If(Box::new([self.expr(condition), self.expr(then), self.expr(otherwise)]))
-            }
+            ExprKind::If(parts) => Expr::If(Box::new(parts.each_ref().map(|part| self.expr(part)))),
             ExprKind::Foreign(name, operands) => Expr::Foreign(name.clone(), self.exprs(operands)),
             ExprKind::Quantified(quantifiers, body) => self.quantified(quantifiers, body),
             ExprKind::Count { kind, variable, condition } => {
                 let Some(kind) = self.kind(kind) else { return Expr::Number(0) };
-                let bound = self.bind(variable, kind);
+                self.bind(variable, kind);
                 let body = Box::new(self.expr(condition));
                 self.bound.pop();
-                Expr::Count { kind, bound, body }
+                Expr::Count { kind, body }
             }
             ExprKind::Temporal(_) => {
                 self.misplaced(expr.span, "a temporal formula", "it stands behind `ltl`")
@@ -148,16 +127,15 @@ impl<'a> Resolver<'a> {
     fn quantified(&mut self, quantifiers: &[Quantifier], body: &ast::Expr) -> Expr {
         let Some((first, rest)) = quantifiers.split_first() else { return self.expr(body) };
         let Some(kind) = self.kind(&first.kind) else { return Expr::Number(0) };
-        let bound = self.bind(&first.variable, kind);
+        self.bind(&first.variable, kind);
         let body = Box::new(self.quantified(rest, body));
         self.bound.pop();
-        Expr::Quantified { is_universal: first.is_universal, kind, bound, body }
+        Expr::Quantified { is_universal: first.is_universal, kind, body }
     }
 
-    /// Binds a name to the agents of a kind, inside of those that are bound; its number.
-    pub(super) fn bind(&mut self, variable: &Ident, kind: KindId) -> usize {
+    /// Binds a name to the agents of a kind, inside of those that are bound.
+    pub(super) fn bind(&mut self, variable: &Ident, kind: KindId) {
         self.bound.push((variable.text.clone(), kind));
-        self.bound.len() - 1
     }
 
     /// Ends the scope of the `count` innermost bound names.
@@ -188,10 +166,6 @@ impl<'a> Resolver<'a> {
 
     fn id(&mut self, who: Option<&ast::Who>, span: Span) -> Expr {
         match (who, self.setting) {
-            (Some(who), Setting::Process(_)) if !matches!(who, ast::Who::Party { .. }) => {
-                // The number of an agent of that number is the number; the agent must be there.
-                Expr::Id(self.who(who, span))
-            }
             (Some(who), _) => Expr::Id(self.who(who, span)),
             (None, Setting::Process(_)) => Expr::Id(Who::First),
             (None, setting) => {
@@ -214,8 +188,7 @@ impl<'a> Resolver<'a> {
             ast::Who::Name(name) => match self.bound(&name.text) {
                 Some(bound) => Who::Bound(bound),
                 None => {
-                    let known: Vec<String> = self.bound.iter().map(|(name, _)| name.clone()).collect();
-                    let known = known.iter().map(String::as_str);
+                    let known = self.bound.iter().map(|(name, _)| name.as_str());
                     self.diagnostics.push(unknown(&codes::UNKNOWN_AGENT, "agent", name, known));
                     Who::First
                 }
@@ -277,12 +250,8 @@ impl<'a> Resolver<'a> {
             (Local::Picked(first, count), [index]) => {
                 Expr::Picked(*first, *count, Box::new(self.expr(index)))
             }
-            (Local::Number(_), _) => {
-                self.check_indices(name, indices, 0);
-                Expr::Number(0)
-            }
-            (Local::Picked(..), _) => {
-                self.check_indices(name, indices, 1);
+            _ => {
+                self.check_indices(name, indices, usize::from(matches!(local, Local::Picked(..))));
                 Expr::Number(0)
             }
         }
@@ -348,8 +317,7 @@ impl<'a> Resolver<'a> {
         let environment = self.system.environment.iter().map(|one| one.name.as_str());
         let locals = self.locals.iter().map(|(name, _)| name.as_str());
         let bound = self.bound.iter().map(|(name, _)| name.as_str());
-        let known: Vec<&str> = own.chain(environment).chain(locals).chain(bound).collect();
-        unknown(&codes::UNKNOWN_VARIABLE, "variable", name, known.into_iter())
+        unknown(&codes::UNKNOWN_VARIABLE, "variable", name, own.chain(environment).chain(locals).chain(bound))
     }
 
     /// A variable of agents without the agent.
@@ -367,9 +335,8 @@ impl<'a> Resolver<'a> {
             );
         }
         let environment = self.system.environment.iter().map(|one| one.name.as_str());
-        let bound: Vec<String> = self.bound.iter().map(|(name, _)| name.clone()).collect();
-        let known: Vec<&str> = environment.chain(bound.iter().map(String::as_str)).collect();
-        let diagnostic = unknown(&codes::UNKNOWN_VARIABLE, "variable", name, known.into_iter());
+        let known = environment.chain(self.bound.iter().map(|(name, _)| name.as_str()));
+        let diagnostic = unknown(&codes::UNKNOWN_VARIABLE, "variable", name, known);
         self.report(diagnostic)
     }
 
@@ -408,13 +375,8 @@ impl<'a> Resolver<'a> {
                 self.diagnostics.push(lacking);
             }
         }
-        let extents = kinds
-            .iter()
-            .filter_map(|kind| known.places[*kind].as_ref())
-            .chain(known.places.iter().flatten())
-            .next()
-            .map_or(0, |place| place.extents.len());
-        self.check_indices(name, indices, extents);
+        let mut places = kinds.iter().map(|kind| &known.places[*kind]).chain(&known.places).flatten();
+        self.check_indices(name, indices, places.next().map_or(0, |place| place.extents.len()));
         Expr::Of(who, id, self.exprs(indices))
     }
 

@@ -9,12 +9,12 @@ use paramcheck_text::source::Span;
 
 use super::constant::constant;
 use super::names::{duplicates, unknown};
-use super::{MAX_AGENTS, MAX_CELLS, Work, empty};
+use super::{MAX_AGENTS, MAX_CELLS, Work};
 use crate::Parameters;
 use crate::ast::{self, AgentSection, File, Section, StigmergySection, SystemSection};
 use crate::model::{
-    AgentId, DefinitionId, Expr, Initial, Kind, KindId, Name, NameId, Place, Stigmergy, StigmergyId, System,
-    Tuple, TupleId, Variable,
+    DefinitionId, Expr, Initial, Kind, KindId, Name, NameId, Place, Stigmergy, StigmergyId, System, Tuple,
+    TupleId, Variable,
 };
 
 /// The most elements of an array.
@@ -38,8 +38,10 @@ pub(super) fn layout(
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Option<System> {
     let sections = sections(file, diagnostics)?;
-    let mut system = empty();
-    system.parameters = self::parameters(sections.system, parameters, diagnostics);
+    let system = System {
+        parameters: self::parameters(sections.system, parameters, diagnostics),
+        ..System::default()
+    };
     if diagnostics.iter().any(Diagnostic::is_error) {
         return None;
     }
@@ -173,10 +175,8 @@ impl Layout<'_> {
     }
 
     fn stigmergies(&mut self, sections: &[&StigmergySection]) {
-        let variables =
-            |section: &StigmergySection| section.tuples.clone().into_iter().flat_map(|tuple| tuple.variables);
-        let all: Vec<ast::Variable> = sections.iter().flat_map(|section| variables(section)).collect();
-        duplicates("the variable", all.iter().map(|one| &one.name), self.diagnostics);
+        let all = sections.iter().flat_map(|section| &section.tuples).flat_map(|tuple| &tuple.variables);
+        duplicates("the variable", all.map(|one| &one.name), self.diagnostics);
         for section in sections {
             let stigmergy = self
                 .system
@@ -313,15 +313,8 @@ impl Layout<'_> {
     fn variables(&mut self, kind: KindId, section: &AgentSection, sections: &Sections) {
         let mut all: Vec<(&ast::Variable, Option<TupleId>)> =
             section.interface.iter().map(|one| (&one.variable, None)).collect();
-        let mut tuple = 0;
-        for (id, stigmergy) in sections.stigmergies.iter().enumerate() {
-            let is_listed = self.system.kinds[kind].stigmergies.contains(&StigmergyId::new(id));
-            for one in &stigmergy.tuples {
-                if is_listed {
-                    all.extend(one.variables.iter().map(|variable| (variable, Some(TupleId::new(tuple)))));
-                }
-                tuple += 1;
-            }
+        for (id, tuple) in self.held(kind, sections) {
+            all.extend(tuple.variables.iter().map(|variable| (variable, Some(id))));
         }
         let environment = sections.system.environment.iter().map(|one| &one.variable.name);
         let own = all.iter().map(|(variable, _)| &variable.name);
@@ -357,41 +350,34 @@ impl Layout<'_> {
             return None;
         }
         for declaration in &sections.system.environment {
-            let size = self.size(&declaration.variable);
-            self.add_initial(&declaration.initial, size, None);
+            self.add_initial(&declaration.variable, &declaration.initial, None);
         }
-        let agents: Vec<AgentId> = self.system.agents.indices().collect();
-        for agent in agents {
-            if self.work.is_spent() {
-                return None;
-            }
-            let kind = self.system.agents[agent];
-            let section = sections.agents.get(kind.index())?;
-            for declaration in &section.interface {
-                let size = self.size(&declaration.variable);
-                self.add_initial(&declaration.initial, size, Some(agent.index()));
-            }
-            for (id, stigmergy) in sections.stigmergies.iter().enumerate() {
-                if !self.system.kinds[kind].stigmergies.contains(&StigmergyId::new(id)) {
-                    continue;
+        for (kind, section) in self.system.kinds.indices().zip(&sections.agents) {
+            let held = self.held(kind, sections);
+            for agent in self.system.agents_of(kind) {
+                if self.work.is_spent() {
+                    return None;
                 }
-                for tuple in &stigmergy.tuples {
-                    for (variable, initial) in tuple.variables.iter().zip(&tuple.initials) {
-                        let size = self.size(variable);
-                        self.add_initial(initial, size, Some(agent.index()));
-                    }
+                let own = section.interface.iter().map(|one| (&one.variable, &one.initial));
+                let copies = held.iter().flat_map(|(_, tuple)| tuple.variables.iter().zip(&tuple.initials));
+                for (variable, initial) in own.chain(copies) {
+                    self.add_initial(variable, initial, Some(agent.index()));
                 }
             }
         }
         Some(())
     }
 
-    fn size(&mut self, variable: &ast::Variable) -> usize {
-        self.extents(variable).iter().product()
+    /// The tuples of which agents of a kind have copies.
+    fn held<'a>(&self, kind: KindId, sections: &Sections<'a>) -> Vec<(TupleId, &'a ast::Tuple)> {
+        let System { tuples, kinds, .. } = &self.system;
+        let all = tuples.indices().zip(sections.stigmergies.iter().flat_map(|section| &section.tuples));
+        all.filter(|(id, _)| kinds[kind].stigmergies.contains(&tuples[*id].stigmergy)).collect()
     }
 
-    /// Adds the initial values of so many cells of one variable.
-    fn add_initial(&mut self, initial: &ast::Initial, size: usize, id: Option<usize>) {
+    /// Adds the initial values of the cells of one variable.
+    fn add_initial(&mut self, variable: &ast::Variable, initial: &ast::Initial, id: Option<usize>) {
+        let size = self.extents(variable).iter().product();
         let values = match initial {
             ast::Initial::Undefined(_) => Some(Initial::Undefined),
             ast::Initial::Value(expr) => self.constant(expr, id).map(|value| Initial::OneOf(vec![value])),

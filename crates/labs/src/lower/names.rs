@@ -41,19 +41,12 @@ pub(super) fn duplicates<'n>(
 ) {
     let mut seen: FxHashMap<&str, &Ident> = FxHashMap::default();
     for name in names {
-        match seen.get(name.text.as_str()) {
-            Some(first) => diagnostics.push(
-                Diagnostic::new(
-                    &codes::DUPLICATE,
-                    format!("{what} `{}` is defined twice", name.text),
-                    name.span,
-                    "again here",
-                )
-                .label(first.span, "first here"),
-            ),
-            None => {
-                seen.insert(&name.text, name);
-            }
-        }
+        let Some(first) = seen.get(name.text.as_str()) else {
+            seen.insert(&name.text, name);
+            continue;
+        };
+        let message = format!("{what} `{}` is defined twice", name.text);
+        let diagnostic = Diagnostic::new(&codes::DUPLICATE, message, name.span, "again here");
+        diagnostics.push(diagnostic.label(first.span, "first here"));
     }
 }

@@ -22,6 +22,7 @@ use crate::model::{
 pub(super) const BEHAVIOR: &str = "Behavior";
 
 /// All processes of a system.
+#[derive(Default)]
 pub(super) struct Behaviors {
     processes: IndexVec<ProcessId, Process>,
     definitions: IndexVec<DefinitionId, Definition>,
@@ -43,57 +44,46 @@ impl Behaviors {
     }
 }
 
-/// The definitions of a file, and whether one was called.
-struct Definitions<'a> {
-    common: Vec<&'a ast::Definition>,
-    own: BTreeMap<&'a str, Vec<&'a ast::Definition>>,
-}
-
 /// The processes of all kinds.
 pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diagnostic>) -> Behaviors {
-    let mut all = Definitions { common: Vec::new(), own: BTreeMap::new() };
+    let (mut common, mut own): (&[_], BTreeMap<&str, &[_]>) = Default::default();
     for section in &file.sections {
         match section {
             Section::System(section) => {
                 duplicates("the process", section.definitions.iter().map(|one| &one.name), diagnostics);
-                all.common = section.definitions.iter().collect();
+                common = &section.definitions;
             }
             Section::Agent(section) => {
                 duplicates("the process", section.definitions.iter().map(|one| &one.name), diagnostics);
-                all.own.insert(&section.name.text, section.definitions.iter().collect());
+                own.insert(&section.name.text, &section.definitions);
             }
             Section::Stigmergy(_) | Section::Assume(_) | Section::Check(_) => {}
         }
     }
-    let mut made = Behaviors {
-        processes: IndexVec::new(),
-        definitions: IndexVec::new(),
-        guards: IndexVec::new(),
-        actions: IndexVec::new(),
-        // An error is reported for a kind that keeps this.
-        behavior: vec![DefinitionId::new(0); system.kinds.len()],
-    };
+    // An error is reported for a kind that keeps this behavior.
+    let behavior = vec![DefinitionId::new(0); system.kinds.len()];
+    let mut made = Behaviors { behavior, ..Behaviors::default() };
     let kinds: BTreeMap<&str, KindId> =
         system.kinds.enumerate().map(|(id, kind)| (&*kind.name, id)).collect();
-    let (common, mut work) = (by_name(&all.common), Work::default());
+    let (named, mut work) = (by_name(common), Work::default());
     for section in &file.sections {
         if let Section::Agent(section) = section
             && let Some(&kind) = kinds.get(section.name.text.as_str())
         {
-            let own = all.own.get(section.name.text.as_str()).map_or(&[][..], Vec::as_slice);
-            let mut maker = Maker {
+            let own = own[section.name.text.as_str()];
+            let mut lowering = Lowering {
                 system,
                 kind,
                 own,
-                common: &all.common,
-                named: [&by_name(own), &common],
+                common,
+                named: [&by_name(own), &named],
                 known: Vec::new(),
                 ids: BTreeMap::new(),
                 work: &mut work,
                 made: &mut made,
                 diagnostics,
             };
-            maker.kind(&section.name);
+            lowering.kind(&section.name);
         }
     }
     for (id, definition) in made.definitions.enumerate().filter(|(_, one)| one.name == BEHAVIOR) {
@@ -106,16 +96,16 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
 type Named<'a> = BTreeMap<&'a str, &'a ast::Definition>;
 
 /// Of two definitions with one name, the first is kept.
-fn by_name<'a>(definitions: &[&'a ast::Definition]) -> Named<'a> {
-    definitions.iter().rev().map(|one| (one.name.text.as_str(), *one)).collect()
+fn by_name(definitions: &[ast::Definition]) -> Named<'_> {
+    definitions.iter().rev().map(|one| (one.name.text.as_str(), one)).collect()
 }
 
-/// Makes the processes of a kind.
-struct Maker<'a> {
+/// Lowers the processes of a kind.
+struct Lowering<'a> {
     system: &'a System,
     kind: KindId,
-    own: &'a [&'a ast::Definition],
-    common: &'a [&'a ast::Definition],
+    own: &'a [ast::Definition],
+    common: &'a [ast::Definition],
     /// The kind's own definitions, then those of the system.
     named: [&'a Named<'a>; 2],
     /// The definitions made or to be made, with their trees.
@@ -127,7 +117,7 @@ struct Maker<'a> {
     diagnostics: &'a mut Vec<Diagnostic>,
 }
 
-impl<'a> Maker<'a> {
+impl<'a> Lowering<'a> {
     fn kind(&mut self, name: &Ident) {
         if !self.own.iter().any(|one| one.name.text == BEHAVIOR) {
             let message = format!("the kind `{}` has no process `{BEHAVIOR}`", name.text);
@@ -179,17 +169,14 @@ impl<'a> Maker<'a> {
                 let guard = self.guard(guard);
                 Process::Guarded { guard, is_conditional: *is_conditional, body: self.process(body) }
             }
-            ProcessKind::Block(statements) => Process::Act(self.block(process.span, statements)),
+            ProcessKind::Block(statements) => Process::Act(self.action(process, statements)),
             ProcessKind::Assign(assignment) => {
                 let statement = ast::Statement::Assign(assignment.clone());
-                Process::Act(self.action(process.span, std::slice::from_ref(&statement), false))
+                Process::Act(self.action(process, &[statement]))
             }
-            ProcessKind::Skip => Process::Act(self.action(process.span, &[], false)),
+            ProcessKind::Skip => Process::Act(self.action(process, &[])),
             ProcessKind::Nil => Process::Nil,
-            ProcessKind::Call(name) => match self.called(name) {
-                Some(id) => Process::Call(id),
-                None => Process::Nil,
-            },
+            ProcessKind::Call(name) => self.called(name).map_or(Process::Nil, Process::Call),
             ProcessKind::Parenthesised(inner) => return self.process(inner),
         };
         self.made.processes.push(made)
@@ -201,24 +188,19 @@ impl<'a> Maker<'a> {
         }
         // Looking for a similar name compares it with all others.
         self.work.spend(self.own.len() + self.common.len(), name.span, self.diagnostics)?;
-        let known: Vec<&str> = self.own.iter().chain(self.common).map(|one| one.name.text.as_str()).collect();
-        self.diagnostics.push(unknown(&codes::UNKNOWN_PROCESS, "process", name, known.into_iter()));
+        let known = self.own.iter().chain(self.common).map(|one| one.name.text.as_str());
+        self.diagnostics.push(unknown(&codes::UNKNOWN_PROCESS, "process", name, known));
         None
     }
 
     /// What an arrow takes although it may not be intended.
     fn warn_of_swallowed(&mut self, span: Span, body: &ast::Process) {
-        let operator = match &body.kind {
-            ProcessKind::Choice(_) => "++",
-            ProcessKind::Parallel(_) => "||",
+        let message = match &body.kind {
+            ProcessKind::Choice(_) => {
+                "the guard is in front of all alternatives of `++`, not of the first alone"
+            }
+            ProcessKind::Parallel(_) => "the guard is in front of both sides of `||`, not of the first alone",
             _ => return,
-        };
-        let message =
-            format!("the guard is in front of all alternatives of `{operator}`, not of the first alone");
-        let message = if operator == "||" {
-            "the guard is in front of both sides of `||`, not of the first alone".to_owned()
-        } else {
-            message
         };
         self.diagnostics.push(
             Diagnostic::new(&codes::SWALLOWED, message, span, "an arrow takes everything to its right")
@@ -233,17 +215,14 @@ impl<'a> Maker<'a> {
         self.made.guards.push(Guard { span: guard.span, condition, reads })
     }
 
-    fn block(&mut self, span: Span, statements: &[ast::Statement]) -> ActionId {
-        self.action(span, statements, true)
-    }
-
-    fn action(&mut self, span: Span, statements: &[ast::Statement], is_block: bool) -> ActionId {
+    fn action(&mut self, process: &ast::Process, statements: &[ast::Statement]) -> ActionId {
+        let (span, is_block) = (process.span, matches!(process.kind, ProcessKind::Block(_)));
         let mut resolver = Resolver::new(self.system, Setting::Process(self.kind), self.diagnostics);
         resolver.later = statements.iter().flat_map(locals_of).map(str::to_owned).collect();
-        let mut maker =
-            ActionMaker { resolver, kind: self.kind, is_block, locals: 0, writes: BTreeSet::new() };
-        let statements = statements.iter().filter_map(|statement| maker.statement(statement)).collect();
-        let ActionMaker { resolver, locals, writes, .. } = maker;
+        let mut lowering =
+            ActionLowering { resolver, kind: self.kind, is_block, locals: 0, writes: BTreeSet::new() };
+        let statements = statements.iter().filter_map(|statement| lowering.statement(statement)).collect();
+        let ActionLowering { resolver, locals, writes, .. } = lowering;
         let [reads, writes] = [resolver.reads, writes].map(|names| names.into_iter().collect());
         self.made.actions.push(Action { span, statements, locals, reads, writes })
     }
@@ -261,8 +240,8 @@ fn locals_of(statement: &ast::Statement) -> impl Iterator<Item = &str> {
     assigned.iter().map(|target| target.name.text.as_str()).chain(picked)
 }
 
-/// Makes an action.
-struct ActionMaker<'a> {
+/// Lowers an action.
+struct ActionLowering<'a> {
     resolver: Resolver<'a>,
     kind: KindId,
     is_block: bool,
@@ -271,7 +250,7 @@ struct ActionMaker<'a> {
     writes: BTreeSet<NameId>,
 }
 
-impl ActionMaker<'_> {
+impl ActionLowering<'_> {
     fn report(&mut self, diagnostic: Diagnostic) {
         self.resolver.diagnostics.push(diagnostic);
     }
@@ -299,23 +278,15 @@ impl ActionMaker<'_> {
         self.check_twice(assignment, &targets);
         if *arrow == Arrow::Local {
             // From here on they can be read.
-            for target in &assignment.targets {
-                let known = self.resolver.locals.iter().any(|(name, _)| *name == target.name.text);
-                if !known && let Some(at) = self.position_of(&target.name.text, assignment, &targets) {
-                    self.resolver.locals.push((target.name.text.clone(), Local::Number(at)));
+            for (written, target) in assignment.targets.iter().zip(&targets) {
+                let is_known = self.resolver.locals.iter().any(|(name, _)| *name == written.name.text);
+                if !is_known && let Some(Target::Local(at)) = target {
+                    self.resolver.locals.push((written.name.text.clone(), Local::Number(*at)));
                 }
             }
         }
         let targets: Option<Vec<Target>> = targets.into_iter().collect();
         Some(Statement::Assign(targets?.into_iter().zip(values).collect()))
-    }
-
-    fn position_of(&self, name: &str, assignment: &Assignment, targets: &[Option<Target>]) -> Option<usize> {
-        let at = assignment.targets.iter().position(|target| target.name.text == name)?;
-        match targets.get(at)? {
-            Some(Target::Local(local)) => Some(*local),
-            _ => None,
-        }
     }
 
     fn target(&mut self, target: &ast::Target, assignment: &Assignment) -> Option<Target> {
@@ -351,9 +322,9 @@ impl ActionMaker<'_> {
             self.report_arrow(assignment, name, fits, what);
             return None;
         }
-        let indices = |maker: &mut Self, wanted: usize| -> Vec<Expr> {
-            maker.resolver.check_indices(name, &target.indices, wanted);
-            target.indices.iter().map(|index| maker.resolver.expr(index)).collect()
+        let indices = |lowering: &mut Self, wanted: usize| -> Vec<Expr> {
+            lowering.resolver.check_indices(name, &target.indices, wanted);
+            target.indices.iter().map(|index| lowering.resolver.expr(index)).collect()
         };
         Some(match (fits, environment, own) {
             (Arrow::Environment, Some(at), _) => {
@@ -415,19 +386,10 @@ impl ActionMaker<'_> {
 
     /// Reports variables that are assigned twice at once.
     fn check_twice(&mut self, assignment: &Assignment, targets: &[Option<Target>]) {
-        let is_same = |one: &Target, other: &Target| match (one, other) {
-            (Target::Environment(one, at), Target::Environment(other, by)) => one == other && at == by,
-            (Target::Own(one, at), Target::Own(other, by)) => one == other && at == by,
-            (Target::Local(one), Target::Local(other)) => one == other,
-            _ => false,
-        };
         for (position, target) in targets.iter().enumerate() {
             let name = &assignment.targets[position].name;
             let first = (0..position).find(|before| {
-                let twice = match (&targets[*before], target) {
-                    (Some(one), Some(other)) => is_same(one, other),
-                    _ => false,
-                };
+                let twice = target.is_some() && targets[*before] == *target;
                 let is_new_local =
                     assignment.arrow == Arrow::Local && assignment.targets[*before].name.text == name.text;
                 twice || is_new_local
@@ -465,22 +427,18 @@ impl ActionMaker<'_> {
             self.resolver.setting = setting;
             condition
         });
-        if let Some((_, known)) = self.resolver.locals.iter().find(|(name, _)| *name == pick.local.text)
-            && !matches!(known, Local::Picked(_, before) if *before == count)
-        {
-            let message = format!("`{}` holds something else before", pick.local.text);
-            self.report(
-                Diagnostic::new(&codes::DUPLICATE, message, pick.local.span, "").help("choose another name"),
-            );
-            return None;
-        }
         let local = match self.resolver.locals.iter().find(|(name, _)| *name == pick.local.text) {
-            Some((_, Local::Picked(first, _))) => *first,
-            _ => {
+            Some((_, Local::Picked(first, before))) if *before == count => *first,
+            Some(_) => {
+                let message = format!("`{}` holds something else before", pick.local.text);
+                let diagnostic = Diagnostic::new(&codes::DUPLICATE, message, pick.local.span, "");
+                self.report(diagnostic.help("choose another name"));
+                return None;
+            }
+            None => {
+                self.resolver.locals.push((pick.local.text.clone(), Local::Picked(self.locals, count)));
                 self.locals += count;
-                let first = self.locals - count;
-                self.resolver.locals.push((pick.local.text.clone(), Local::Picked(first, count)));
-                first
+                self.locals - count
             }
         };
         Some(Statement::Pick { local, count, kind, condition })

@@ -8,14 +8,14 @@ use super::expression::{Resolver, Setting};
 use crate::ast;
 use crate::model::{Assumption, Expr, Modality, Property, System, Within};
 
-/// What holds in every initial state; `None` if its name is taken.
+/// What holds in every initial state.
 pub(super) fn assumption(
     system: &System,
     assumption: &ast::Assumption,
     diagnostics: &mut Vec<Diagnostic>,
-) -> Option<Assumption> {
+) -> Assumption {
     let formula = formula(system, &assumption.formula, diagnostics);
-    Some(Assumption { name: assumption.name.text.clone(), formula })
+    Assumption { name: assumption.name.text.clone(), formula }
 }
 
 /// A question.

@@ -66,15 +66,13 @@ fn collect(system: &System, process: ProcessId, at: (bool, bool), calls: &mut Ve
         Process::Call(to) => calls.push(Call { to: *to, is_first, is_last }),
         Process::Act(_) | Process::Nil => {}
         Process::Guarded { body, .. } => collect(system, *body, at, calls),
-        Process::Choice(parts) => parts.iter().for_each(|part| collect(system, *part, at, calls)),
-        Process::Parallel(parts) => {
-            parts
-                .iter()
-                .for_each(|part| collect(system, *part, (is_first, is_last && parts.len() == 1), calls));
-        }
-        Process::Sequence(parts) => {
+        Process::Choice(parts) | Process::Parallel(parts) | Process::Sequence(parts) => {
             for (position, part) in parts.iter().enumerate() {
-                let at = (is_first && position == 0, is_last && position + 1 == parts.len());
+                let at = match system.processes[process] {
+                    Process::Choice(_) => at,
+                    Process::Parallel(_) => (is_first, is_last && parts.len() == 1),
+                    _ => (is_first && position == 0, is_last && position + 1 == parts.len()),
+                };
                 collect(system, *part, at, calls);
             }
         }

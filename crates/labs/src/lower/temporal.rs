@@ -1,8 +1,8 @@
 //! Temporal formulas: conditions become atoms, and quantifiers over formulas become conjunctions and disjunctions.
 
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 
+use indexmap::IndexSet;
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
@@ -38,14 +38,16 @@ pub(super) fn temporal(
         diagnostics.push(Diagnostic::new(&codes::TOO_LARGE, message, expr.span, "").help(help));
         return None;
     }
-    let (mut atoms, mut numbers) = (Vec::new(), BTreeMap::new());
-    let formula = expanded(system, &resolved, &[], &mut |condition, bound| {
-        *numbers.entry((condition, bound.to_vec())).or_insert_with_key(|atom| {
-            atoms.push(atom.clone());
-            Atom(atoms.len() as u32 - 1)
-        })
-    });
-    Some(Temporal { formula, text: crate::print::one_line(expr), conditions, atoms })
+    let mut atoms = IndexSet::new();
+    let mut number =
+        |condition, bound: &[AgentId]| Atom(atoms.insert_full((condition, bound.to_vec())).0 as u32);
+    let formula = expanded(system, &resolved, &[], &mut number);
+    Some(Temporal {
+        formula,
+        text: crate::print::one_line(expr),
+        conditions,
+        atoms: atoms.into_iter().collect(),
+    })
 }
 
 /// Resolves the names in `expr` and adds its new conditions to `conditions`.

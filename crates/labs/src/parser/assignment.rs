@@ -9,7 +9,7 @@ use crate::ast::{Arrow, Assignment, Expr, ExprKind, Pick, Reference, Statement, 
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
-use paramcheck_text::reading::shortened;
+use paramcheck_text::reading::{Spelt, shortened};
 use paramcheck_text::source::Span;
 
 /// Whether an assignment is next, and no guard.
@@ -40,13 +40,7 @@ fn next_is_list(input: Input<'_>) -> bool {
 
 /// The arrow that is next.
 fn arrow(input: Input<'_>) -> Option<Arrow> {
-    Some(match input.kind() {
-        TokenKind::Symbol(Symbol::ToAttribute) => Arrow::Attribute,
-        TokenKind::Symbol(Symbol::ToStigmergy) => Arrow::Stigmergy,
-        TokenKind::Symbol(Symbol::ToEnvironment) => Arrow::Environment,
-        TokenKind::Symbol(Symbol::ToLocal) => Arrow::Local,
-        _ => return None,
-    })
+    Arrow::find(input.word())
 }
 
 /// An assignment that is a process of its own; `None` for what is reported and can stand in blocks only.
@@ -232,21 +226,7 @@ fn truth(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
 
 /// No arrow is next, behind what is to be assigned.
 fn no_arrow(input: Input<'_>) -> ParseResult<'_, Statement> {
-    let is_condition = match input.kind() {
-        TokenKind::Keyword(keyword) => matches!(keyword, Keyword::And | Keyword::Or),
-        TokenKind::Symbol(symbol) => matches!(
-            symbol,
-            Symbol::Arrow
-                | Symbol::DoubleArrow
-                | Symbol::NotEqual
-                | Symbol::Less
-                | Symbol::AtMost
-                | Symbol::Greater
-                | Symbol::AtLeast
-        ),
-        _ => false,
-    };
-    if is_condition {
+    if matches!(input.word(), "and" | "or" | "->" | "=>" | "!=" | "<" | "<=" | ">" | ">=") {
         return input.fail(no_assignment(input));
     }
     let found = input.found();

@@ -31,40 +31,35 @@ pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Option<Section>> {
     }
     let (input, word) = section_word(input)?;
     let (input, section) = match word {
-        "system" => {
-            let (input, section) = system(input, start)?;
-            (input, Section::System(section))
-        }
-        "stigmergy" => {
-            let (input, section) = stigmergy(input, start)?;
-            (input, Section::Stigmergy(section))
-        }
-        "agent" => {
-            let (input, section) = agent(input, start)?;
-            (input, Section::Agent(section))
-        }
+        "system" => system(input, start)?,
+        "stigmergy" => stigmergy(input, start)?,
+        "agent" => agent(input, start)?,
         "assume" => {
-            let (input, open) = opening(input)?;
-            let mut assumptions = Vec::new();
-            let (input, ()) = parts(input, open, |input| {
-                let (input, assumption) = assumption(input)?;
-                assumptions.push(assumption);
-                Ok((input, ()))
-            })?;
+            let (input, assumptions) = items(input, assumption)?;
             (input, Section::Assume(AssumeSection { span: input.span_from(start), assumptions }))
         }
         _ => {
-            let (input, open) = opening(input)?;
-            let mut properties = Vec::new();
-            let (input, ()) = parts(input, open, |input| {
-                let (input, property) = property(input)?;
-                properties.push(property);
-                Ok((input, ()))
-            })?;
+            let (input, properties) = items(input, property)?;
             (input, Section::Check(CheckSection { span: input.span_from(start), properties }))
         }
     };
     Ok((input, Some(section)))
+}
+
+/// The braces of a section whose parts are all of one kind.
+fn items<'a, T>(input: Input<'a>, item: fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, Vec<T>> {
+    let mut items = Vec::new();
+    let (input, ()) =
+        parts(input, |input| added(&mut items, item(input).map(|(rest, item)| (rest, [item]))))?;
+    Ok((input, items))
+}
+
+/// Appends the result of a parser to a list.
+fn added<'a, T>(
+    list: &mut Vec<T>,
+    parsed: ParseResult<'a, impl IntoIterator<Item = T>>,
+) -> ParseResult<'a, ()> {
+    parsed.map(|(rest, items)| (rest, list.extend(items)))
 }
 
 /// The bracket that is next closes none.
@@ -109,12 +104,12 @@ fn opening(input: Input<'_>) -> ParseResult<'_, Span> {
     input.fail(diagnostic)
 }
 
-/// Parts of a section up to its `}`. An error in one is reported, and reading goes on at the next.
+/// The parts of a section, in their braces. An error in one is reported, and reading goes on at the next.
 fn parts<'a>(
-    mut input: Input<'a>,
-    open: Span,
+    input: Input<'a>,
     mut part: impl FnMut(Input<'a>) -> ParseResult<'a, ()>,
 ) -> ParseResult<'a, ()> {
+    let (mut input, open) = opening(input)?;
     while !input.is_at_end() && !input.at(Symbol::RightBrace) && !input.begins_section() {
         if let TokenKind::Symbol(Symbol::Semicolon | Symbol::Comma) = input.kind() {
             input.report(extra_separator(input));
@@ -157,45 +152,24 @@ fn next_part<'a>(start: Input<'a>, at: Input<'a>) -> Input<'a> {
 }
 
 /// `system { … }` behind its first word.
-fn system(input: Input<'_>, start: Span) -> ParseResult<'_, SystemSection> {
-    let (input, open) = opening(input)?;
-    let mut section = SystemSection {
-        span: start,
-        externs: Vec::new(),
-        environment: Vec::new(),
-        spawn: Vec::new(),
-        definitions: Vec::new(),
-    };
+fn system(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
+    let mut section = SystemSection::default();
     let mut given = Given::default();
-    let (input, ()) = parts(input, open, |input| {
+    let (input, ()) = parts(input, |input| {
         let (rest, word) = part_word(input, &["extern", "environment", "spawn"], &mut given)?;
         match word {
-            "extern" => {
-                let (rest, mut names) = externs(rest)?;
-                section.externs.append(&mut names);
-                Ok((rest, ()))
-            }
-            "environment" => {
-                let (rest, mut variables) = declarations(rest)?;
-                section.environment.append(&mut variables);
-                Ok((rest, ()))
-            }
-            "spawn" => {
-                let (rest, mut kinds) = spawned(rest)?;
-                section.spawn.append(&mut kinds);
-                Ok((rest, ()))
-            }
-            _ => defined(input, &mut section.definitions),
+            "extern" => added(&mut section.externs, externs(rest)),
+            "environment" => added(&mut section.environment, declarations(rest)),
+            "spawn" => added(&mut section.spawn, spawned(rest)),
+            _ => added(&mut section.definitions, definition(input)),
         }
     })?;
-    section.span = input.span_from(start);
-    Ok((input, section))
+    Ok((input, Section::System(SystemSection { span: input.span_from(start), ..section })))
 }
 
 /// `agent NAME { … }` behind its first word.
-fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, AgentSection> {
+fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     let (input, name) = name(input, Form::Up, "a kind of agents")?;
-    let (input, open) = opening(input)?;
     let mut section = AgentSection {
         span: start,
         name,
@@ -204,33 +178,23 @@ fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, AgentSection> {
         definitions: Vec::new(),
     };
     let mut given = Given::default();
-    let (input, ()) = parts(input, open, |input| {
+    let (input, ()) = parts(input, |input| {
         let (rest, word) = part_word(input, &["interface", "stigmergies"], &mut given)?;
         match word {
-            "interface" => {
-                let (rest, mut variables) = declarations(rest)?;
-                section.interface.append(&mut variables);
-                Ok((rest, ()))
-            }
-            "stigmergies" => {
-                let (rest, mut names) = stigmergies(rest)?;
-                section.stigmergies.append(&mut names);
-                Ok((rest, ()))
-            }
-            _ => defined(input, &mut section.definitions),
+            "interface" => added(&mut section.interface, declarations(rest)),
+            "stigmergies" => added(&mut section.stigmergies, stigmergies(rest)),
+            _ => added(&mut section.definitions, definition(input)),
         }
     })?;
-    section.span = input.span_from(start);
-    Ok((input, section))
+    Ok((input, Section::Agent(AgentSection { span: input.span_from(start), ..section })))
 }
 
 /// `stigmergy NAME { … }` behind its first word.
-fn stigmergy(input: Input<'_>, start: Span) -> ParseResult<'_, StigmergySection> {
+fn stigmergy(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     let (input, name) = name(input, Form::Up, "a stigmergy")?;
-    let (input, open) = opening(input)?;
     let mut section = StigmergySection { span: start, name, link: None, tuples: Vec::new() };
     let mut given = Given::default();
-    let (input, ()) = parts(input, open, |input| {
+    let (input, ()) = parts(input, |input| {
         let is_first = section.link.is_none() && input.is_ahead(1, Symbol::Colon);
         let is_link = input.at_word("link") && (input.is_ahead(1, Symbol::Equal) || is_first);
         if is_link || input.is_ahead(1, Symbol::Equal) && !input.at_form(Form::Low) {
@@ -242,12 +206,9 @@ fn stigmergy(input: Input<'_>, start: Span) -> ParseResult<'_, StigmergySection>
             section.link = Some(link);
             return Ok((rest, ()));
         }
-        let (rest, mut tuples) = tuples(input)?;
-        section.tuples.append(&mut tuples);
-        Ok((rest, ()))
+        added(&mut section.tuples, tuples(input))
     })?;
-    section.span = input.span_from(start);
-    Ok((input, section))
+    Ok((input, Section::Stigmergy(StigmergySection { span: input.span_from(start), ..section })))
 }
 
 /// Which parts of a section have been given, and where.
@@ -369,15 +330,8 @@ fn stigmergies(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     }
 }
 
-/// A definition, among the others.
-fn defined<'a>(input: Input<'a>, definitions: &mut Vec<Definition>) -> ParseResult<'a, ()> {
-    let (rest, definition) = definition(input)?;
-    definitions.push(definition);
-    Ok((rest, ()))
-}
-
 /// `NAME = process`
-fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
+fn definition(input: Input<'_>) -> ParseResult<'_, [Definition; 1]> {
     const HELP: &str = "a definition is written `NAME = …`";
     if input.kind() != TokenKind::Name {
         return input.expected("a definition `NAME = …`");
@@ -391,5 +345,5 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     }
     let (rest, ()) = defining(rest, Symbol::Equal, &[Symbol::Colon, Symbol::ToLocal], HELP)?;
     let (rest, body) = process(rest, Scope::new(Place::Process))?;
-    Ok((rest, Definition { name, body }))
+    Ok((rest, [Definition { name, body }]))
 }

@@ -56,20 +56,13 @@ pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules
             let letters = space.states.iter().map(|state| temporal.letter(system, state, rules));
             let kripke =
                 runs.kripke(space, |state| state, temporal.alphabet(), letters.collect::<Result<_, _>>()?);
-            return Ok(answer(
-                &kripke,
-                &temporal.formula,
-                |state| state,
-                &Budget::unlimited().with_work(MAX_WORK),
-            ));
+            let budget = Budget::unlimited().with_work(MAX_WORK);
+            return Ok(answer(&kripke, &temporal.formula, |state| state, &budget));
         }
         Modality::Scope { is_open, opens, closes, within } => {
             let opens = truths(system, space, opens, rules)?;
             let closes = truths(system, space, closes, rules)?;
-            let first = match within {
-                Within::Precedes(first) => truths(system, space, first, rules)?,
-                Within::ThereIs | Within::Always => Vec::new(),
-            };
+            let first = within.first().map_or(Ok(Vec::new()), |first| truths(system, space, first, rules))?;
             return Ok(Scopes { is_open: *is_open, within, opens, closes, holds, first }.decide(&runs));
         }
     };

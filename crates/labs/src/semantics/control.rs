@@ -1,14 +1,15 @@
 //! What a process can do next: its first steps, by the rules for processes (thesis, Table 3.4).
 //!
-//! A [`Term`] is what is left to do. Guards and calls are gone with the first step, so terms are few, and each has
+//! A term is what is left to do. Guards and calls are gone with the first step, so terms are few, and each has
 //! its steps made once. A choice is decided by its first step, not before.
 //!
 //! A term can have exponentially many first steps, so listing them is bounded ([`Cut`]).
 
+use indexmap::IndexSet;
 use paramcheck_text::define_index;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use crate::model::{ActionId, GuardId, KindId, Process, ProcessId, System};
 
@@ -19,7 +20,7 @@ define_index! {
 
 /// What is left to do.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Term {
+enum Term {
     /// Nothing: it has ended.
     Done,
     /// All of a process.
@@ -62,8 +63,7 @@ pub enum Cut {
 #[derive(Debug)]
 pub struct Control<'a> {
     system: &'a System,
-    terms: IndexVec<TermId, Term>,
-    known: FxHashMap<Term, TermId>,
+    terms: IndexSet<Term, FxBuildHasher>,
     edges: FxHashMap<TermId, Vec<Edge>>,
     pub(super) budget: Budget,
     /// The work done so far, and the value at which the current listing gives up.
@@ -74,8 +74,8 @@ pub struct Control<'a> {
 impl<'a> Control<'a> {
     /// Creates an empty set of terms. Steps are listed within `budget`.
     pub fn new(system: &'a System, budget: &Budget) -> Self {
-        let (terms, known, edges) = (IndexVec::new(), FxHashMap::default(), FxHashMap::default());
-        Control { system, terms, known, edges, budget: budget.clone(), work: 0, max_work: 0 }
+        let (terms, edges) = Default::default();
+        Control { system, terms, edges, budget: budget.clone(), work: 0, max_work: 0 }
     }
 
     /// Returns the work done so far: processes visited, and edges created or changed.
@@ -90,12 +90,7 @@ impl<'a> Control<'a> {
     }
 
     fn term(&mut self, term: Term) -> TermId {
-        if let Some(id) = self.known.get(&term) {
-            return *id;
-        }
-        let id = self.terms.push(term.clone());
-        self.known.insert(term, id);
-        id
+        TermId::new(self.terms.insert_full(term).0)
     }
 
     /// A process as a term; a call is what it calls.
@@ -108,12 +103,7 @@ impl<'a> Control<'a> {
 
     /// Whether nothing is left to do.
     pub fn is_done(&self, term: TermId) -> bool {
-        self.terms[term] == Term::Done
-    }
-
-    /// The term itself.
-    pub fn get(&self, term: TermId) -> &Term {
-        &self.terms[term]
+        self.terms[term.index()] == Term::Done
     }
 
     /// Lists the first steps of a term.
@@ -142,7 +132,7 @@ impl<'a> Control<'a> {
             return Ok(edges.clone());
         }
         self.spend(1, depth)?;
-        let edges = match self.terms[term].clone() {
+        let edges = match self.terms[term.index()].clone() {
             Term::Done => Vec::new(),
             Term::Process(process) => self.first(process, depth)?,
             Term::Then(first, sequence, from) => {

@@ -177,25 +177,17 @@ impl<'a> Evaluator<'a> {
                 let flat = self.flat(&[*count], std::slice::from_ref(index), choices)?;
                 flat.and_then(|flat| self.locals.get(first + flat).copied().flatten())
             }
-            Expr::Negative(inner) => match self.value(inner, choices)? {
-                Some(value) => Some(self.width.fit(value.checked_neg().ok_or(Fault::Overflow)?)?),
-                None => None,
-            },
+            Expr::Negative(inner) => self.fitted(inner, i64::checked_neg, choices)?,
             Expr::Not(inner) => self.value(inner, choices)?.map(|value| i64::from(value == 0)),
             Expr::Binary(operator, operands) => self.binary(*operator, operands, choices)?,
             Expr::AnyOf(ends) => {
-                let [low, high] = ends.as_ref();
-                let (low, high) = (self.value(low, choices)?, self.value(high, choices)?);
-                let Some((low, high)) = low.zip(high) else { return Ok(None) };
+                let Some((low, high)) = self.both(ends, choices)? else { return Ok(None) };
                 if low >= high {
                     return Err(Halt::NoChoice);
                 }
                 low.checked_add_unsigned(choices.choose(high.abs_diff(low)))
             }
-            Expr::Absolute(inner) => match self.value(inner, choices)? {
-                Some(value) => Some(self.width.fit(value.checked_abs().ok_or(Fault::Overflow)?)?),
-                None => None,
-            },
+            Expr::Absolute(inner) => self.fitted(inner, i64::checked_abs, choices)?,
             Expr::Least(operands) => self.both(operands, choices)?.map(|(left, right)| left.min(right)),
             Expr::Greatest(operands) => self.both(operands, choices)?.map(|(left, right)| left.max(right)),
             Expr::If(parts) => {
@@ -229,12 +221,19 @@ impl<'a> Evaluator<'a> {
                     self.bound.pop();
                     count = count.zip(one?).map(|(count, one)| count + i64::from(one != 0));
                 }
-                match count {
-                    Some(count) => Some(self.width.fit(count)?),
-                    None => None,
-                }
+                count.map(|count| self.width.fit(count)).transpose()?
             }
         })
+    }
+
+    fn fitted(
+        &mut self,
+        operand: &Expr,
+        apply: fn(i64) -> Option<i64>,
+        choices: &mut Choices,
+    ) -> Result<Value, Halt> {
+        let Some(value) = self.value(operand, choices)? else { return Ok(None) };
+        Ok(Some(self.width.fit(apply(value).ok_or(Fault::Overflow)?)?))
     }
 
     fn both(&mut self, operands: &[Expr; 2], choices: &mut Choices) -> Result<Option<(i64, i64)>, Halt> {

@@ -8,9 +8,10 @@
 
 use std::rc::Rc;
 
+use indexmap::IndexSet;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::control::{Control, Cut, Edge, TermId};
 use super::domain::Domain;
@@ -19,7 +20,7 @@ use super::explore::initial_values;
 use super::step::{Rules, Stepper};
 use super::store::Store;
 use crate::ast::Operator;
-use crate::model::{AgentId, Expr, KindId, Statement, System, Target, Who};
+use crate::model::{AgentId, Expr, KindId, Statement, System, Who};
 
 /// The most combinations of values on which actions, links and formulas are tried.
 pub const MAX_CASES: u64 = 1 << 18;
@@ -232,12 +233,11 @@ impl<'a> Check<'a> {
 
 /// Per agent a number, the same for agents of a kind whose cells have the same sets.
 fn classes(system: &System, sets: &[Domain]) -> Vec<usize> {
-    let mut known: FxHashMap<(KindId, &[Domain]), usize> = FxHashMap::default();
+    let mut known = IndexSet::with_hasher(FxBuildHasher);
     let class = |(agent, kind): (AgentId, &KindId)| {
         let first = system.first_cells[agent];
         let own = &sets[first..first + system.kinds[*kind].cells];
-        let next = known.len();
-        *known.entry((*kind, own)).or_insert(next)
+        known.insert_full((*kind, own)).0
     };
     system.agents.enumerate().map(class).collect()
 }
@@ -251,15 +251,8 @@ fn names_agents(expr: &Expr) -> bool {
 
 /// Whether a step may be another for another agent that has the same values.
 fn tells_apart(system: &System, edge: &Edge) -> bool {
-    let in_statement = |statement: &Statement| match statement {
-        Statement::Assign(all) => all.iter().any(|(target, value)| {
-            let in_target = match target {
-                Target::Environment(_, indices) | Target::Own(_, indices) => indices.iter().any(names_agents),
-                Target::Local(_) => false,
-            };
-            in_target || names_agents(value)
-        }),
-        Statement::Pick { .. } => true,
+    let in_statement = |statement: &Statement| {
+        matches!(statement, Statement::Pick { .. }) || statement.expressions().into_iter().any(names_agents)
     };
     let mut actions = edge.action.iter().flat_map(|action| &system.actions[*action].statements);
     edge.guards.iter().any(|(guard, _)| names_agents(&system.guards[*guard].condition))

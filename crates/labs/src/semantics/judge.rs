@@ -82,10 +82,7 @@ pub fn judge(
             false => Judgement::Nothing("it satisfies the formula, or may if it goes on"),
         },
         Modality::Scope { is_open, opens, closes, within } => {
-            let first = match within {
-                Within::Precedes(first) => Some(truths(first)?),
-                Within::ThereIs | Within::Always => None,
-            };
+            let first = within.first().map(&truths).transpose()?;
             let scopes = Scopes {
                 opens: truths(opens)?,
                 closes: truths(closes)?,

@@ -101,18 +101,12 @@ impl Replayed<'_> {
     /// Where what an agent does in the step of this number, from 0, is written; messages are nowhere.
     pub fn place(&mut self, step: usize, label: &Label) -> Option<Span> {
         let (before, after) = (self.states.get(step)?, self.states.get(step + 1)?);
-        match label {
-            Label::Act(agent) => self.stepper.place_of(before, *agent, &Ok(after.clone())),
-            Label::Propagate(..) | Label::Confirm(..) => None,
-        }
+        self.stepper.place_of(before, label, &Ok(after.clone()))
     }
 
     /// Where the step of this agent is written that leads out of the language from the end of the run.
     pub fn fault_place(&mut self, label: &Label, fault: Fault) -> Option<Span> {
-        match label {
-            Label::Act(agent) => self.stepper.place_of(self.states.last()?, *agent, &Err(fault)),
-            Label::Propagate(..) | Label::Confirm(..) => None,
-        }
+        self.stepper.place_of(self.states.last()?, label, &Err(fault))
     }
 
     /// What lies behind the end of the run: a closed set of states as wanted, of at most so many. A run that may
@@ -223,7 +217,7 @@ pub fn replay_all<'a>(
     let ways = layers[run.steps.len()].len();
     let mut all = (0..ways).map(|end| way(&layers, end));
     let labels: Vec<&Label> = run.steps.iter().map(|(label, _)| label).collect();
-    let found = all.find(|states| ends_so(&mut stepper, rules.fairness, (states, &labels), ending));
+    let found = all.find(|states| ends_so(&mut stepper, rules.fairness, states, &labels, ending));
     match found {
         Some(states) => Ok(Replayed { states, layers, stepper }),
         None if is_overworked(&stepper) || stepper.is_cut() => Err(undecided(&stepper)),
@@ -239,16 +233,11 @@ fn is_overworked(stepper: &Stepper<'_>) -> bool {
 
 /// The states on the way to one of the last.
 fn way(layers: &[Vec<(State, usize)>], end: usize) -> Vec<State> {
-    let mut at = end;
-    let mut states: Vec<State> = layers
-        .iter()
-        .rev()
-        .map(|layer| {
-            let (state, from) = &layer[at];
-            at = *from;
-            state.clone()
-        })
-        .collect();
+    let (mut at, mut states) = (end, Vec::new());
+    for layer in layers.iter().rev() {
+        states.push(layer[at].0.clone());
+        at = layer[at].1;
+    }
     states.reverse();
     states
 }
@@ -257,7 +246,8 @@ fn way(layers: &[Vec<(State, usize)>], end: usize) -> Vec<State> {
 fn ends_so(
     stepper: &mut Stepper<'_>,
     fairness: Fairness,
-    (states, labels): (&[State], &[&Label]),
+    states: &[State],
+    labels: &[&Label],
     ending: &Ending,
 ) -> bool {
     let Some(last) = states.last() else { return false };

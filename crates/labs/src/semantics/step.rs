@@ -10,7 +10,7 @@ use paramcheck_text::source::Span;
 use super::control::{Control, Cut, Edge, TermId};
 use super::evaluate::{Choices, Evaluator, Halt, Value};
 use super::store::Store;
-use crate::model::{Action, AgentId, Expr, NameId, Statement, System, Target, TupleId};
+use crate::model::{Action, AgentId, Expr, KindId, NameId, Statement, System, Target, TupleId};
 use crate::number::{Fault, Width};
 
 mod message;
@@ -371,8 +371,9 @@ impl<'a> Stepper<'a> {
     }
 
     /// Where in the source what an agent does from one state to the next is written, or where what leads out
-    /// of the language is: the action, or the guard that leaves one out.
-    pub fn place_of(&mut self, before: &State, agent: AgentId, after: &Outcome) -> Option<Span> {
+    /// of the language is: the action, or the guard that leaves one out. Messages have no place.
+    pub fn place_of(&mut self, before: &State, label: &Label, after: &Outcome) -> Option<Span> {
+        let Label::Act(agent) = *label else { return None };
         let mut left = self.max_outcomes;
         for edge in self.control.edges(before.terms[agent.index()]).ok()? {
             let mut choices = Choices::default();
@@ -470,11 +471,16 @@ impl<'a> Stepper<'a> {
                     }
                 }
                 Statement::Pick { local, count, kind, condition } => {
-                    let picked =
-                        self.pick(agent, cells, &locals, (*count, *kind, condition.as_ref()), choices)?;
-                    let Some(picked) = picked else { return Ok(false) };
-                    for (position, one) in picked.into_iter().enumerate() {
-                        locals[local + position] = i64::try_from(one.index()).ok();
+                    let mut evaluator = Evaluator::new(self.system, cells, self.rules.width);
+                    (evaluator.first, evaluator.locals) = (Some(agent), &locals);
+                    let mut candidates =
+                        self.candidates(*kind, condition.as_ref(), &mut evaluator, choices)?;
+                    if candidates.len() < *count {
+                        return Ok(false);
+                    }
+                    for local in &mut locals[*local..local + count] {
+                        let picked = candidates.remove(choices.choose(candidates.len() as u64) as usize);
+                        *local = i64::try_from(picked.index()).ok();
                     }
                 }
             }
@@ -506,39 +512,25 @@ impl<'a> Stepper<'a> {
         })
     }
 
-    /// Distinct agents other than oneself that fulfil a condition; none, if there are too few.
-    fn pick(
+    /// The agents of a kind that satisfy a condition, other than the one that acts.
+    fn candidates(
         &self,
-        agent: AgentId,
-        cells: &[Value],
-        locals: &[Value],
-        (count, kind, condition): (usize, Option<crate::model::KindId>, Option<&Expr>),
+        kind: Option<KindId>,
+        condition: Option<&Expr>,
+        evaluator: &mut Evaluator,
         choices: &mut Choices,
-    ) -> Result<Option<Vec<AgentId>>, Halt> {
+    ) -> Result<Vec<AgentId>, Halt> {
         let mut candidates = Vec::new();
-        for (candidate, of_kind) in self.system.agents.enumerate() {
-            if candidate == agent || kind.is_some_and(|kind| kind != *of_kind) {
-                continue;
-            }
-            let mut evaluator = Evaluator::new(self.system, cells, self.rules.width);
-            (evaluator.first, evaluator.second, evaluator.locals) = (Some(agent), Some(candidate), locals);
-            let fits = match condition {
-                Some(condition) => evaluator.is_true(condition, choices)?,
-                None => true,
-            };
-            if fits {
+        for (candidate, own) in self.system.agents.enumerate() {
+            evaluator.second = Some(candidate);
+            if evaluator.second != evaluator.first
+                && kind.is_none_or(|kind| kind == *own)
+                && condition.map_or(Ok(true), |condition| evaluator.is_true(condition, choices))?
+            {
                 candidates.push(candidate);
             }
         }
-        if candidates.len() < count {
-            return Ok(None);
-        }
-        let mut picked = Vec::new();
-        for _ in 0..count {
-            let chosen = choices.choose(candidates.len() as u64) as usize;
-            picked.push(candidates.remove(chosen));
-        }
-        Ok(Some(picked))
+        Ok(candidates)
     }
 }
 

@@ -42,12 +42,8 @@ impl Store {
         system.initial.len() + 3 * system.agents.len() * system.tuples.len()
     }
 
-    fn agents(&self, system: &System) -> usize {
-        system.agents.len()
-    }
-
     fn at(&self, system: &System, agent: AgentId, tuple: TupleId) -> usize {
-        tuple.index() * self.agents(system) + agent.index()
+        tuple.index() * system.agents.len() + agent.index()
     }
 
     /// Whether the agent has to confirm its values of a tuple.

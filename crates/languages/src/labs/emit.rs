@@ -2,9 +2,9 @@
 
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output};
-use paramcheck_labs_engine::program::{Goal, NotProgrammed, cadp};
-use paramcheck_labs_engine::triples::{MAX_TRIPLES, NotEncoded, dot, encode, table};
-use paramcheck_labs_engine::{Unfit, states};
+use paramcheck_labs_engine::program::{Goal, cadp};
+use paramcheck_labs_engine::triples::{MAX_TRIPLES, dot, encode, table};
+use paramcheck_labs_engine::{Unsupported, states};
 use paramcheck_process::semantics::network::Incomplete;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::limits::Budget;
@@ -80,9 +80,9 @@ pub(super) fn emit(
         _ if export::is_lts(format) => {
             let limit = about.options.max_states.unwrap_or(MAX_LTS_STATES);
             let lts = states::states(system, *rules, limit, budget).map_err(|why| match why {
-                Unfit::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
-                Unfit::NoInitialState => model.no_start(NoStart::NoInitialState).into(),
-                Unfit::Stopped(stop) => stop.into(),
+                Unsupported::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
+                Unsupported::NoInitialState => model.no_start(NoStart::NoInitialState).into(),
+                Unsupported::Stopped(stop) => stop.into(),
                 _ => export::incomplete(Incomplete::States(limit)),
             })?;
             export::lts(format, &lts, budget)
@@ -119,22 +119,19 @@ fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) 
     export::program(format, &translation.sequential(&program), shape, about.engine, budget)
 }
 
-fn not_encoded(why: NotEncoded) -> Failure {
+fn not_encoded(why: Unsupported) -> Failure {
     match why {
-        NotEncoded::Stopped(stop) => stop.into(),
-        NotEncoded::TooMany => {
+        Unsupported::Stopped(stop) => stop.into(),
+        _ => {
             let message = format!("the model has more than {MAX_TRIPLES} triples");
             Failure::input(&TOO_LARGE, message, "compose fewer processes in parallel")
         }
     }
 }
 
-fn not_written(why: cadp::NotWritten) -> Failure {
+fn not_written(why: Unsupported) -> Failure {
     match why {
-        cadp::NotWritten::Program(NotProgrammed::Stopped(stop)) => stop.into(),
-        cadp::NotWritten::Program(why) => {
-            export::not_writable(paramcheck_verdict::labs::verifiers::no_program(why).text)
-        }
-        cadp::NotWritten::Scope => export::not_writable(why),
+        Unsupported::Stopped(stop) => stop.into(),
+        why => export::not_writable(why),
     }
 }

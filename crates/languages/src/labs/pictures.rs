@@ -9,8 +9,9 @@ mod atlas;
 use itertools::Itertools;
 use paramcheck_interface::{About, Failure, Output};
 use paramcheck_labs::model::KindId;
+use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::triples::{
-    ComponentId, LocationId, MAX_TRIPLES, NotEncoded, Structure, Texts, Triple, TripleId, counters, encode,
+    ComponentId, LocationId, MAX_TRIPLES, Structure, Texts, Triple, TripleId, counters, encode,
 };
 use paramcheck_picture::automata::{self, Automaton, JOIN, LegendEntry, State, Transition, parallel_name};
 use paramcheck_picture::{Bound, undrawable};
@@ -35,11 +36,11 @@ pub(super) fn draw(
 ) -> Result<String, Failure> {
     automata::check_name(picture)?;
     let structures = encode(texts.system, budget).map_err(|reason| match reason {
-        NotEncoded::TooMany => undrawable(
+        Unsupported::Stopped(stop) => Failure::Stopped(stop),
+        _ => undrawable(
             format!("the agents have more than {MAX_TRIPLES} transitions"),
             "use fewer parallel processes within an agent",
         ),
-        NotEncoded::Stopped(stop) => Failure::Stopped(stop),
     })?;
     if !about.as_dot {
         AUTOMATA.check(structures.iter().map(|structure| structure.components.len()).sum())?;

@@ -16,7 +16,6 @@ use paramcheck_labs::semantics::step::{Label, Outcome, State, Stepper};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
-use paramcheck_verdict::labs::formulas;
 
 use super::pictures::Atlas;
 use super::trace::{Recorder, Slot, formula_fault};
@@ -130,8 +129,7 @@ impl<'a> Reference<'a> {
     }
 
     fn span(&self, from: &State, step: &Transition) -> Option<Span> {
-        let Label::Act(agent) = step.label else { return None };
-        self.stepper.borrow_mut().place_of(from, agent, &step.outcome)
+        self.stepper.borrow_mut().place_of(from, &step.label, &step.outcome)
     }
 
     fn atlas(&self) -> &Atlas {
@@ -148,7 +146,7 @@ impl<'a> Reference<'a> {
         let LabsModel { system, rules, .. } = self.model;
         let halt = match &property.modality {
             Modality::Ltl(temporal) => temporal.letter(system, state, rules).err(),
-            _ => formulas(property).find_map(|it| holds_in(system, it, &state.store.cells, rules).err()),
+            _ => property.formulas().find_map(|it| holds_in(system, it, &state.store.cells, rules).err()),
         };
         let evaluate::Halt::Fault(fault) = halt? else { return None };
         Some(formula_fault(fault, &property.name))

@@ -109,10 +109,7 @@ fn run_to(stepper: &mut Stepper<'_>, nodes: &[Node], end: usize) -> ReplayedRun 
     while let Some((parent, label)) = &node.parent {
         let target = Ok(State::clone(&node.state));
         node = &nodes[*parent];
-        places.push(match label {
-            Label::Act(agent) => stepper.place_of(&node.state, *agent, &target),
-            Label::Propagate(..) | Label::Confirm(..) => None,
-        });
+        places.push(stepper.place_of(&node.state, label, &target));
         labels.push(label.clone());
         stores.push(node.state.store.clone());
     }

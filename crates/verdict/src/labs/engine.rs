@@ -9,7 +9,7 @@ use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::{Label, Rules};
-use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::{Counts, Engine, Evidence, Outcome};
 use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::{Budget, Stop};
@@ -111,7 +111,7 @@ pub fn count(
             let incomplete = counts.incomplete.map(|reason| limit(reason, options));
             Explored { counts: Some(counts), incomplete }
         }
-        Err(unfit) => Explored { counts: None, incomplete: Some(unknown(unfit)?) },
+        Err(reason) => Explored { counts: None, incomplete: Some(unknown(reason)?) },
     })
 }
 
@@ -128,7 +128,7 @@ pub(super) fn search<'g>(
 ) -> Result<(Claims<'g>, Option<Faulty>), NoStart> {
     let engine = match Engine::new(system, rules, budget) {
         Ok(engine) => engine,
-        Err(unfit) => return Ok((all_unknown(goals, &unknown(unfit)?), None)),
+        Err(reason) => return Ok((all_unknown(goals, &unknown(reason)?), None)),
     };
     let job = job(system, rules, options);
     let mut search = Search { job, system, rules, options: *options, budget, engine, fault: None };
@@ -167,18 +167,16 @@ pub(crate) fn roll_call(job: Option<Job<'_>>, budget: &Budget) -> Result<(), Sto
 ///
 /// # Errors
 /// There is no initial state.
-pub(super) fn unknown(unfit: Unfit) -> Result<Unknown, NoStart> {
-    let text = match unfit {
-        Unfit::NoInitialState => return Err(NoStart::NoInitialState),
-        Unfit::Assumption(fault) => return Err(NoStart::Assumption(fault)),
-        Unfit::NotFound(tries) => return Err(NoStart::NotFound(tries)),
-        Unfit::Stopped(stop) => return Ok(stop.into()),
-        Unfit::Formula => {
+pub(super) fn unknown(reason: Unsupported) -> Result<Unknown, NoStart> {
+    let text = match reason {
+        Unsupported::NoInitialState => return Err(NoStart::NoInitialState),
+        Unsupported::Assumption(fault) => return Err(NoStart::Assumption(fault)),
+        Unsupported::NotFound(tries) => return Err(NoStart::NotFound(tries)),
+        Unsupported::Stopped(stop) => return Ok(stop.into()),
+        Unsupported::Formula => {
             "the formula is too large: its quantifiers range over too many combinations of agents"
         }
-        Unfit::TooLarge | Unfit::Foreign | Unfit::Unbounded | Unfit::NoRoom => {
-            "the system is too large to be explored"
-        }
+        _ => "the system is too large to be explored",
     };
     Ok(Unknown::new(Reason::Unsupported, text))
 }
@@ -214,7 +212,9 @@ impl Search<'_> {
             Ok(()) => self.claims(&rest)?,
             Err(stop) => all_unknown(&rest, &stop.into()),
         };
-        shared.into_iter().for_each(|(position, claim)| claims.insert(position, claim));
+        for (position, claim) in shared {
+            claims.insert(position, claim);
+        }
         Ok(claims)
     }
 
@@ -249,10 +249,12 @@ impl Search<'_> {
         let job = self.job.map(|job| job.part(format!("{property:?}")));
         let limits = Limits { depth: steps, ..limits(&self.options, job, budget) };
         Ok(match self.engine.decide(property, reductions(&self.options), &limits) {
-            Err(Unfit::NoRoom) => Claim::Bug(Bug::new(Unfit::NoRoom)),
-            Err(unfit) => Claim::Unknown(unknown(unfit)?),
+            Err(Unsupported::NoRoom) => Claim::Bug(Bug::new(Unsupported::NoRoom)),
+            Err(reason) => Claim::Unknown(unknown(reason)?),
             Ok(Outcome::Holds(states)) => Claim::Holds(property, states),
-            Ok(Outcome::Within(..)) => Claim::Unknown(within_bound(steps.unwrap_or_default())),
+            Ok(Outcome::Within(..)) => {
+                Claim::Unknown(within_bound(steps.unwrap_or_else(|| unreachable!("the search was bounded"))))
+            }
             Ok(Outcome::Unknown(reason)) => Claim::Unknown(limit(reason, &self.options)),
             Ok(Outcome::Violated(evidence)) => Claim::Violated(property, self.violation(property, evidence)),
             Ok(Outcome::Fault(fault, evidence)) => match evidence.leaves.clone() {

@@ -11,7 +11,7 @@ use paramcheck_interface::{Failure, Options, Reason, Unknown};
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::run::{Ending, Run, Violation as Claimed, replay_all};
 use paramcheck_labs::semantics::step::Rules;
-use paramcheck_labs_engine::Unfit;
+use paramcheck_labs_engine::Unsupported;
 use paramcheck_labs_engine::engine::Engine;
 use paramcheck_labs_engine::simulate::{End, Judged, Simulator};
 use paramcheck_text::limits::{Budget, Phase, Stop};
@@ -64,11 +64,11 @@ pub fn simulate(
     let engine = Engine::new(system, rules, budget);
     let simulator = match &engine {
         Ok(engine) => engine.simulator(properties, steps as u64, options.seed, budget),
-        Err(unfit) => Err(*unfit),
+        Err(reason) => Err(*reason),
     };
     let (judged, stopped) = match &simulator {
         Ok(simulator) => judge_all(simulator, options.simulate.unwrap_or(1), options.threads, budget),
-        Err(unfit) => (Vec::new(), Some(*unfit)),
+        Err(reason) => (Vec::new(), Some(*reason)),
     };
     let stopped = stopped.map(unknown).transpose()?;
     let again = Again { system, rules, steps, simulator: simulator.as_ref().ok(), budget };
@@ -100,13 +100,14 @@ fn judge_all(
     count: u64,
     threads: usize,
     budget: &Budget,
-) -> (Vec<Judged>, Option<Unfit>) {
+) -> (Vec<Judged>, Option<Unsupported>) {
     let (next, steps, stopped) = (AtomicU64::new(0), AtomicU64::new(0), OnceLock::new());
     let work = || {
         let numbers = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         let runs =
             numbers.take_while(|&number| number < count && stopped.get().is_none()).map_while(|number| {
-                let judged = budget.check().map_err(Unfit::Stopped).and_then(|()| simulator.judge(number));
+                let judged =
+                    budget.check().map_err(Unsupported::Stopped).and_then(|()| simulator.judge(number));
                 let judged = judged.map_err(|reason| stopped.set(reason)).ok()?;
                 budget.progress.set(steps.fetch_add(judged.steps, Ordering::Relaxed) + judged.steps);
                 Some((number, judged))

@@ -10,7 +10,8 @@ use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::explore::{NoSpace, initial_values};
 use paramcheck_labs::semantics::run::{Ending, Violation as Claimed};
 use paramcheck_labs::semantics::step::{Fairness, Rules};
-use paramcheck_labs_engine::program::{AgentProgram, AgentRun, Goal, NotProgrammed, program};
+use paramcheck_labs_engine::Unsupported;
+use paramcheck_labs_engine::program::{AgentProgram, AgentRun, Goal, program};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -43,17 +44,12 @@ pub struct Replies {
     pub properties: Vec<Finding<Violation>>,
 }
 
-/// The reason why there is no program, in the terms of the command line.
-pub fn no_program(why: NotProgrammed) -> Unknown {
-    let text = match why {
-        NotProgrammed::Stopped(stop) => return stop.into(),
-        NotProgrammed::Temporal => "`ltl` properties are not translated for other verifiers".to_owned(),
-        NotProgrammed::StaysOpen => {
-            "a scope that may stay open is translated only with --max-steps".to_owned()
-        }
-        why => why.to_string(),
-    };
-    Unknown::new(Reason::Unsupported, text)
+/// The reason why there is no program.
+fn no_program(why: Unsupported) -> Unknown {
+    match why {
+        Unsupported::Stopped(stop) => stop.into(),
+        why => Unknown::new(Reason::Unsupported, why.to_string()),
+    }
 }
 
 impl Translation<'_> {
@@ -116,7 +112,7 @@ impl Translation<'_> {
             Err(why) => return Finding::unknown(why),
         };
         verifier.decide(&self.sequential(&program), budget, |replayed| {
-            let run = program.run(self.system, replayed, self.rules.is_sync);
+            let run = program.run(self.system, replayed);
             confirm(run.ok_or_else(|| Bug::new("its steps are not steps of the system"))?)
         })
     }
@@ -132,7 +128,7 @@ impl Translation<'_> {
         let label = claimed.fault.ok_or_else(|| Bug::new("it does not end in a runtime error"))?;
         let replay =
             |fault| FaultyRun::of_step(self.system, self.rules, &claimed.run, label.clone(), fault, budget);
-        [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent]
+        Fault::ALL
             .into_iter()
             .find_map(|fault| replay(fault).ok())
             .ok_or_else(|| Bug::new("its last step causes no runtime error"))

@@ -11,9 +11,10 @@ use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-use super::{NotWritten, cell, heading, undefined};
+use super::{cell, heading, undefined};
+use crate::Unsupported;
 use crate::program::cells::Place;
-use crate::program::{AgentProgram, Goal, NotProgrammed, program};
+use crate::program::{AgentProgram, Goal, program};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Operator, Reference, Variable, VariableId};
 use paramcheck_emulation::triple::{CounterId, LocationId, Triple, TripleId};
@@ -55,9 +56,9 @@ pub fn lnt(
     model: &str,
     rules: Rules,
     budget: &Budget,
-) -> Result<String, NotWritten> {
+) -> Result<String, Unsupported> {
     let own = program(system, text, rules, Goal::Fault, None, budget)?;
-    let writer = Writer::new(system, &own, undefined(rules.width), rules.is_sync);
+    let writer = Writer::new(system, &own, undefined(rules.width));
     let signals = format!(
         "signals:   ASSIGN !id !\"variable\" !value, DONE, FAULT (undefined is {})",
         writer.undefined
@@ -97,11 +98,10 @@ struct Writer<'a> {
     environment: usize,
     shared: usize,
     undefined: i64,
-    is_sync: bool,
 }
 
 impl<'a> Writer<'a> {
-    fn new(system: &'a System, own: &'a AgentProgram, undefined: i64, is_sync: bool) -> Self {
+    fn new(system: &'a System, own: &'a AgentProgram, undefined: i64) -> Self {
         let structure = &own.structure;
         let mut cells = vec![None; structure.variables.len()];
         for (number, place) in own.cells.places.iter().enumerate() {
@@ -145,7 +145,7 @@ impl<'a> Writer<'a> {
         };
         let slots = structure.variables.enumerate().map(slot).collect();
         let counters = structure.counters.iter().map(|counter| take(counter.agent as usize, 4)).collect();
-        Writer { system, own, slots, counters, cells, extents, environment, shared, undefined, is_sync }
+        Writer { system, own, slots, counters, cells, extents, environment, shared, undefined }
     }
 
     fn structure(&self) -> &'a Structure {
@@ -289,7 +289,7 @@ impl<'a> Writer<'a> {
         format!("ASSIGN (!{}, !\"{name}\", !{value})", literal(owner))
     }
 
-    fn main(&self, text: &mut String, budget: &Budget) -> Result<(), NotWritten> {
+    fn main(&self, text: &mut String, budget: &Budget) -> Result<(), Unsupported> {
         let structure = self.structure();
         text.push_str(
             "\nchannel ASSIGNMENT is\n  (Int, String, Int)\nend channel\n\nprocess MAIN [ASSIGN : ASSIGNMENT, DONE, FAULT : \
@@ -328,15 +328,14 @@ impl<'a> Writer<'a> {
             let _ = writeln!(text, "      {};", self.signal(number, &value));
         }
         text.push_str("      DONE;\n      loop\n        select\n");
-        let mut is_first = true;
-        for (id, triple) in structure.steps() {
-            budget.check().map_err(NotProgrammed::Stopped)?;
-            if !std::mem::replace(&mut is_first, false) {
+        for (number, (id, triple)) in structure.steps().enumerate() {
+            budget.check()?;
+            if number > 0 {
                 text.push_str("        []\n");
             }
             self.branch(id, triple, text);
         }
-        if is_first {
+        if structure.steps().next().is_none() {
             text.push_str("          stop\n");
         }
         text.push_str("        end select\n      end loop\n    end if\n  end var\nend process\n");
@@ -345,10 +344,7 @@ impl<'a> Writer<'a> {
 
     /// The end of a step; where messages are sent within it, once none is pending.
     fn done(&self) -> String {
-        if !self.is_sync {
-            return "DONE".to_owned();
-        }
-        let copies = self.own.shared.copies.iter().flatten();
+        let copies = self.own.shared.copies.iter().flatten().filter(|_| self.own.is_sync);
         let bits = copies.flat_map(|copy| copy.confirm.into_iter().chain(copy.propagate));
         let none: Vec<String> = bits.map(|bit| format!("({} == 0)", Self::read(self.slots[bit]))).collect();
         if none.is_empty() {
@@ -364,7 +360,7 @@ impl<'a> Writer<'a> {
         let what = format!("{}, {}", structure.action_words(triple), structure.agent_words(triple));
         let _ = writeln!(text, "          -- {}", paramcheck_text::comment::one_line(&what));
         let _ = writeln!(text, "          only if may_{} (s) then", id.index());
-        let is_fault = self.own.meanings.get(id).and_then(Option::as_ref).is_some_and(|own| own.is_fault);
+        let is_fault = self.own.meanings[id].as_ref().is_some_and(|own| own.is_fault);
         if is_fault {
             text.push_str("            FAULT;\n            stop\n          end if\n");
             return;

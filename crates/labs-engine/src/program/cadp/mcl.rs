@@ -6,11 +6,11 @@ use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::index::Idx;
 
-use super::{NotWritten, cell, heading, undefined};
+use super::{cell, heading, undefined};
+use crate::Unsupported;
 use crate::compile::Compiler;
 use crate::program::act::of_store;
 use crate::program::cells::Cells;
-use crate::program::error::NotProgrammed;
 use crate::values::Values;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::define::Definitions;
@@ -37,7 +37,7 @@ const SYNTAX: Syntax = Syntax {
 ///
 /// # Errors
 /// It can't be written.
-pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> Result<String, NotWritten> {
+pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> Result<String, Unsupported> {
     let (low, high) = rules.width.bounds();
     // Nothing is known of values here: the least number but one is that of undefined.
     let any = Values::between(low, high).or_undefined(true);
@@ -45,12 +45,7 @@ pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> R
     let cells = Cells::new(system, &vec![any; system.initial.len()], &mut structure);
     let mut compiler = Compiler::new(system, rules.width);
     let code = compiler.formula(&property.formula);
-    if compiler.has_foreign {
-        return Err(NotProgrammed::Foreign.into());
-    }
-    if compiler.is_too_large() {
-        return Err(NotProgrammed::Formula.into());
-    }
+    compiler.check(Unsupported::Formula)?;
     let formula = of_store(&code, &cells, rules.width, &mut Definitions::inlined())?.is_true();
     let what = format!("property:  {} (undefined is {})", property.name, undefined(rules.width));
     let text = heading(model, &what, system, &rules, ["(* ", " *)"]);
@@ -66,8 +61,8 @@ pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> R
     // The variables are the cells, in their order.
     let used: Used = variables.into_iter().map(|id| (id, cell(system, id.index()))).collect();
     let body = match &property.modality {
-        Modality::Scope { .. } => return Err(NotWritten::Scope),
-        Modality::Ltl(_) => return Err(NotProgrammed::Temporal.into()),
+        Modality::Scope { .. } => return Err(Unsupported::Scope),
+        Modality::Ltl(_) => return Err(Unsupported::Temporal),
         Modality::Always => invariant(&used, |next| format!("({predicate} and {next})")),
         Modality::FairlyInfinite => {
             invariant(&used, |next| format!("({} and {next})", reach(&used, &predicate)))

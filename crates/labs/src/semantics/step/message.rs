@@ -14,18 +14,11 @@ enum Message {
 impl Stepper<'_> {
     /// The messages that are to be sent.
     pub(super) fn messages(&self, state: &State) -> Vec<Label> {
-        let mut all = Vec::new();
+        let (system, store, mut all) = (self.system, &state.store, Vec::new());
         for agent in self.system.agents.indices() {
             for tuple in self.system.tuples.indices() {
-                all.extend(
-                    state.store.confirms(self.system, agent, tuple).then_some(Label::Confirm(agent, tuple)),
-                );
-                all.extend(
-                    state
-                        .store
-                        .propagates(self.system, agent, tuple)
-                        .then_some(Label::Propagate(agent, tuple)),
-                );
+                all.extend(store.confirms(system, agent, tuple).then_some(Label::Confirm(agent, tuple)));
+                all.extend(store.propagates(system, agent, tuple).then_some(Label::Propagate(agent, tuple)));
             }
         }
         all

@@ -6,7 +6,7 @@
 //! ([`implies`](paramcheck_labs::semantics::inductive::implies)).
 
 use paramcheck_interface::Bug;
-use paramcheck_labs::model::{Expr, Modality, Property, System, Within};
+use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::semantics::check::{Answer, decide};
 use paramcheck_labs::semantics::domain::Domain;
 use paramcheck_labs::semantics::explore::{Space, explore_by, holds_in};
@@ -66,7 +66,7 @@ impl<'a> Rechecks<'a> {
         };
         let (system, rules) = (self.system, self.rules);
         let Some(Known { space, stores: counted }) = self.space(ends) else { return Ok(Proof::Explored) };
-        let parts = formulas(property).map(|formula| system.size(formula)).fold(0, u64::saturating_add);
+        let parts = property.formulas().map(|formula| system.size(formula)).fold(0, u64::saturating_add);
         if parts.saturating_mul(space.states.len() as u64) > MAX_PARTS {
             return Ok(Proof::Explored);
         }
@@ -118,24 +118,6 @@ impl<'a> Rechecks<'a> {
         });
         self.spaces.get_mut(at)?.1.as_mut()
     }
-}
-
-/// The formulas of a property.
-pub fn formulas(property: &Property) -> impl Iterator<Item = &Expr> {
-    let more = match &property.modality {
-        Modality::Scope { opens, closes, within, .. } => {
-            let first = match within {
-                Within::Precedes(first) => Some(first),
-                Within::ThereIs | Within::Always => None,
-            };
-            [opens, closes].into_iter().chain(first).collect()
-        }
-        Modality::Ltl(temporal) => temporal.atoms().map(|(condition, _)| condition).collect(),
-        Modality::Always | Modality::Eventually { .. } | Modality::Fairly | Modality::FairlyInfinite => {
-            Vec::new()
-        }
-    };
-    std::iter::once(&property.formula).chain(more)
 }
 
 /// Whether these values of cells, wherever they come from, are all that there can be by the rules, and a formula is
