@@ -51,7 +51,6 @@ pub(crate) fn states(
     max: usize,
     budget: &Budget,
 ) -> Result<(Vec<u64>, bool), Unsupported> {
-    budget.check()?;
     let is_kept = |cell: &usize| machine.kept.as_ref().is_none_or(|kept| kept[*cell]);
     let cells: Vec<usize> = (0..machine.system.initial.len()).filter(is_kept).collect();
     let mut words = Vec::new();
