@@ -95,6 +95,11 @@ impl AgentProgram {
         Some(AgentRun { run, fault, loop_start })
     }
 
+    /// The step of the system that a triple stands for, and whether it causes a runtime error. Joins have none.
+    pub fn meaning(&self, triple: TripleId) -> Option<(&Label, bool)> {
+        self.meanings.get(triple)?.as_ref().map(|meaning| (&meaning.label, meaning.is_fault))
+    }
+
     /// A state as a store.
     pub fn store(&self, system: &System, state: &State) -> Store {
         let mut store = Store::new(system, self.cells.decode(&state.values));

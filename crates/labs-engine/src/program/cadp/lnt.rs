@@ -360,8 +360,7 @@ impl<'a> Writer<'a> {
         let what = format!("{}, {}", structure.action_words(triple), structure.agent_words(triple));
         let _ = writeln!(text, "          -- {}", paramcheck_text::comment::one_line(&what));
         let _ = writeln!(text, "          only if may_{} (s) then", id.index());
-        let is_fault = self.own.meanings[id].as_ref().is_some_and(|own| own.is_fault);
-        if is_fault {
+        if matches!(self.own.meaning(id), Some((_, true))) {
             text.push_str("            FAULT;\n            stop\n          end if\n");
             return;
         }
