@@ -1,6 +1,8 @@
 //! Traces, found backwards through the levels: no state knows its parent.
 
-use super::{Exploration, Step, Visited, flow, parallel};
+use super::exploration::{Exploration, Step, flow};
+use super::parallel;
+use super::visited::Visited;
 use crate::system::{State, TransitionSystem};
 
 impl<S: State> Exploration<S> {

@@ -6,7 +6,8 @@
 use std::marker::PhantomData;
 use std::ops::ControlFlow;
 
-use super::{End, Exploration, explore};
+use super::exploration::{End, Exploration};
+use super::levels::explore;
 use crate::answer::{Fault, Incomplete, Limits, Run, run_along};
 use crate::system::{Action, Expanded, FaultId, Goal, Halt, Hints, Packed, Role, State, TransitionSystem};
 use paramcheck_text::limits::Stop;

@@ -9,9 +9,11 @@
 //! the level that does not fit is only looked through for goals ([`beyond`]).
 
 use super::backwards::predecessor;
-use super::{
-    End, Exploration, GoalFound, Seen, Step, Visited, are_reached, far_more, is_undecided, parallel,
+use super::exploration::{
+    End, Exploration, GoalFound, Seen, Share, Step, are_reached, far_more, is_undecided,
 };
+use super::parallel;
+use super::visited::Visited;
 use crate::answer::Limits;
 use crate::cluster::{Checkpoints, Job, Stamp};
 use crate::system::{Goal, Role, State, TransitionSystem};
@@ -28,17 +30,6 @@ use tally::Tally;
 
 /// From how many states of a level on the workers of a process get threads of their own.
 const WORTH_THREADS: usize = 1 << 9;
-
-/// What a search by several processes leaves in one of them.
-#[derive(Clone, Debug)]
-pub(super) struct Share<S> {
-    /// The states of its workers.
-    pub(super) partitions: Vec<Visited<S>>,
-    /// How many all processes found.
-    pub(super) states: usize,
-    /// Per goal.
-    pub(super) traces: Vec<Option<Vec<Step<S>>>>,
-}
 
 /// Explores `system` together with the other processes of `job`. The memory is divided among the workers of this one.
 ///

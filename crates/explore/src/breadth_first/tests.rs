@@ -2,9 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use std::ops::ControlFlow;
+
+use paramcheck_text::limits::{Budget, Stop};
+
 use super::*;
+use crate::answer::Limits;
 use crate::cluster::Job;
-use crate::system::Hints;
+use crate::system::{Action, Expanded, Goal, Hints, State, TransitionSystem};
 
 /// The limits of a search without its budget and job, which differ between processes.
 #[derive(Clone, Copy)]

@@ -11,8 +11,11 @@
 
 use itertools::Itertools;
 
-use super::{End, Search, Seen, Tally, Visited, far_more, parallel};
-use crate::breadth_first::{WORK_PER_CHECK, flow};
+use super::Search;
+use super::tally::Tally;
+use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK, far_more, flow};
+use crate::breadth_first::parallel;
+use crate::breadth_first::visited::Visited;
 use crate::system::{Domain, Expanded, State, TransitionSystem};
 use paramcheck_text::limits::Stop;
 

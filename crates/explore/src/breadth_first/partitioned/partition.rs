@@ -3,9 +3,9 @@
 //! A parcel holds states, then the actions that led to them (for the sleep-set rule; four in a word), then how
 //! many states these are, and the sender's [`News`].
 
-use super::{Seen, Tally};
+use super::tally::Tally;
+use crate::breadth_first::exploration::{Seen, WORDS_PER_CHECK, WORK_PER_CHECK, flow};
 use crate::breadth_first::visited::{Bucket, Last, Visited, last};
-use crate::breadth_first::{WORDS_PER_CHECK, WORK_PER_CHECK, flow};
 use crate::cluster::{self, Checkpoints, Parcel, Shape};
 use crate::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 
 use itertools::Itertools;
 
-use super::{GoalFound, Seen, State};
+use crate::breadth_first::exploration::{GoalFound, Seen};
+use crate::system::State;
 use paramcheck_text::limits::Stop;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

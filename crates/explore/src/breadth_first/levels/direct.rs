@@ -5,8 +5,9 @@
 
 use std::ops::ControlFlow;
 
+use super::Search;
+use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK};
 use crate::breadth_first::visited::Refused;
-use crate::breadth_first::{End, Search, Seen, WORK_PER_CHECK};
 use crate::system::TransitionSystem;
 use paramcheck_text::limits::Stop;
 
