@@ -154,7 +154,15 @@ impl State for Packed {
 
     #[inline]
     fn from_words(words: &[u64]) -> Self {
-        Packed(SmallVec::from_slice(words))
+        // `from_slice` calls `memcpy`, which is slow for a few words.
+        let inline = match *words {
+            [a] => [a, 0, 0, 0],
+            [a, b] => [a, b, 0, 0],
+            [a, b, c] => [a, b, c, 0],
+            [a, b, c, d] => [a, b, c, d],
+            _ => return Packed(SmallVec::from_slice(words)),
+        };
+        Packed(SmallVec::from_buf_and_len(inline, words.len()))
     }
 
     #[inline]

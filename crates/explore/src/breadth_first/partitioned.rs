@@ -9,9 +9,7 @@
 //! the level that does not fit is only looked through for goals ([`beyond`]).
 
 use super::backwards::predecessor;
-use super::exploration::{
-    End, Exploration, GoalFound, Seen, Share, Step, are_reached, far_more, is_undecided,
-};
+use super::exploration::{End, Exploration, GoalFound, Share, Step, are_reached, far_more, is_undecided};
 use super::parallel;
 use super::visited::Visited;
 use crate::answer::Limits;

@@ -9,7 +9,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use super::*;
 use crate::answer::Limits;
 use crate::cluster::Job;
-use crate::system::{Action, Expanded, Goal, Hints, State, TransitionSystem};
+use crate::system::{Expanded, Goal, Hints, State, TransitionSystem};
 
 /// The limits of a search without its budget and job, which differ between processes.
 #[derive(Clone, Copy)]

@@ -34,7 +34,7 @@ impl SizeSet {
         const BITS: usize = usize::BITS as usize;
         let (skip, shift, bound) = (by / BITS, by % BITS, self.0.len() - 1);
         let (words, sources, mut is_changed) = (self.0.as_mut_slice(), other.0.as_slice(), false);
-        for position in skip..=bound / BITS {
+        for (position, own) in words.iter_mut().enumerate().take(bound / BITS + 1).skip(skip) {
             let source = position - skip;
             let mut word = sources[source] << shift;
             if shift > 0 && source > 0 {
@@ -43,8 +43,8 @@ impl SizeSet {
             if position == bound / BITS {
                 word &= usize::MAX >> (BITS - 1 - bound % BITS);
             }
-            is_changed |= word & !words[position] != 0;
-            words[position] |= word;
+            is_changed |= word & !*own != 0;
+            *own |= word;
         }
         is_changed
     }
