@@ -345,6 +345,28 @@ fn a_bounded_scope_holds_one_step_beyond_its_depth() {
 }
 
 #[test]
+fn what_is_proved_within_a_bound_holds_without_it() {
+    let scopes = ["from (e = 1) until (e = 2)", "between (e = 1) and (e = 2)"];
+    let scoped = ["always e < 2", "thereIs e = 3", "thereIs e = 1"];
+    let scoped = scopes.iter().flat_map(|scope| scoped.map(|within| format!("{scope}, {within}")));
+    let (mut proved, mut only_within) = (0, 0);
+    for property in scoped.chain(["always e < 4", "eventually e = 3", "finally e = 3"].map(String::from)) {
+        for behavior in ["e <-- 1; Behavior", "e <-- 1; e <-- 3", "e <-- [0..4]; Behavior"] {
+            let outcome =
+                |depth| outcomes(0, behavior, &format!("P = {property}"), depth, usize::MAX).remove(0);
+            let holds = matches!(outcome(None), Outcome::Holds(_));
+            match outcome(Some(20)) {
+                Outcome::Holds(_) if holds => proved += 1,
+                Outcome::Holds(_) => panic!("{property} is proved of {behavior}"),
+                Outcome::Within(_) if !holds => only_within += 1,
+                _ => {}
+            }
+        }
+    }
+    assert!(proved > 5 && only_within > 0, "{proved} {only_within}");
+}
+
+#[test]
 fn the_state_limit_does_not_hide_a_runtime_error() {
     let behavior = "(e <-- 1 / e; Behavior) ++ (x <- (x + 1) % 50; Behavior)";
     let properties = "P = from (e = 1) until (e = 2), always x of 0 < 55
@@ -352,6 +374,7 @@ fn the_state_limit_does_not_hide_a_runtime_error() {
         R = ltl G F x of 0 < 55
         S = always x of 0 < 55";
     assert_eq!(traces(&outcomes(0, behavior, properties, None, 5)), [("fault", 1); 4]);
+    assert_eq!(traces(&outcomes(0, behavior, "S = always x of 0 < 55", Some(20), 5)), [("fault", 1)]);
 }
 
 #[test]

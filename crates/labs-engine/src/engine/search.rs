@@ -39,7 +39,9 @@ pub(super) fn search(
         (Modality::Ltl(temporal), _) => {
             ltl(&*space, &temporal.formula, &Limits { prefers_faults: true, ..*limits })
         }
-        (Modality::Always, Some(_)) => bad_prefix(&Product::new(&*space, &Invariant), limits),
+        (Modality::Always, Some(_)) => {
+            bad_prefix(&Product::new(&*space, &Invariant), &Limits { prefers_faults: true, ..*limits })
+        }
         (Modality::Scope { is_open, within, .. }, _) => {
             scopes(space, Scope { is_open: *is_open, within }, limits)
         }
@@ -65,21 +67,30 @@ fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Repor
         if scope.is_liveness() {
             space.observe(DEAD);
         }
-        return bad_prefix(&Product::new(&*space, &scope), limits);
+        let mut report = bad_prefix(&Product::new(&*space, &scope), limits);
+        // Seeing all states within the bound does not rule out a cycle. If there may be one, the bound matters.
+        let is_exhaustive = report.answer == Answer::Holds && report.depth < limits.depth;
+        if is_exhaustive && scope.is_liveness() && starvation(space, scope, limits) != Answer::Holds {
+            report.depth = limits.depth;
+        }
+        return report;
     }
     space.observe(FAULTY);
     let report = bad_prefix(&Product::new(&*space, &scope), &Limits { prefers_faults: true, ..*limits });
     let answer = match report.answer {
         Answer::Violated(run) => refuted(space, run),
-        Answer::Holds if scope.is_liveness() => {
-            // All states are within the limit. Each may now be paired with any state of the monitor.
-            let monitor = Starves(scope);
-            let max_states = limits.max_states.saturating_mul(monitor.states() as usize);
-            fair_cycle(&Product::new(&*space, &monitor), &Limits { max_states, ..*limits }).answer
-        }
+        Answer::Holds if scope.is_liveness() => starvation(space, scope, limits),
         answer => answer,
     };
     Report { answer, ..report }
+}
+
+/// Searches for a fair run that stays in an unsatisfied scope forever, once all states are known to fit the limit.
+fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Answer {
+    let monitor = Starves(scope);
+    // Each state may be paired with any state of the monitor.
+    let max_states = limits.max_states.saturating_mul(monitor.states() as usize);
+    fair_cycle(&Product::new(space, &monitor), &Limits { max_states, depth: None, ..*limits }).answer
 }
 
 /// Decides a modality whose only atom is [`CONDITION`].
