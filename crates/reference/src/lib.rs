@@ -45,3 +45,4 @@ mod tableau;
 pub use incomplete::{Incomplete, MAX_PROCESSES, Meter};
 pub use lts::{LabelId, Lts};
 pub use schedule::{Schedule, starved};
+pub mod tree;

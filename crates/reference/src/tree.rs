@@ -1,0 +1,66 @@
+//! Breadth-first search that keeps only a shortest path to each state, for state spaces whose transitions do not fit.
+
+use std::hash::Hash;
+use std::ops::ControlFlow;
+
+use crate::graph::Numbering;
+
+/// The states that a search has found, each with the step that first led to it.
+pub struct Tree<S, L> {
+    states: Numbering<S>,
+    /// For each state that is not initial, its predecessor and the label of the step.
+    parents: Vec<Option<(usize, L)>>,
+    /// The state that is being visited, and its distance from the initial states.
+    current: usize,
+    depth: usize,
+}
+
+impl<S: Clone + Eq + Hash, L> Tree<S, L> {
+    /// Visits states in breadth-first order until `visit` breaks, and otherwise returns their number. `visit` passes
+    /// the successors that are to be visited to [`Tree::add`].
+    pub fn search<B>(
+        initial: impl IntoIterator<Item = S>,
+        mut visit: impl FnMut(&mut Self, &S) -> ControlFlow<B>,
+    ) -> ControlFlow<B, usize> {
+        let states: Numbering<S> = initial.into_iter().collect();
+        let mut level_end = states.len();
+        let mut tree = Tree { parents: states.iter().map(|_| None).collect(), states, current: 0, depth: 0 };
+        while let Some(state) = tree.states.get_index(tree.current).cloned() {
+            if tree.current == level_end {
+                level_end = tree.states.len();
+                tree.depth += 1;
+            }
+            visit(&mut tree, &state)?;
+            tree.current += 1;
+        }
+        ControlFlow::Continue(tree.states.len())
+    }
+
+    /// The states found so far.
+    pub fn states(&self) -> &Numbering<S> {
+        &self.states
+    }
+
+    /// The distance of the current state from the initial states.
+    pub fn depth(&self) -> usize {
+        self.depth
+    }
+
+    /// Adds a successor of the current state, unless it is known.
+    pub fn add(&mut self, label: L, state: S) {
+        if self.states.insert(state) {
+            self.parents.push(Some((self.current, label)));
+        }
+    }
+
+    /// A shortest path to the current state: an initial state, and each step's label and target.
+    pub fn path(&self) -> (&S, Vec<(&L, &S)>) {
+        let (mut steps, mut at) = (Vec::new(), self.current);
+        while let Some((parent, label)) = &self.parents[at] {
+            steps.push((label, &self.states[at]));
+            at = *parent;
+        }
+        steps.reverse();
+        (&self.states[at], steps)
+    }
+}
