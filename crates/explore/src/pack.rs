@@ -273,7 +273,7 @@ impl Layout {
     }
 
     /// The value of a field.
-    #[inline]
+    #[inline(always)]
     pub fn value(&self, words: &[u64], field: usize) -> i64 {
         self.values[field].decode(self.fields.as_slice()[field].read(words))
     }

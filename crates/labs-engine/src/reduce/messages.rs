@@ -46,6 +46,9 @@ impl Messages {
             for (agent, own) in machine.agents.iter().enumerate() {
                 let field = own.pending(message);
                 let mut kept = scratch.fields[field];
+                if kept == 0 {
+                    continue;
+                }
                 for position in ones(kept as u64) {
                     if self.is_idle(machine, &scratch.fields, Pending { agent, position, message }) {
                         kept &= !(1 << position);
