@@ -65,7 +65,7 @@ pub fn decide(
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<Vec<Outcome>, Failure> {
-    let engine = match started(system, options, budget) {
+    let engine = match started_by_all(system, options, budget) {
         Err(Failure::Stopped(stop)) => return Ok(vec![Outcome::unknown(stop); goals.len()]),
         engine => engine?,
     };
@@ -112,7 +112,7 @@ pub struct Counted {
 /// # Errors
 /// There is no initial state.
 pub fn count(system: &System, options: &Options<'_>, budget: &Budget) -> Result<Counted, Failure> {
-    let engine = match started(system, options, budget) {
+    let engine = match started_by_all(system, options, budget) {
         Err(Failure::Stopped(stop)) => {
             return Ok(Counted { counts: Counts::default(), incomplete: Some(stop.into()) });
         }
@@ -136,6 +136,20 @@ pub fn started<'a>(
         Ok(engine) if engine.initial().next().is_none() => Err(no_start(None)),
         engine => engine.map_err(|why| no_start(Some(why))),
     }
+}
+
+/// Like [`started`], but a limit that stops one process of a cluster stops all of them.
+fn started_by_all<'a>(
+    system: &'a System,
+    options: &Options<'_>,
+    budget: &Budget,
+) -> Result<Engine<'a>, Failure> {
+    let engine = started(system, options, budget);
+    if let Some(job) = job(system, options) {
+        let own = if let Err(Failure::Stopped(stop)) = engine { Err(stop) } else { Ok(Vec::new()) };
+        job.part("start").gather(own, budget)?;
+    }
+    engine
 }
 
 /// The failure for a system whose initial states are not known, or which has none.

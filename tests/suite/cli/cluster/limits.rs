@@ -155,7 +155,7 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 
 #[test]
 fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
-    for answers in scale::every(2, 1, LANGUAGES) {
+    for answers in LANGUAGES {
         let with = |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // So few states do not spread evenly.
