@@ -7,7 +7,7 @@
 //! threads: counts, the states within a limit, and traces.
 //!
 //! A goal is evaluated once per state, when its successors are known. If it holds at some level, the greatest
-//! such state (in the order of [`State`]) is the one reported; its [`trace`](Exploration::trace) goes through
+//! such state (in the order of [`State`](crate::system::State)) is the one reported; its trace goes through
 //! the greatest predecessor each time, by the action with the least number. It is thus a shortest trace that
 //! does not depend on the order in which states were found. (The greatest, for states mostly count upwards:
 //! so of several components that could have moved the first ones have, and the first of them first.)
