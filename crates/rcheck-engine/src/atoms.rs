@@ -6,16 +6,20 @@ use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
-use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, Proposition, StateAtom, Term};
+use paramcheck_rcheck::model::{
+    Comparison, Formula, InstanceId, Moment, Observation, Proposition, StateAtom, Term,
+};
 use paramcheck_temporal::formula::{self, Atom};
 use paramcheck_temporal::letter::{self, Letter, set};
 use paramcheck_temporal::system::Fairness;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::IndexVec;
 
 use super::code::{Code, compile};
 use super::engine::{Engine, Space};
-use super::observed::{Evaluation, Known, Observer, Producer, Seen};
+use super::machine::CommandId;
+use super::observed::{Evaluation, Known, Observer, Producer, Scope, Seen};
 use super::successors::{self, is_enabled};
 
 /// The fault of a state in which a condition or an observation has no value.
@@ -27,13 +31,13 @@ type Ltl = formula::Formula<Atom>;
 /// The meaning of an atom.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Meaning {
-    State(Code<usize>),
-    /// The label of a command that sends or supplies, by its number among those of all instances.
-    Sends(usize),
+    State(Code<FieldId>),
+    /// The label of a command that sends or supplies.
+    Sends(CommandId),
     /// The label of a command that the previous step executed.
-    Executed(usize),
+    Executed(CommandId),
     /// The label of a send that is enabled.
-    Enabled(usize),
+    Enabled(CommandId),
     Progress,
     /// An observation, by its place in the property.
     Observed(usize),
@@ -43,7 +47,7 @@ pub(super) enum Meaning {
 #[derive(Debug)]
 pub(super) struct OfProducer {
     pub(super) observer: Observer,
-    pub(super) atoms: Vec<(u32, Code<Seen>)>,
+    pub(super) atoms: Vec<(Atom, Code<Seen>)>,
 }
 
 /// A property of a system.
@@ -55,9 +59,9 @@ pub struct Property<'a> {
     pub(super) meanings: Vec<Meaning>,
     kinds: Vec<AtomKind>,
     /// For each command, compiled on demand.
-    of_producers: Vec<OnceLock<OfProducer>>,
+    of_producers: IndexVec<CommandId, OnceLock<OfProducer>>,
     /// For each command, the atom of its label if that is true after its step.
-    executed: Vec<Option<Atom>>,
+    executed: IndexVec<CommandId, Option<Atom>>,
 }
 
 impl<'a> Property<'a> {
@@ -70,7 +74,7 @@ impl<'a> Property<'a> {
             meanings: Vec::new(),
             kinds: Vec::new(),
             of_producers: (0..engine.machine.commands).map(|_| OnceLock::new()).collect(),
-            executed: vec![None; engine.machine.commands],
+            executed: (0..engine.machine.commands).map(|_| None).collect(),
         };
         property.formula = source.substitute(|atom| match atom {
             Proposition::State(term) => property.condition(engine, term),
@@ -115,11 +119,11 @@ impl<'a> Property<'a> {
             }
             Term::Atom(StateAtom::Progress) => Ltl::Atom(self.atom(Meaning::Progress)),
             Term::Atom(StateAtom::Label(instance, command, moment)) => {
-                let first = engine.machine.units[instance.index()].first_command;
+                let command = engine.machine.units[*instance].command(*command);
                 let meaning = match moment {
-                    Moment::Before => Meaning::Sends(first + command),
-                    Moment::After => Meaning::Executed(first + command),
-                    Moment::Enabled => Meaning::Enabled(first + command),
+                    Moment::Before => Meaning::Sends(command),
+                    Moment::After => Meaning::Executed(command),
+                    Moment::Enabled => Meaning::Enabled(command),
                 };
                 Ltl::Atom(self.atom(meaning))
             }
@@ -147,20 +151,19 @@ impl<'a> Property<'a> {
         atom
     }
 
-    /// The atoms of the steps in which a command, by its number among those of all instances, sends or supplies.
-    pub(super) fn of_producer(&self, engine: &Engine<'_>, number: usize) -> &OfProducer {
-        self.of_producers[number].get_or_init(|| {
+    /// The atoms of the steps in which a command sends or supplies.
+    pub(super) fn of_producer(&self, engine: &Engine<'_>, id: CommandId) -> &OfProducer {
+        self.of_producers[id].get_or_init(|| {
             let Engine { system, machine, .. } = engine;
-            let unit = machine.unit_of(number);
-            let instance = Idx::new(unit);
-            let command = &system.agent_of(instance).commands[number - machine.units[unit].first_command];
+            let (instance, position) = machine.locate(id);
+            let command = &system.agent_of(instance).commands[position];
             let producer = Producer { system, machine, instance, command };
             let (mut observer, mut atoms) = (Observer::default(), Vec::new());
-            for (atom, meaning) in (0u32..).zip(&self.meanings) {
+            for (atom, meaning) in (0..).map(Atom).zip(&self.meanings) {
                 let code = match meaning {
                     Meaning::Progress => Code::Constant(1),
-                    Meaning::Sends(one) => Code::Constant(i64::from(*one == number)),
-                    Meaning::Observed(at) => observer.code(producer, &self.observations[*at], false),
+                    Meaning::Sends(one) => Code::Constant(i64::from(*one == id)),
+                    Meaning::Observed(at) => observer.code(producer, &self.observations[*at], Scope::Message),
                     Meaning::State(_) | Meaning::Executed(_) | Meaning::Enabled(_) => continue,
                 };
                 if code != Code::Constant(0) {
@@ -173,11 +176,11 @@ impl<'a> Property<'a> {
 }
 
 /// A condition on a state, over its fields.
-fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<usize> {
-    let base = |instance: usize| engine.machine.units[instance].base;
+fn plain(engine: &Engine<'_>, term: &Term<StateAtom>) -> Code<FieldId> {
+    let units = &engine.machine.units;
     compile(term, &|atom| match atom {
-        StateAtom::Location(instance) => Code::Atom(base(instance.index())),
-        StateAtom::Local(instance, local) => Code::Atom(base(instance.index()) + 1 + local),
+        StateAtom::Location(instance) => Code::Atom(units[*instance].base),
+        StateAtom::Local(instance, local) => Code::Atom(units[*instance].local(*local)),
         StateAtom::Label(..) | StateAtom::Progress => Code::Nothing,
     })
 }
@@ -199,7 +202,7 @@ pub struct Scratch {
     successors: successors::Scratch,
     known: Known,
     letter: Letter,
-    instances: Vec<usize>,
+    instances: Vec<InstanceId>,
 }
 
 impl Checked<'_> {
@@ -207,7 +210,7 @@ impl Checked<'_> {
     fn step_atoms(
         &self,
         from: &Packed,
-        commands: &[usize],
+        commands: &[CommandId],
         known: &mut Known,
         letter: &mut [u64],
     ) -> Option<()> {
@@ -219,7 +222,7 @@ impl Checked<'_> {
             let mut evaluation = Evaluation { observer, producer, getter, layout, state, known };
             for (atom, code) in atoms {
                 if evaluation.holds(code, &[])? {
-                    set(letter, Atom(*atom));
+                    set(letter, *atom);
                 }
             }
         }
@@ -255,13 +258,13 @@ impl TransitionSystem for Checked<'_> {
 }
 
 impl Labelled for Checked<'_> {
-    type Unit = usize;
+    type Unit = InstanceId;
 
     fn atoms(&self) -> &[AtomKind] {
         &self.property.kinds
     }
 
-    fn strength(&self, _: &usize) -> Strength {
+    fn strength(&self, _: &InstanceId) -> Strength {
         self.fairness.into()
     }
 
@@ -287,7 +290,7 @@ impl Labelled for Checked<'_> {
         &self,
         from: &Packed,
         scratch: &mut Scratch,
-        each: &mut dyn FnMut(Step<'_, Packed, usize>),
+        each: &mut dyn FnMut(Step<'_, Packed, InstanceId>),
     ) -> Expanded {
         let Scratch { successors, known, letter, instances } = scratch;
         let steps = match self.space.steps(from, successors) {

@@ -10,10 +10,10 @@ use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State as
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::semantics::initial::{NoStart, initial_states};
 use paramcheck_rcheck::semantics::step::{Executed, State};
-use paramcheck_text::index::Idx;
+
 use paramcheck_text::limits::{Budget, Stop};
 
-use crate::machine::{Machine, number};
+use crate::machine::{CommandId, Machine, Unit, number};
 use crate::successors::{Scratch, Steps, successors};
 use crate::symmetry::Classes;
 
@@ -115,9 +115,10 @@ impl<'a> Engine<'a> {
     pub fn unpack(&self, words: &[u64]) -> State {
         let Machine { layout, units, .. } = &self.machine;
         let value = |field| layout.value(words, field);
+        let locals = |unit: &Unit| (0..unit.locals).map(|local| value(unit.local(local))).collect();
         State {
             locations: units.iter().map(|unit| value(unit.base) as usize).collect(),
-            locals: units.iter().map(|unit| unit.local_fields().map(value).collect()).collect(),
+            locals: units.iter().map(locals).collect(),
         }
     }
 }
@@ -146,11 +147,7 @@ impl Space<'_> {
     /// # Errors
     /// The steps of one of its states are not known.
     pub fn trace(&self, run: &Run) -> Result<Trace, Halt> {
-        let machine = &self.engine.machine;
-        let executed = |command: &usize| {
-            let unit = machine.unit_of(*command);
-            (Idx::new(unit), command - machine.units[unit].first_command)
-        };
+        let executed = |command: &CommandId| self.engine.machine.locate(*command);
         let (mut positions, mut scratch) = (Vec::new(), Scratch::default());
         for (state, action) in &run.positions {
             let commands = match action {

@@ -7,11 +7,17 @@
 use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
-use paramcheck_explore::pack::{Layout, ValueSet};
-use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, System, Type};
-use paramcheck_text::index::Idx;
+use paramcheck_explore::pack::{FieldId, Layout, ValueSet};
+use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, InstanceId, System, Type};
+use paramcheck_rcheck::semantics::step::Executed;
+use paramcheck_text::index::{Idx, IndexVec};
 
 use super::code::{ANY, Bounds, Code, compile};
+
+paramcheck_text::define_index! {
+    /// A command of an instance, numbered among those of all instances.
+    pub(super) struct CommandId;
+}
 
 /// Where a value is.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -60,7 +66,7 @@ pub(super) struct Send {
     pub(super) edge: Edge,
     pub(super) channel: Code<Place>,
     /// Per kind whether an agent of it is addressed.
-    pub(super) to: Vec<Code<Place>>,
+    pub(super) to: IndexVec<AgentId, Code<Place>>,
 }
 
 #[derive(Clone, Debug)]
@@ -80,7 +86,7 @@ pub(super) struct Supply {
 pub(super) enum Whom {
     Named(Code<Place>),
     /// Per kind whether an agent of it is meant.
-    Such(Vec<Code<Place>>),
+    Such(IndexVec<AgentId, Code<Place>>),
 }
 
 #[derive(Clone, Debug)]
@@ -109,28 +115,47 @@ pub(super) struct Kind {
 /// An instance.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Unit {
-    pub(super) kind: usize,
-    /// The place of its location among all values; its locals follow.
-    pub(super) base: usize,
+    pub(super) kind: AgentId,
+    /// The field of its location. The fields of its locals follow.
+    pub(super) base: FieldId,
     /// How many locals it has.
     pub(super) locals: usize,
-    /// The number of its first command among those of all instances.
-    pub(super) first_command: usize,
+    /// Its first command. The others follow.
+    pub(super) first_command: CommandId,
 }
 
 impl Unit {
-    /// The fields of its locals.
+    /// The field of a local.
     #[inline]
-    pub(super) fn local_fields(&self) -> Range<usize> {
-        self.base + 1..self.base + 1 + self.locals
+    pub(super) fn local(&self, local: usize) -> FieldId {
+        self.base.offset(1 + local)
+    }
+
+    /// The fields of its location and its locals.
+    #[inline]
+    pub(super) fn fields(&self) -> Range<FieldId> {
+        self.base..self.local(self.locals)
+    }
+
+    /// The values of its locals, among those of all fields.
+    #[inline]
+    pub(super) fn locals_in<'v>(&self, values: &'v [i64]) -> &'v [i64] {
+        let first = self.base.index() + 1;
+        &values[first..first + self.locals]
+    }
+
+    /// The command at a position among those of its agent.
+    #[inline]
+    pub(super) fn command(&self, position: usize) -> CommandId {
+        CommandId::new(self.first_command.index() + position)
     }
 }
 
 /// A compiled system.
 #[derive(Clone, Debug)]
 pub(super) struct Machine {
-    pub(super) kinds: Vec<Kind>,
-    pub(super) units: Vec<Unit>,
+    pub(super) kinds: IndexVec<AgentId, Kind>,
+    pub(super) units: IndexVec<InstanceId, Unit>,
     pub(super) layout: Layout,
     /// How many message variables there are.
     pub(super) messages: usize,
@@ -146,16 +171,16 @@ impl Machine {
     pub(super) fn new(system: &System) -> Machine {
         let mut compiler = Compiler { system, are_roles_sure: true, is_sure: true };
         let kinds = system.agents.enumerate().map(|(id, agent)| compiler.kind(id, agent)).collect();
-        let mut units = Vec::new();
+        let mut units = IndexVec::new();
         let mut bounds = Vec::new();
         let mut commands = 0;
         for instance in &system.instances {
             let agent = &system.agents[instance.agent];
             units.push(Unit {
-                kind: instance.agent.index(),
-                base: bounds.len(),
+                kind: instance.agent,
+                base: FieldId::new(bounds.len()),
                 locals: agent.locals.len(),
-                first_command: commands,
+                first_command: CommandId::new(commands),
             });
             commands += agent.commands.len();
             bounds.push((0, number(agent.locations.max(1)) - 1));
@@ -179,9 +204,15 @@ impl Machine {
         }
     }
 
-    /// The instance of a command, by the number of the command among those of all instances.
-    pub(super) fn unit_of(&self, command: usize) -> usize {
-        self.units.partition_point(|unit| unit.first_command <= command) - 1
+    /// The instance of a command.
+    pub(super) fn unit_of(&self, command: CommandId) -> InstanceId {
+        InstanceId::new(self.units.as_slice().partition_point(|unit| unit.first_command <= command) - 1)
+    }
+
+    /// The instance of a command, and the position of the command among those of its agent.
+    pub(super) fn locate(&self, command: CommandId) -> Executed {
+        let instance = self.unit_of(command);
+        (instance, command.index() - self.units[instance].first_command.index())
     }
 }
 
@@ -219,6 +250,14 @@ struct Compiler<'a> {
     system: &'a System,
     are_roles_sure: bool,
     is_sure: bool,
+}
+
+/// The effect of an expression on a step.
+#[derive(Clone, Copy, PartialEq)]
+enum Purpose {
+    /// It decides whether an instance receives a message.
+    Role,
+    Other,
 }
 
 /// What an expression may be about besides the agent's own locals.
@@ -273,11 +312,11 @@ impl Compiler<'_> {
         own: AgentId,
         other: Option<AgentId>,
         code: Code<Place>,
-        is_role: bool,
+        purpose: Purpose,
     ) -> Code<Place> {
         if code.bounds(&self.bounds(own, other)).is_none() {
             self.is_sure = false;
-            self.are_roles_sure &= !is_role;
+            self.are_roles_sure &= purpose != Purpose::Role;
         }
         code
     }
@@ -285,7 +324,7 @@ impl Compiler<'_> {
     fn kind(&mut self, id: AgentId, agent: &Agent) -> Kind {
         let of_channel = Scope { has_channel: true, ..Scope::default() };
         let receive_guard = self.code(id, &agent.receive_guard, of_channel);
-        let receive_guard = self.noted(id, None, receive_guard, true);
+        let receive_guard = self.noted(id, None, receive_guard, Purpose::Role);
         let mut at = vec![Commands::default(); agent.locations.max(1)];
         for (position, command) in agent.commands.iter().enumerate() {
             let edge = self.edge(id, position, command);
@@ -298,7 +337,7 @@ impl Compiler<'_> {
                 }
                 Action::Receive { channel } => {
                     let channel = self.code(id, channel, Scope::default());
-                    let channel = self.noted(id, None, channel, true);
+                    let channel = self.noted(id, None, channel, Purpose::Role);
                     commands.receives.push(Receive { edge, channel });
                 }
                 Action::GetFrom(whom) => {
@@ -318,19 +357,25 @@ impl Compiler<'_> {
 
     fn plain(&mut self, id: AgentId, expr: &Expr) -> Code<Place> {
         let code = self.code(id, expr, Scope::default());
-        self.noted(id, None, code, false)
+        self.noted(id, None, code, Purpose::Other)
     }
 
     /// A condition on the property variables of agents of each kind.
-    fn per_kind(&mut self, id: AgentId, condition: &Expr, sent: Option<&FixedBitSet>) -> Vec<Code<Place>> {
+    fn per_kind(
+        &mut self,
+        id: AgentId,
+        condition: &Expr,
+        sent: Option<&FixedBitSet>,
+    ) -> IndexVec<AgentId, Code<Place>> {
         let kinds: Vec<AgentId> = self.system.agents.indices().collect();
-        let mut codes = Vec::with_capacity(kinds.len());
+        let purpose = if sent.is_some() { Purpose::Role } else { Purpose::Other };
+        let mut codes = IndexVec::new();
         for other in kinds {
             let scope = Scope { sent, has_channel: sent.is_some(), other: Some(other) };
             let code = self.code(id, condition, scope);
             // Of a kind without instances nobody is addressed.
             let is_there = self.system.instances.iter().any(|instance| instance.agent == other);
-            codes.push(if is_there { self.noted(id, Some(other), code, sent.is_some()) } else { code });
+            codes.push(if is_there { self.noted(id, Some(other), code, purpose) } else { code });
         }
         codes
     }
@@ -339,10 +384,11 @@ impl Compiler<'_> {
         let needs: FixedBitSet = command.needs().collect();
         // What sends sees nothing of a message in its guard and its update.
         let is_send = matches!(command.action, Action::Send { .. });
-        let is_receive = matches!(command.action, Action::Receive { .. });
+        let purpose =
+            if matches!(command.action, Action::Receive { .. }) { Purpose::Role } else { Purpose::Other };
         let scope = Scope { sent: (!is_send).then_some(&needs), ..Scope::default() };
         let guard = self.code(id, &command.guard, scope);
-        let guard = self.noted(id, None, guard, is_receive);
+        let guard = self.noted(id, None, guard, purpose);
         let data = command.data.iter().map(|(to, value)| {
             let declared = self.system.messages.get(*to).map(|one| one.ty);
             (*to, self.code(id, value, Scope::default()), declared)
@@ -364,7 +410,7 @@ impl Compiler<'_> {
                 } else {
                     value.within(wanted, &self.bounds(id, None))
                 };
-                made.push(Assign { to, value: self.noted(id, None, value, false) });
+                made.push(Assign { to, value: self.noted(id, None, value, Purpose::Other) });
             }
             (made, limits)
         };

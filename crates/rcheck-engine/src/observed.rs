@@ -5,27 +5,49 @@
 //! getter, and whom a send guard addresses. The latter is found by going through all values of the property
 //! variables, once for all values of what it depends on.
 
-use paramcheck_explore::pack::Layout;
+use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_rcheck::model::{
     Action, Atom, Command, Expr, InstanceId, MessageAtom, Observation, System, Term,
 };
 use paramcheck_rcheck::semantics::observe::MAX_ASSIGNMENTS;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::code::{ANY, Bounds, Code, compile};
-use super::machine::{Machine, number, property};
+use super::machine::{CommandId, Machine, Unit, number, property};
+
+paramcheck_text::define_index! {
+    /// A quantifier over property variables, among those of an [`Observer`].
+    pub(super) struct AddressedId;
+}
+
+/// The position of a part of an observation.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scope {
+    /// Outside all quantifiers.
+    Message,
+    /// Within a quantifier over property variables.
+    Addressed,
+}
+
+/// The values of a property variable.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PropertyRange {
+    pub(super) property: usize,
+    pub(super) low: i64,
+    pub(super) high: i64,
+}
 
 /// What an observation depends on.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Seen {
     /// A field of the state.
-    Field(usize),
+    Field(FieldId),
     Getter,
     /// A property variable, within a quantifier over them.
     Property(usize),
-    /// Whether something holds of those addressed, by its place among the [`Addressed`] of the observer.
-    Addressed(usize),
+    /// Whether something holds of those addressed.
+    Addressed(AddressedId),
 }
 
 /// What holds of all, or of some, of those that a send guard addresses.
@@ -35,18 +57,18 @@ pub(super) struct Addressed {
     pub(super) to: Code<Seen>,
     pub(super) body: Code<Seen>,
     /// The values of the property variables that matter; none, if there are too many.
-    pub(super) ranges: Option<Vec<(usize, i64, i64)>>,
+    pub(super) ranges: Option<Vec<PropertyRange>>,
     /// The fields that it depends on.
-    fields: Vec<usize>,
+    fields: Vec<FieldId>,
 }
 
 /// The values of quantifiers, by the producer's command, the quantifier, and the values of its fields.
-pub(super) type Known = FxHashMap<(usize, usize, Vec<i64>), Option<bool>>;
+pub(super) type Known = FxHashMap<(CommandId, AddressedId, Vec<i64>), Option<bool>>;
 
 /// Makes codes of observations and gives them their values.
 #[derive(Debug, Default)]
 pub(super) struct Observer {
-    pub(super) addressed: Vec<Addressed>,
+    pub(super) addressed: IndexVec<AddressedId, Addressed>,
 }
 
 /// A command that sends or supplies.
@@ -59,9 +81,8 @@ pub(super) struct Producer<'a> {
 }
 
 impl Producer<'_> {
-    /// Its place among all values, to which that of a local is added.
-    fn base(self) -> usize {
-        self.machine.units[self.instance.index()].base + 1
+    fn unit(self) -> Unit {
+        self.machine.units[self.instance]
     }
 
     fn is_send(self) -> bool {
@@ -81,7 +102,7 @@ impl Producer<'_> {
     /// may be addressed.
     fn own(self, expr: &Expr) -> Code<Seen> {
         compile(expr, &|atom| match atom {
-            Atom::Local(at) => Code::Atom(Seen::Field(self.base() + at)),
+            Atom::Local(at) => Code::Atom(Seen::Field(self.unit().local(*at))),
             Atom::Myself => Code::Constant(number(self.instance.index())),
             Atom::Message(id) => self.data(*id).unwrap_or(Code::Nothing),
             Atom::Channel => self.channel().unwrap_or(Code::Nothing),
@@ -106,12 +127,13 @@ impl Producer<'_> {
     fn property(self, id: usize) -> Option<Code<Seen>> {
         let agent = self.system.agent_of(self.instance);
         let myself = Code::Constant(number(self.instance.index()));
-        property(self.system, agent, id, &|at| Seen::Field(self.base() + at), &myself, &self.bounds())
+        property(self.system, agent, id, &|at| Seen::Field(self.unit().local(at)), &myself, &self.bounds())
     }
 
     /// What an atom stands for; none, if the message lacks it.
-    fn atom(self, atom: MessageAtom, is_addressed: bool) -> Option<Code<Seen>> {
+    fn atom(self, atom: MessageAtom, scope: Scope) -> Option<Code<Seen>> {
         let (producer, is_send) = (Code::Constant(number(self.instance.index())), self.is_send());
+        let is_addressed = scope == Scope::Addressed;
         match atom {
             MessageAtom::Channel => self.channel(),
             MessageAtom::Sender => is_send.then_some(producer),
@@ -129,32 +151,31 @@ impl Producer<'_> {
 }
 
 impl Observer {
-    /// The code of an observation of what a command sends; `is_addressed` within a quantifier over property
-    /// variables.
+    /// The code of an observation of what a command sends.
     pub(super) fn code(
         &mut self,
         producer: Producer<'_>,
         observation: &Observation,
-        is_addressed: bool,
+        scope: Scope,
     ) -> Code<Seen> {
         match observation {
             Observation::Truth(truth) => Code::Constant(i64::from(*truth)),
-            Observation::Not(inner) => self.code(producer, inner, is_addressed).negated(),
+            Observation::Not(inner) => self.code(producer, inner, scope).negated(),
             Observation::All(all) => {
-                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, is_addressed)).collect();
+                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, scope)).collect();
                 Code::all(parts)
             }
             Observation::Any(all) => {
-                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, is_addressed)).collect();
+                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, scope)).collect();
                 Code::any(parts)
             }
             Observation::Iff(left, right) => {
-                let [left, right] = [left, right].map(|one| self.code(producer, one, is_addressed));
+                let [left, right] = [left, right].map(|one| self.code(producer, one, scope));
                 Code::same(left, right)
             }
-            Observation::Atom(term) => atom(producer, term, is_addressed),
+            Observation::Atom(term) => atom(producer, term, scope),
             Observation::Addressed { is_universal, body } => {
-                let body = self.code(producer, body, true);
+                let body = self.code(producer, body, Scope::Addressed);
                 self.addressed(producer, *is_universal, body)
             }
         }
@@ -185,23 +206,23 @@ impl Observer {
             match (producer.system.bounds(variable.ty), &mut ranges) {
                 (Some((low, high)), Some(ranges)) => {
                     size = size.saturating_mul(low.abs_diff(high).saturating_add(1));
-                    ranges.push((id, low, high));
+                    ranges.push(PropertyRange { property: id, low, high });
                 }
                 _ => ranges = None,
             }
         }
         let ranges = ranges.filter(|_| size <= MAX_ASSIGNMENTS);
-        self.addressed.push(Addressed { is_universal, to, body, ranges, fields });
-        Code::Atom(Seen::Addressed(self.addressed.len() - 1))
+        let id = self.addressed.push(Addressed { is_universal, to, body, ranges, fields });
+        Code::Atom(Seen::Addressed(id))
     }
 }
 
 /// The evaluation of the observations of one message.
 pub(super) struct Evaluation<'a> {
     pub(super) observer: &'a Observer,
-    /// The command that sends or supplies, by its number among those of all instances.
-    pub(super) producer: usize,
-    pub(super) getter: Option<usize>,
+    /// The command that sends or supplies.
+    pub(super) producer: CommandId,
+    pub(super) getter: Option<InstanceId>,
     pub(super) layout: &'a Layout,
     pub(super) state: &'a [u64],
     pub(super) known: &'a mut Known,
@@ -212,14 +233,14 @@ impl Evaluation<'_> {
     pub(super) fn holds(&mut self, code: &Code<Seen>, properties: &[i64]) -> Option<bool> {
         let value = code.value(&mut |&seen| match seen {
             Seen::Field(field) => Some(self.layout.value(self.state, field)),
-            Seen::Getter => self.getter.map(number),
+            Seen::Getter => self.getter.map(|getter| number(getter.index())),
             Seen::Property(id) => properties.get(id).copied(),
             Seen::Addressed(at) => self.addressed(at).map(i64::from),
         });
         value.map(|value| value != 0)
     }
 
-    fn addressed(&mut self, at: usize) -> Option<bool> {
+    fn addressed(&mut self, at: AddressedId) -> Option<bool> {
         let addressed = &self.observer.addressed[at];
         let values = addressed.fields.iter().map(|field| self.layout.value(self.state, *field));
         let key = (self.producer, at, values.collect());
@@ -235,18 +256,18 @@ impl Evaluation<'_> {
     fn quantify(&mut self, addressed: &Addressed) -> Option<bool> {
         let ranges = addressed.ranges.as_ref()?;
         let mut values = Vec::new();
-        for (id, low, _) in ranges {
-            values.resize(id + 1, *low);
+        for range in ranges {
+            values.resize(range.property + 1, range.low);
         }
         while !self.holds(&addressed.to, &values)?
             || self.holds(&addressed.body, &values)? == addressed.is_universal
         {
-            let Some(next) = ranges.iter().position(|(id, _, high)| values[*id] < *high) else {
+            let Some(next) = ranges.iter().position(|range| values[range.property] < range.high) else {
                 return Some(addressed.is_universal);
             };
-            values[ranges[next].0] += 1;
-            for (id, low, _) in &ranges[..next] {
-                values[*id] = *low;
+            values[ranges[next].property] += 1;
+            for range in &ranges[..next] {
+                values[range.property] = range.low;
             }
         }
         Some(!addressed.is_universal)
@@ -254,11 +275,11 @@ impl Evaluation<'_> {
 }
 
 /// An atom of an observation is false if the message lacks something that it is about.
-fn atom(producer: Producer<'_>, term: &Term<MessageAtom>, is_addressed: bool) -> Code<Seen> {
+fn atom(producer: Producer<'_>, term: &Term<MessageAtom>, scope: Scope) -> Code<Seen> {
     let mut is_lacking = false;
-    term.atoms(&mut |atom| is_lacking |= producer.atom(atom, is_addressed).is_none());
+    term.atoms(&mut |atom| is_lacking |= producer.atom(atom, scope).is_none());
     if is_lacking {
         return Code::Constant(0);
     }
-    compile(term, &|atom| producer.atom(*atom, is_addressed).unwrap_or(Code::Nothing))
+    compile(term, &|atom| producer.atom(*atom, scope).unwrap_or(Code::Nothing))
 }

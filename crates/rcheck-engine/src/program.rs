@@ -11,12 +11,14 @@
 //! - Every question is one of reachability. The automaton of a property reads each step behind it ([`claim`]).
 
 use paramcheck_explore::answer::Run;
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::State as _;
-use paramcheck_rcheck::model::Spec;
+use paramcheck_rcheck::model::{InstanceId, Spec};
 use paramcheck_temporal::system::{End, Fairness};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
+use super::machine::CommandId;
 use super::{Engine, Space};
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
@@ -83,8 +85,8 @@ type Built<T> = Result<T, NotProgrammed>;
 /// What a triple is in the system.
 #[derive(Clone, Debug)]
 enum Meaning {
-    /// A step: commands, by their numbers among those of all instances, each with when it is executed.
-    Step(Vec<(usize, Expression)>),
+    /// A step: commands, each with when it is executed.
+    Step(Vec<(CommandId, Expression)>),
     /// No step is possible, and the state repeats.
     Stutter,
     /// The loop of a run begins.
@@ -103,7 +105,7 @@ struct Draft {
 
 impl Draft {
     /// The commands that it may execute, each with when it does; of the producer first.
-    fn commands(&self) -> &[(usize, Expression)] {
+    fn commands(&self) -> &[(CommandId, Expression)] {
         match &self.meaning {
             Meaning::Step(commands) => commands,
             Meaning::Stutter | Meaning::Loop | Meaning::Nothing => &[],
@@ -122,7 +124,7 @@ pub struct Sequential {
     pub may_fail: bool,
     meanings: IndexVec<TripleId, Meaning>,
     /// Per field of the engine's states its variable, or its only value.
-    fields: Vec<Expression>,
+    fields: IndexVec<FieldId, Expression>,
 }
 
 impl Sequential {
@@ -172,7 +174,7 @@ impl Sequential {
                 Meaning::Step(commands) => {
                     let executed =
                         commands.iter().filter(|(_, when)| self.structure.value(when, &around[0]) == Some(1));
-                    let executed: Vec<usize> = executed.map(|(command, _)| *command).collect();
+                    let executed: Vec<CommandId> = executed.map(|(command, _)| *command).collect();
                     let (steps, next) = (space.steps(&at, &mut scratch).ok()?, pack(&around[1])?);
                     let is_meant = |action: &_| {
                         steps.commands(*action) == executed && steps.target(*action) == next.words()
@@ -216,13 +218,13 @@ struct Builder<'e, 'a> {
     budget: &'e Budget,
     definitions: Definitions,
     meanings: IndexVec<TripleId, Meaning>,
-    fields: Vec<Expression>,
+    fields: IndexVec<FieldId, Expression>,
     /// The values of variables that have few, ascending.
     values: rustc_hash::FxHashMap<VariableId, Vec<i64>>,
     /// Where a loop is looked for: what it must come back to, each with the variable that remembers it.
     copies: Option<Vec<(VariableId, VariableId)>>,
     /// Per instance which of several receives it prefers, if it ever has the choice.
-    choices: Vec<Option<VariableId>>,
+    choices: IndexVec<InstanceId, Option<VariableId>>,
     /// When a state shows an error of the model.
     faults: Vec<Expression>,
 }
@@ -251,10 +253,10 @@ impl<'e, 'a> Builder<'e, 'a> {
             budget,
             definitions: Definitions::new(structure),
             meanings: IndexVec::new(),
-            fields: Vec::new(),
+            fields: IndexVec::new(),
             values: rustc_hash::FxHashMap::default(),
             copies: claim.filter(|claim| !claim.is_safety).map(|_| Vec::new()),
-            choices: vec![None; engine.machine.units.len()],
+            choices: engine.machine.units.iter().map(|_| None).collect(),
             faults: Vec::new(),
         }
     }

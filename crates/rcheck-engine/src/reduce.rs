@@ -12,7 +12,7 @@ use paramcheck_explore::ltl::{is_safety, ltl};
 use paramcheck_explore::random::random_run;
 use paramcheck_explore::stored::Stored;
 use paramcheck_explore::system::{Action, Goal, Packed, State};
-use paramcheck_rcheck::model::{Formula, Observation};
+use paramcheck_rcheck::model::{Formula, InstanceId, Observation};
 use paramcheck_temporal::system::Fairness;
 
 use crate::atoms::{Checked, Property};
@@ -169,7 +169,7 @@ impl<'a> Reducer<'a> {
     }
 
     /// Decides a part that names these instances. Returns `None` if its counterexample is not fair.
-    fn part(&mut self, checked: &Checked<'_>, named: &[usize], limits: &Limits<'_>) -> Option<Answer> {
+    fn part(&mut self, checked: &Checked<'_>, named: &[InstanceId], limits: &Limits<'_>) -> Option<Answer> {
         for seed in (1..=RANDOM_RUNS).take_while(|_| named.len() > MAX_NAMED) {
             if let Some(run) = random_run(checked, self.engine.initial().next()?, seed, limits.budget)
                 && satisfies(checked, checked.property.formula(), &run) == Some(false)

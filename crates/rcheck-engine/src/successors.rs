@@ -3,12 +3,15 @@
 use std::ops::Range;
 
 use paramcheck_explore::system::{Action, FaultId, Halt};
-use paramcheck_rcheck::model::BROADCAST;
+use paramcheck_rcheck::model::{BROADCAST, InstanceId};
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::code::Code;
-use crate::machine::{Assign, Commands, Edge, Get, Limit, Machine, Place, Send, Supply, Whom, number};
+use crate::machine::{
+    Assign, CommandId, Commands, Edge, Get, Limit, Machine, Place, Send, Supply, Whom, number,
+};
 use crate::symmetry::Classes;
 
 /// The fault of a state in which a command causes a runtime error.
@@ -40,7 +43,7 @@ struct Message {
 /// An instance that receives a message.
 #[derive(Debug)]
 struct Receiver {
-    instance: usize,
+    instance: InstanceId,
     /// Its part of [`Message::ready`].
     ready: Range<usize>,
     /// The element of `ready` by which it receives in the current step.
@@ -52,7 +55,7 @@ struct Receiver {
 pub(crate) struct Steps {
     words: usize,
     targets: Vec<u64>,
-    commands: Vec<usize>,
+    commands: Vec<CommandId>,
     /// For each step, its part of `commands`.
     executed: Vec<Range<usize>>,
     order: Vec<Action>,
@@ -68,9 +71,9 @@ impl Steps {
         &self.targets[action as usize * self.words..][..self.words]
     }
 
-    /// The commands that a step executes, numbered among those of all instances. The send or supply is the first.
+    /// The commands that a step executes. The send or supply is the first.
     #[inline]
-    pub(crate) fn commands(&self, action: Action) -> &[usize] {
+    pub(crate) fn commands(&self, action: Action) -> &[CommandId] {
         &self.commands[self.executed[action as usize].clone()]
     }
 
@@ -110,7 +113,7 @@ pub(crate) fn successors<'s>(
     steps.executed.clear();
     let state = Unpacked { machine, values };
     let mut successors = Successors { state, classes, from, steps, keys, budget, work: 0 };
-    for instance in 0..machine.units.len() {
+    for instance in machine.units.indices() {
         if !classes.repeats(machine, state.values, instance) {
             successors.produce(instance, message)?;
         }
@@ -118,12 +121,16 @@ pub(crate) fn successors<'s>(
     Ok(steps)
 }
 
-/// Whether a send, by its number among the commands of all instances, is enabled in a state. A send whose conditions
-/// or data cause a runtime error is not enabled.
-pub(crate) fn is_enabled(machine: &Machine, words: &[u64], command: usize, scratch: &mut Scratch) -> bool {
+/// Whether a send is enabled in a state. A send whose conditions or data cause a runtime error is not enabled.
+pub(crate) fn is_enabled(
+    machine: &Machine,
+    words: &[u64],
+    command: CommandId,
+    scratch: &mut Scratch,
+) -> bool {
     scratch.enter(machine, words);
-    let (state, sender) = (Unpacked { machine, values: &scratch.values }, machine.unit_of(command));
-    let position = command - machine.units[sender].first_command;
+    let state = Unpacked { machine, values: &scratch.values };
+    let (sender, position) = machine.locate(command);
     let send = state.commands(sender).sends.iter().find(|send| send.edge.position == position);
     send.is_some_and(|send| state.offer(sender, send, &mut scratch.message) == Ok(true))
 }
@@ -135,8 +142,8 @@ struct Environment<'v> {
     other: &'v [i64],
     sent: &'v [i64],
     channel: i64,
-    myself: usize,
-    yourself: usize,
+    myself: InstanceId,
+    yourself: InstanceId,
 }
 
 impl Environment<'_> {
@@ -147,8 +154,8 @@ impl Environment<'_> {
             Place::Other(at) => self.other.get(at).copied(),
             Place::Sent(at) => self.sent.get(at).copied(),
             Place::Channel => Some(self.channel),
-            Place::Myself => Some(number(self.myself)),
-            Place::Yourself => Some(number(self.yourself)),
+            Place::Myself => Some(number(self.myself.index())),
+            Place::Yourself => Some(number(self.yourself.index())),
         });
         value.ok_or(Halt::Fault(None, RUNTIME_ERROR))
     }
@@ -186,21 +193,21 @@ struct Unpacked<'v> {
 impl<'v> Unpacked<'v> {
     /// The commands at the location of an instance.
     #[inline]
-    fn commands(self, instance: usize) -> &'v Commands {
+    fn commands(self, instance: InstanceId) -> &'v Commands {
         let unit = &self.machine.units[instance];
-        &self.machine.kinds[unit.kind].at[self.values[unit.base] as usize]
+        &self.machine.kinds[unit.kind].at[self.values[unit.base.index()] as usize]
     }
 
     /// The environment of an instance that receives `sent`.
     #[inline]
-    fn environment(self, myself: usize, sent: &'v [i64]) -> Environment<'v> {
-        let own = &self.values[self.machine.units[myself].local_fields()];
+    fn environment(self, myself: InstanceId, sent: &'v [i64]) -> Environment<'v> {
+        let own = self.machine.units[myself].locals_in(self.values);
         Environment { own, other: &[], sent, channel: BROADCAST, myself, yourself: myself }
     }
 
     /// Whether a send at its instance's location is enabled. If so, `message` holds its data and its receivers.
     #[inline]
-    fn offer(self, sender: usize, send: &Send, message: &mut Message) -> Result<bool, Halt> {
+    fn offer(self, sender: InstanceId, send: &Send, message: &mut Message) -> Result<bool, Halt> {
         let own = self.environment(sender, &[]);
         if !own.admits(&send.edge)? || !own.fits(&send.edge.data_limits) {
             return Ok(false);
@@ -211,7 +218,7 @@ impl<'v> Unpacked<'v> {
         receivers.clear();
         ready.clear();
         let (is_broadcast, mut is_blocked) = (channel == BROADCAST, false);
-        for (instance, other) in self.machine.units.iter().enumerate() {
+        for (instance, other) in self.machine.units.enumerate() {
             if instance == sender {
                 continue;
             }
@@ -269,7 +276,7 @@ impl Successors<'_> {
     }
 
     /// Adds the steps in which an instance sends or supplies.
-    fn produce(&mut self, producer: usize, message: &mut Message) -> Result<(), Halt> {
+    fn produce(&mut self, producer: InstanceId, message: &mut Message) -> Result<(), Halt> {
         let state = self.state;
         let Commands { sends, supplies, .. } = state.commands(producer);
         self.spend(sends.len() + supplies.len())?;
@@ -279,7 +286,7 @@ impl Successors<'_> {
             }
         }
         for supply in supplies {
-            for getter in (0..state.machine.units.len()).filter(|getter| *getter != producer) {
+            for getter in state.machine.units.indices().filter(|getter| *getter != producer) {
                 for get in &state.commands(getter).gets {
                     self.exchange(producer, supply, getter, get, message)?;
                 }
@@ -289,7 +296,7 @@ impl Successors<'_> {
     }
 
     /// Adds a step for each choice of the receivers' commands. The last receiver varies fastest.
-    fn deliver(&mut self, sender: usize, edge: &Edge, message: &mut Message) -> Result<(), Halt> {
+    fn deliver(&mut self, sender: InstanceId, edge: &Edge, message: &mut Message) -> Result<(), Halt> {
         let (state, Message { sent, receivers, ready, .. }) = (self.state, message);
         let count = receivers.iter().map(|receiver| receiver.ready.len()).fold(1, usize::saturating_mul);
         if count > MAX_STEPS {
@@ -314,16 +321,16 @@ impl Successors<'_> {
     /// Adds the step in which a supplier and a getter exchange their data, if it is enabled.
     fn exchange(
         &mut self,
-        supplier: usize,
+        supplier: InstanceId,
         supply: &Supply,
-        getter: usize,
+        getter: InstanceId,
         get: &Get,
         Message { sent, reply, .. }: &mut Message,
     ) -> Result<(), Halt> {
         let state = self.state;
         let (own, theirs) = (state.environment(supplier, &[]), state.environment(getter, &[]));
         let meets = match &get.whom {
-            Whom::Named(whom) => theirs.value(whom)? == number(supplier),
+            Whom::Named(whom) => theirs.value(whom)? == number(supplier.index()),
             Whom::Such(kinds) if !supply.is_myself => {
                 let both = Environment { other: own.own, yourself: supplier, ..theirs };
                 both.value(&kinds[state.machine.units[supplier].kind])? != 0
@@ -357,10 +364,10 @@ impl Successors<'_> {
         for (edge, environment) in parts {
             let unit = &machine.units[environment.myself];
             for assign in &edge.update {
-                set(unit.base + 1 + assign.to, environment.value(&assign.value)?)?;
+                set(unit.local(assign.to), environment.value(&assign.value)?)?;
             }
             set(unit.base, edge.target)?;
-            commands.push(unit.first_command + edge.position);
+            commands.push(unit.command(edge.position));
         }
         executed.push(first_command..commands.len());
         self.classes.sort(machine, target, self.keys);

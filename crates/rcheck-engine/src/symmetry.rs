@@ -6,42 +6,40 @@
 //!
 //! In: a system and its packed form. Out: [`Classes`]. What a property tells apart is in [`reduce`](super::reduce).
 
-use std::ops::Range;
-
-use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, System};
+use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, InstanceId, System};
 use paramcheck_rcheck::semantics::initial::InitialStates;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
-use super::machine::{Machine, Unit};
+use super::machine::Machine;
 
 /// Sets of instances that can change places: each ascending, of two at least.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Classes {
-    pub(super) members: Vec<Vec<usize>>,
+    pub(super) members: Vec<Vec<InstanceId>>,
     /// Per instance the one before it in its class.
-    before: Vec<Option<usize>>,
+    before: IndexVec<InstanceId, Option<InstanceId>>,
 }
 
 impl Classes {
     /// Instances of one agent with the same initial values, whose identity the model does not use.
     pub(super) fn new(system: &System, machine: &Machine, initial: &InitialStates) -> Classes {
-        let mut classes: Vec<(_, Vec<usize>)> = Vec::new();
+        let mut classes: Vec<(_, Vec<InstanceId>)> = Vec::new();
         for ((id, instance), unit) in system.instances.enumerate().zip(&machine.units) {
-            if has_identity(system, system.agent_of(id)) || machine.layout.width(fields(unit)) > u128::BITS {
+            if has_identity(system, system.agent_of(id)) || machine.layout.width(unit.fields()) > u128::BITS {
                 continue;
             }
             let key = (instance.agent, &instance.bounds, initial.of(id));
             match classes.iter_mut().find(|(other, _)| *other == key) {
-                Some((_, members)) => members.push(id.index()),
-                None => classes.push((key, vec![id.index()])),
+                Some((_, members)) => members.push(id),
+                None => classes.push((key, vec![id])),
             }
         }
         Classes::of(classes.into_iter().map(|(_, members)| members), machine.units.len())
     }
 
-    fn of(members: impl Iterator<Item = Vec<usize>>, instances: usize) -> Classes {
-        let members: Vec<Vec<usize>> = members.filter(|class| class.len() > 1).collect();
-        let mut before = vec![None; instances];
+    fn of(members: impl Iterator<Item = Vec<InstanceId>>, instances: usize) -> Classes {
+        let members: Vec<Vec<InstanceId>> = members.filter(|class| class.len() > 1).collect();
+        let mut before: IndexVec<InstanceId, _> = (0..instances).map(|_| None).collect();
         for pair in members.iter().flat_map(|class| class.windows(2)) {
             before[pair[1]] = Some(pair[0]);
         }
@@ -49,15 +47,19 @@ impl Classes {
     }
 
     /// What is left if these instances keep their places.
-    pub(super) fn without(&self, named: &[usize]) -> Classes {
-        let left = |class: &Vec<usize>| class.iter().copied().filter(|one| !named.contains(one)).collect();
+    pub(super) fn without(&self, named: &[InstanceId]) -> Classes {
+        let left =
+            |class: &Vec<InstanceId>| class.iter().copied().filter(|one| !named.contains(one)).collect();
         Classes::of(self.members.iter().map(left), self.before.len())
     }
 
     /// Whether an instance has the values of the one before it: its steps then lead to the same sorted states.
     #[inline]
-    pub(super) fn repeats(&self, machine: &Machine, values: &[i64], instance: usize) -> bool {
-        let of = |instance: usize| &values[fields(&machine.units[instance])];
+    pub(super) fn repeats(&self, machine: &Machine, values: &[i64], instance: InstanceId) -> bool {
+        let of = |instance: InstanceId| {
+            let fields = machine.units[instance].fields();
+            &values[fields.start.index()..fields.end.index()]
+        };
         self.before.get(instance).copied().flatten().is_some_and(|before| of(before) == of(instance))
     }
 
@@ -67,20 +69,15 @@ impl Classes {
         let Machine { layout, units, .. } = machine;
         for class in &self.members {
             keys.clear();
-            keys.extend(class.iter().map(|one| layout.codes(state, fields(&units[*one]))));
+            keys.extend(class.iter().map(|one| layout.codes(state, units[*one].fields())));
             if !keys.is_sorted() {
                 keys.sort();
                 for (one, key) in class.iter().zip(keys.iter()) {
-                    layout.set_codes(state, fields(&units[*one]), *key);
+                    layout.set_codes(state, units[*one].fields(), *key);
                 }
             }
         }
     }
-}
-
-/// The location and the locals of an instance.
-fn fields(unit: &Unit) -> Range<usize> {
-    unit.base..unit.base + 1 + unit.locals
 }
 
 /// Whether a step may depend on which instance of an agent takes part.

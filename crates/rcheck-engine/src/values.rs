@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use paramcheck_rcheck::model::{Atom, Expr, InstanceId, System, Term, Type};
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::IndexVec;
 
 /// Sets larger than this are intervals.
 const MAX_VALUES: usize = 64;
@@ -17,7 +17,7 @@ type Set = Option<BTreeSet<i64>>;
 
 /// The values of locals, per instance, and of what messages have.
 pub(super) struct Values {
-    locals: Vec<Vec<Set>>,
+    locals: IndexVec<InstanceId, Vec<Set>>,
     messages: Vec<Set>,
 }
 
@@ -39,7 +39,7 @@ impl Values {
 
     /// The values of a local, ascending; nothing if they are all that its type allows.
     pub(super) fn of(&self, id: InstanceId, local: usize) -> Option<&BTreeSet<i64>> {
-        self.locals[id.index()][local].as_ref()
+        self.locals[id][local].as_ref()
     }
 
     /// Adds what one more step brings; whether that was anything.
@@ -60,7 +60,7 @@ impl Values {
                     {
                         more.retain(|value| (low..=high).contains(value));
                     }
-                    has_grown |= add(&mut self.locals[id.index()][*local], more);
+                    has_grown |= add(&mut self.locals[id][*local], more);
                 }
             }
         }
@@ -70,7 +70,7 @@ impl Values {
     fn values(&self, id: InstanceId, term: &Expr) -> Set {
         match term {
             Term::Constant(value) => Some(BTreeSet::from([*value])),
-            Term::Atom(Atom::Local(local)) => self.locals[id.index()][*local].clone(),
+            Term::Atom(Atom::Local(local)) => self.locals[id][*local].clone(),
             Term::Atom(Atom::Message(variable)) => self.messages[*variable].clone(),
             Term::Atom(Atom::Myself) => Some(BTreeSet::from([i64::from(id.number())])),
             Term::Not(_)

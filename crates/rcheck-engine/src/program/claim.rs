@@ -9,7 +9,7 @@ use itertools::Itertools;
 use paramcheck_explore::automaton::cube::Cube;
 use paramcheck_explore::automaton::normal::Arena;
 use paramcheck_explore::automaton::{Automaton, Refused};
-use paramcheck_rcheck::model::Spec;
+use paramcheck_rcheck::model::{InstanceId, Spec};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::system::Fairness;
@@ -20,7 +20,8 @@ use super::fields::{Value, all, any};
 use super::{Builder, Built, Draft, Meaning, NotProgrammed, Phase};
 use crate::atoms::Meaning as AtomMeaning;
 use crate::code::Code;
-use crate::observed::{Observer, Seen};
+use crate::machine::CommandId;
+use crate::observed::{AddressedId, Observer, PropertyRange, Seen};
 use crate::smv::MAX_CASES;
 use crate::{Engine, Property, machine};
 use paramcheck_emulation::expression::terms::{
@@ -126,8 +127,8 @@ impl Builder<'_, '_> {
         let Some(producer) = commands.next().map(|one| property.of_producer(self.engine, one)) else {
             return Ok(FALSE);
         };
-        let getter = commands.next().map_or(0, |command| self.engine.machine.unit_of(command));
-        let code = producer.atoms.iter().find(|(own, _)| *own as usize == atom);
+        let getter = commands.next().map(|command| self.engine.machine.unit_of(command));
+        let code = producer.atoms.iter().find(|(own, _)| own.0 as usize == atom);
         code.map_or(Ok(FALSE), |(_, code)| self.observed(&producer.observer, code, getter, &[]))
     }
 
@@ -136,12 +137,12 @@ impl Builder<'_, '_> {
         &self,
         observer: &Observer,
         code: &Code<Seen>,
-        getter: usize,
+        getter: Option<InstanceId>,
         properties: &[(usize, i64)],
     ) -> Built<Expression> {
         sure(self.value(code, &|seen| match seen {
             Seen::Field(field) => Ok(self.fields[field].clone()),
-            Seen::Getter => Ok(number(machine::number(getter))),
+            Seen::Getter => Ok(number(machine::number(getter.map_or(0, InstanceId::index)))),
             Seen::Property(id) => {
                 let found = properties.iter().find(|(own, _)| *own == id);
                 found.map(|(_, value)| number(*value)).ok_or(NotProgrammed::NoValue)
@@ -151,18 +152,20 @@ impl Builder<'_, '_> {
     }
 
     /// A quantifier over the property variables, written out.
-    fn addressed(&self, observer: &Observer, at: usize) -> Built<Expression> {
+    fn addressed(&self, observer: &Observer, at: AddressedId) -> Built<Expression> {
         let addressed = &observer.addressed[at];
         let ranges = addressed.ranges.as_ref().ok_or(NotProgrammed::TooLarge)?;
-        let values = ranges.iter().map(|&(id, low, high)| (low..=high).map(move |value| (id, value)));
+        let values = ranges
+            .iter()
+            .map(|&PropertyRange { property, low, high }| (low..=high).map(move |value| (property, value)));
         let mut cases = Vec::new();
         for case in values.multi_cartesian_product() {
             self.budget.check().map_err(NotProgrammed::Stopped)?;
             if cases.len() as u64 >= MAX_CASES {
                 return Err(NotProgrammed::TooLarge);
             }
-            let to = self.observed(observer, &addressed.to, 0, &case)?;
-            let body = self.observed(observer, &addressed.body, 0, &case)?;
+            let to = self.observed(observer, &addressed.to, None, &case)?;
+            let body = self.observed(observer, &addressed.body, None, &case)?;
             cases.push(if addressed.is_universal { or(not(to), body) } else { and(to, body) });
         }
         Ok(if addressed.is_universal { all(cases) } else { any(cases) })
@@ -220,7 +223,7 @@ impl Builder<'_, '_> {
         let engine = self.engine;
         let mut fair = Vec::new();
         for (id, instance) in engine.system.instances.enumerate() {
-            let acts = |step: &Draft| executes(step, |command| engine.machine.unit_of(command) == id.index());
+            let acts = |step: &Draft| executes(step, |command| engine.machine.unit_of(command) == id);
             let is_able =
                 self.any("able", steps.iter().map(|step| and(step.guard.clone(), acts(step))).collect())?;
             let mut once = |what: &str, happens: &dyn Fn(&Draft) -> Expression| {
@@ -262,7 +265,7 @@ fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) 
 }
 
 /// When a step executes one of some commands.
-fn executes(step: &Draft, is_meant: impl Fn(usize) -> bool) -> Expression {
+fn executes(step: &Draft, is_meant: impl Fn(CommandId) -> bool) -> Expression {
     any(step.commands().iter().filter(|(command, _)| is_meant(*command)).map(|(_, when)| when.clone()))
 }
 

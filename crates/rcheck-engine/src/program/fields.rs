@@ -54,15 +54,15 @@ impl Builder<'_, '_> {
         let system = self.engine.system;
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
         let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
-        let layout = &self.engine.machine.layout;
-        self.field(&format!("{} at", instance.name), layout.bounds(self.fields.len()), vec![0]);
-        let base = self.fields.len();
+        let (layout, unit) = (&self.engine.machine.layout, self.engine.machine.units[id]);
+        self.field(&format!("{} at", instance.name), layout.bounds(unit.base), vec![0]);
+
         let mut combinations: usize = 1;
         for (local, variable) in agent.locals.iter().enumerate() {
             let name = format!("{}.{}", instance.name, variable.name);
             let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
             let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
-            let bounds = ends.unwrap_or(layout.bounds(base + local));
+            let bounds = ends.unwrap_or(layout.bounds(unit.local(local)));
             if bounds == crate::code::ANY {
                 return Err(NotProgrammed::Unbounded(name));
             }
@@ -70,7 +70,7 @@ impl Builder<'_, '_> {
             combinations = combinations.saturating_mul(own.len());
             self.field(&name, bounds, own);
             if let (Some(Expression::Atom(Reference::Variable(variable))), Some(few)) =
-                (self.fields.last(), few)
+                (self.fields.get(unit.local(local)), few)
             {
                 self.values.insert(*variable, few);
             }
@@ -79,7 +79,7 @@ impl Builder<'_, '_> {
             return Ok(TRUE);
         }
         let place = |atom: &Atom| match atom {
-            Atom::Local(local) => Code::Atom(base + local),
+            Atom::Local(local) => Code::Atom(unit.local(*local)),
             Atom::Myself => Code::Constant(machine::number(id.index())),
             Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
         };

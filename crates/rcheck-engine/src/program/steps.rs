@@ -4,7 +4,7 @@
 //! receive that is ready, unless a triple before the step has made it prefer another one. So there is no triple for
 //! each combination of the receivers' choices.
 
-use paramcheck_rcheck::model::BROADCAST;
+use paramcheck_rcheck::model::{BROADCAST, InstanceId};
 use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
@@ -19,14 +19,14 @@ use paramcheck_emulation::expression::{Expression, Reference};
 /// What places stand for.
 #[derive(Clone, Copy)]
 struct View<'v> {
-    myself: usize,
-    yourself: usize,
+    myself: InstanceId,
+    yourself: InstanceId,
     sent: &'v [Expression],
     channel: &'v Expression,
 }
 
 impl View<'_> {
-    fn of(myself: usize) -> Self {
+    fn of(myself: InstanceId) -> Self {
         View { myself, yourself: myself, sent: &[], channel: &Expression::Constant(BROADCAST) }
     }
 }
@@ -51,13 +51,13 @@ impl<'e> Builder<'e, '_> {
     /// All steps. The triples that choose among receives are added.
     pub(super) fn steps(&mut self) -> Built<Vec<Draft>> {
         let mut drafts = Vec::new();
-        for myself in 0..self.engine.machine.units.len() {
+        for myself in self.engine.machine.units.indices() {
             for (is_there, commands) in self.locations(myself) {
                 for send in &commands.sends {
                     drafts.push(self.send(myself, &is_there, send)?);
                 }
                 for supply in &commands.supplies {
-                    self.supply((myself, supply), &is_there, &mut drafts)?;
+                    self.supply(myself, supply, &is_there, &mut drafts)?;
                 }
                 if drafts.len() > MAX_TRIPLES {
                     return Err(NotProgrammed::TooLarge);
@@ -65,7 +65,7 @@ impl<'e> Builder<'e, '_> {
             }
         }
         drafts.retain(|draft| draft.guard != FALSE);
-        for choice in self.choices.clone().into_iter().flatten() {
+        for choice in self.choices.clone().iter().flatten().copied() {
             for draft in &mut drafts {
                 draft.assignments.push((choice, number(0)));
             }
@@ -84,7 +84,7 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// Per location of an instance: that it is there, and its commands.
-    fn locations(&self, instance: usize) -> Vec<(Expression, &'e Commands)> {
+    fn locations(&self, instance: InstanceId) -> Vec<(Expression, &'e Commands)> {
         let machine = &self.engine.machine;
         let unit = &machine.units[instance];
         (0..)
@@ -95,15 +95,15 @@ impl<'e> Builder<'e, '_> {
 
     /// The value of a code as an instance sees it.
     fn seen(&self, code: &Code<Place>, view: View<'_>) -> Built<Value> {
-        let local = |of: usize, at: usize| self.fields[self.engine.machine.units[of].base + 1 + at].clone();
+        let local = |of: InstanceId, at: usize| self.fields[self.engine.machine.units[of].local(at)].clone();
         self.value(code, &|place| {
             Ok(match place {
                 Place::Own(at) => local(view.myself, at),
                 Place::Other(at) => local(view.yourself, at),
                 Place::Sent(at) => view.sent[at].clone(),
                 Place::Channel => view.channel.clone(),
-                Place::Myself => number(machine::number(view.myself)),
-                Place::Yourself => number(machine::number(view.yourself)),
+                Place::Myself => number(machine::number(view.myself.index())),
+                Place::Yourself => number(machine::number(view.yourself.index())),
             })
         })
     }
@@ -137,7 +137,7 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// Per message variable what a command sends.
-    fn data(&mut self, myself: usize, edge: &Edge, when: &Expression) -> Built<Vec<Expression>> {
+    fn data(&mut self, myself: InstanceId, edge: &Edge, when: &Expression) -> Built<Vec<Expression>> {
         let mut sent = vec![number(0); self.engine.machine.messages];
         for assign in &edge.data {
             sent[assign.to] = self.evaluate(&assign.value, View::of(myself), when)?;
@@ -145,7 +145,7 @@ impl<'e> Builder<'e, '_> {
         Ok(sent)
     }
 
-    fn send(&mut self, myself: usize, is_there: &Expression, send: &Send) -> Built<Draft> {
+    fn send(&mut self, myself: InstanceId, is_there: &Expression, send: &Send) -> Built<Draft> {
         let machine = &self.engine.machine;
         let own = View::of(myself);
         let sends = and(self.admits(is_there, &send.edge, own)?, self.fits(&send.edge.data_limits, own)?);
@@ -154,7 +154,7 @@ impl<'e> Builder<'e, '_> {
         let is_broadcast = self.same(channel.clone(), number(BROADCAST));
         let multicasts = and(sends.clone(), not(is_broadcast.clone()));
         let (mut guard, mut parts) = (vec![sends.clone()], vec![Part::sure(own, &send.edge)]);
-        for (yourself, other) in machine.units.iter().enumerate().filter(|(other, _)| *other != myself) {
+        for (yourself, other) in machine.units.enumerate().filter(|(other, _)| *other != myself) {
             let theirs = View { sent, channel, ..View::of(yourself) };
             let listens = self.evaluate(&machine.kinds[other.kind].receive_guard, theirs, &multicasts)?;
             let is_connected = or(is_broadcast.clone(), truth(listens));
@@ -205,8 +205,8 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// Sees to it that exactly one of the receives at a location is taken, if some are ready.
-    fn choose_among(&mut self, instance: usize, parts: &mut [Part<'_>]) -> Built<()> {
-        let name = &self.engine.system.instances[Idx::new(instance)].name;
+    fn choose_among(&mut self, instance: InstanceId, parts: &mut [Part<'_>]) -> Built<()> {
+        let name = &self.engine.system.instances[instance].name;
         let choice = self.choices[instance].unwrap_or_else(|| self.flag(format!("{name} prefers")));
         self.choices[instance] = Some(choice);
         let greatest = &mut self.definitions.structure.variables[choice].greatest;
@@ -223,15 +223,16 @@ impl<'e> Builder<'e, '_> {
 
     fn supply(
         &mut self,
-        supply: (usize, &Supply),
+        supplier: InstanceId,
+        supply: &Supply,
         is_there: &Expression,
         drafts: &mut Vec<Draft>,
     ) -> Built<()> {
-        for getter in (0..self.engine.machine.units.len()).filter(|other| *other != supply.0) {
+        for getter in self.engine.machine.units.indices().filter(|other| *other != supplier) {
             for (is_also_there, commands) in self.locations(getter) {
                 let are_there = and(is_there.clone(), is_also_there);
                 for get in &commands.gets {
-                    drafts.extend(self.exchange(supply, (getter, get), &are_there)?);
+                    drafts.extend(self.exchange(supplier, supply, getter, get, &are_there)?);
                 }
             }
         }
@@ -240,14 +241,16 @@ impl<'e> Builder<'e, '_> {
 
     fn exchange(
         &mut self,
-        (supplier, supply): (usize, &Supply),
-        (getter, get): (usize, &Get),
+        supplier: InstanceId,
+        supply: &Supply,
+        getter: InstanceId,
+        get: &Get,
         are_there: &Expression,
     ) -> Built<Option<Draft>> {
         let theirs = View { yourself: supplier, ..View::of(getter) };
         let meet = match &get.whom {
             Whom::Named(whom) => {
-                let is_named = Code::same(whom.clone(), Code::Constant(machine::number(supplier)));
+                let is_named = Code::same(whom.clone(), Code::Constant(machine::number(supplier.index())));
                 self.then(are_there, &is_named, theirs)?
             }
             Whom::Such(_) if supply.is_myself => return Ok(None),
@@ -278,14 +281,14 @@ impl<'e> Builder<'e, '_> {
             let when = and(guard.clone(), is_ready);
             let mut values = vec![(unit.base, number(edge.target))];
             for assign in &edge.update {
-                values.push((unit.base + 1 + assign.to, self.evaluate(&assign.value, view, &when)?));
+                values.push((unit.local(assign.to), self.evaluate(&assign.value, view, &when)?));
             }
             for (field, value) in values {
                 let Expression::Atom(Reference::Variable(id)) = self.fields[field] else { continue };
                 let otherwise = assigned.remove(&id).unwrap_or(variable(id));
                 assigned.insert(id, choose(is_taken.clone(), value, otherwise));
             }
-            commands.push((unit.first_command + edge.position, is_taken));
+            commands.push((unit.command(edge.position), is_taken));
         }
         Ok(Draft {
             label,
@@ -296,12 +299,12 @@ impl<'e> Builder<'e, '_> {
     }
 
     /// An instance and the label of its command, or the position of one that has none.
-    fn title(&self, instance: usize, edge: &Edge) -> String {
-        let (system, id) = (self.engine.system, Idx::new(instance));
-        let label = system.agent_of(id).commands[edge.position].label.clone();
+    fn title(&self, instance: InstanceId, edge: &Edge) -> String {
+        let system = self.engine.system;
+        let label = system.agent_of(instance).commands[edge.position].label.clone();
         format!(
             "{} {}",
-            system.instances[id].name,
+            system.instances[instance].name,
             label.unwrap_or_else(|| format!("command {}", edge.position))
         )
     }

@@ -4,7 +4,7 @@
 //! an exchange of instances have the same answer, so one of them is enough.
 
 use paramcheck_rcheck::model::Proposition::{self, Observed, State};
-use paramcheck_rcheck::model::{Comparison, Formula, MessageAtom, Observation, StateAtom, Term};
+use paramcheck_rcheck::model::{Comparison, Formula, InstanceId, MessageAtom, Observation, StateAtom, Term};
 use paramcheck_temporal::formula::{Modality, Unary};
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashSet;
@@ -16,7 +16,7 @@ use crate::symmetry::Classes;
 pub(super) struct Part {
     pub(super) formula: Formula,
     /// The members of classes that it tells from the others.
-    pub(super) named: Vec<usize>,
+    pub(super) named: Vec<InstanceId>,
 }
 
 /// Parts that all hold if and only if the formula does; first those that name the fewest instances.
@@ -61,14 +61,14 @@ struct Renamer<'a> {
     observations: &'a [Observation],
     /// The observations of the formula, renamed.
     met: Vec<Observation>,
-    named: Vec<usize>,
+    named: Vec<InstanceId>,
     /// Whether it compares who takes part in a step with something that is no constant.
     names_all: bool,
 }
 
 impl Renamer<'_> {
-    fn instance(&mut self, instance: usize) -> usize {
-        let has = |class: &[usize], one: usize| class.binary_search(&one).is_ok();
+    fn instance(&mut self, instance: InstanceId) -> InstanceId {
+        let has = |class: &[InstanceId], one: InstanceId| class.binary_search(&one).is_ok();
         let Some(class) = self.classes.members.iter().find(|class| has(class, instance)) else {
             return instance;
         };
@@ -95,7 +95,7 @@ impl Renamer<'_> {
     fn condition(&mut self, term: &mut Term<StateAtom>) {
         if let Term::Atom(StateAtom::Local(id, _) | StateAtom::Location(id) | StateAtom::Label(id, ..)) = term
         {
-            *id = Idx::new(self.instance(id.index()));
+            *id = self.instance(*id);
         }
         for operand in term.operands_mut() {
             self.condition(operand);
@@ -124,9 +124,9 @@ impl Renamer<'_> {
             && let (Term::Atom(atom), Term::Constant(who)) | (Term::Constant(who), Term::Atom(atom)) =
                 (left.as_mut(), right.as_mut())
             && is_role(*atom)
-            && let Ok(instance) = usize::try_from(*who)
+            && let Ok(instance) = u32::try_from(*who)
         {
-            *who = number(self.instance(instance));
+            *who = number(self.instance(InstanceId::new(instance as usize)).index());
             return;
         }
         self.names_all |= matches!(term, Term::Atom(atom) if is_role(*atom));

@@ -27,7 +27,7 @@ impl Writer<'_> {
                 }
                 let takes = self.names.of_pair(id, position, other, "takes");
                 let view = View { data: Some((id, command)), ..View::of(other) };
-                for (_, receiving, ready) in self.receives(other, (id, command), &on) {
+                for (_, receiving, ready) in self.receives(other, id, command, &on) {
                     let when = all(&[can.clone(), takes.clone(), ready]);
                     faults.extend(self.updates(&when, other, receiving, view));
                 }
@@ -40,7 +40,7 @@ impl Writer<'_> {
             faults.extend(self.updates(&name, supplier, command, give));
             faults.extend(self.updates(&name, getter, getting, get));
             if !self.system.as_rcheck {
-                let selects = self.selects((getter, getting), supplier);
+                let selects = self.selects(getter, getting, supplier);
                 let meet = all(&[self.at(supplier, command), self.at(getter, getting), selects]);
                 faults.extend(self.data(&meet, supplier, command));
                 faults.extend(self.data(&meet, getter, getting));

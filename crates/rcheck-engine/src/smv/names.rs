@@ -1,12 +1,12 @@
 //! What things are called. Names of a model have no `$`, so names made with it are never the same, nor reserved.
 
 use paramcheck_rcheck::model::{InstanceId, System};
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::IndexVec;
 
 /// The names.
 pub(super) struct Names {
     /// Per instance its name, and those of its locals.
-    instances: Vec<(String, Vec<String>)>,
+    instances: IndexVec<InstanceId, (String, Vec<String>)>,
 }
 
 impl Names {
@@ -26,11 +26,11 @@ impl Names {
     }
 
     fn instance(&self, id: InstanceId) -> &str {
-        &self.instances[id.index()].0
+        &self.instances[id].0
     }
 
     pub(super) fn local(&self, id: InstanceId, local: usize) -> String {
-        let (instance, locals) = &self.instances[id.index()];
+        let (instance, locals) = &self.instances[id];
         format!("{instance}${}", locals[local])
     }
 

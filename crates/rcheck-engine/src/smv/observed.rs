@@ -45,7 +45,8 @@ impl<'a> Observed<'a> {
     /// The bits after a command has sent on a channel.
     pub(super) fn of_send(
         &self,
-        (producer, command): (InstanceId, &Command),
+        producer: InstanceId,
+        command: &Command,
         to: &Expr,
         on: &str,
     ) -> Vec<String> {
@@ -56,7 +57,8 @@ impl<'a> Observed<'a> {
     /// The bits after a command has supplied.
     pub(super) fn of_exchange(
         &self,
-        (producer, command): (InstanceId, &Command),
+        producer: InstanceId,
+        command: &Command,
         getter: InstanceId,
     ) -> Vec<String> {
         let message = Message { producer, command, on: None, getter: Some(getter), properties: None };

@@ -6,7 +6,7 @@ use paramcheck_rcheck::model::{Action, Command, Comparison, InstanceId};
 use super::names::Names;
 use super::observed::Observed;
 use super::terms::{FALSE, TRUE, all, any, compared, not};
-use super::{Executed, View, Writer, lacks};
+use super::{View, Writer, lacks};
 
 impl Writer<'_> {
     /// What holds of a state.
@@ -34,7 +34,7 @@ impl Writer<'_> {
                 };
                 define(&is_addressed, &self.condition(view, to));
                 let ready: Vec<String> =
-                    self.receives(other, (id, command), &on).into_iter().map(|(_, _, ready)| ready).collect();
+                    self.receives(other, id, command, &on).into_iter().map(|(_, _, ready)| ready).collect();
                 define(&takes, &all(&[is_connected.clone(), is_addressed, any(&ready)]));
                 free.push(any(&[compared(Comparison::Equal, &on, "0"), not(&is_connected), takes]));
             }
@@ -48,7 +48,7 @@ impl Writer<'_> {
             let parts = [
                 self.at(supplier, command),
                 self.at(getter, getting),
-                self.selects((getter, getting), supplier),
+                self.selects(getter, getting, supplier),
                 self.admits(give, command),
                 self.admits(get, getting),
             ];
@@ -59,7 +59,7 @@ impl Writer<'_> {
     }
 
     /// The condition that a `GET` asks for this supplier.
-    pub(super) fn selects(&self, (getter, getting): (InstanceId, &Command), supplier: InstanceId) -> String {
+    pub(super) fn selects(&self, getter: InstanceId, getting: &Command, supplier: InstanceId) -> String {
         match &getting.action {
             Action::GetFrom(whom) => {
                 let whom = self.number(View::of(getter), whom);
@@ -97,7 +97,8 @@ impl Writer<'_> {
     pub(super) fn receives(
         &self,
         id: InstanceId,
-        (sender, sent): (InstanceId, &Command),
+        sender: InstanceId,
+        sent: &Command,
         on: &str,
     ) -> Vec<(usize, &Command, String)> {
         let ready = |(position, command): (usize, &'_ Command)| {
@@ -119,7 +120,7 @@ impl Writer<'_> {
     }
 
     /// What a command makes of an instance, and its label.
-    fn executes(&self, (id, position): Executed, command: &Command, view: View<'_>) -> String {
+    fn executes(&self, id: InstanceId, position: usize, command: &Command, view: View<'_>) -> String {
         let agent = self.system.agent_of(id);
         let mut parts = vec![format!("(next({}) = {})", self.names.location(id), command.target)];
         for local in (0..agent.locals.len()).filter(|local| self.changes(id, *local)) {
@@ -159,13 +160,13 @@ impl Writer<'_> {
         for ((id, position), command, channel, to) in self.sends() {
             let on = self.number(View::of(id), channel);
             let mut parts = vec![self.names.of_command(id, position, "can")];
-            parts.push(self.executes((id, position), command, View::of(id)));
+            parts.push(self.executes(id, position, command, View::of(id)));
             for other in self.instances().into_iter().filter(|other| *other != id) {
                 let takes = self.names.of_pair(id, position, other, "takes");
                 let view = View { data: Some((id, command)), ..View::of(other) };
-                let receives = self.receives(other, (id, command), &on);
+                let receives = self.receives(other, id, command, &on);
                 let ways = receives.into_iter().map(|(receive, receiving, ready)| {
-                    all(&[ready, self.executes((other, receive), receiving, view)])
+                    all(&[ready, self.executes(other, receive, receiving, view)])
                 });
                 let ways: Vec<String> = ways.filter(|way| way != FALSE).collect();
                 parts.push(match ways.as_slice() {
@@ -173,7 +174,7 @@ impl Writer<'_> {
                     ways => format!("({takes} ? {} : {})", any(ways), self.stays(other)),
                 });
             }
-            parts.extend(observed.of_send((id, command), to, &on));
+            parts.extend(observed.of_send(id, command, to, &on));
             steps.push(parts);
         }
         for ((supplier, position), command, (getter, other), getting) in self.exchanges() {
@@ -182,12 +183,12 @@ impl Writer<'_> {
             let get = View { data: Some((supplier, command)), ..View::of(getter) };
             let mut parts = vec![
                 name,
-                self.executes((supplier, position), command, give),
-                self.executes((getter, other), getting, get),
+                self.executes(supplier, position, command, give),
+                self.executes(getter, other, getting, get),
             ];
             let others = self.instances().into_iter().filter(|id| *id != supplier && *id != getter);
             parts.extend(others.map(|id| self.stays(id)));
-            parts.extend(observed.of_exchange((supplier, command), getter));
+            parts.extend(observed.of_exchange(supplier, command, getter));
             steps.push(parts);
         }
         let mut idle = vec![format!("!{}", Names::PROGRESS)];
