@@ -55,7 +55,7 @@ pub enum NotPrinted {
 }
 
 /// An exit condition: per counter the ids of which one is chosen.
-type Exit = BTreeMap<usize, BTreeSet<u32>>;
+type Exit = BTreeMap<CounterId, BTreeSet<OfferId>>;
 
 /// An exit condition, and what is wrong with it.
 #[derive(Clone, Debug)]
@@ -75,18 +75,30 @@ const EARLY: &str = "chooses too early";
 /// elsewhere.
 const LOST: &str = "what follows is lost";
 
-/// An occurrence of a term, by its position among all.
-type Id = usize;
+paramcheck_text::define_index! {
+    /// An occurrence of a term.
+    pub(crate) struct OccurrenceId;
+}
+
+/// The id that a counter offers once it has terminated.
+const TERMINATED: OfferId = OfferId(0);
+
+/// The owner of a counter.
+struct Owner {
+    agent: u32,
+    /// Whether the counter belongs to an operand within the agent.
+    is_operand: bool,
+}
 
 enum Occurrence {
     Nil,
     Constant(ConstantId),
-    Act(LabelId, u32),
-    Sequence(Id, Id),
-    Choice(Vec<Id>),
-    Parallel(SynchronisationId, u32, Vec<(Id, usize)>),
-    Restrict(Id, RestrictionId),
-    Relabel(Id, RelabellingId),
+    Act(LabelId, OfferId),
+    Sequence(OccurrenceId, OccurrenceId),
+    Choice(Vec<OccurrenceId>),
+    Parallel(SynchronisationId, OfferId, Vec<(OccurrenceId, CounterId)>),
+    Restrict(OccurrenceId, RestrictionId),
+    Relabel(OccurrenceId, RelabellingId),
 }
 
 /// The printed version as a table.
@@ -99,11 +111,11 @@ pub fn printed(system: &System, budget: &Budget) -> Result<String, NotPrinted> {
     let mut encoder = Encoder {
         system,
         operators: &operators,
-        occurrences: Vec::new(),
-        is_nothing: Vec::new(),
+        occurrences: IndexVec::new(),
+        is_nothing: IndexVec::new(),
         nothing: required::nothing(system),
         ids: Vec::new(),
-        counters: Vec::new(),
+        counters: IndexVec::new(),
         bodies: BTreeMap::new(),
         encoded: BTreeMap::new(),
         agent: 0,
@@ -124,39 +136,36 @@ pub fn printed(system: &System, budget: &Budget) -> Result<String, NotPrinted> {
 struct Encoder<'a> {
     system: &'a System,
     operators: &'a Operators<'a>,
-    occurrences: Vec<Occurrence>,
+    occurrences: IndexVec<OccurrenceId, Occurrence>,
     /// Whether each has terminated without a join.
-    is_nothing: Vec<bool>,
+    is_nothing: IndexVec<OccurrenceId, bool>,
     /// The same of each term.
     nothing: IndexVec<TermId, bool>,
     /// The ids from 1 on: the counter of each, and the term that begins there (`None` for a start).
-    ids: Vec<(usize, Option<TermId>)>,
-    /// Of each counter the agent, and whether it is an operand's.
-    counters: Vec<(u32, bool)>,
+    ids: Vec<(CounterId, Option<TermId>)>,
+    counters: IndexVec<CounterId, Owner>,
     /// The bodies of constants, by the counter that they stand under.
-    bodies: BTreeMap<(ConstantId, usize), Id>,
+    bodies: BTreeMap<(ConstantId, CounterId), OccurrenceId>,
     /// Those that have been translated, with what comes after them there.
-    encoded: BTreeMap<(ConstantId, usize), Exit>,
+    encoded: BTreeMap<(ConstantId, CounterId), Exit>,
     agent: u32,
     drops_joins: bool,
 }
 
 impl Encoder<'_> {
-    fn id(&mut self, counter: usize, term: Option<TermId>) -> Result<u32, NotPrinted> {
+    fn id(&mut self, counter: CounterId, term: Option<TermId>) -> Result<OfferId, NotPrinted> {
         self.ids.push((counter, term));
-        if self.ids.len() > MAX_ROWS { Err(NotPrinted::Many) } else { Ok(self.ids.len() as u32) }
+        if self.ids.len() > MAX_ROWS { Err(NotPrinted::Many) } else { Ok(OfferId(self.ids.len() as u32)) }
     }
 
-    fn push(&mut self, occurrence: Occurrence, is_nothing: bool) -> Id {
+    fn push(&mut self, occurrence: Occurrence, is_nothing: bool) -> OccurrenceId {
         self.is_nothing.push(is_nothing);
-        self.occurrences.push(occurrence);
-        self.occurrences.len() - 1
+        self.occurrences.push(occurrence)
     }
 
     /// Definition 3.3.
     fn agent(&mut self, term: TermId, work: &mut Work<'_>) -> Result<Vec<Draft<Printed>>, NotPrinted> {
-        let counter = self.counters.len();
-        self.counters.push((self.agent, false));
+        let counter = self.counters.push(Owner { agent: self.agent, is_operand: false });
         let whole = self.occurrence(term, counter, 0, work)?;
         let mut triples = Vec::new();
         self.triples(whole, counter, &ended(counter), 0, &mut triples, work)?;
@@ -166,30 +175,23 @@ impl Encoder<'_> {
         Ok(triples)
     }
 
-    fn draft(&self, entry: Vec<(usize, u32)>, action: Action, exit: &Printed) -> Draft<Printed> {
+    fn draft(&self, entry: Vec<(CounterId, OfferId)>, action: Action, exit: &Printed) -> Draft<Printed> {
         let mut exit = exit.clone();
         // Chor's choice is made in silence, so there it is no mistake.
         if self.system.language == Language::Ccs && exit.exit.values().any(|ids| ids.len() > 1) {
             exit.remarks.insert(EARLY);
         }
-        Draft {
-            entry: entry.into_iter().map(|(counter, id)| (CounterId::new(counter), OfferId(id))).collect(),
-            action,
-            exit: vec![exit],
-            agents: vec![self.agent],
-            via: None,
-            parts: Vec::new(),
-        }
+        Draft { entry, action, exit: vec![exit], agents: vec![self.agent], via: None, parts: Vec::new() }
     }
 
     /// Gives every occurrence its ids and counters. Recursion is bounded by `depth`.
     fn occurrence(
         &mut self,
         term: TermId,
-        counter: usize,
+        counter: CounterId,
         depth: usize,
         work: &mut Work<'_>,
-    ) -> Result<Id, NotPrinted> {
+    ) -> Result<OccurrenceId, NotPrinted> {
         work.step()?;
         if depth > MAX_DEPTH {
             return Err(NotPrinted::Deep);
@@ -226,8 +228,7 @@ impl Encoder<'_> {
                 let id = self.id(counter, Some(at))?;
                 let mut operands = Vec::with_capacity(parts.len());
                 for part in parts {
-                    let own = self.counters.len();
-                    self.counters.push((self.agent, true));
+                    let own = self.counters.push(Owner { agent: self.agent, is_operand: true });
                     operands.push((self.occurrence(*part, own, below, work)?, own));
                 }
                 Occurrence::Parallel(*synchronisation, id, operands)
@@ -239,7 +240,12 @@ impl Encoder<'_> {
     }
 
     /// The body of a constant under a counter.
-    fn body(&mut self, constant: ConstantId, counter: usize, work: &mut Work<'_>) -> Result<Id, NotPrinted> {
+    fn body(
+        &mut self,
+        constant: ConstantId,
+        counter: CounterId,
+        work: &mut Work<'_>,
+    ) -> Result<OccurrenceId, NotPrinted> {
         if let Some(known) = self.bodies.get(&(constant, counter)) {
             return Ok(*known);
         }
@@ -249,14 +255,19 @@ impl Encoder<'_> {
     }
 
     /// Table 6.
-    fn enabler(&mut self, whole: Id, counter: usize, work: &mut Work<'_>) -> Result<Exit, NotPrinted> {
+    fn enabler(
+        &mut self,
+        whole: OccurrenceId,
+        counter: CounterId,
+        work: &mut Work<'_>,
+    ) -> Result<Exit, NotPrinted> {
         let mut exit = Exit::new();
         // What is to be looked at, and whether a choice stands above it.
-        let mut todo: Vec<(Id, usize, bool)> = vec![(whole, counter, false)];
+        let mut todo: Vec<(OccurrenceId, CounterId, bool)> = vec![(whole, counter, false)];
         while let Some((next, counter, is_alternative)) = todo.pop() {
             work.step()?;
             let offered = match &self.occurrences[next] {
-                Occurrence::Nil => 0,
+                Occurrence::Nil => TERMINATED,
                 Occurrence::Act(_, id) => *id,
                 Occurrence::Parallel(..) if is_alternative => return Err(NotPrinted::ChoiceOfParallels),
                 Occurrence::Parallel(_, id, operands) => {
@@ -287,8 +298,8 @@ impl Encoder<'_> {
     /// Table 5. Recursion is bounded by the depth of occurrences, and by `depth` for constants.
     fn triples(
         &mut self,
-        whole: Id,
-        counter: usize,
+        whole: OccurrenceId,
+        counter: CounterId,
         exit: &Printed,
         depth: usize,
         made: &mut Vec<Draft<Printed>>,
@@ -352,7 +363,7 @@ impl Encoder<'_> {
                     of_operands.push(triples);
                 }
                 made.extend(self.operators.parallel(synchronisation, of_operands, work)?);
-                let entry = operands.iter().map(|(_, own)| (*own, 0)).collect();
+                let entry = operands.iter().map(|(_, own)| (*own, TERMINATED)).collect();
                 let mut exit = exit.clone();
                 exit.remarks.insert(UNGUARDED);
                 made.push(self.draft(entry, Action::Join, &exit));
@@ -367,7 +378,7 @@ impl Encoder<'_> {
         let counters: Vec<String> = self
             .counters
             .iter()
-            .map(|(agent, is_operand)| {
+            .map(|Owner { agent, is_operand }| {
                 let agent = *agent as usize;
                 if !is_operand {
                     return names[agent].clone();
@@ -400,13 +411,13 @@ impl Encoder<'_> {
         let counters: Vec<&str> = counters.iter().map(String::as_str).collect();
         text.push_str(&write(&counters, &sections));
         text.push_str("\nids\n");
-        let mut ids: Vec<(usize, usize, Option<TermId>)> =
+        let mut ids: Vec<(CounterId, usize, Option<TermId>)> =
             self.ids.iter().zip(1..).map(|((counter, term), id)| (*counter, id, *term)).collect();
         ids.sort_unstable();
         for (counter, id, term) in ids {
             let name = term
                 .map_or_else(|| "start".to_owned(), |term| show::term(self.system, term, MAX_NAME_LENGTH));
-            let _ = writeln!(text, "  pc{counter} = {id}  {name}");
+            let _ = writeln!(text, "  pc{} = {id}  {name}", counter.index());
         }
         text
     }
@@ -428,7 +439,9 @@ impl Encoder<'_> {
             (Action::Step(own), None) => label(own),
         };
         let entry = draft.entry.iter().map(|(counter, id)| (counter.index(), id.0.to_string()));
-        let exit = exit.into_iter().map(|(counter, ids)| (counter, itertools::join(ids, ",")));
+        let exit = exit
+            .into_iter()
+            .map(|(counter, ids)| (counter.index(), itertools::join(ids.iter().map(|id| id.0), ",")));
         Row {
             entry: entry.collect(),
             guard: String::new(),
@@ -440,7 +453,7 @@ impl Encoder<'_> {
 }
 
 /// ◁ of an agent or operand: it has terminated.
-fn ended(counter: usize) -> Printed {
-    let exit = Exit::from([(counter, BTreeSet::from([0]))]);
+fn ended(counter: CounterId) -> Printed {
+    let exit = Exit::from([(counter, BTreeSet::from([TERMINATED]))]);
     Printed { required: exit.clone(), exit, remarks: BTreeSet::new() }
 }

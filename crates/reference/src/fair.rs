@@ -4,12 +4,15 @@
 //! Every condition is a Streett pair on transitions: a cycle with a request must also have a response. Büchi
 //! acceptance and weak fairness are the special case in which every transition is one or the other.
 
+use std::ops::ControlFlow;
+
 use itertools::Itertools;
 use paramcheck_text::graph::components;
 use paramcheck_text::limits::Stop;
 
-use crate::graph::{Graph, Numbering, Visit};
+use crate::graph::{Graph, Numbering};
 use crate::incomplete::Meter;
+use crate::tree::Tree;
 
 /// The number of marks whose evaluation is one unit of work.
 const MARKS_PER_UNIT: usize = 16;
@@ -23,8 +26,14 @@ pub(crate) enum Mark {
     Response,
 }
 
-/// A transition: its source, and its index among the transitions of the source.
-pub(crate) type Edge = (usize, usize);
+/// A transition of a graph.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Edge {
+    /// The number of its source.
+    pub(crate) source: usize,
+    /// Its index among the transitions of the source.
+    pub(crate) step: usize,
+}
 
 /// A search for a cycle that satisfies all conditions.
 pub(crate) struct FairSearch<'a, S, L, C> {
@@ -37,7 +46,7 @@ impl<S, L, C> FairSearch<'_, S, L, C> {
     /// A fair cycle through the state with the smallest number that lies on one.
     pub(crate) fn cycle(&self, meter: &mut Meter<'_>) -> Result<Option<Vec<Edge>>, Stop> {
         let sources = self.graph.transitions.iter().enumerate();
-        let all = sources.flat_map(|(source, steps)| (0..steps.len()).map(move |step| (source, step)));
+        let all = sources.flat_map(|(source, steps)| (0..steps.len()).map(move |step| Edge { source, step }));
         let (mut open, mut fair): (Vec<Vec<Edge>>, _) = (vec![all.collect()], Vec::new());
         while let Some(edges) = open.pop() {
             meter.charge(edges.len())?;
@@ -55,8 +64,8 @@ impl<S, L, C> FairSearch<'_, S, L, C> {
         fair.into_iter().min().map(|component| self.tour(&component, meter)).transpose()
     }
 
-    fn target(&self, (source, step): Edge) -> usize {
-        self.graph.transitions[source][step].1
+    fn target(&self, edge: Edge) -> usize {
+        self.graph.transitions[edge.source][edge.step].1
     }
 
     fn responds(&self, edges: &[Edge], condition: &C) -> bool {
@@ -65,9 +74,10 @@ impl<S, L, C> FairSearch<'_, S, L, C> {
 
     /// The inner edges of each strongly connected component of `edges` that has any, in their original order.
     fn components(&self, edges: &[Edge]) -> Vec<Vec<Edge>> {
-        let states: Numbering<usize> = edges.iter().map(|(source, _)| *source).collect();
-        let ends =
-            |edge: &Edge| Some((states.get_index_of(&edge.0)?, states.get_index_of(&self.target(*edge))?));
+        let states: Numbering<usize> = edges.iter().map(|edge| edge.source).collect();
+        let ends = |edge: &Edge| {
+            Some((states.get_index_of(&edge.source)?, states.get_index_of(&self.target(*edge))?))
+        };
         let mut successors = vec![Vec::new(); states.len()];
         for (source, target) in edges.iter().filter_map(ends) {
             successors[source].push(target as u32);
@@ -87,18 +97,18 @@ impl<S, L, C> FairSearch<'_, S, L, C> {
 
     /// A cycle through the first state of a component, with a response to every condition that has one in it.
     fn tour(&self, component: &[Edge], meter: &mut Meter<'_>) -> Result<Vec<Edge>, Stop> {
-        let start = component[0].0;
-        let outgoing = component.iter().copied().into_group_map();
+        let start = component[0].source;
+        let outgoing = component.iter().copied().into_group_map_by(|edge| edge.source);
         let mut extend = |cycle: &mut Vec<Edge>, is_last: &dyn Fn(Edge) -> bool| {
             let from = cycle.last().map_or(start, |edge| self.target(*edge));
             // The wanted edges lead to `None`.
-            let path = Graph::search([Some(from)], |state, each| {
-                let Some(state) = *state else { return Ok(Visit::Goal) };
-                for edge in outgoing[&state].iter().map(|step| (state, *step)) {
+            let path = Tree::shortest_run([Some(from)], |state, each| {
+                let Some(state) = *state else { return Ok(ControlFlow::Break(())) };
+                for &edge in &outgoing[&state] {
                     meter.charge(1)?;
                     each(edge, (!is_last(edge)).then(|| self.target(edge)));
                 }
-                Ok::<_, Stop>(Visit::Expanded)
+                Ok::<_, Stop>(ControlFlow::Continue(()))
             })?;
             let Some(path) = path else { unreachable!("a component is strongly connected") };
             cycle.extend(path.positions.into_iter().filter_map(|(_, edge)| edge));

@@ -117,34 +117,6 @@ impl<S: Clone + Eq + Hash, L> Graph<S, L> {
         graph
     }
 
-    /// Explores until `visit` finds a goal, and returns a shortest path to it. Of a state that is no goal, `visit`
-    /// reports the transitions.
-    ///
-    /// # Errors
-    /// The first error of `visit`.
-    pub fn search<E>(
-        initial: impl IntoIterator<Item = S>,
-        mut visit: impl FnMut(&S, &mut dyn FnMut(L, S)) -> Result<Visit, E>,
-    ) -> Result<Option<Run<S, L>>, E>
-    where
-        L: Clone,
-    {
-        let (graph, cut) =
-            Self::explore_partly(initial, usize::MAX, |state, each| match visit(state, each) {
-                Ok(Visit::Expanded) => Ok(()),
-                Ok(Visit::Goal) => Err(None),
-                Err(error) => Err(Some(error)),
-            });
-        let Some(Cut::Failed(error)) = cut else { return Ok(None) };
-        error.map_or(Ok(()), Err)?;
-        let position = |(state, step): (usize, usize)| {
-            (graph.states[state].clone(), Some(graph.transitions[state][step].0.clone()))
-        };
-        let goal = (graph.states[graph.expanded].clone(), None);
-        let positions = graph.path_to(graph.expanded).into_iter().map(position).chain([goal]).collect();
-        Ok(Some(Run { positions, end: End::Open }))
-    }
-
     /// The number of a state, unless it is new and there is no room for it.
     fn insert(&mut self, state: S, parent: Option<usize>, max_states: usize) -> Option<usize> {
         if self.states.len() >= max_states {
@@ -157,15 +129,6 @@ impl<S: Clone + Eq + Hash, L> Graph<S, L> {
         }
         Some(number)
     }
-}
-
-/// The result of visiting a state in [`Graph::search`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Visit {
-    /// Its transitions were reported.
-    Expanded,
-    /// It is a goal.
-    Goal,
 }
 
 impl<S, L> Graph<S, L> {

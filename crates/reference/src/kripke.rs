@@ -38,15 +38,29 @@ pub struct Kripke {
     pub(crate) strengths: Vec<Fairness>,
     pub(crate) states: Vec<State>,
     /// The distinct letters and units of steps.
-    labels: Numbering<(Letter, Vec<usize>)>,
+    labels: Numbering<Label>,
+}
+
+/// The part of a [`Step`] that many steps share.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Label {
+    letter: Letter,
+    units: Vec<usize>,
+}
+
+/// A stored step, by the numbers of its label and its target.
+#[derive(Clone, Copy, Debug)]
+struct Transition {
+    label: usize,
+    target: usize,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct State {
     pub(crate) letter: Letter,
     pub(crate) extent: Extent,
-    /// The number of the label and the target of each step.
-    steps: Vec<(usize, usize)>,
+
+    steps: Vec<Transition>,
     enabled: Vec<usize>,
 }
 
@@ -59,9 +73,12 @@ impl Kripke {
 
     /// Adds the next state. All targets must have been added before a formula is checked.
     pub fn add_state(&mut self, letter: Letter, steps: impl IntoIterator<Item = Step>, extent: Extent) {
-        let intern = |step: Step| (self.labels.insert_full((step.letter, step.units)).0, step.target);
-        let steps: Vec<(usize, usize)> = steps.into_iter().map(intern).collect();
-        let units = steps.iter().flat_map(|(label, _)| &self.labels[*label].1).copied();
+        let intern = |Step { target, letter, units }| Transition {
+            label: self.labels.insert_full(Label { letter, units }).0,
+            target,
+        };
+        let steps: Vec<Transition> = steps.into_iter().map(intern).collect();
+        let units = steps.iter().flat_map(|step| &self.labels[step.label].units).copied();
         let enabled = units.filter(|unit| self.strengths[*unit] != Fairness::None).sorted().dedup().collect();
         self.states.push(State { letter, extent, steps, enabled });
     }
@@ -78,8 +95,8 @@ impl Kripke {
     /// The letter of a continuation, if it is a step, and its target.
     pub(crate) fn take(&self, state: usize, step: Option<usize>) -> (Option<&[u64]>, usize) {
         let Some(step) = step else { return (None, state) };
-        let (label, target) = self.states[state].steps[step];
-        (Some(self.labels[label].0.as_slice()), target)
+        let Transition { label, target } = self.states[state].steps[step];
+        (Some(self.labels[label].letter.as_slice()), target)
     }
 
     /// The role of a continuation in the fairness condition of a unit.
@@ -88,7 +105,7 @@ impl Kripke {
         if enabled.binary_search(&unit).is_err() {
             return if self.strengths[unit] == Fairness::Weak { Mark::Response } else { Mark::Neutral };
         }
-        let acts = step.is_some_and(|step| self.labels[steps[step].0].1.contains(&unit));
+        let acts = step.is_some_and(|step| self.labels[steps[step].label].units.contains(&unit));
         if acts { Mark::Response } else { Mark::Request }
     }
 }

@@ -3,7 +3,7 @@
 //! This crate knows no language, and it cannot import the fast searches, so that a bug in one does not hide a bug in
 //! the other. It prefers simplicity to speed.
 //!
-//! - [`graph`]: breadth-first search, shortest paths and closed sets.
+//! - [`graph`], [`tree`]: breadth-first search, shortest paths and closed sets.
 //! - [`alphabet`], [`kripke`]: atoms, and graphs that are labeled with them.
 //! - [`ltl`]: LTL model checking under weak and strong fairness.
 //! - [`lts`], [`bisimulation`]: labeled transition systems and their equivalence.
@@ -41,8 +41,8 @@ pub mod ltl;
 pub mod lts;
 mod schedule;
 mod tableau;
+pub mod tree;
 
 pub use incomplete::{Incomplete, MAX_PROCESSES, Meter};
 pub use lts::{LabelId, Lts};
 pub use schedule::{Schedule, starved};
-pub mod tree;

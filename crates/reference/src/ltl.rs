@@ -4,6 +4,7 @@
 //! The automaton is exponential in the formula, so few states do not bound the work. [`Budget::with_work`] does.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::Letter;
@@ -11,10 +12,11 @@ use paramcheck_temporal::system::{End, Fairness, Run};
 use paramcheck_text::limits::Budget;
 
 use crate::fair::{Edge, FairSearch, Mark};
-use crate::graph::{Graph, Numbering, Visit};
+use crate::graph::{Graph, Numbering};
 use crate::incomplete::{Incomplete, Meter};
 use crate::kripke::{Extent, Kripke};
 use crate::tableau::{NodeId, Tableau};
+use crate::tree::Tree;
 
 #[cfg(test)]
 mod tests;
@@ -43,10 +45,11 @@ pub fn lasso(kripke: &Kripke, formula: &Formula<Atom>, budget: &Budget) -> Resul
     let graph = Graph::explore(initial(kripke), max_pairs, |pair, each| product.successors(*pair, each));
     let graph = graph.map_err(|cut| cut.into_error(Incomplete::Formula))?;
     let Product { tableau, mut meter, .. } = product;
-    let position = |(pair, index): Edge| (graph.states[pair].state, graph.transitions[pair][index].0.step);
+    let position =
+        |pair: usize, index: usize| (graph.states[pair].state, graph.transitions[pair][index].0.step);
     let mark = |edge: Edge, condition: &Condition| {
-        let transition = &tableau.transitions[graph.transitions[edge.0][edge.1].0.transition];
-        let (state, step) = position(edge);
+        let transition = &tableau.transitions[graph.transitions[edge.source][edge.step].0.transition];
+        let (state, step) = position(edge.source, edge.step);
         match *condition {
             Condition::Until(until) if transition.postponed.contains(&until) => Mark::Request,
             Condition::Until(_) => Mark::Response,
@@ -57,9 +60,10 @@ pub fn lasso(kripke: &Kripke, formula: &Formula<Atom>, budget: &Budget) -> Resul
     let conditions = conditions(kripke, &tableau);
     let cycle = FairSearch { graph: &graph, conditions: &conditions, mark: &mark }.cycle(&mut meter)?;
     let counterexample = cycle.map(|cycle| {
-        let prefix = graph.path_to(cycle[0].0);
+        let prefix = graph.path_to(cycle[0].source);
         let from = prefix.len();
-        shortened(prefix.into_iter().chain(cycle).map(position).collect(), End::Loop(from))
+        let edges = prefix.into_iter().chain(cycle.iter().map(|edge| (edge.source, edge.step)));
+        shortened(edges.map(|(pair, index)| position(pair, index)).collect(), End::Loop(from))
     });
     let mut visited = graph.states.iter().map(|pair| pair.state);
     let unexplored = visited.find(|state| kripke.states[*state].extent == Extent::Unexplored);
@@ -80,11 +84,11 @@ pub fn bad_prefix(
     if !product.tableau.is_safety {
         return Ok(None);
     }
-    let found = Graph::search(initial(kripke), |pair, each| {
+    let found = Tree::shortest_run(initial(kripke), |pair, each| {
         if product.is_violated(*pair)? {
-            return Ok(Visit::Goal);
+            return Ok(ControlFlow::Break(()));
         }
-        product.successors(*pair, each).map(|()| Visit::Expanded)
+        product.successors(*pair, each).map(|()| ControlFlow::Continue(()))
     })?;
     Ok(found.map(|Run { positions, .. }| {
         let has_ended = positions.last().is_some_and(|(pair, _)| kripke.is_deadlock(pair.state));

@@ -3,7 +3,12 @@
 use std::hash::Hash;
 use std::ops::ControlFlow;
 
+use paramcheck_temporal::system::{End, Run};
+
 use crate::graph::Numbering;
+
+#[cfg(test)]
+mod tests;
 
 /// The states that a search has found, each with the step that first led to it.
 pub struct Tree<S, L> {
@@ -34,6 +39,34 @@ impl<S: Clone + Eq + Hash, L> Tree<S, L> {
             tree.current += 1;
         }
         ControlFlow::Continue(tree.states.len())
+    }
+
+    /// Returns a shortest run to a state at which `visit` breaks. It reports the transitions of a state to its second
+    /// argument.
+    ///
+    /// # Errors
+    /// The first error of `visit`.
+    pub fn shortest_run<E>(
+        initial: impl IntoIterator<Item = S>,
+        mut visit: impl FnMut(&S, &mut dyn FnMut(L, S)) -> Result<ControlFlow<()>, E>,
+    ) -> Result<Option<Run<S, L>>, E>
+    where
+        L: Clone,
+    {
+        let found = Self::search(initial, |tree, state| {
+            let visited = visit(state, &mut |label, next| tree.add(label, next));
+            if let Ok(ControlFlow::Continue(())) = visited {
+                return ControlFlow::Continue(());
+            }
+            let (mut at, steps) = tree.path();
+            let mut positions = Vec::new();
+            for (label, next) in steps {
+                positions.push((std::mem::replace(&mut at, next).clone(), Some(label.clone())));
+            }
+            positions.push((at.clone(), None));
+            ControlFlow::Break(visited.map(|_| Run { positions, end: End::Open }))
+        });
+        found.break_value().transpose()
     }
 
     /// The states found so far.

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{Encoder, Exit, Id, LOST, NotPrinted, Occurrence, Printed, Work, ended};
+use super::{Encoder, Exit, LOST, NotPrinted, Occurrence, OccurrenceId, Printed, TERMINATED, Work, ended};
+use paramcheck_emulation::triple::{CounterId, OfferId};
 use paramcheck_process::model::{System, Term, TermId, tau, terminated};
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -11,14 +12,14 @@ impl Encoder<'_> {
     /// lost.
     pub(crate) fn going_to(
         &mut self,
-        whole: Id,
-        counter: usize,
+        whole: OccurrenceId,
+        counter: CounterId,
         next: &Exit,
         work: &mut Work<'_>,
     ) -> Result<Printed, NotPrinted> {
         let exit = self.enabler(whole, counter, work)?;
         let (required, is_elsewhere) = self.required(whole, counter, next, work)?;
-        let is_in_it = |(counter, ids): (&usize, &BTreeSet<u32>)| {
+        let is_in_it = |(counter, ids): (&CounterId, &BTreeSet<OfferId>)| {
             exit.get(counter).is_some_and(|printed| ids.is_subset(printed))
         };
         let is_lost = is_elsewhere || !required.iter().all(is_in_it);
@@ -30,23 +31,24 @@ impl Encoder<'_> {
     /// something else than what comes after it here. Unlike [`Self::enabler`], it passes what has terminated.
     fn required(
         &mut self,
-        whole: Id,
-        counter: usize,
+        whole: OccurrenceId,
+        counter: CounterId,
         next: &Exit,
         work: &mut Work<'_>,
     ) -> Result<(Exit, bool), NotPrinted> {
         let mut required = Exit::new();
         let mut is_elsewhere = false;
         // What is to be looked at, and what comes after it; within a constant that is not needed.
-        let mut todo: Vec<(Id, usize, Option<Exit>)> = vec![(whole, counter, Some(next.clone()))];
+        let mut todo: Vec<(OccurrenceId, CounterId, Option<Exit>)> =
+            vec![(whole, counter, Some(next.clone()))];
         if self.is_nothing[whole] {
             return Ok((next.clone(), false));
         }
         while let Some((at, counter, next)) = todo.pop() {
             work.step()?;
             let offered = match &self.occurrences[at] {
-                Occurrence::Nil => 0,
-                _ if self.is_nothing[at] => 0,
+                Occurrence::Nil => TERMINATED,
+                _ if self.is_nothing[at] => TERMINATED,
                 Occurrence::Act(_, id) => *id,
                 Occurrence::Parallel(_, id, operands) => {
                     todo.extend(

@@ -5,9 +5,10 @@
 //! not guarded does not determine its first step. Choreographies have no recursion at all.
 
 use std::convert::Infallible;
+use std::ops::ControlFlow;
 
 use itertools::Itertools;
-use paramcheck_reference::graph::{Graph, Visit};
+use paramcheck_reference::tree::Tree;
 
 use super::report::Report;
 use super::terms::{Construct, Reference, Terms};
@@ -167,11 +168,11 @@ impl Cycles {
 
     /// A shortest path from `start` to `end`, both included; they are on one cycle.
     fn path(&self, start: ConstantId, end: ConstantId) -> Vec<ConstantId> {
-        let found = Graph::search([start], |node, each| {
+        let found = Tree::shortest_run([start], |node, each| {
             for next in &self.successors[node.index()] {
                 each((), ConstantId::new(*next as usize));
             }
-            Ok::<_, Infallible>(if *node == end { Visit::Goal } else { Visit::Expanded })
+            Ok::<_, Infallible>(if *node == end { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
         });
         let Ok(Some(path)) = found else { unreachable!("a cycle connects them") };
         path.positions.into_iter().map(|(constant, _)| constant).collect()

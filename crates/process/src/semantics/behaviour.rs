@@ -203,8 +203,8 @@ impl<'a> Behaviours<'a> {
                 let algebra = self.algebra;
                 algebra.combine(&system.synchronisations[synchronisation], &labels, |label, chosen| {
                     let mut after = parts.clone();
-                    for (operand, step) in chosen {
-                        after[*operand] = moves[*operand][*step].target;
+                    for part in chosen {
+                        after[part.operand] = moves[part.operand][part.step].target;
                     }
                     let target = self.intern(Behaviour::Parallel(synchronisation, after));
                     result.push(Move { label, target });

@@ -10,8 +10,14 @@ use paramcheck_text::limits::{Budget, Stop};
 /// How many combinations are made between two checks of the budget.
 const STEPS_PER_CHECK: usize = 4096;
 
-/// A step of an operand: which operand, and which of its steps.
-pub(crate) type Part = (usize, usize);
+/// A step of an operand.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Part {
+/// The position of the operand.
+pub(crate) operand: usize,
+/// The position of the step among those of the operand.
+pub(crate) step: usize,
+}
 
 /// The labels of a system's steps and how they fit together.
 pub(crate) struct Algebra<'a> {
@@ -50,7 +56,7 @@ impl<'a> Algebra<'a> {
         };
         for (operand, steps) in labels.iter().enumerate() {
             for (step, label) in steps.iter().enumerate().filter(|(_, label)| alone(**label)) {
-                emit(*label, &[(operand, step)])?;
+                emit(*label, &[Part { operand, step }])?;
             }
         }
         match synchronisation {
@@ -70,7 +76,7 @@ impl<'a> Algebra<'a> {
         let mut sorted: Vec<(LabelId, Part)> = Vec::new();
         for (operand, steps) in labels.iter().enumerate() {
             let visible = steps.iter().enumerate().filter(|(_, label)| self.complements[**label].is_some());
-            sorted.extend(visible.map(|(step, label)| (*label, (operand, step))));
+            sorted.extend(visible.map(|(step, label)| (*label, Part { operand, step })));
         }
         sorted.sort();
         for (label, part) in &sorted {
@@ -79,7 +85,7 @@ impl<'a> Algebra<'a> {
             };
             let begin = sorted.partition_point(|(other, _)| *other < complement);
             let partners = sorted[begin..].iter().take_while(|(other, _)| *other == complement);
-            for (_, partner) in partners.filter(|(_, partner)| partner.0 != part.0) {
+            for (_, partner) in partners.filter(|(_, partner)| partner.operand != part.operand) {
                 let (first, second) = (part.min(partner), part.max(partner));
                 emit(tau(), &[*first, *second])?;
             }
@@ -103,7 +109,7 @@ impl<'a> Algebra<'a> {
                 }
                 let partner = second.index();
                 for (other, _) in labels[partner].iter().enumerate().filter(|(_, other)| *other == label) {
-                    let (one, two) = ((operand, step), (partner, other));
+                    let (one, two) = (Part { operand, step }, Part { operand: partner, step: other });
                     emit(*label, &[one.min(two), one.max(two)])?;
                 }
             }
@@ -141,7 +147,7 @@ fn together(
         let choices = steps
             .iter()
             .enumerate()
-            .map(|(operand, found)| found[&label].iter().map(move |step| (operand, *step)));
+            .map(|(operand, found)| found[&label].iter().map(move |step| Part { operand, step: *step }));
         for parts in choices.multi_cartesian_product() {
             emit(label, &parts)?;
         }

@@ -269,7 +269,7 @@ fn joint<T: Copy + Ord>(
         parts.iter().map(|steps| steps.iter().map(|step| step.label).collect()).collect();
     let mut result = Vec::new();
     algebra.combine(synchronisation, &labels, |label, chosen| {
-        let chosen: Vec<&Step<T>> = chosen.iter().map(|(operand, step)| &parts[*operand][*step]).collect();
+        let chosen: Vec<&Step<T>> = chosen.iter().map(|part| &parts[part.operand][part.step]).collect();
         let mut changes: Vec<(u32, T)> =
             chosen.iter().flat_map(|step| step.changes.iter().copied()).collect();
         changes.sort();

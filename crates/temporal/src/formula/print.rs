@@ -61,19 +61,27 @@ impl Modality {
     }
 }
 
+/// The position of a formula in the text up to the next closing parenthesis.
+#[derive(Clone, Copy, PartialEq)]
+enum Position {
+    /// Nothing follows it.
+    Last,
+    /// An infix operator follows it.
+    Inner,
+}
+
 impl<A: fmt::Display> fmt::Display for Formula<A> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write(f, Level::Arrow, true)
+        self.write(f, Level::Arrow, Position::Last)
     }
 }
 
 impl<A: fmt::Display> Formula<A> {
-    /// Writes it where operators looser than `level` need parentheses, and something follows unless
-    /// `is_last`.
-    fn write(&self, f: &mut fmt::Formatter<'_>, level: Level, is_last: bool) -> fmt::Result {
+    /// Writes it where operators looser than `level` need parentheses.
+    fn write(&self, f: &mut fmt::Formatter<'_>, level: Level, position: Position) -> fmt::Result {
         let own = match self {
             Formula::And(parts) | Formula::Or(parts) if parts.len() == 1 => {
-                return parts.iter().try_for_each(|part| part.write(f, level, is_last));
+                return parts.iter().try_for_each(|part| part.write(f, level, position));
             }
             Formula::Iff(..) | Formula::Implies(..) => Level::Arrow,
             Formula::Or(parts) if !parts.is_empty() => Level::Or,
@@ -82,28 +90,32 @@ impl<A: fmt::Display> Formula<A> {
             _ => Level::Unary,
         };
         let is_temporal_prefix = matches!(self, Formula::Unary(..) | Formula::Observation(..));
-        if own < level || is_temporal_prefix && !is_last {
+        if own < level || is_temporal_prefix && position == Position::Inner {
             f.write_str("(")?;
-            self.write_bare(f, own, true)?;
+            self.write_bare(f, own, Position::Last)?;
             return f.write_str(")");
         }
-        self.write_bare(f, own, is_last)
+        self.write_bare(f, own, position)
     }
 
-    fn write_bare(&self, f: &mut fmt::Formatter<'_>, own: Level, is_last: bool) -> fmt::Result {
+    fn write_bare(&self, f: &mut fmt::Formatter<'_>, own: Level, position: Position) -> fmt::Result {
         let list = |f: &mut fmt::Formatter<'_>, parts: &[Formula<A>], sign: &str| {
-            for (position, part) in parts.iter().enumerate() {
-                if position > 0 {
+            for (index, part) in parts.iter().enumerate() {
+                if index > 0 {
                     write!(f, " {sign} ")?;
                 }
-                part.write(f, own.tighter(), is_last && position + 1 == parts.len())?;
+                part.write(
+                    f,
+                    own.tighter(),
+                    if index + 1 == parts.len() { position } else { Position::Inner },
+                )?;
             }
             Ok(())
         };
         let two = |f: &mut fmt::Formatter<'_>, left: &Formula<A>, sign: &str, right: &Formula<A>| {
-            left.write(f, own.tighter(), false)?;
+            left.write(f, own.tighter(), Position::Inner)?;
             write!(f, " {sign} ")?;
-            right.write(f, own.tighter(), is_last)
+            right.write(f, own.tighter(), position)
         };
         match self {
             Formula::True => f.write_str("true"),
@@ -118,16 +130,16 @@ impl<A: fmt::Display> Formula<A> {
             Formula::Binary(operator, left, right) => two(f, left, operator.spelling(), right),
             Formula::Not(inner) => {
                 f.write_str("!")?;
-                inner.write(f, Level::Unary, is_last)
+                inner.write(f, Level::Unary, position)
             }
             Formula::Unary(operator, inner) => {
                 write!(f, "{} ", operator.spelling())?;
-                inner.write(f, Level::Unary, true)
+                inner.write(f, Level::Unary, Position::Last)
             }
             Formula::Observation(modality, observation, inner) => {
                 let [open, close] = modality.brackets();
                 write!(f, "{open}{observation}{close} ")?;
-                inner.write(f, Level::Unary, true)
+                inner.write(f, Level::Unary, Position::Last)
             }
         }
     }

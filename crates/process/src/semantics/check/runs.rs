@@ -2,10 +2,13 @@
 //!
 //! Under round-robin, passing is no step: the first agent from the turn on that can act takes one.
 
-use paramcheck_reference::graph::{Graph, Visit};
+use std::ops::ControlFlow;
+
+useparamcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::{bad_prefix, lasso};
 use paramcheck_reference::lts::{Lts, Transition};
+use paramcheck_reference::tree::Tree;
 use paramcheck_reference::{Incomplete, Meter, Schedule};
 
 use paramcheck_temporal::system::{End, Run};
@@ -101,14 +104,14 @@ impl<'a> Runs<'a> {
         let mut meter = Meter::new(self.budget);
         // All bad moments are the one state `None`.
         let moment = |node, last| (!is_bad(node, last)).then_some(node);
-        let found = Graph::search([moment(START, None)], |node, each| {
-            let Some(node) = *node else { return Ok(Visit::Goal) };
+        let found = Tree::shortest_run([moment(START, None)], |node, each| {
+            let Some(node) = *node else { return Ok(ControlFlow::Break(())) };
             for (transition, target) in self.steps(node) {
                 meter.charge(self.cost(target, atoms))?;
                 let next = moment(target, Some(transition.label));
                 each(transition, next);
             }
-            Ok::<_, Stop>(Visit::Expanded)
+            Ok::<_, Stop>(ControlFlow::Continue(()))
         })?;
         Ok(found.map(Counterexample::new))
     }
