@@ -58,13 +58,15 @@ pub(crate) struct Graph<'a> {
 impl<'a> Graph<'a> {
     /// The initial pairs, or the first `max_states` of them.
     pub(crate) fn new(product: &'a Product<'a>, limits: &Limits<'_>, max_states: usize) -> Self {
-        let (mut table, all) = (Table::new(product.hints.words), product.initial());
-        let number = |pair: &Packed| table.number(pair.words(), pair.hash(), max_states);
-        let initial: Vec<u32> = all.iter().filter_map(number).collect();
+        let (mut table, mut initial, mut incomplete) = (Table::new(product.hints.words), Vec::new(), None);
+        product.initial_pairs(|pair| match table.number(pair, hash(pair), max_states) {
+            Some(number) => initial.push(number),
+            None => incomplete = Some(Incomplete::States),
+        });
         Graph {
             cursor: product.cursor(),
             table,
-            incomplete: (initial.len() < all.len()).then_some(Incomplete::States),
+            incomplete,
             initial,
             targets: Vec::new(),
             other_bytes: 0,

@@ -11,7 +11,7 @@ use paramcheck_temporal::system::Fairness;
 pub use paramcheck_temporal::system::Kind as AtomKind;
 use rustc_hash::FxBuildHasher;
 
-use crate::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
+use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 
 /// The fairness that a unit gets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,7 +95,7 @@ pub(crate) struct FairUnit {
 
 /// A [`Labelled`] as a trait object.
 pub(crate) trait AnyLabelled: Sync {
-    fn any_initial(&self) -> Vec<Packed>;
+    fn any_initial(&self, each: &mut dyn FnMut(&[u64]));
     fn any_hints(&self) -> Hints;
     fn stepper(&self) -> Box<dyn Stepper + Send + '_>;
 }
@@ -107,8 +107,13 @@ pub(crate) trait Stepper {
 }
 
 impl<T: Labelled> AnyLabelled for T {
-    fn any_initial(&self) -> Vec<Packed> {
-        self.initial().iter().map(|state| Packed::from_words(state.words())).collect()
+    fn any_initial(&self, each: &mut dyn FnMut(&[u64])) {
+        let mut states = self.initial();
+        for state in states.drain(..) {
+            each(state.words());
+        }
+        // Once a large block is freed, glibc keeps blocks of that size on the heap, which growing tables fragment.
+        states.shrink_to(1);
     }
 
     fn any_hints(&self) -> Hints {

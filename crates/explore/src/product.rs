@@ -91,17 +91,16 @@ impl<'a> Product<'a> {
         }
     }
 
-    /// The initial pairs.
-    pub(crate) fn initial(&self) -> Vec<Packed> {
-        let (mut pairs, mut words) = (Vec::new(), Vec::new());
-        for state in self.system.any_initial() {
+    /// Calls `each` with every initial pair.
+    pub(crate) fn initial_pairs(&self, mut each: impl FnMut(&[u64])) {
+        let mut pair = Vec::new();
+        self.system.any_initial(&mut |state| {
             for &at in self.monitor.initial() {
-                words.clear();
-                self.push_pair(&mut words, state.words(), at, &[]);
-                pairs.push(Packed::from_words(&words));
+                pair.clear();
+                self.push_pair(&mut pair, state, at, &[]);
+                each(&pair);
             }
-        }
-        pairs
+        });
     }
 
     /// Takes the states of the frontier that were recorded so far.
@@ -118,7 +117,11 @@ impl<'a> Product<'a> {
     #[inline]
     fn push_pair(&self, words: &mut Vec<u64>, state: &[u64], at: u32, last: &[u64]) {
         let begin = words.len();
-        words.extend_from_slice(&state[..self.state_words]);
+        // Most states have one word, for which `memcpy` is slow.
+        match &state[..self.state_words] {
+            &[word] => words.push(word),
+            state => words.extend_from_slice(state),
+        }
         if self.field_bits() == 0 {
             return;
         }

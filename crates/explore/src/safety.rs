@@ -80,7 +80,8 @@ fn count_states(product: &Product<'_>, reached: &Reached, limits: &Limits<'_>) -
 
 impl Source for Product<'_> {
     fn initial(&self) -> Vec<Packed> {
-        let (mut pairs, mut cursor) = (self.initial(), self.cursor());
+        let (mut pairs, mut cursor) = (Vec::new(), self.cursor());
+        self.initial_pairs(|pair| pairs.push(Packed::from_words(pair)));
         for pair in pairs.iter_mut().filter(|_| self.monitor.is_history()) {
             cursor.arrive(pair.words_mut());
         }

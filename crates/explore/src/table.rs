@@ -62,7 +62,10 @@ impl Table {
     pub(crate) fn prefetch(&self, hashes: &[u64]) {
         let slot = |hash: &u64| self.slots[*hash as usize & (self.slots.len() - 1)];
         std::hint::black_box(hashes.iter().fold(0, |all, hash| all ^ slot(hash)));
-        let mark = |hash| (slot(hash) as u32).checked_sub(1).map_or(0, |number| self.mark(number));
+        let mark = |hash: &u64| match slot(hash) {
+            slot @ 1.. if slot >> 32 == hash >> 32 => self.mark(slot as u32 - 1),
+            _ => 0,
+        };
         std::hint::black_box(hashes.iter().fold(0, |all, hash| all ^ mark(hash)));
     }
 

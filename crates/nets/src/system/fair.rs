@@ -10,16 +10,18 @@ mod check;
 use crate::instance::net::{ComponentId, Net};
 use crate::system::petri::{MarkingLayout, NetSystem};
 use crate::system::runs::{
-    FIRES, IS_SERVED, Labels, MAX_STEPS, Obligation, REQUESTS, Runs, SERVES, Strengths, trace_of,
+    FIRES, Labels, MAX_OBLIGATIONS, MAX_STEPS, Obligation, ObligationAtoms, Runs, Strengths, trace_of,
 };
 use crate::system::trace::Trace;
 use paramcheck_explore::answer::{Answer, Incomplete, Limits, Order, Run};
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
 use paramcheck_explore::closed::closed_set;
 use paramcheck_explore::fair::fair_cycle;
+use paramcheck_explore::labelled::Labelled;
 use paramcheck_explore::monitor::{Avoids, Marks, Monitor};
 use paramcheck_explore::pack::{Cubes, Layout, Value};
 use paramcheck_explore::product::Product;
+use paramcheck_explore::stored::Stored;
 use paramcheck_explore::system::Packed;
 use paramcheck_model::live::{Fairness, Live, Places};
 use paramcheck_temporal::letter::holds;
@@ -56,6 +58,8 @@ pub enum Outcome {
 /// The number of markings in the first round, and its growth from round to round.
 const FIRST_HORIZON: usize = 1 << 12;
 const GROWTH: usize = 8;
+/// The memory for the steps that the obligations of a property share.
+const STORED_BYTES: usize = 16 << 20;
 
 /// Decides `live` on the runs of `net` that `fairness` allows, among about `max_states` markings at most. For
 /// several properties of one net, keep a [`StateSpace`].
@@ -173,7 +177,15 @@ impl Search<'_> {
     /// Decides the obligations, given all reachable markings.
     fn decide(&self, obligations: &[Obligation], reached: &Reached) -> Result<Outcome, Stop> {
         for (position, obligation) in obligations.iter().enumerate() {
-            if self.run(obligation, Some(reached), &Limits::new(self.budget))? != Answer::Holds {
+            let mut runs = self.runs(std::slice::from_ref(obligation));
+            // Starting wherever waiting begins spares the search the markings in which nothing is pending.
+            let initial = if obligation.request.is_some() && !self.live.is_possibility() {
+                runs.starts = Some((reached, obligation));
+                vec![PENDING]
+            } else {
+                self.initial_phases(obligation)
+            };
+            if self.run(&runs, ObligationAtoms::at(0), initial, &Limits::new(self.budget))? != Answer::Holds {
                 let lasso = self.shortest(&obligations[position..], usize::MAX)?;
                 return Ok(lasso.map_or(Outcome::Unknown(Incomplete::Steps), Outcome::Violated));
             }
@@ -181,45 +193,58 @@ impl Search<'_> {
         Ok(Outcome::Holds)
     }
 
-    /// The shortest of the obligations' counterexamples among the `max_states` nearest pairs.
+    /// The shortest of the obligations' counterexamples among the `max_states` nearest pairs. These searches expand
+    /// the same markings many times, so they share the steps.
     fn shortest(&self, obligations: &[Obligation], max_states: usize) -> Result<Option<Lasso>, Stop> {
         let limits = Limits { max_states, order: Order::NearestFirst, ..Limits::new(self.budget) };
         let mut best: Option<Lasso> = None;
-        for obligation in obligations {
-            let answer = match self.run(obligation, None, &limits) {
-                Err(_) if best.is_some() => break,
-                answer => answer?,
-            };
-            if let Answer::Violated(run) = answer {
-                let both = best.into_iter().chain([self.lasso(obligation, &run)]);
-                best = both.min_by_key(|lasso| lasso.trace.steps.len());
+        for group in obligations.chunks(MAX_OBLIGATIONS) {
+            let runs = self.runs(group);
+            let stored = Stored::new(&runs, STORED_BYTES);
+            for (position, obligation) in group.iter().enumerate() {
+                let atoms = ObligationAtoms::at(position);
+                let answer = match self.run(&stored, atoms, self.initial_phases(obligation), &limits) {
+                    Err(_) if best.is_some() => return Ok(best),
+                    answer => answer?,
+                };
+                if let Answer::Violated(run) = answer {
+                    let both = best.into_iter().chain([self.lasso(obligation, &run)]);
+                    best = both.min_by_key(|lasso| lasso.trace.steps.len());
+                }
             }
         }
         Ok(best)
     }
 
-    /// Searches for a violation of one obligation. If the `reached` markings are given, a counterexample may start in
-    /// any of them, which spares the search the markings in which the obligation is not pending.
+    /// The runs from the initial marking, with the atoms of `obligations`.
+    fn runs<'a>(&'a self, obligations: &'a [Obligation]) -> Runs<'a> {
+        let labels = if self.live.is_possibility() {
+            Labels::Possibility(obligations)
+        } else {
+            Labels::Response(obligations, self.strengths)
+        };
+        Runs { system: self.system, labels, starts: None }
+    }
+
+    /// The states of [`Starvation`] in the initial marking.
+    fn initial_phases(&self, obligation: &Obligation) -> Vec<u32> {
+        let is_pending = obligation.begins_in(&self.system.layout().pack(&self.system.net().initial()));
+        obligation.request.iter().map(|_| WATCHING).chain(is_pending.then_some(PENDING)).collect()
+    }
+
+    /// Searches `runs` for a violation of the obligation with these `atoms`.
     fn run(
         &self,
-        obligation: &Obligation,
-        reached: Option<&Reached>,
+        runs: &impl Labelled,
+        atoms: ObligationAtoms,
+        initial: Vec<u32>,
         limits: &Limits<'_>,
     ) -> Result<Answer, Stop> {
-        let system = self.system;
         let report = if self.live.is_possibility() {
-            let runs = Runs { system, labels: Labels::Possibility(obligation), starts: None };
-            closed_set(&Product::new(&runs, &Avoids(None)), IS_SERVED, limits).report
+            closed_set(&Product::new(runs, &Avoids(None)), atoms.goal, limits).report
         } else {
-            let has_request = obligation.request.is_some();
-            let starts = reached.filter(|_| has_request).map(|reached| (reached, obligation));
-            let mut initial = Vec::from_iter((has_request && starts.is_none()).then_some(WATCHING));
-            if starts.is_some() || obligation.begins_in(&system.layout().pack(&system.net().initial())) {
-                initial.push(PENDING);
-            }
-            let runs = Runs { system, labels: Labels::Response(obligation, self.strengths), starts };
-            let monitor = Starvation { initial, may_end: *self.live != Live::Terminates };
-            fair_cycle(&Product::new(&runs, &monitor), limits)
+            let monitor = Starvation { initial, atoms, may_end: *self.live != Live::Terminates };
+            fair_cycle(&Product::new(runs, &monitor), limits)
         };
         match report.answer {
             Answer::Unknown(Incomplete::Stopped(stop)) => Err(stop),
@@ -250,6 +275,7 @@ const PENDING: u32 = 1;
 /// The monitor that accepts the runs in which an obligation stays pending forever.
 struct Starvation {
     initial: Vec<u32>,
+    atoms: ObligationAtoms,
     /// Whether it accepts runs that end.
     may_end: bool,
 }
@@ -270,10 +296,10 @@ impl Monitor for Starvation {
     fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
         if at == WATCHING {
             each(WATCHING, 0);
-            if holds(letter, REQUESTS) {
+            if holds(letter, self.atoms.request) {
                 each(PENDING, 0);
             }
-        } else if !holds(letter, SERVES) && (self.may_end || holds(letter, FIRES)) {
+        } else if !holds(letter, self.atoms.goal) && (self.may_end || holds(letter, FIRES)) {
             each(PENDING, 1);
         }
     }

@@ -10,6 +10,7 @@ use crate::instance::net::{ComponentId, Net, NetTransition, NetTransitionId};
 use crate::system::atoms::Atoms;
 use crate::system::petri::{self, MarkingLayout, NetSystem};
 use crate::system::trace::Trace;
+use itertools::Itertools;
 use paramcheck_explore::answer::{Limits, Report, Run};
 use paramcheck_explore::breadth_first::Reached;
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
@@ -32,14 +33,27 @@ const TOO_MANY_CHOICES: Halt = Halt::Fault(None, FaultId(0));
 /// The action by which a run stays in a marking that enables only unfair transitions.
 const IDLE: Action = Action::MAX - 1;
 
-/// The atom of a liveness property that holds in markings that serve the obligation.
-pub(super) const IS_SERVED: Atom = Atom(0);
-/// The atom of steps into such a marking.
-pub(super) const SERVES: Atom = Atom(1);
-/// The atom of steps into a marking that requests the obligation.
-pub(super) const REQUESTS: Atom = Atom(2);
 /// The atom of steps that fire a transition.
-pub(super) const FIRES: Atom = Atom(3);
+pub(super) const FIRES: Atom = Atom(0);
+
+/// The maximum number of obligations in one [`Labels`]. Their atoms then fit in a word.
+pub(super) const MAX_OBLIGATIONS: usize = 31;
+
+/// The atoms of one obligation.
+#[derive(Clone, Copy)]
+pub(super) struct ObligationAtoms {
+    /// Holds in the markings that serve the obligation, or for a response, of the steps into them.
+    pub goal: Atom,
+    /// Holds of the steps into other markings that request the obligation.
+    pub request: Atom,
+}
+
+impl ObligationAtoms {
+    /// The atoms of the obligation at `position` in [`Labels`].
+    pub(super) fn at(position: usize) -> Self {
+        ObligationAtoms { goal: Atom(2 * position as u32 + 1), request: Atom(2 * position as u32 + 2) }
+    }
+}
 
 /// A liveness property for one component, or for the whole instance.
 pub(super) struct Obligation {
@@ -81,9 +95,9 @@ pub(super) enum Labels<'a> {
     /// An LTL property, and the strength of every component.
     Ltl(&'a Atoms<'a>, Strength),
     /// A liveness property about fair runs.
-    Response(&'a Obligation, &'a Strengths<'a>),
+    Response(&'a [Obligation], &'a Strengths<'a>),
     /// A liveness property of the form `possible`.
-    Possibility(&'a Obligation),
+    Possibility(&'a [Obligation]),
 }
 
 /// A net with labels. A listed transition's action is its number; the enabled choices of a marking follow.
@@ -146,8 +160,8 @@ impl Labelled for Runs<'_> {
     fn atoms(&self) -> &[AtomKind] {
         match self.labels {
             Labels::Ltl(atoms, _) => atoms.kinds(),
-            Labels::Response(..) => &[AtomKind::State, AtomKind::Step, AtomKind::Step, AtomKind::Step],
-            Labels::Possibility(_) => &[AtomKind::State],
+            Labels::Response(..) => &[AtomKind::Step; 2 * MAX_OBLIGATIONS + 1],
+            Labels::Possibility(_) => &[AtomKind::State; 2 * MAX_OBLIGATIONS + 1],
         }
     }
 
@@ -168,8 +182,12 @@ impl Labelled for Runs<'_> {
                 let marking = self.system.layout().unpack(state);
                 atoms.of_marking(&marking, letter).ok_or(Halt::Stopped(Stop::Work))?;
             }
-            Labels::Possibility(obligation) if obligation.goal.any_holds(state) => set(letter, IS_SERVED),
-            Labels::Possibility(_) | Labels::Response(..) => {}
+            Labels::Possibility(obligations) => {
+                for position in obligations.iter().positions(|obligation| obligation.goal.any_holds(state)) {
+                    set(letter, ObligationAtoms::at(position).goal);
+                }
+            }
+            Labels::Response(..) => {}
         }
         Ok(())
     }
@@ -201,12 +219,14 @@ impl Labelled for Runs<'_> {
                     atoms.of_step(step, letter);
                     units.extend(step.moves.iter().map(|one| Unit::Component(one.component)));
                 }
-                Labels::Response(obligation, _) => {
+                Labels::Response(obligations, _) => {
                     set(letter, FIRES);
-                    if obligation.goal.any_holds(&target) {
-                        set(letter, SERVES);
-                    } else if obligation.request.as_ref().is_some_and(|request| request.any_holds(&target)) {
-                        set(letter, REQUESTS);
+                    for (position, Obligation { goal, request, .. }) in obligations.iter().enumerate() {
+                        if goal.any_holds(&target) {
+                            set(letter, ObligationAtoms::at(position).goal);
+                        } else if request.as_ref().is_some_and(|request| request.any_holds(&target)) {
+                            set(letter, ObligationAtoms::at(position).request);
+                        }
                     }
                     units.push(unit);
                 }
