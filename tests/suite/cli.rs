@@ -43,6 +43,6 @@ mod watch;
 mod why;
 
 pub(super) use program::{
-    HERMAN, MUX, RING, Run, THIEF, checked, command, file, finish, folder, output, redact, run, run_with,
-    schema, with_enough_time,
+    HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with, schema,
+    with_enough_time,
 };

@@ -8,11 +8,13 @@ use std::collections::BinaryHeap;
 use std::iter::successors;
 use std::ops::ControlFlow;
 
+use paramcheck_text::index::Idx;
+
 use crate::answer::{Incomplete, Limits};
 use crate::breadth_first::Step;
 use crate::state::hash;
 use crate::system::{Goal, Halt, State, TransitionSystem};
-use crate::table::{MAX_STATES, Table};
+use crate::table::{MAX_STATES, RowId, Table};
 
 /// The result of a best-first search, with a path of type `P`.
 #[derive(Clone, Debug)]
@@ -40,13 +42,13 @@ pub fn best_first<T: TransitionSystem>(
     // The mark of a state is the number of its predecessor, and `actions` has the action that leads to it.
     let (mut table, mut actions, mut open) = (Table::new(hints.words), Vec::new(), BinaryHeap::new());
     let mut next: Vec<Step<T::State>> = system.initial().into_iter().map(|state| (None, state)).collect();
-    let (mut current, mut undecided, mut path) = (0, 0, None);
+    let (mut current, mut undecided, mut path) = (RowId::new(0), 0, None);
     let incomplete = loop {
         for (action, state) in next.drain(..) {
             let words = &state.words()[..hints.words];
             let number = table.number(words, hash(words), MAX_STATES);
-            if let Some(new) = number.filter(|&number| number as usize == actions.len()) {
-                table.set_mark(new, current);
+            if let Some(new) = number.filter(|&number| number.index() == actions.len()) {
+                table.set_mark(new, current.index() as u32);
                 actions.push(action);
                 open.push((Reverse(estimate(&state)), new));
             }
@@ -67,8 +69,10 @@ pub fn best_first<T: TransitionSystem>(
         });
         match goal.holds(&state, expanded) {
             Some(true) => {
-                let back = successors(Some(current), |&at| actions[at as usize].map(|_| table.mark(at)));
-                let mut steps: Vec<_> = back.map(|at| (actions[at as usize], state_at(at))).collect();
+                let back = successors(Some(current), |&at| {
+                    actions[at.index()].map(|_| RowId::new(table.mark(at) as usize))
+                });
+                let mut steps: Vec<_> = back.map(|at| (actions[at.index()], state_at(at))).collect();
                 steps.reverse();
                 path = Some(steps);
                 break None;

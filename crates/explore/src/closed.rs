@@ -14,6 +14,7 @@ use crate::answer::{Limits, Order, Report, Run};
 use crate::components::{CHOSEN, Component, DONE, Visitor, visit};
 use crate::graph::{Graph, decide};
 use crate::product::Product;
+use crate::table::RowId;
 use crate::units::Units;
 
 /// After the first hopeless component, a depth-first search visits as many pairs again and this many more, to find
@@ -51,7 +52,7 @@ pub fn closed_set(product: &Product<'_>, goal: Atom, limits: &Limits<'_>) -> Clo
             return ended.map(|_| None);
         }
         if search.hopeless > MAX_HOPELESS && limits.order == Order::DepthFirst {
-            for number in 0..graph.table.len() as u32 {
+            for number in graph.table.numbers() {
                 graph.table.set_mark(number, DONE);
             }
             choose(graph, &search.bottom);
@@ -71,7 +72,7 @@ struct Search {
     visited: usize,
     last: usize,
     /// The first hopeless component.
-    bottom: Vec<u32>,
+    bottom: Vec<RowId>,
     /// The number of hopeless pairs.
     hopeless: usize,
 }
@@ -103,13 +104,13 @@ impl Visitor for Search {
     }
 }
 
-fn choose(graph: &mut Graph<'_>, members: &[u32]) {
+fn choose(graph: &mut Graph<'_>, members: &[RowId]) {
     for &member in members {
         graph.table.set_mark(member, CHOSEN);
     }
 }
 
-fn count_reachable(graph: &mut Graph<'_>, from: u32) -> Result<usize, Stop> {
+fn count_reachable(graph: &mut Graph<'_>, from: RowId) -> Result<usize, Stop> {
     let (mut seen, mut open) = (FxHashSet::from_iter([from]), vec![from]);
     while let Some(number) = open.pop() {
         graph.expand(number)?;

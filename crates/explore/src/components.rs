@@ -10,6 +10,7 @@ use paramcheck_text::limits::Stop;
 use rustc_hash::FxBuildHasher;
 
 use crate::graph::Graph;
+use crate::table::RowId;
 use crate::units::{Summary, Units};
 
 /// The mark of a pair that has not been visited. While a pair is on the stack, its mark is its position plus 1.
@@ -21,7 +22,7 @@ pub(crate) const CHOSEN: u32 = u32::MAX - 1;
 
 /// A strongly connected set of pairs.
 pub(crate) struct Component {
-    pub members: Vec<u32>,
+    pub members: Vec<RowId>,
     /// Of the edges that were followed between the members.
     pub summary: Summary,
     /// Whether a member is an exit, or has an edge to a pair that is [`DONE`].
@@ -63,7 +64,7 @@ struct Root {
 /// An edge that is still to be followed.
 #[derive(Clone, Copy)]
 struct Pending {
-    target: u32,
+    target: RowId,
     /// A position in [`Search::summaries`].
     summary: u32,
 }
@@ -77,7 +78,7 @@ struct Frame {
 
 #[derive(Default)]
 struct Search {
-    stack: Vec<u32>,
+    stack: Vec<RowId>,
     roots: Vec<Root>,
     path: Vec<Frame>,
     pending: Vec<Pending>,
@@ -89,7 +90,7 @@ struct Search {
 /// if the visitor has ended the search.
 pub(crate) fn visit(
     graph: &mut Graph<'_>,
-    starts: &[u32],
+    starts: &[RowId],
     banned: &Units,
     visitor: &mut dyn Visitor,
 ) -> Result<bool, Stop> {

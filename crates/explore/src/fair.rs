@@ -97,7 +97,7 @@ impl Search {
         let mut account = Account::new();
         account.summary = component.summary;
         if component.summary.has_listed {
-            let members: FxHashSet<u32> = component.members.iter().copied().collect();
+            let members: FxHashSet<_> = component.members.iter().copied().collect();
             for &member in &component.members {
                 graph.expand(member)?;
                 account.visit(&graph.cursor.edges.enabled);

@@ -6,13 +6,14 @@
 use std::collections::VecDeque;
 
 use paramcheck_temporal::system::End;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::answer::{Answer, Fault, Incomplete, Limits, Order, Report, Run};
 use crate::product::{Cursor, Product};
 use crate::state::hash;
 use crate::system::{Halt, Packed, State};
-use crate::table::Table;
+use crate::table::{MAX_STATES, RowId, Table};
 
 /// The work between two checks of the limits, in edges.
 const PACE: usize = 1 << 12;
@@ -25,22 +26,22 @@ const MIN_DETOUR: usize = 1 << 20;
 /// An edge: the number of a pair, and a position among its edges.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Leg {
-    pub from: u32,
+    pub from: RowId,
     pub edge: usize,
 }
 
 /// A sequence of edges, and the pair in which it ends.
 pub(crate) struct Path {
     pub legs: Vec<Leg>,
-    pub end: u32,
+    pub end: RowId,
 }
 
 pub(crate) struct Graph<'a> {
     pub cursor: Cursor<'a>,
     pub table: Table,
-    pub initial: Vec<u32>,
+    pub initial: Vec<RowId>,
     /// For each edge of the pair that was expanded last, the number of its target.
-    pub targets: Vec<Option<u32>>,
+    pub targets: Vec<Option<RowId>>,
     /// The number of bytes that the search uses beside the table.
     pub other_bytes: usize,
     /// The reason why edges are missing, if any are.
@@ -89,14 +90,14 @@ impl<'a> Graph<'a> {
         let mut graph = Graph::new(product, limits, max_states);
         let mut next = 0;
         while next < graph.table.len() && graph.table.len() < max_states {
-            graph.expand(next as u32)?;
+            graph.expand(RowId::new(next))?;
             next += 1;
         }
         Ok(graph)
     }
 
     /// Computes the edges of a pair into `cursor`, and their targets into `targets`.
-    pub(crate) fn expand(&mut self, number: u32) -> Result<(), Stop> {
+    pub(crate) fn expand(&mut self, number: RowId) -> Result<(), Stop> {
         self.check_limits()?;
         let pair = self.table.get(number);
         if self.cursor.enter(pair) {
@@ -155,15 +156,16 @@ impl<'a> Graph<'a> {
     /// There is no such path.
     pub(crate) fn path(
         &mut self,
-        sources: &[u32],
+        sources: &[RowId],
         admitted: &dyn Fn(&Self, usize) -> bool,
-        wanted: &dyn Fn(&Self, u32) -> bool,
+        wanted: &dyn Fn(&Self, RowId) -> bool,
     ) -> Result<Path, Stop> {
-        // For each pair that was reached, its predecessor plus 1. A source is its own.
-        let mut parents = vec![0_u32; self.table.len()];
+        // For each pair that was reached, its predecessor. A source is its own.
+        let unreached = RowId::new(MAX_STATES);
+        let mut parents = vec![unreached; self.table.len()];
         let mut queue = VecDeque::from_iter(sources.iter().copied());
         for &source in sources {
-            parents[source as usize] = source + 1;
+            parents[source.index()] = source;
         }
         let end = loop {
             let Some(number) = queue.pop_front() else {
@@ -173,17 +175,17 @@ impl<'a> Graph<'a> {
             if wanted(self, number) {
                 break number;
             }
-            parents.resize(self.table.len(), 0);
+            parents.resize(self.table.len(), unreached);
             for (edge, target) in self.edges() {
-                if parents[target as usize] == 0 && admitted(self, edge) {
-                    parents[target as usize] = number + 1;
+                if parents[target.index()] == unreached && admitted(self, edge) {
+                    parents[target.index()] = number;
                     queue.push_back(target);
                 }
             }
         };
         let (mut legs, mut to) = (Vec::new(), end);
-        while parents[to as usize] != to + 1 {
-            let from = parents[to as usize] - 1;
+        while parents[to.index()] != to {
+            let from = parents[to.index()];
             self.expand(from)?;
             let edge = self.edges().find(|&(edge, target)| target == to && admitted(self, edge));
             let Some((edge, _)) = edge else { unreachable!("the steps of a state have changed") };
@@ -195,7 +197,7 @@ impl<'a> Graph<'a> {
     }
 
     /// A shortest path from the initial pairs to one that is `wanted`.
-    fn prefix(&mut self, wanted: &dyn Fn(&Self, u32) -> bool) -> Result<Path, Stop> {
+    fn prefix(&mut self, wanted: &dyn Fn(&Self, RowId) -> bool) -> Result<Path, Stop> {
         self.path(&self.initial.clone(), &|_, _| true, wanted)
     }
 
@@ -215,7 +217,7 @@ impl<'a> Graph<'a> {
 
     /// The positions and targets of those edges of the current pair whose target has a number.
     #[inline]
-    pub(crate) fn edges(&self) -> impl Iterator<Item = (usize, u32)> {
+    pub(crate) fn edges(&self) -> impl Iterator<Item = (usize, RowId)> {
         self.targets.iter().enumerate().filter_map(|(edge, target)| Some((edge, (*target)?)))
     }
 
@@ -258,7 +260,7 @@ impl<'a> Graph<'a> {
     /// The number of the system's states in the pairs and in the frontier.
     fn states(&self) -> usize {
         let product = self.cursor.product;
-        let pairs = (0..self.table.len() as u32).map(|number| self.table.get(number));
+        let pairs = self.table.numbers().map(|number| self.table.get(number));
         let frontier = product.take_frontier();
         if frontier.is_empty() && !pairs.clone().any(|pair| product.has_history(pair)) {
             return self.table.len();

@@ -10,11 +10,12 @@ use crate::answer::Run;
 use crate::components::CHOSEN;
 use crate::graph::{Graph, Leg};
 use crate::labelled::Strength;
+use crate::table::RowId;
 use crate::units::{Account, Units};
 
 /// Pairs, with the edges between them that enable no banned unit.
 pub(crate) struct Part {
-    pub members: Vec<u32>,
+    pub members: Vec<RowId>,
     pub banned: Units,
 }
 

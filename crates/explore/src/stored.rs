@@ -10,7 +10,7 @@ use rustc_hash::FxBuildHasher;
 use crate::labelled::{AtomKind, Labelled, Step, Strength};
 use crate::state::hash;
 use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
-use crate::table::Table;
+use crate::table::{RowId, Table};
 
 /// A system that computes the steps and atoms of each state only once, as far as memory allows. Its atoms are those
 /// of all properties. Threads take turns, so a search in it gains nothing from more than one.
@@ -38,7 +38,7 @@ struct Entry {
 
 struct StoredStep {
     action: Action,
-    target: Option<u32>,
+    target: Option<RowId>,
     atoms: u32,
     units: u32,
 }

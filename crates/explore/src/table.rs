@@ -3,7 +3,20 @@
 //! Depth-first searches look a state up and then read its mark, so the two share a cache line. The table is open
 //! addressing by hand, because the slots of all successors of a state can then be fetched at once.
 
+use paramcheck_text::index::Idx;
+
 use crate::state::hash;
+
+paramcheck_text::define_index! {
+    /// The number of a state in a [`Table`].
+    pub(crate) struct RowId;
+}
+
+/// The state in an occupied slot.
+#[inline]
+fn row_in(slot: u64) -> RowId {
+    RowId::new(slot as u32 as usize - 1)
+}
 
 /// The initial number of slots.
 const MIN_SLOTS: usize = 1 << 8;
@@ -31,20 +44,25 @@ impl Table {
         self.len
     }
 
+    /// The numbers of all states.
+    pub(crate) fn numbers(&self) -> impl Iterator<Item = RowId> + Clone + use<> {
+        (0..self.len).map(RowId::new)
+    }
+
     #[inline]
-    pub(crate) fn get(&self, number: u32) -> &[u64] {
-        &self.rows[number as usize * (self.words + 1)..][..self.words]
+    pub(crate) fn get(&self, number: RowId) -> &[u64] {
+        &self.rows[number.index() * (self.words + 1)..][..self.words]
     }
 
     /// The mark of a state, which is 0 at first.
     #[inline]
-    pub(crate) fn mark(&self, number: u32) -> u32 {
-        self.rows[number as usize * (self.words + 1) + self.words] as u32
+    pub(crate) fn mark(&self, number: RowId) -> u32 {
+        self.rows[number.index() * (self.words + 1) + self.words] as u32
     }
 
     #[inline]
-    pub(crate) fn set_mark(&mut self, number: u32, mark: u32) {
-        self.rows[number as usize * (self.words + 1) + self.words] = mark.into();
+    pub(crate) fn set_mark(&mut self, number: RowId, mark: u32) {
+        self.rows[number.index() * (self.words + 1) + self.words] = mark.into();
     }
 
     /// The number of bytes that it takes with `more` further states.
@@ -63,7 +81,7 @@ impl Table {
         let slot = |hash: &u64| self.slots[*hash as usize & (self.slots.len() - 1)];
         std::hint::black_box(hashes.iter().fold(0, |all, hash| all ^ slot(hash)));
         let mark = |hash: &u64| match slot(hash) {
-            slot @ 1.. if slot >> 32 == hash >> 32 => self.mark(slot as u32 - 1),
+            slot @ 1.. if slot >> 32 == hash >> 32 => self.mark(row_in(slot)),
             _ => 0,
         };
         std::hint::black_box(hashes.iter().fold(0, |all, hash| all ^ mark(hash)));
@@ -71,15 +89,15 @@ impl Table {
 
     /// The number of a state with this [`hash`]. A new state is added if there are fewer than `max_states`.
     #[inline]
-    pub(crate) fn number(&mut self, state: &[u64], hash: u64, max_states: usize) -> Option<u32> {
+    pub(crate) fn number(&mut self, state: &[u64], hash: u64, max_states: usize) -> Option<RowId> {
         let mask = self.slots.len() - 1;
         let mut at = hash as usize & mask;
         while let slot @ 1.. = self.slots[at] {
             // Most states have one or two words, for which `memcmp` is slow.
             if slot >> 32 == hash >> 32
-                && self.get(slot as u32 - 1).iter().zip(state).all(|(own, word)| own == word)
+                && self.get(row_in(slot)).iter().zip(state).all(|(own, word)| own == word)
             {
-                return Some(slot as u32 - 1);
+                return Some(row_in(slot));
             }
             at = (at + 1) & mask;
         }
@@ -92,7 +110,7 @@ impl Table {
         if self.len > self.room() {
             self.grow();
         }
-        Some(self.len as u32 - 1)
+        Some(RowId::new(self.len - 1))
     }
 
     #[cold]
@@ -101,13 +119,13 @@ impl Table {
         // The old slots are freed first, which lowers the peak.
         self.slots = Vec::new();
         self.slots = vec![0; size];
-        for number in 0..self.len as u32 {
+        for number in self.numbers() {
             let hash = hash(self.get(number));
             let mut at = hash as usize & (size - 1);
             while self.slots[at] != 0 {
                 at = (at + 1) & (size - 1);
             }
-            self.slots[at] = hash >> 32 << 32 | u64::from(number + 1);
+            self.slots[at] = hash >> 32 << 32 | (number.index() as u64 + 1);
         }
     }
 }

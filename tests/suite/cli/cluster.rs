@@ -14,7 +14,8 @@ use std::net::Ipv4Addr;
 use std::process::{Child, Command};
 use std::sync::atomic::{AtomicU16, Ordering};
 
-use super::{Run, checked, command, output};
+use super::program::checked;
+use super::{Run, command, output};
 
 /// A hosts file whose addresses no other test has.
 struct Hosts {

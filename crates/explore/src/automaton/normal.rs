@@ -132,8 +132,10 @@ impl Arena {
             Formula::False => self.constant(!holds),
             Formula::Atom(atom) => self.literal(*atom, holds),
             Formula::Not(inner) => self.signed(inner, !holds),
-            Formula::And(parts) => self.list(parts, holds, holds),
-            Formula::Or(parts) => self.list(parts, holds, !holds),
+            Formula::And(parts) | Formula::Or(parts) => {
+                let parts = parts.iter().map(|part| self.signed(part, holds)).collect();
+                if matches!(formula, Formula::And(_)) == holds { self.and(parts) } else { self.or(parts) }
+            }
             Formula::Implies(left, right) => {
                 let parts = [self.signed(left, !holds), self.signed(right, holds)];
                 if holds { self.or(parts.to_vec()) } else { self.and(parts.to_vec()) }
@@ -178,11 +180,6 @@ impl Arena {
                 if is_diamond { self.and(vec![literal, next]) } else { self.or(vec![literal, next]) }
             }
         }
-    }
-
-    fn list(&mut self, parts: &[Formula<Atom>], holds: bool, is_and: bool) -> NormalId {
-        let parts = parts.iter().map(|part| self.signed(part, holds)).collect();
-        if is_and { self.and(parts) } else { self.or(parts) }
     }
 
     fn constant(&self, holds: bool) -> NormalId {

@@ -35,6 +35,15 @@ const MAX_LEVELS_AHEAD: usize = 64;
 const LANE: usize = 16;
 /// From how much work on threads are started.
 const WORTH_THREADS: usize = 1 << 14;
+
+/// The use of the successors that a visit computes.
+#[derive(PartialEq, Eq)]
+enum Successors {
+    /// They form the next level.
+    Keep,
+    /// They only serve to evaluate the goals.
+    Drop,
+}
 /// The maximum number of successors that are inserted without a check of the budget.
 const MAX_UNCHECKED: usize = 1 << 18;
 /// A part of a batch, and its results.
@@ -141,7 +150,7 @@ impl<T: TransitionSystem> Search<'_, T> {
                 return self.judge_rest();
             }
             while self.next_batch() {
-                self.visit(true)?;
+                self.visit(Successors::Keep)?;
                 if self.is_over() {
                     // The rest of the level is only judged: what holds is known, but not yet where it does.
                     continue;
@@ -205,7 +214,7 @@ impl<T: TransitionSystem> Search<'_, T> {
     /// Visits the level at which runs end.
     fn judge_last(&mut self) -> Result<End, End> {
         while self.next_batch() {
-            self.visit(false)?;
+            self.visit(Successors::Drop)?;
         }
         self.judge_end()?;
         Ok(if self.found.is_cut { End::StateLimit } else { End::Exhausted })
@@ -218,7 +227,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         while self.found.visited.level_len(self.level) > 0 {
             self.found.levels = self.level + 1;
             while self.next_batch() {
-                self.visit(false)?;
+                self.visit(Successors::Drop)?;
                 if self.found.transitions > most {
                     self.judge_end()?;
                     return Ok(End::StateLimit);
@@ -246,7 +255,7 @@ impl<T: TransitionSystem> Search<'_, T> {
             lane.buckets = Vec::new();
             lane.stopped = None;
         }
-        let rest = self.visit(false).and_then(|()| self.judge_rest());
+        let rest = self.visit(Successors::Drop).and_then(|()| self.judge_rest());
         match rest {
             Err(End::Reached) => End::Reached,
             _ => End::Stopped(stop),
@@ -299,10 +308,9 @@ impl<T: TransitionSystem> Search<'_, T> {
         true
     }
 
-    /// Makes the successors of the batch's states and evaluates the goals, in those that were not visited;
-    /// `keeps` the successors or not.
-    fn visit(&mut self, keeps: bool) -> Result<(), End> {
-        let keeps = keeps && !self.is_over();
+    /// Computes the successors of the batch's states, and evaluates the goals in those that were not visited.
+    fn visit(&mut self, successors: Successors) -> Result<(), End> {
+        let keeps = successors == Successors::Keep && !self.is_over();
         let level = self.level;
         let (system, goals, budget, visited) = (self.system, self.goals, &self.budget, &self.found.visited);
         let states: usize = self.lanes.iter().flat_map(|lane| &lane.parts).map(Part::len).sum();

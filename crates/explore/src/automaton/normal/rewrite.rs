@@ -5,7 +5,14 @@
 //! implication as far as the form shows it ([`Arena::implies`]). Each rule stands where it is applied; its
 //! dual is applied in the function for the dual operator.
 
+use self::Connective::{And, Or};
 use super::{Arena, Node, NormalId, always, never};
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Connective {
+    And,
+    Or,
+}
 
 /// Lists longer than this are not searched for parts that follow from others: the search is quadratic.
 const MAX_COMPARED: usize = 40;
@@ -92,21 +99,21 @@ impl Arena {
 
     /// `φ & ψ & …`
     pub(crate) fn and(&mut self, parts: Vec<NormalId>) -> NormalId {
-        self.joined(parts, true)
+        self.joined(parts, And)
     }
 
     /// `φ | ψ | …`
     pub(crate) fn or(&mut self, parts: Vec<NormalId>) -> NormalId {
-        self.joined(parts, false)
+        self.joined(parts, Or)
     }
 
-    /// A conjunction, or else a disjunction.
-    fn joined(&mut self, parts: Vec<NormalId>, is_and: bool) -> NormalId {
-        let (neutral, absorbing) = if is_and { (always(), never()) } else { (never(), always()) };
+    /// The conjunction or disjunction of `parts`.
+    fn joined(&mut self, parts: Vec<NormalId>, connective: Connective) -> NormalId {
+        let (neutral, absorbing) = if connective == And { (always(), never()) } else { (never(), always()) };
         let mut flat = Vec::with_capacity(parts.len());
         for part in parts {
-            match (&self.nodes[part], is_and) {
-                (Node::And(inner), true) | (Node::Or(inner), false) => flat.extend(inner.iter().copied()),
+            match (&self.nodes[part], connective) {
+                (Node::And(inner), And) | (Node::Or(inner), Or) => flat.extend(inner.iter().copied()),
                 _ if part == neutral => {}
                 _ => flat.push(part),
             }
@@ -127,25 +134,25 @@ impl Arena {
             }
         }
         if self.rewrites && flat.len() <= MAX_COMPARED {
-            if self.drops_implied(&mut flat, is_and) {
+            if self.drops_implied(&mut flat, connective) {
                 return absorbing;
             }
-            if self.merges_two(&mut flat, is_and) {
+            if self.merges_two(&mut flat, connective) {
                 // One part less: this ends.
-                return self.joined(flat, is_and);
+                return self.joined(flat, connective);
             }
         }
         match flat.as_slice() {
             [] => neutral,
             [only] => *only,
-            _ if is_and => self.intern(Node::And(flat.into())),
+            _ if connective == And => self.intern(Node::And(flat.into())),
             _ => self.intern(Node::Or(flat.into())),
         }
     }
 
     /// φ & ψ = φ if φ ≤ ψ (SB): takes away what follows from another part. Whether nothing can satisfy the
     /// parts: φ & ψ = false if φ ≤ !ψ (SB).
-    fn drops_implied(&mut self, parts: &mut Vec<NormalId>, is_and: bool) -> bool {
+    fn drops_implied(&mut self, parts: &mut Vec<NormalId>, connective: Connective) -> bool {
         let mut at = 0;
         while let Some(&part) = parts.get(at) {
             let negation = self.negation(part);
@@ -154,7 +161,7 @@ impl Arena {
                 if other == part {
                     continue;
                 }
-                let (is_absorbed, is_contrary) = if is_and {
+                let (is_absorbed, is_contrary) = if connective == And {
                     (self.implies(other, part), self.implies(other, negation))
                 } else {
                     (self.implies(part, other), self.implies(negation, other))
@@ -174,10 +181,10 @@ impl Arena {
     }
 
     /// Makes one part of two, where a rule of SB says how; whether it did.
-    fn merges_two(&mut self, parts: &mut Vec<NormalId>, is_and: bool) -> bool {
+    fn merges_two(&mut self, parts: &mut Vec<NormalId>, connective: Connective) -> bool {
         for second in 1..parts.len() {
             for first in 0..second {
-                if let Some(merged) = self.merged(parts[first], parts[second], is_and) {
+                if let Some(merged) = self.merged(parts[first], parts[second], connective) {
                     parts.remove(second);
                     parts[first] = merged;
                     return true;
@@ -187,27 +194,27 @@ impl Arena {
         false
     }
 
-    fn merged(&mut self, first: NormalId, second: NormalId, is_and: bool) -> Option<NormalId> {
+    fn merged(&mut self, first: NormalId, second: NormalId, connective: Connective) -> Option<NormalId> {
         match (self.nodes[first].clone(), self.nodes[second].clone()) {
             // X φ & X ψ = X (φ & ψ)
             (Node::Next(first), Node::Next(second)) => {
-                let inner = self.joined(vec![first, second], is_and);
+                let inner = self.joined(vec![first, second], connective);
                 Some(self.next(inner))
             }
             (Node::Until(hold, goal), Node::Until(other_hold, other_goal)) => {
-                if is_and && goal == other_goal {
+                if connective == And && goal == other_goal {
                     // (φ U χ) & (ψ U χ) = (φ & ψ) U χ
                     let hold = self.and(vec![hold, other_hold]);
                     return Some(self.until(hold, goal));
                 }
-                if !is_and && hold == other_hold {
+                if connective == Or && hold == other_hold {
                     // (χ U φ) | (χ U ψ) = χ U (φ | ψ)
                     let goal = self.or(vec![goal, other_goal]);
                     return Some(self.until(hold, goal));
                 }
                 // F G φ & F G ψ = F G (φ & ψ)
                 let (inner, other) = (self.globally_of(goal)?, self.globally_of(other_goal)?);
-                if !is_and || hold != always() || other_hold != always() {
+                if connective == Or || hold != always() || other_hold != always() {
                     return None;
                 }
                 let both = self.and(vec![inner, other]);
@@ -215,19 +222,19 @@ impl Arena {
                 Some(self.until(always(), kept))
             }
             (Node::Release(goal, kept), Node::Release(other_goal, other_kept)) => {
-                if is_and && goal == other_goal {
+                if connective == And && goal == other_goal {
                     // (χ R φ) & (χ R ψ) = χ R (φ & ψ)
                     let kept = self.and(vec![kept, other_kept]);
                     return Some(self.release(goal, kept));
                 }
-                if !is_and && kept == other_kept {
+                if connective == Or && kept == other_kept {
                     // (φ R χ) | (ψ R χ) = (φ | ψ) R χ
                     let goal = self.or(vec![goal, other_goal]);
                     return Some(self.release(goal, kept));
                 }
                 // G F φ | G F ψ = G F (φ | ψ)
                 let (inner, other) = (self.finally_of(kept)?, self.finally_of(other_kept)?);
-                if is_and || goal != never() || other_goal != never() {
+                if connective == And || goal != never() || other_goal != never() {
                     return None;
                 }
                 let either = self.or(vec![inner, other]);
