@@ -26,6 +26,15 @@ define_index! {
     pub struct Value;
 }
 
+impl FieldId {
+    /// The field `count` positions after this one.
+    #[inline]
+    #[must_use]
+    pub fn offset(self, count: usize) -> FieldId {
+        FieldId::new(self.index() + count)
+    }
+}
+
 /// The bits of a chunk, at most.
 const CHUNK_BITS: u32 = 6;
 
@@ -142,14 +151,14 @@ impl ValueSet {
 /// The positions and the values of the fields of a state.
 ///
 /// There are two interfaces. [`get`](Layout::get) and [`set`](Layout::set) work on codes. [`value`](Layout::value)
-/// and [`set_value`](Layout::set_value) work on values, and number the fields like the slice that
+/// and [`set_value`](Layout::set_value) work on values. The index of a field is its position in the slice that
 /// [`unpack_values`](Layout::unpack_values) fills.
 #[derive(Clone, Debug)]
 pub struct Layout {
     fields: IndexVec<FieldId, Field>,
-    values: Vec<ValueSet>,
+    values: IndexVec<FieldId, ValueSet>,
     /// The fields that have more than one value.
-    varying: Vec<usize>,
+    varying: Vec<FieldId>,
     words: usize,
     spare_bits: u32,
     chunks: Vec<Chunk>,
@@ -177,7 +186,7 @@ impl Layout {
 
     /// The layout for fields with these values.
     pub fn new(values: impl IntoIterator<Item = ValueSet>) -> Layout {
-        let values: Vec<ValueSet> = values.into_iter().collect();
+        let values: IndexVec<FieldId, ValueSet> = values.into_iter().collect();
         let mut fields = IndexVec::new();
         let mut chunks: Vec<Chunk> = Vec::new();
         let (mut word, mut free) = (0, u64::BITS);
@@ -206,7 +215,7 @@ impl Layout {
                 }
             }
         }
-        let varying = (0..values.len()).filter(|field| values[*field].last_code > 0).collect();
+        let varying = values.indices().filter(|field| values[*field].last_code > 0).collect();
         Layout { fields, values, varying, words: word + 1, spare_bits: free, chunks }
     }
 
@@ -268,22 +277,22 @@ impl Layout {
     }
 
     /// The least and the greatest value of a field.
-    pub fn bounds(&self, field: usize) -> Bounds {
+    pub fn bounds(&self, field: FieldId) -> Bounds {
         self.values[field].bounds
     }
 
     /// The value of a field.
     #[inline(always)]
-    pub fn value(&self, words: &[u64], field: usize) -> i64 {
-        self.values[field].decode(self.fields.as_slice()[field].read(words))
+    pub fn value(&self, words: &[u64], field: FieldId) -> i64 {
+        self.values[field].decode(self.fields[field].read(words))
     }
 
     /// Sets a field. Returns `false`, and changes nothing, if `value` is not one of its values.
     #[inline]
     #[must_use]
-    pub fn set_value(&self, words: &mut [u64], field: usize, value: i64) -> bool {
+    pub fn set_value(&self, words: &mut [u64], field: FieldId, value: i64) -> bool {
         let Some(code) = self.values[field].encode(value) else { return false };
-        self.fields.as_slice()[field].write(words, code);
+        self.fields[field].write(words, code);
         true
     }
 
@@ -291,7 +300,8 @@ impl Layout {
     pub fn pack_values(&self, values: &[i64]) -> Option<Packed> {
         let mut state = Packed::zero(self.words);
         let words = state.words_mut();
-        values.iter().enumerate().all(|(field, value)| self.set_value(words, field, *value)).then_some(state)
+        let set = |(field, value): (usize, &i64)| self.set_value(words, FieldId::new(field), *value);
+        values.iter().enumerate().all(set).then_some(state)
     }
 
     /// Fills `values` with the values of all fields. It must be empty, or hold those of another state of this
@@ -302,27 +312,32 @@ impl Layout {
             values.extend(self.values.iter().map(|set| set.bounds.0));
         }
         for field in &self.varying {
-            values[*field] = self.value(words, *field);
+            values[field.index()] = self.value(words, *field);
         }
     }
 
+    #[inline]
+    fn consecutive(&self, fields: Range<FieldId>) -> &[Field] {
+        &self.fields.as_slice()[fields.start.index()..fields.end.index()]
+    }
+
     /// The number of bits of consecutive fields.
-    pub fn width(&self, fields: Range<usize>) -> u32 {
-        self.fields.as_slice()[fields].iter().map(|field| field.bits).sum()
+    pub fn width(&self, fields: Range<FieldId>) -> u32 {
+        self.consecutive(fields).iter().map(|field| field.bits).sum()
     }
 
     /// The concatenated codes of consecutive fields, whose [`width`](Layout::width) must be at most 128.
     #[inline]
-    pub fn codes(&self, words: &[u64], fields: Range<usize>) -> u128 {
+    pub fn codes(&self, words: &[u64], fields: Range<FieldId>) -> u128 {
         let append = |codes: u128, field: &Field| codes << field.bits | u128::from(field.read(words));
-        self.fields.as_slice()[fields].iter().fold(0, append)
+        self.consecutive(fields).iter().fold(0, append)
     }
 
     /// Gives consecutive fields the [`codes`](Layout::codes) of others with the same values. Zero gives any number
     /// of fields their least values.
     #[inline]
-    pub fn set_codes(&self, words: &mut [u64], fields: Range<usize>, mut codes: u128) {
-        for field in self.fields.as_slice()[fields].iter().rev() {
+    pub fn set_codes(&self, words: &mut [u64], fields: Range<FieldId>, mut codes: u128) {
+        for field in self.consecutive(fields).iter().rev() {
             field.write(words, codes as u64 & field.ones);
             codes >>= field.bits;
         }
@@ -486,7 +501,7 @@ impl Layout {
 
 #[cfg(test)]
 mod tests {
-    use super::{Layout, State, ValueSet};
+    use super::{FieldId, Idx, Layout, State, ValueSet};
 
     #[test]
     fn a_field_takes_exactly_its_values() {
@@ -509,7 +524,7 @@ mod tests {
             let ends = ranges.iter().flat_map(|(low, high)| [*low, *high]);
             for value in ends.flat_map(|end| [end.wrapping_sub(1), end, end.wrapping_add(1)]) {
                 let fits = ranges.iter().any(|(low, high)| (*low..=*high).contains(&value));
-                assert_eq!(layout.set_value(state.words_mut(), field, value), fits);
+                assert_eq!(layout.set_value(state.words_mut(), FieldId::new(field), value), fits);
                 if fits {
                     expected[field] = value;
                 }
@@ -524,9 +539,9 @@ mod tests {
         let agent = [(0, 2), (4, 4), (-1, 1 << 40)];
         let layout = Layout::new(agent.into_iter().chain(agent).map(ValueSet::range));
         let mut state = layout.pack_values(&[2, 4, 1 << 40, 1, 4, -1]).unwrap();
-        let codes = layout.codes(state.words(), 0..3);
-        layout.set_codes(state.words_mut(), 3..6, codes);
-        layout.set_codes(state.words_mut(), 0..3, 0);
+        let codes = layout.codes(state.words(), FieldId::new(0)..FieldId::new(3));
+        layout.set_codes(state.words_mut(), FieldId::new(3)..FieldId::new(6), codes);
+        layout.set_codes(state.words_mut(), FieldId::new(0)..FieldId::new(3), 0);
         assert_eq!(Some(state), layout.pack_values(&[0, 4, -1, 2, 4, 1 << 40]));
     }
 }

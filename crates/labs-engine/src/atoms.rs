@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use paramcheck_explore::pack::Layout;
+use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_labs::model::{AgentId, Expr, Modality, Property};
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::Unsupported;
@@ -91,6 +92,6 @@ pub(crate) struct PackedCells<'a> {
 impl Cells for PackedCells<'_> {
     #[inline]
     fn cell(&self, at: usize) -> i64 {
-        self.layout.value(self.words, at)
+        self.layout.value(self.words, FieldId::new(at))
     }
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use paramcheck_explore::pack::{Layout, ValueSet};
+use paramcheck_explore::pack::{FieldId, Layout, ValueSet};
 use paramcheck_labs::model::{self, AgentId, KindId, System, TupleId};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Rules, Schedule};
@@ -43,7 +43,7 @@ pub(crate) struct Machine<'a> {
     /// The field of the turn.
     pub(crate) turn: usize,
     /// The fields of the program counters.
-    pub(crate) counters: std::ops::Range<usize>,
+    pub(crate) counters: std::ops::Range<FieldId>,
     pub(crate) assumptions: Vec<Code>,
     /// The cells that are not left out, if some are.
     pub(crate) kept: Option<Vec<bool>>,
@@ -266,7 +266,7 @@ impl<'a> Machine<'a> {
                 agent.components.iter().map(|own| Values::between(0, number(own.locations.len()) - 1)),
             );
         }
-        let (counters, turn) = (first_counter..fields.len(), fields.len());
+        let (counters, turn) = (FieldId::new(first_counter)..FieldId::new(fields.len()), fields.len());
         let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
         fields.push(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
         for ((id, kind), agent) in system.agents.enumerate().zip(&mut agents) {

@@ -5,6 +5,7 @@
 use std::ops::ControlFlow;
 
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
@@ -266,7 +267,7 @@ impl Successors<'_, '_> {
         }
         let (words, Scratch { fields, changed, .. }) = (self.next.words_mut(), &*self.scratch);
         words.copy_from_slice(self.state.words());
-        changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[*field]))
+        changed.iter().all(|(field, _)| machine.layout.set_value(words, FieldId::new(*field), fields[*field]))
     }
 
     #[inline]

@@ -1,7 +1,7 @@
 //! What the parts of the engine promise.
 
 use paramcheck_explore::answer::{Incomplete, Limits};
-use paramcheck_explore::pack::Layout;
+use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::System;
 use paramcheck_labs::number::Width;
@@ -159,7 +159,7 @@ fn states_are_packed_one_to_one_and_never_cut_short() {
         layout.unpack_values(state.words(), &mut unpacked);
         assert_eq!(unpacked, all);
         for (field, word) in [(0, 5), (0, 999), (1, -4), (1, 60_001), (2, 10), (3, UNDEFINED)] {
-            assert!(!layout.set_value(state.words_mut(), field, word), "{field} {word}");
+            assert!(!layout.set_value(state.words_mut(), FieldId::new(field), word), "{field} {word}");
         }
         assert_eq!(layout.pack_values(&all), Some(state));
     }

@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rcheck::model::{Comparison, Formula, Moment, Observation, Proposition, StateAtom, Term};
 use paramcheck_temporal::formula::{self, Atom};
@@ -270,7 +271,8 @@ impl Labelled for Checked<'_> {
         for (atom, meaning) in (0..).map(Atom).zip(&self.property.meanings) {
             let holds = match meaning {
                 Meaning::State(code) => {
-                    let value = code.value(&mut |&field| Some(machine.layout.value(words, field)));
+                    let value =
+                        code.value(&mut |&field| Some(machine.layout.value(words, FieldId::new(field))));
                     value.ok_or(Halt::Fault(None, NO_VALUE))? != 0
                 }
                 Meaning::Enabled(command) => is_enabled(machine, words, *command, &mut scratch.successors),

@@ -6,6 +6,7 @@
 use std::ops::ControlFlow;
 
 use paramcheck_explore::answer::Run;
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State as _, TransitionSystem};
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::semantics::initial::{NoStart, initial_states};
@@ -114,7 +115,7 @@ impl<'a> Engine<'a> {
     /// Converts a state to that of the reference semantics.
     pub fn unpack(&self, words: &[u64]) -> State {
         let Machine { layout, units, .. } = &self.machine;
-        let value = |field| layout.value(words, field);
+        let value = |field| layout.value(words, FieldId::new(field));
         State {
             locations: units.iter().map(|unit| value(unit.base) as usize).collect(),
             locals: units.iter().map(|unit| unit.local_fields().map(value).collect()).collect(),

@@ -5,7 +5,7 @@
 //! getter, and whom a send guard addresses. The latter is found by going through all values of the property
 //! variables, once for all values of what it depends on.
 
-use paramcheck_explore::pack::Layout;
+use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_rcheck::model::{
     Action, Atom, Command, Expr, InstanceId, MessageAtom, Observation, System, Term,
 };
@@ -70,7 +70,7 @@ impl Producer<'_> {
 
     fn bounds(self) -> impl Fn(Seen) -> Bounds {
         move |seen| match seen {
-            Seen::Field(field) => self.machine.layout.bounds(field),
+            Seen::Field(field) => self.machine.layout.bounds(FieldId::new(field)),
             Seen::Getter => (0, number(self.machine.units.len())),
             Seen::Property(_) => ANY,
             Seen::Addressed(_) => (0, 1),
@@ -211,7 +211,7 @@ impl Evaluation<'_> {
     /// Whether an observation holds, where property variables have these values; `None` if it has no value.
     pub(super) fn holds(&mut self, code: &Code<Seen>, properties: &[i64]) -> Option<bool> {
         let value = code.value(&mut |&seen| match seen {
-            Seen::Field(field) => Some(self.layout.value(self.state, field)),
+            Seen::Field(field) => Some(self.layout.value(self.state, FieldId::new(field))),
             Seen::Getter => self.getter.map(number),
             Seen::Property(id) => properties.get(id).copied(),
             Seen::Addressed(at) => self.addressed(at).map(i64::from),
@@ -221,7 +221,7 @@ impl Evaluation<'_> {
 
     fn addressed(&mut self, at: usize) -> Option<bool> {
         let addressed = &self.observer.addressed[at];
-        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, *field));
+        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, FieldId::new(*field)));
         let key = (self.producer, at, values.collect());
         if let Some(known) = self.known.get(&key) {
             return *known;

@@ -2,9 +2,11 @@
 
 use std::ops::Range;
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, FaultId, Halt};
 use paramcheck_rcheck::model::BROADCAST;
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::code::Code;
@@ -352,8 +354,9 @@ impl Successors<'_> {
         let (first_word, first_command) = (targets.len(), commands.len());
         targets.extend_from_slice(self.from);
         let target = &mut targets[first_word..];
-        let mut set =
-            |field, value| machine.layout.set_value(target, field, value).then_some(()).ok_or(Halt::NoRoom);
+        let mut set = |field, value| {
+            machine.layout.set_value(target, FieldId::new(field), value).then_some(()).ok_or(Halt::NoRoom)
+        };
         for (edge, environment) in parts {
             let unit = &machine.units[environment.myself];
             for assign in &edge.update {

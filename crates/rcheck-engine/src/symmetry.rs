@@ -8,6 +8,7 @@
 
 use std::ops::Range;
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, System};
 use paramcheck_rcheck::semantics::initial::InitialStates;
 use paramcheck_text::index::Idx;
@@ -57,7 +58,10 @@ impl Classes {
     /// Whether an instance has the values of the one before it: its steps then lead to the same sorted states.
     #[inline]
     pub(super) fn repeats(&self, machine: &Machine, values: &[i64], instance: usize) -> bool {
-        let of = |instance: usize| &values[fields(&machine.units[instance])];
+        let of = |instance: usize| {
+            let own = fields(&machine.units[instance]);
+            &values[own.start.index()..own.end.index()]
+        };
         self.before.get(instance).copied().flatten().is_some_and(|before| of(before) == of(instance))
     }
 
@@ -79,8 +83,8 @@ impl Classes {
 }
 
 /// The location and the locals of an instance.
-fn fields(unit: &Unit) -> Range<usize> {
-    unit.base..unit.base + 1 + unit.locals
+fn fields(unit: &Unit) -> Range<FieldId> {
+    FieldId::new(unit.base)..FieldId::new(unit.base + 1 + unit.locals)
 }
 
 /// Whether a step may depend on which instance of an agent takes part.

@@ -7,9 +7,11 @@
 use std::ops::ControlFlow;
 
 use paramcheck_explore::answer::Run;
+use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Halt, Packed, State};
 use paramcheck_labs::number::Fault;
 use paramcheck_temporal::system::End;
+use paramcheck_text::index::Idx;
 
 use crate::Unsupported;
 use crate::atoms::Atoms;
@@ -81,7 +83,7 @@ impl Unfolding<'_> {
     fn representative(&self, mut fields: Vec<i64>) -> Option<Packed> {
         let machine = self.space.machine;
         for (cell, _) in machine.kept.iter().flatten().enumerate().filter(|(_, is_kept)| !**is_kept) {
-            fields[cell] = machine.layout.bounds(cell).0;
+            fields[cell] = machine.layout.bounds(FieldId::new(cell)).0;
         }
         let mut scratch = Scratch::of(fields);
         if let Some((reduction, _)) = &self.space.reduction {

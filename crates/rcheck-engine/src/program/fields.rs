@@ -4,6 +4,7 @@
 //! pairs of a send and a receive vanish so.
 
 use itertools::Itertools;
+use paramcheck_explore::pack::FieldId;
 use paramcheck_rcheck::model::{Atom, InstanceId};
 use paramcheck_rcheck::semantics::initial::{Quota, initial_values};
 use paramcheck_text::index::Idx;
@@ -55,14 +56,14 @@ impl Builder<'_, '_> {
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
         let initial = initial_values(system, id, Quota::ALL).map_err(|_| NotProgrammed::TooLarge)?;
         let layout = &self.engine.machine.layout;
-        self.field(&format!("{} at", instance.name), layout.bounds(self.fields.len()), vec![0]);
+        self.field(&format!("{} at", instance.name), layout.bounds(FieldId::new(self.fields.len())), vec![0]);
         let base = self.fields.len();
         let mut combinations: usize = 1;
         for (local, variable) in agent.locals.iter().enumerate() {
             let name = format!("{}.{}", instance.name, variable.name);
             let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
             let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
-            let bounds = ends.unwrap_or(layout.bounds(base + local));
+            let bounds = ends.unwrap_or(layout.bounds(FieldId::new(base + local)));
             if bounds == crate::code::ANY {
                 return Err(NotProgrammed::Unbounded(name));
             }
