@@ -273,8 +273,7 @@ impl Labelled for Checked<'_> {
         for (atom, meaning) in (0..).map(Atom).zip(&self.property.meanings) {
             let holds = match meaning {
                 Meaning::State(code) => {
-                    let value =
-                        code.value(&mut |&field| Some(machine.layout.value(words, FieldId::new(field))));
+                    let value = code.value(&mut |&field| Some(machine.layout.value(words, field)));
                     value.ok_or(Halt::Fault(None, NO_VALUE))? != 0
                 }
                 Meaning::Enabled(command) => is_enabled(machine, words, *command, &mut scratch.successors),

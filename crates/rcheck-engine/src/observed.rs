@@ -91,7 +91,7 @@ impl Producer<'_> {
 
     fn bounds(self) -> impl Fn(Seen) -> Bounds {
         move |seen| match seen {
-            Seen::Field(field) => self.machine.layout.bounds(FieldId::new(field)),
+            Seen::Field(field) => self.machine.layout.bounds(field),
             Seen::Getter => (0, number(self.machine.units.len())),
             Seen::Property(_) => ANY,
             Seen::Addressed(_) => (0, 1),
@@ -242,7 +242,7 @@ impl Evaluation<'_> {
 
     fn addressed(&mut self, at: AddressedId) -> Option<bool> {
         let addressed = &self.observer.addressed[at];
-        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, FieldId::new(*field)));
+        let values = addressed.fields.iter().map(|field| self.layout.value(self.state, *field));
         let key = (self.producer, at, values.collect());
         if let Some(known) = self.known.get(&key) {
             return *known;

@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, FaultId, Halt};
 use paramcheck_rcheck::model::{BROADCAST, InstanceId};
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
@@ -360,9 +359,8 @@ impl Successors<'_> {
         let (first_word, first_command) = (targets.len(), commands.len());
         targets.extend_from_slice(self.from);
         let target = &mut targets[first_word..];
-        let mut set = |field, value| {
-            machine.layout.set_value(target, FieldId::new(field), value).then_some(()).ok_or(Halt::NoRoom)
-        };
+        let mut set =
+            |field, value| machine.layout.set_value(target, field, value).then_some(()).ok_or(Halt::NoRoom);
         for (edge, environment) in parts {
             let unit = &machine.units[environment.myself];
             for assign in &edge.update {

@@ -13,10 +13,10 @@ const STEPS_PER_CHECK: usize = 4096;
 /// A step of an operand.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Part {
-/// The position of the operand.
-pub(crate) operand: usize,
-/// The position of the step among those of the operand.
-pub(crate) step: usize,
+    /// The position of the operand.
+    pub(crate) operand: usize,
+    /// The position of the step among those of the operand.
+    pub(crate) step: usize,
 }
 
 /// The labels of a system's steps and how they fit together.

@@ -4,7 +4,6 @@
 //! pairs of a send and a receive vanish so.
 
 use itertools::Itertools;
-use paramcheck_explore::pack::FieldId;
 use paramcheck_rcheck::model::{Atom, InstanceId};
 use paramcheck_rcheck::semantics::initial::{Quota, initial_values};
 use paramcheck_text::index::Idx;

@@ -4,7 +4,7 @@
 
 use std::ops::ControlFlow;
 
-useparamcheck_reference::graph::Graph;
+use paramcheck_reference::graph::Graph;
 use paramcheck_reference::kripke::{Extent, Kripke, Step};
 use paramcheck_reference::ltl::{bad_prefix, lasso};
 use paramcheck_reference::lts::{Lts, Transition};
