@@ -10,6 +10,7 @@ use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State as
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::semantics::initial::{NoStart, initial_states};
 use paramcheck_rcheck::semantics::step::{Executed, State};
+use paramcheck_text::index::Idx;
 
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -115,7 +116,7 @@ impl<'a> Engine<'a> {
     pub fn unpack(&self, words: &[u64]) -> State {
         let Machine { layout, units, .. } = &self.machine;
         let value = |field| layout.value(words, field);
-        let locals = |unit: &Unit| (0..unit.locals).map(|local| value(unit.local(local))).collect();
+        let locals = |unit: &Unit| (0..unit.locals).map(|local| value(unit.local(Idx::new(local)))).collect();
         State {
             locations: units.iter().map(|unit| value(unit.base) as usize).collect(),
             locals: units.iter().map(locals).collect(),

@@ -8,7 +8,9 @@ use std::ops::Range;
 
 use fixedbitset::FixedBitSet;
 use paramcheck_explore::pack::{FieldId, Layout, ValueSet};
-use paramcheck_rcheck::model::{Action, Agent, AgentId, Atom, Command, Expr, InstanceId, System, Type};
+use paramcheck_rcheck::model::{
+    Action, Agent, AgentId, Atom, Command, Expr, InstanceId, LocalId, MessageId, PropertyId, System, Type,
+};
 use paramcheck_rcheck::semantics::step::Executed;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -23,11 +25,11 @@ paramcheck_text::define_index! {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Place {
     /// A local of the agent.
-    Own(usize),
+    Own(LocalId),
     /// A local of the agent that may be addressed.
-    Other(usize),
+    Other(LocalId),
     /// What the message has.
-    Sent(usize),
+    Sent(MessageId),
     Channel,
     Myself,
     /// The instance that may be addressed.
@@ -36,8 +38,8 @@ pub(super) enum Place {
 
 /// A value given to a local or a message variable.
 #[derive(Clone, Debug)]
-pub(super) struct Assign {
-    pub(super) to: usize,
+pub(super) struct Assign<I> {
+    pub(super) to: I,
     pub(super) value: Code<Place>,
 }
 
@@ -51,8 +53,8 @@ pub(super) struct Edge {
     pub(super) position: usize,
     pub(super) target: i64,
     pub(super) guard: Code<Place>,
-    pub(super) data: Vec<Assign>,
-    pub(super) update: Vec<Assign>,
+    pub(super) data: Vec<Assign<MessageId>>,
+    pub(super) update: Vec<Assign<LocalId>>,
     pub(super) data_limits: Vec<Limit>,
     pub(super) update_limits: Vec<Limit>,
     /// The message variables that it assigns.
@@ -127,14 +129,14 @@ pub(super) struct Unit {
 impl Unit {
     /// The field of a local.
     #[inline]
-    pub(super) fn local(&self, local: usize) -> FieldId {
-        self.base.offset(1 + local)
+    pub(super) fn local(&self, local: LocalId) -> FieldId {
+        self.base.offset(1 + local.index())
     }
 
     /// The fields of its location and its locals.
     #[inline]
     pub(super) fn fields(&self) -> Range<FieldId> {
-        self.base..self.local(self.locals)
+        self.base..self.base.offset(1 + self.locals)
     }
 
     /// The values of its locals, among those of all fields.
@@ -184,11 +186,11 @@ impl Machine {
             });
             commands += agent.commands.len();
             bounds.push((0, number(agent.locations.max(1)) - 1));
-            for (local, variable) in agent.locals.iter().enumerate() {
+            for (local, variable) in agent.locals.enumerate() {
                 let is_assigned =
                     agent.commands.iter().any(|one| one.update.iter().any(|(to, _)| *to == local));
                 let declared = system.bounds(variable.ty).unwrap_or(ANY);
-                let initial = instance.bounds.get(local).copied().unwrap_or(declared);
+                let initial = instance.bounds.get(local.index()).copied().unwrap_or(declared);
                 bounds.push(if is_assigned || initial.0 > initial.1 { declared } else { initial });
             }
         }
@@ -232,8 +234,8 @@ fn of_type(system: &System, ty: Option<Type>) -> Bounds {
 pub(super) fn property<A: Copy + PartialEq>(
     system: &System,
     agent: &Agent,
-    id: usize,
-    local: &impl Fn(usize) -> A,
+    id: PropertyId,
+    local: &impl Fn(LocalId) -> A,
     myself: &Code<A>,
     bounds: &impl Fn(A) -> Bounds,
 ) -> Option<Code<A>> {
@@ -273,7 +275,7 @@ struct Scope<'a> {
 impl Compiler<'_> {
     /// The bounds of a place, seen by an agent of a kind, and of another.
     fn bounds(&self, own: AgentId, other: Option<AgentId>) -> impl Fn(Place) -> Bounds + '_ {
-        let local = |agent: AgentId, at: usize| {
+        let local = |agent: AgentId, at: LocalId| {
             of_type(self.system, self.system.agents[agent].locals.get(at).map(|one| one.ty))
         };
         move |place| match place {
@@ -290,7 +292,7 @@ impl Compiler<'_> {
         compile(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Place::Own(*at)),
             Atom::Myself => Code::Atom(Place::Myself),
-            Atom::Message(id) if scope.sent.is_some_and(|sent| sent.contains(*id)) => {
+            Atom::Message(id) if scope.sent.is_some_and(|sent| sent.contains(id.index())) => {
                 Code::Atom(Place::Sent(*id))
             }
             Atom::Channel if scope.has_channel => Code::Atom(Place::Channel),
@@ -380,8 +382,29 @@ impl Compiler<'_> {
         codes
     }
 
+    /// The assignments of values to variables of the given types, and the limits that the values must keep.
+    fn assignments<I>(
+        &mut self,
+        id: AgentId,
+        all: Vec<(I, Code<Place>, Option<Type>)>,
+    ) -> (Vec<Assign<I>>, Vec<Limit>) {
+        let (mut made, mut limits) = (Vec::with_capacity(all.len()), Vec::new());
+        for (to, value, declared) in all {
+            let wanted = declared.and_then(|ty| self.system.bounds(ty));
+            let value = if self.system.as_rcheck {
+                let range = wanted.filter(|_| matches!(declared, Some(Type::Range(..))));
+                limits.extend(range.map(|range| (value.clone(), range)));
+                value
+            } else {
+                value.within(wanted, &self.bounds(id, None))
+            };
+            made.push(Assign { to, value: self.noted(id, None, value, Purpose::Other) });
+        }
+        (made, limits)
+    }
+
     fn edge(&mut self, id: AgentId, position: usize, command: &Command) -> Edge {
-        let needs: FixedBitSet = command.needs().collect();
+        let needs: FixedBitSet = command.needs().map(Idx::index).collect();
         // What sends sees nothing of a message in its guard and its update.
         let is_send = matches!(command.action, Action::Send { .. });
         let purpose =
@@ -399,23 +422,9 @@ impl Compiler<'_> {
             (*to, self.code(id, value, scope), declared)
         });
         let update: Vec<_> = update.collect();
-        let mut assigned = |all: Vec<(usize, Code<Place>, Option<Type>)>| {
-            let (mut made, mut limits) = (Vec::with_capacity(all.len()), Vec::new());
-            for (to, value, declared) in all {
-                let wanted = declared.and_then(|ty| self.system.bounds(ty));
-                let value = if self.system.as_rcheck {
-                    let range = wanted.filter(|_| matches!(declared, Some(Type::Range(..))));
-                    limits.extend(range.map(|range| (value.clone(), range)));
-                    value
-                } else {
-                    value.within(wanted, &self.bounds(id, None))
-                };
-                made.push(Assign { to, value: self.noted(id, None, value, Purpose::Other) });
-            }
-            (made, limits)
-        };
-        let (data, data_limits) = assigned(data);
-        let (update, update_limits) = assigned(update);
+
+        let (data, data_limits) = self.assignments(id, data);
+        let (update, update_limits) = self.assignments(id, update);
         Edge {
             position,
             target: number(command.target),
@@ -424,7 +433,7 @@ impl Compiler<'_> {
             update,
             data_limits,
             update_limits,
-            gives: command.data.iter().map(|(to, _)| *to).collect(),
+            gives: command.data.iter().map(|(to, _)| to.index()).collect(),
             needs,
         }
     }

@@ -7,7 +7,7 @@
 
 use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_rcheck::model::{
-    Action, Atom, Command, Expr, InstanceId, MessageAtom, Observation, System, Term,
+    Action, Atom, Command, Expr, InstanceId, MessageAtom, MessageId, Observation, PropertyId, System, Term,
 };
 use paramcheck_rcheck::semantics::observe::MAX_ASSIGNMENTS;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -33,7 +33,7 @@ pub(super) enum Scope {
 /// The values of a property variable.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PropertyRange {
-    pub(super) property: usize,
+    pub(super) property: PropertyId,
     pub(super) low: i64,
     pub(super) high: i64,
 }
@@ -45,7 +45,7 @@ pub(super) enum Seen {
     Field(FieldId),
     Getter,
     /// A property variable, within a quantifier over them.
-    Property(usize),
+    Property(PropertyId),
     /// Whether something holds of those addressed.
     Addressed(AddressedId),
 }
@@ -111,7 +111,7 @@ impl Producer<'_> {
     }
 
     /// What it sends; none, if it does not.
-    fn data(self, id: usize) -> Option<Code<Seen>> {
+    fn data(self, id: MessageId) -> Option<Code<Seen>> {
         // Of two values for one message variable the last counts.
         self.command.data.iter().rfind(|(to, _)| *to == id).map(|(_, value)| self.own(value))
     }
@@ -124,7 +124,7 @@ impl Producer<'_> {
     }
 
     /// Its property variable.
-    fn property(self, id: usize) -> Option<Code<Seen>> {
+    fn property(self, id: PropertyId) -> Option<Code<Seen>> {
         let agent = self.system.agent_of(self.instance);
         let myself = Code::Constant(number(self.instance.index()));
         property(self.system, agent, id, &|at| Seen::Field(self.unit().local(at)), &myself, &self.bounds())
@@ -192,7 +192,7 @@ impl Observer {
         let mut fields = Vec::new();
         for code in [&to, &body] {
             code.atoms(&mut |&seen| match seen {
-                Seen::Property(id) => mentioned[id] = true,
+                Seen::Property(id) => mentioned[id.index()] = true,
                 Seen::Field(field) => fields.push(field),
                 Seen::Addressed(inner) => fields.extend(&self.addressed[inner].fields),
                 Seen::Getter => {}
@@ -202,7 +202,7 @@ impl Observer {
         fields.dedup();
         let mut ranges = Some(Vec::new());
         let mut size: u64 = 1;
-        for (id, variable) in producer.system.properties.iter().enumerate().filter(|(id, _)| mentioned[*id]) {
+        for (id, variable) in producer.system.properties.enumerate().filter(|(id, _)| mentioned[id.index()]) {
             match (producer.system.bounds(variable.ty), &mut ranges) {
                 (Some((low, high)), Some(ranges)) => {
                     size = size.saturating_mul(low.abs_diff(high).saturating_add(1));
@@ -234,7 +234,7 @@ impl Evaluation<'_> {
         let value = code.value(&mut |&seen| match seen {
             Seen::Field(field) => Some(self.layout.value(self.state, field)),
             Seen::Getter => self.getter.map(|getter| number(getter.index())),
-            Seen::Property(id) => properties.get(id).copied(),
+            Seen::Property(id) => properties.get(id.index()).copied(),
             Seen::Addressed(at) => self.addressed(at).map(i64::from),
         });
         value.map(|value| value != 0)
@@ -257,17 +257,18 @@ impl Evaluation<'_> {
         let ranges = addressed.ranges.as_ref()?;
         let mut values = Vec::new();
         for range in ranges {
-            values.resize(range.property + 1, range.low);
+            values.resize(range.property.index() + 1, range.low);
         }
         while !self.holds(&addressed.to, &values)?
             || self.holds(&addressed.body, &values)? == addressed.is_universal
         {
-            let Some(next) = ranges.iter().position(|range| values[range.property] < range.high) else {
+            let Some(next) = ranges.iter().position(|range| values[range.property.index()] < range.high)
+            else {
                 return Some(addressed.is_universal);
             };
-            values[ranges[next].property] += 1;
+            values[ranges[next].property.index()] += 1;
             for range in &ranges[..next] {
-                values[range.property] = range.low;
+                values[range.property.index()] = range.low;
             }
         }
         Some(!addressed.is_universal)

@@ -23,8 +23,8 @@ mod terms;
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{
-    Action, Arithmetic, Atom, Command, Expr, InstanceId, Moment, Proposition, Spec, StateAtom, System, Term,
-    Type,
+    Action, Arithmetic, Atom, Command, Expr, InstanceId, LocalId, Moment, Proposition, Spec, StateAtom,
+    System, Term, Type,
 };
 use rustc_hash::FxHashSet;
 
@@ -144,7 +144,7 @@ impl Writer<'_> {
             agent.relabels.iter().flatten().try_for_each(check_term)?;
             for command in &agent.commands {
                 check_term(&command.guard)?;
-                command.data.iter().chain(&command.update).try_for_each(|(_, term)| check_term(term))?;
+                command.values().try_for_each(check_term)?;
                 match &command.action {
                     Action::Send { channel, to } => [channel, to].into_iter().try_for_each(check_term)?,
                     Action::Receive { channel } => check_term(channel)?,
@@ -185,7 +185,7 @@ impl Writer<'_> {
     }
 
     /// A local as a number: its value, where it has but one for ever.
-    fn local(&self, id: InstanceId, local: usize) -> String {
+    fn local(&self, id: InstanceId, local: LocalId) -> String {
         match self.constant(id, local) {
             Some(value) if value < 0 => format!("({value})"),
             Some(value) => value.to_string(),
@@ -194,7 +194,7 @@ impl Writer<'_> {
     }
 
     /// The value of a local that never has another one.
-    fn constant(&self, id: InstanceId, local: usize) -> Option<i64> {
+    fn constant(&self, id: InstanceId, local: LocalId) -> Option<i64> {
         let values = self.values.of(id, local)?;
         values.first().copied().filter(|_| values.len() == 1)
     }
@@ -259,7 +259,7 @@ impl Writer<'_> {
             let location = self.names.location(id);
             *text += &format!("VAR {location} : 0..{};\n", agent.locations.max(1) - 1);
             initial.push(format!("({location} = 0)"));
-            for (local, variable) in agent.locals.iter().enumerate() {
+            for (local, variable) in agent.locals.enumerate() {
                 if self.constant(id, local).is_some() {
                     continue;
                 }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use paramcheck_explore::system::{Action, FaultId, Halt};
-use paramcheck_rcheck::model::{BROADCAST, InstanceId};
+use paramcheck_rcheck::model::{BROADCAST, InstanceId, MessageId};
 use paramcheck_rcheck::semantics::step::MAX_STEPS;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -150,9 +150,9 @@ impl Environment<'_> {
     #[inline]
     fn value(&self, code: &Code<Place>) -> Result<i64, Halt> {
         let value = code.value(&mut |&place| match place {
-            Place::Own(at) => self.own.get(at).copied(),
-            Place::Other(at) => self.other.get(at).copied(),
-            Place::Sent(at) => self.sent.get(at).copied(),
+            Place::Own(at) => self.own.get(at.index()).copied(),
+            Place::Other(at) => self.other.get(at.index()).copied(),
+            Place::Sent(at) => self.sent.get(at.index()).copied(),
             Place::Channel => Some(self.channel),
             Place::Myself => Some(number(self.myself.index())),
             Place::Yourself => Some(number(self.yourself.index())),
@@ -175,9 +175,9 @@ impl Environment<'_> {
     }
 
     /// Assigns the message variables.
-    fn give(&self, data: &[Assign], sent: &mut [i64]) -> Result<(), Halt> {
+    fn give(&self, data: &[Assign<MessageId>], sent: &mut [i64]) -> Result<(), Halt> {
         for assign in data {
-            sent[assign.to] = self.value(&assign.value)?;
+            sent[assign.to.index()] = self.value(&assign.value)?;
         }
         Ok(())
     }

@@ -88,7 +88,7 @@ fn has_identity(system: &System, agent: &Agent) -> bool {
     let mut found = false;
     for command in &agent.commands {
         terms.push(&command.guard);
-        terms.extend(command.data.iter().chain(&command.update).map(|(_, term)| term));
+        terms.extend(command.values());
         match &command.action {
             Action::Send { channel, to } => terms.extend([channel, to]),
             Action::Receive { channel: term } | Action::GetFrom(term) | Action::GetBy(term) => {

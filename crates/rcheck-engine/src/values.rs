@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_rcheck::model::{Atom, Expr, InstanceId, System, Term, Type};
+use paramcheck_rcheck::model::{Atom, Expr, InstanceId, LocalId, MessageId, System, Term, Type};
 use paramcheck_text::index::IndexVec;
 
 /// Sets larger than this are intervals.
@@ -17,8 +17,8 @@ type Set = Option<BTreeSet<i64>>;
 
 /// The values of locals, per instance, and of what messages have.
 pub(super) struct Values {
-    locals: IndexVec<InstanceId, Vec<Set>>,
-    messages: Vec<Set>,
+    locals: IndexVec<InstanceId, IndexVec<LocalId, Set>>,
+    messages: IndexVec<MessageId, Set>,
 }
 
 impl Values {
@@ -31,14 +31,14 @@ impl Values {
         };
         let mut values = Values {
             locals: system.instances.iter().map(of_instance).collect(),
-            messages: vec![Some(BTreeSet::new()); system.messages.len()],
+            messages: system.messages.iter().map(|_| Some(BTreeSet::new())).collect(),
         };
         while values.grow(system) {}
         values
     }
 
     /// The values of a local, ascending; nothing if they are all that its type allows.
-    pub(super) fn of(&self, id: InstanceId, local: usize) -> Option<&BTreeSet<i64>> {
+    pub(super) fn of(&self, id: InstanceId, local: LocalId) -> Option<&BTreeSet<i64>> {
         self.locals[id][local].as_ref()
     }
 

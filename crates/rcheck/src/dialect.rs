@@ -13,7 +13,8 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning::OTHER_SEMANTICS;
 
 use crate::model::{
-    Action, Comparison, MessageAtom, Moment, Observation, Proposition, Spec, StateAtom, System, Term,
+    Action, Comparison, MessageAtom, MessageId, Moment, Observation, Proposition, Spec, StateAtom, System,
+    Term,
 };
 use crate::semantics::step::Fault;
 
@@ -118,14 +119,14 @@ impl Translator<'_> {
     }
 
     /// Whether some command sends a message without this field.
-    fn may_lack(&self, field: usize) -> bool {
+    fn may_lack(&self, field: MessageId) -> bool {
         let mut commands = self.system.agents.iter().flat_map(|agent| &agent.commands);
         commands.any(|command| command.action.produces() && command.data.iter().all(|(to, _)| *to != field))
     }
 }
 
 /// The truth of an observation for every message that lacks `field`, if that alone determines it.
-fn truth_without(observation: &Observation, field: usize) -> Option<bool> {
+fn truth_without(observation: &Observation, field: MessageId) -> Option<bool> {
     let of = |part: &Observation| truth_without(part, field);
     let joined = |parts: &[Observation], decisive: bool| {
         let truths: Vec<Option<bool>> = parts.iter().map(of).collect();

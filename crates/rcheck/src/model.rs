@@ -19,6 +19,12 @@ define_index! {
     pub struct AgentId;
     /// An instance of an agent.
     pub struct InstanceId;
+    /// A local variable of an agent.
+    pub struct LocalId;
+    /// A message variable.
+    pub struct MessageId;
+    /// A property variable.
+    pub struct PropertyId;
 }
 
 /// The channel `*`.
@@ -37,9 +43,9 @@ pub struct System {
     /// The names of the channels; the first is `*`.
     pub channels: Vec<String>,
     /// What messages have.
-    pub messages: Vec<Variable>,
+    pub messages: IndexVec<MessageId, Variable>,
     /// The property variables.
-    pub properties: Vec<Variable>,
+    pub properties: IndexVec<PropertyId, Variable>,
     /// The kinds of agents.
     pub agents: IndexVec<AgentId, Agent>,
     /// The instances, in the order of the system.
@@ -101,13 +107,13 @@ pub struct Agent {
     /// Its name.
     pub name: String,
     /// Its local variables.
-    pub locals: Vec<Variable>,
+    pub locals: IndexVec<LocalId, Variable>,
     /// What holds in the beginning.
     pub init: Expr,
     /// On which channels, but `*`, it is connected.
     pub receive_guard: Expr,
     /// Per property variable its value, if the agent relabels it.
-    pub relabels: Vec<Option<Expr>>,
+    pub relabels: IndexVec<PropertyId, Option<Expr>>,
     /// How many locations its structure automaton has; the first is the initial one.
     pub locations: usize,
     /// The edges of its structure automaton, in the order of the text.
@@ -116,13 +122,13 @@ pub struct Agent {
 
 impl Agent {
     /// An agent that does nothing.
-    pub(crate) fn idle(name: String, locals: Vec<Variable>) -> Agent {
+    pub(crate) fn idle(name: String, locals: IndexVec<LocalId, Variable>) -> Agent {
         Agent {
             name,
             locals,
             init: Term::Constant(1),
             receive_guard: Term::Constant(1),
-            relabels: Vec::new(),
+            relabels: IndexVec::new(),
             locations: 1,
             commands: Vec::new(),
         }
@@ -153,9 +159,9 @@ pub struct Command {
     /// What it does.
     pub action: Action,
     /// What is sent, by message variable.
-    pub data: Vec<(usize, Expr)>,
+    pub data: Vec<(MessageId, Expr)>,
     /// What is assigned, by local variable.
-    pub update: Vec<(usize, Expr)>,
+    pub update: Vec<(LocalId, Expr)>,
 }
 
 /// What a command does.
@@ -241,11 +247,11 @@ pub type Expr = Term<Atom>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Atom {
     /// A local variable of the agent.
-    Local(usize),
+    Local(LocalId),
     /// What the message has.
-    Message(usize),
+    Message(MessageId),
     /// A property variable of the agent that may be addressed.
-    Property(usize),
+    Property(PropertyId),
     /// The channel of the message.
     Channel,
     /// The instance itself.
@@ -313,7 +319,7 @@ pub enum Proposition {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum StateAtom {
     /// A local variable.
-    Local(InstanceId, usize),
+    Local(InstanceId, LocalId),
     /// Where its structure automaton is.
     Location(InstanceId),
     /// The label of a command, by the command's position in its agent.
@@ -375,11 +381,11 @@ pub enum MessageAtom {
     /// Whether it is point to point.
     PointToPoint,
     /// What it has.
-    Message(usize),
+    Message(MessageId),
     /// A property variable of the supplier.
-    SupplierProperty(usize),
+    SupplierProperty(PropertyId),
     /// A property variable of those addressed, within [`Observation::Addressed`].
-    Property(usize),
+    Property(PropertyId),
 }
 
 impl<A> Term<A> {
@@ -425,14 +431,19 @@ impl<A: Copy> Term<A> {
 
 impl Expr {
     /// The property variables that it mentions, with repetitions.
-    pub fn properties(&self) -> Vec<usize> {
+    pub fn properties(&self) -> Vec<PropertyId> {
         self.select(|atom| if let Atom::Property(id) = atom { Some(id) } else { None })
     }
 }
 
 impl Command {
+    /// The expressions that it sends, and then those that it assigns.
+    pub fn values(&self) -> impl Iterator<Item = &Expr> {
+        self.data.iter().map(|(_, value)| value).chain(self.update.iter().map(|(_, value)| value))
+    }
+
     /// The message variables that its guard and its update read, with repetitions.
-    pub fn needs(&self) -> impl Iterator<Item = usize> {
+    pub fn needs(&self) -> impl Iterator<Item = MessageId> {
         let terms = std::iter::once(&self.guard).chain(self.update.iter().map(|(_, value)| value));
         terms.flat_map(|term| term.select(|atom| if let Atom::Message(id) = atom { Some(id) } else { None }))
     }
@@ -454,7 +465,7 @@ impl Observation {
     }
 
     /// The property variables of addressed instances that it mentions, with repetitions.
-    pub fn properties(&self) -> Vec<usize> {
+    pub fn properties(&self) -> Vec<PropertyId> {
         let mut found = Vec::new();
         self.atoms(&mut |atom| {
             if let MessageAtom::Property(id) = atom {

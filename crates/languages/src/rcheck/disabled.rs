@@ -1,7 +1,7 @@
 //! The simulator's `why`: for each command that could initiate a step, the reaction of every other instance.
 
 use itertools::Itertools;
-use paramcheck_rcheck::model::{Action, InstanceId, System, Type};
+use paramcheck_rcheck::model::{Action, InstanceId, MessageId, System, Type};
 use paramcheck_rcheck::semantics::step::{
     Exchange, Executed, Fault, Message, NotReady, NotServed, Offer, Reason, Role, State, exchanges, offers,
 };
@@ -148,6 +148,6 @@ fn called(system: &System, (id, command): Executed) -> String {
     system.agent_of(id).command_name(command)
 }
 
-fn not_sent(system: &System, field: usize) -> String {
+fn not_sent(system: &System, field: MessageId) -> String {
     format!("{} is needed and not sent", system.messages[field].name)
 }

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use paramcheck_explore::automaton::cube::Cube;
 use paramcheck_explore::automaton::normal::Arena;
 use paramcheck_explore::automaton::{Automaton, Refused};
-use paramcheck_rcheck::model::{InstanceId, Spec};
+use paramcheck_rcheck::model::{InstanceId, PropertyId, Spec};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::system::Fairness;
@@ -138,7 +138,7 @@ impl Builder<'_, '_> {
         observer: &Observer,
         code: &Code<Seen>,
         getter: Option<InstanceId>,
-        properties: &[(usize, i64)],
+        properties: &[(PropertyId, i64)],
     ) -> Built<Expression> {
         sure(self.value(code, &|seen| match seen {
             Seen::Field(field) => Ok(self.fields[field].clone()),

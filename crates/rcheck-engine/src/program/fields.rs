@@ -58,7 +58,7 @@ impl Builder<'_, '_> {
         self.field(&format!("{} at", instance.name), layout.bounds(unit.base), vec![0]);
 
         let mut combinations: usize = 1;
-        for (local, variable) in agent.locals.iter().enumerate() {
+        for (local, variable) in agent.locals.enumerate() {
             let name = format!("{}.{}", instance.name, variable.name);
             let few: Option<Vec<i64>> = values.of(id, local).map(|few| few.iter().copied().collect());
             let ends = few.as_ref().and_then(|few| Some((*few.first()?, *few.last()?)));
@@ -66,7 +66,7 @@ impl Builder<'_, '_> {
             if bounds == crate::code::ANY {
                 return Err(NotProgrammed::Unbounded(name));
             }
-            let own: Vec<i64> = initial.iter().map(|values| values[local]).sorted().dedup().collect();
+            let own: Vec<i64> = initial.iter().map(|values| values[local.index()]).sorted().dedup().collect();
             combinations = combinations.saturating_mul(own.len());
             self.field(&name, bounds, own);
             if let (Some(Expression::Atom(Reference::Variable(variable))), Some(few)) =

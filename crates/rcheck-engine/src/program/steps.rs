@@ -4,7 +4,7 @@
 //! receive that is ready, unless a triple before the step has made it prefer another one. So there is no triple for
 //! each combination of the receivers' choices.
 
-use paramcheck_rcheck::model::{BROADCAST, InstanceId};
+use paramcheck_rcheck::model::{BROADCAST, InstanceId, LocalId};
 use paramcheck_text::index::Idx;
 
 use super::fields::{Value, all, any};
@@ -95,12 +95,13 @@ impl<'e> Builder<'e, '_> {
 
     /// The value of a code as an instance sees it.
     fn seen(&self, code: &Code<Place>, view: View<'_>) -> Built<Value> {
-        let local = |of: InstanceId, at: usize| self.fields[self.engine.machine.units[of].local(at)].clone();
+        let local =
+            |of: InstanceId, at: LocalId| self.fields[self.engine.machine.units[of].local(at)].clone();
         self.value(code, &|place| {
             Ok(match place {
                 Place::Own(at) => local(view.myself, at),
                 Place::Other(at) => local(view.yourself, at),
-                Place::Sent(at) => view.sent[at].clone(),
+                Place::Sent(at) => view.sent[at.index()].clone(),
                 Place::Channel => view.channel.clone(),
                 Place::Myself => number(machine::number(view.myself.index())),
                 Place::Yourself => number(machine::number(view.yourself.index())),
@@ -140,7 +141,7 @@ impl<'e> Builder<'e, '_> {
     fn data(&mut self, myself: InstanceId, edge: &Edge, when: &Expression) -> Built<Vec<Expression>> {
         let mut sent = vec![number(0); self.engine.machine.messages];
         for assign in &edge.data {
-            sent[assign.to] = self.evaluate(&assign.value, View::of(myself), when)?;
+            sent[assign.to.index()] = self.evaluate(&assign.value, View::of(myself), when)?;
         }
         Ok(sent)
     }

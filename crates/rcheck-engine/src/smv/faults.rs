@@ -1,6 +1,6 @@
 //! When a step would leave a range: an error of the model, behind which NuSMV has no next state.
 
-use paramcheck_rcheck::model::{Command, Expr, InstanceId, Term, Type};
+use paramcheck_rcheck::model::{Command, Expr, InstanceId, LocalId, MessageId, PropertyId, Term, Type};
 
 use super::terms::{all, within};
 use super::{View, Writer};
@@ -51,7 +51,7 @@ impl Writer<'_> {
 
     /// Per message variable, the condition that `when` holds and the command sends a value outside its range.
     pub(super) fn data(&self, when: &str, id: InstanceId, command: &Command) -> Vec<String> {
-        let one = |(variable, term): &(usize, Expr)| {
+        let one = |(variable, term): &(MessageId, Expr)| {
             self.leaves(when, View::of(id), term, self.system.messages[*variable].ty)
         };
         command.data.iter().filter_map(one).collect()
@@ -66,11 +66,11 @@ impl Writer<'_> {
         view: View<'_>,
     ) -> Vec<String> {
         let locals = &self.system.agent_of(id).locals;
-        let one = |(local, term): &(usize, Expr)| self.leaves(when, view, term, locals[*local].ty);
+        let one = |(local, term): &(LocalId, Expr)| self.leaves(when, view, term, locals[*local].ty);
         command.update.iter().filter_map(one).collect()
     }
 
-    fn relabels(&self, when: &str, of: InstanceId, property: usize) -> Option<String> {
+    fn relabels(&self, when: &str, of: InstanceId, property: PropertyId) -> Option<String> {
         let term = self.system.agent_of(of).relabels.get(property)?.as_ref()?;
         self.leaves(when, View::of(of), term, self.system.properties[property].ty)
     }

@@ -1,12 +1,12 @@
 //! What things are called. Names of a model have no `$`, so names made with it are never the same, nor reserved.
 
-use paramcheck_rcheck::model::{InstanceId, System};
+use paramcheck_rcheck::model::{InstanceId, LocalId, System};
 use paramcheck_text::index::IndexVec;
 
 /// The names.
 pub(super) struct Names {
     /// Per instance its name, and those of its locals.
-    instances: IndexVec<InstanceId, (String, Vec<String>)>,
+    instances: IndexVec<InstanceId, (String, IndexVec<LocalId, String>)>,
 }
 
 impl Names {
@@ -29,7 +29,7 @@ impl Names {
         &self.instances[id].0
     }
 
-    pub(super) fn local(&self, id: InstanceId, local: usize) -> String {
+    pub(super) fn local(&self, id: InstanceId, local: LocalId) -> String {
         let (instance, locals) = &self.instances[id];
         format!("{instance}${}", locals[local])
     }

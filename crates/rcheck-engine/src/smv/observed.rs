@@ -1,7 +1,10 @@
 //! Observations of steps: whether what a command sends satisfies them, in the state in which it is sent.
 
 use itertools::Itertools;
-use paramcheck_rcheck::model::{Atom, Command, Expr, InstanceId, MessageAtom, Observation, Spec, Term};
+use paramcheck_rcheck::model::{
+    Atom, Command, Expr, InstanceId, MessageAtom, Observation, PropertyId, Spec, Term,
+};
+use paramcheck_text::index::Idx;
 
 use super::terms::{FALSE, TRUE, Terms, all, any, not};
 use super::{MAX_CASES, NotWritten, View, Writer, check_term};
@@ -127,7 +130,7 @@ impl<'a> Observed<'a> {
             }
             MessageAtom::SupplierProperty(id) => message.getter.and_then(|_| self.of_producer(message, id)),
             MessageAtom::Property(id) => match message.properties {
-                Some(values) => values.get(id).copied().flatten().map(|value| format!("({value})")),
+                Some(values) => values.get(id.index()).copied().flatten().map(|value| format!("({value})")),
                 // Point to point both quantifiers are about the supplier.
                 None => message.getter.and_then(|_| self.of_producer(message, id)),
             },
@@ -135,7 +138,7 @@ impl<'a> Observed<'a> {
     }
 
     /// A property variable of the producer.
-    fn of_producer(&self, message: Message<'_>, id: usize) -> Option<String> {
+    fn of_producer(&self, message: Message<'_>, id: PropertyId) -> Option<String> {
         let term = self.writer.system.agent_of(message.producer).relabels.get(id)?.as_ref()?;
         Some(self.writer.number(View::of(message.producer), term))
     }
@@ -145,7 +148,7 @@ impl<'a> Observed<'a> {
         let Some((to, _)) = message.on else { return self.holds(message, body) };
         let properties = &self.writer.system.properties;
         let mentioned = [to.properties(), body.properties()].concat();
-        let values = properties.iter().enumerate().map(|(id, declared)| {
+        let values = properties.enumerate().map(|(id, declared)| {
             let bounds = mentioned.contains(&id).then(|| self.writer.bounds(declared.ty));
             bounds.map_or(vec![None], |(low, high)| (low..=high).map(Some).collect())
         });
@@ -167,7 +170,7 @@ impl<'a> Observed<'a> {
         };
         let number = |atom| match atom {
             Atom::Property(id) => {
-                let Some(value) = values[id] else { unreachable!("mentioned variables have values") };
+                let Some(value) = values[id.index()] else { unreachable!("mentioned variables have values") };
                 format!("({value})")
             }
             atom => self.writer.atom(view, atom),

@@ -6,7 +6,7 @@
 //! needs no bit.
 
 use paramcheck_rcheck::model::Proposition::{Observed, State};
-use paramcheck_rcheck::model::{Formula, InstanceId, Moment, StateAtom, Term};
+use paramcheck_rcheck::model::{Formula, InstanceId, LocalId, Moment, StateAtom, Term};
 use paramcheck_temporal::formula::{Binary, Modality};
 
 use super::names::Names;
@@ -16,7 +16,7 @@ use super::terms::{FALSE, TRUE, Terms, joined};
 pub(super) struct Specs<'a> {
     pub(super) names: &'a Names,
     /// A local as a number.
-    pub(super) local: &'a dyn Fn(InstanceId, usize) -> String,
+    pub(super) local: &'a dyn Fn(InstanceId, LocalId) -> String,
 }
 
 impl Specs<'_> {

@@ -1,7 +1,7 @@
 //! What instances do in a step: conditions on the state that say what is possible, and what each step makes of
 //! each instance.
 
-use paramcheck_rcheck::model::{Action, Command, Comparison, InstanceId};
+use paramcheck_rcheck::model::{Action, Command, Comparison, InstanceId, LocalId};
 
 use super::names::Names;
 use super::observed::Observed;
@@ -83,12 +83,12 @@ impl Writer<'_> {
     }
 
     /// Whether a local may have several values in a run.
-    fn changes(&self, id: InstanceId, local: usize) -> bool {
+    fn changes(&self, id: InstanceId, local: LocalId) -> bool {
         !self.is_frozen(id, local) && self.constant(id, local).is_none()
     }
 
     /// Whether nothing is ever assigned to a local.
-    pub(super) fn is_frozen(&self, id: InstanceId, local: usize) -> bool {
+    pub(super) fn is_frozen(&self, id: InstanceId, local: LocalId) -> bool {
         let updated = self.commands(id).flat_map(|(_, command)| &command.update);
         !updated.map(|(updated, _)| updated).any(|updated| *updated == local)
     }
@@ -123,7 +123,7 @@ impl Writer<'_> {
     fn executes(&self, id: InstanceId, position: usize, command: &Command, view: View<'_>) -> String {
         let agent = self.system.agent_of(id);
         let mut parts = vec![format!("(next({}) = {})", self.names.location(id), command.target)];
-        for local in (0..agent.locals.len()).filter(|local| self.changes(id, *local)) {
+        for local in agent.locals.indices().filter(|local| self.changes(id, *local)) {
             let name = self.names.local(id, local);
             // The last one counts.
             let assigned = command.update.iter().rev().find(|(updated, _)| *updated == local);
@@ -136,7 +136,7 @@ impl Writer<'_> {
 
     /// That an instance stays as it is.
     fn stays(&self, id: InstanceId) -> String {
-        let locals = (0..self.system.agent_of(id).locals.len()).filter(|local| self.changes(id, *local));
+        let locals = self.system.agent_of(id).locals.indices().filter(|local| self.changes(id, *local));
         let names =
             std::iter::once(self.names.location(id)).chain(locals.map(|local| self.names.local(id, local)));
         let mut parts: Vec<String> = names.map(|name| format!("(next({name}) = {name})")).collect();

@@ -8,9 +8,10 @@ use super::names::{Global, Names};
 use super::scope::{Messages, ModelScope, constant};
 use super::value::{Lowering, Scope, Value};
 use crate::ast::{self, Assignment, Expr, PartKind};
-use crate::model::{Action, Agent, AgentId, Atom, Command, Instance, System, Term, Type};
+use crate::model::{Action, Agent, AgentId, Atom, Command, Instance, LocalId, MessageId, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
+use paramcheck_text::index::Idx;
 
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
@@ -66,7 +67,7 @@ impl AgentLowering<'_, '_> {
     fn agent(&self, context: &mut Context<'_>, tree: &ast::Agent) -> Agent {
         let Agent { name, locals, .. } = &self.system.agents[self.id];
         let mut agent = Agent::idle(name.clone(), locals.clone());
-        agent.relabels = vec![None; self.system.properties.len()];
+        agent.relabels = self.system.properties.iter().map(|_| None).collect();
         for part in &tree.parts {
             match &part.kind {
                 PartKind::Local(_) => {}
@@ -115,7 +116,7 @@ impl AgentLowering<'_, '_> {
             };
             let ty = self.system.properties[id].ty;
             agent.relabels[id] = Some(self.of(context, &self.scope("`relabel`"), value, ty));
-            if let Some(first) = places[id].replace(name.span) {
+            if let Some(first) = places[id.index()].replace(name.span) {
                 context.report(assigned_twice(name, "relabelled", first));
             }
         }
@@ -124,7 +125,7 @@ impl AgentLowering<'_, '_> {
     fn command(&self, context: &mut Context<'_>, edge: &Edge<'_>) -> Command {
         let command = edge.command;
         let data = self.data(context, &command.data);
-        let sent: FxHashSet<usize> = data.iter().map(|(id, _)| *id).collect();
+        let sent: FxHashSet<MessageId> = data.iter().map(|(id, _)| *id).collect();
         let action = self.action(context, &command.action, &sent);
         let hears = !matches!(command.action, ast::Action::Send(..));
         let (messages, guard, update) = match hears {
@@ -149,7 +150,7 @@ impl AgentLowering<'_, '_> {
         }
     }
 
-    fn action(&self, context: &mut Context<'_>, action: &ast::Action, sent: &FxHashSet<usize>) -> Action {
+    fn action(&self, context: &mut Context<'_>, action: &ast::Action, sent: &FxHashSet<MessageId>) -> Action {
         match action {
             ast::Action::Send(channel, to) => {
                 let channel = self.channel(context, channel);
@@ -199,7 +200,7 @@ impl AgentLowering<'_, '_> {
     }
 
     /// What is sent.
-    fn data(&self, context: &mut Context<'_>, all: &[Assignment]) -> Vec<(usize, Term<Atom>)> {
+    fn data(&self, context: &mut Context<'_>, all: &[Assignment]) -> Vec<(MessageId, Term<Atom>)> {
         let scope = self.scope("the data of a message");
         let target = |context: &mut Context<'_>, name: &Ident| match self.names.global(&name.text) {
             Some(Global::Message(id)) => Some((id, self.system.messages.get(id)?.ty)),
@@ -223,7 +224,7 @@ impl AgentLowering<'_, '_> {
         context: &mut Context<'_>,
         scope: &ModelScope<'_, '_>,
         all: &[Assignment],
-    ) -> Vec<(usize, Term<Atom>)> {
+    ) -> Vec<(LocalId, Term<Atom>)> {
         let locals = &self.system.agents[self.id].locals;
         let target = |context: &mut Context<'_>, name: &Ident| {
             let found = self.names.agents[self.id].locals.get(name.text.as_str());
@@ -246,15 +247,15 @@ impl AgentLowering<'_, '_> {
         self.assignments(context, scope, all, "assigned", target)
     }
 
-    fn assignments(
+    fn assignments<I: Idx>(
         &self,
         context: &mut Context<'_>,
         scope: &ModelScope<'_, '_>,
         all: &[Assignment],
         verb: &str,
-        target: impl Fn(&mut Context<'_>, &Ident) -> Option<(usize, Type)>,
-    ) -> Vec<(usize, Term<Atom>)> {
-        let mut made: Vec<(usize, Term<Atom>)> = Vec::new();
+        target: impl Fn(&mut Context<'_>, &Ident) -> Option<(I, Type)>,
+    ) -> Vec<(I, Term<Atom>)> {
+        let mut made: Vec<(I, Term<Atom>)> = Vec::new();
         let mut places: Vec<Span> = Vec::new();
         for Assignment { name, value } in all {
             let Some((id, ty)) = target(context, name) else { continue };

@@ -7,10 +7,11 @@
 use super::context::Context;
 use super::names::Names;
 use crate::ast::PartKind;
-use crate::model::{Arithmetic, Atom, Comparison, Expr, InstanceId, System, Term, Type};
+use crate::model::{Arithmetic, Atom, Comparison, Expr, InstanceId, LocalId, System, Term, Type};
 use crate::semantics::initial::{Quota, initial_values};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
+use paramcheck_text::index::Idx;
 
 /// How often conditions are gone through, at most.
 const MAX_ROUNDS: usize = 20;
@@ -39,9 +40,9 @@ pub(super) fn bounds(context: &mut Context<'_>, names: &Names<'_>, system: &mut 
                 break;
             }
         }
-        for (position, (local, (low, high))) in agent.locals.iter().zip(&bounds).enumerate() {
-            if local.ty == Type::Int && (*low == i64::MIN || *high == i64::MAX) && low <= high {
-                unbounded(context, names, system, id, position);
+        for ((local, variable), (low, high)) in agent.locals.enumerate().zip(&bounds) {
+            if variable.ty == Type::Int && (*low == i64::MIN || *high == i64::MAX) && low <= high {
+                unbounded(context, names, system, id, local);
             }
         }
         all.push(bounds);
@@ -54,7 +55,7 @@ pub(super) fn bounds(context: &mut Context<'_>, names: &Names<'_>, system: &mut 
     }
 }
 
-fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: InstanceId, local: usize) {
+fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: InstanceId, local: LocalId) {
     let instance = &system.instances[id];
     let agent = &names.agents[instance.agent];
     let declared = agent.places[local];
@@ -144,8 +145,8 @@ fn any_of(ways: &[Vec<Interval>], bounds: &mut [Interval]) {
     }
 }
 
-fn meet(bounds: &mut [Interval], local: usize, with: Interval) {
-    if let Some((low, high)) = bounds.get_mut(local) {
+fn meet(bounds: &mut [Interval], local: LocalId, with: Interval) {
+    if let Some((low, high)) = bounds.get_mut(local.index()) {
         *low = (*low).max(with.0);
         *high = (*high).min(with.1);
     }
@@ -181,7 +182,7 @@ fn interval(term: &Expr, myself: i64, bounds: &[Interval]) -> Interval {
     match term {
         Term::Constant(value) => (*value, *value),
         Term::Atom(Atom::Myself) => (myself, myself),
-        Term::Atom(Atom::Local(local)) => bounds.get(*local).copied().unwrap_or(ALL),
+        Term::Atom(Atom::Local(local)) => bounds.get(local.index()).copied().unwrap_or(ALL),
         Term::Negative(inner) => {
             let (low, high) = interval(inner, myself, bounds);
             if (low, high) == ALL || low == i64::MIN || high == i64::MAX {

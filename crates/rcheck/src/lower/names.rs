@@ -7,7 +7,9 @@ use rustc_hash::FxHashMap;
 
 use super::context::{Context, MAX_INSTANCES};
 use crate::ast::{self, Declaration, File, ItemKind, TypeName};
-use crate::model::{self, AgentId, Enum, EnumId, InstanceId, System, Type, Variable};
+use crate::model::{
+    self, AgentId, Enum, EnumId, InstanceId, LocalId, MessageId, PropertyId, System, Type, Variable,
+};
 use crate::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
@@ -22,8 +24,8 @@ pub(super) enum Global {
     Enum,
     Case(EnumId, usize),
     Channel(usize),
-    Message(usize),
-    Property(usize),
+    Message(MessageId),
+    Property(PropertyId),
     Guard(usize),
     Agent(AgentId),
     Instance(InstanceId),
@@ -53,9 +55,9 @@ pub(super) struct Guard<'f> {
 /// An agent, with its local variables and labels by name.
 pub(super) struct Agent<'f> {
     pub(super) tree: &'f ast::Agent,
-    pub(super) locals: FxHashMap<&'f str, usize>,
+    pub(super) locals: FxHashMap<&'f str, LocalId>,
     /// The places of the locals.
-    pub(super) places: Vec<Span>,
+    pub(super) places: IndexVec<LocalId, Span>,
     pub(super) labels: FxHashMap<&'f str, Span>,
 }
 
@@ -81,7 +83,7 @@ impl<'f> Names<'f> {
         system: &System,
         name: &str,
         span: Span,
-    ) -> Option<usize> {
+    ) -> Option<PropertyId> {
         if let Some(Global::Property(id)) = self.global(name) {
             return Some(id);
         }
@@ -151,14 +153,17 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
         match &item.kind {
             ItemKind::Channels(_) | ItemKind::Enum(..) | ItemKind::System(_) | ItemKind::Spec(_) => {}
             ItemKind::Messages(all) | ItemKind::Properties(all) => {
-                let (variables, global): (_, fn(usize) -> Global) = match item.kind {
-                    ItemKind::Messages(_) => (&mut system.messages, Global::Message),
-                    _ => (&mut system.properties, Global::Property),
-                };
+                let is_message = matches!(item.kind, ItemKind::Messages(_));
                 for one in all {
                     let Some(ty) = types.of(context, one) else { continue };
-                    if declare(context, &mut names.globals, &one.name, global(variables.len())) {
-                        variables.push(Variable { name: one.name.text.clone(), ty });
+                    let variable = Variable { name: one.name.text.clone(), ty };
+                    let mut is_new = |global| declare(context, &mut names.globals, &one.name, global);
+                    if is_message {
+                        if is_new(Global::Message(Idx::new(system.messages.len()))) {
+                            system.messages.push(variable);
+                        }
+                    } else if is_new(Global::Property(Idx::new(system.properties.len()))) {
+                        system.properties.push(variable);
                     }
                 }
             }
@@ -174,7 +179,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
                 names.agents.push(Agent {
                     tree: agent,
                     locals: FxHashMap::default(),
-                    places: Vec::new(),
+                    places: IndexVec::new(),
                     labels: FxHashMap::default(),
                 });
             }
@@ -199,8 +204,8 @@ fn empty(syntax: Syntax) -> System {
         as_rcheck: false,
         enums: IndexVec::new(),
         channels: vec!["*".to_owned()],
-        messages: Vec::new(),
-        properties: Vec::new(),
+        messages: IndexVec::new(),
+        properties: IndexVec::new(),
         agents: IndexVec::new(),
         instances: IndexVec::new(),
         specs: Vec::new(),
@@ -361,8 +366,8 @@ fn locals<'f>(
     types: &Types<'_, '_>,
     globals: &FxHashMap<&'f str, (Global, Span)>,
     agent: &mut Agent<'f>,
-) -> Vec<Variable> {
-    let mut variables = Vec::new();
+) -> IndexVec<LocalId, Variable> {
+    let mut variables = IndexVec::new();
     for declaration in agent.tree.locals() {
         let name = &declaration.name;
         let ty = types.of(context, declaration);
@@ -371,9 +376,9 @@ fn locals<'f>(
         } else if let Some(first) = agent.locals.get(name.text.as_str()) {
             context.report(taken(name, "a local variable", agent.places[*first]));
         } else if let Some(ty) = ty {
-            agent.locals.insert(&name.text, variables.len());
+            let local = variables.push(Variable { name: name.text.clone(), ty });
+            agent.locals.insert(&name.text, local);
             agent.places.push(name.span);
-            variables.push(Variable { name: name.text.clone(), ty });
         }
     }
     variables

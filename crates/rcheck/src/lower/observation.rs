@@ -22,7 +22,14 @@ pub(super) fn make(
     bound: &Bound,
     expr: &Expr,
 ) -> Option<Observation> {
-    ObservationLowering { names, system, bound }.observation(context, expr, false)
+    ObservationLowering { names, system, bound }.observation(context, expr, Nesting::Outside)
+}
+
+/// The position of a part of an observation, relative to quantifiers over property variables.
+#[derive(Clone, Copy, PartialEq)]
+enum Nesting {
+    Outside,
+    Inside,
 }
 
 struct ObservationLowering<'a, 'f> {
@@ -33,17 +40,17 @@ struct ObservationLowering<'a, 'f> {
 
 impl ObservationLowering<'_, '_> {
     /// The recursion is bounded by the height of trees.
-    fn observation(&self, context: &mut Context<'_>, expr: &Expr, is_inside: bool) -> Option<Observation> {
+    fn observation(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
         context.nodes += 1;
         match &expr.kind {
             ExprKind::Truth(truth) => Some(Observation::Truth(*truth)),
-            ExprKind::Parenthesised(inner) => self.observation(context, inner, is_inside),
+            ExprKind::Parenthesised(inner) => self.observation(context, inner, nesting),
             ExprKind::Not(inner) => {
-                Some(Observation::Not(Box::new(self.observation(context, inner, is_inside)?)))
+                Some(Observation::Not(Box::new(self.observation(context, inner, nesting)?)))
             }
             ExprKind::Addressed { is_universal, body } => {
-                let body = self.observation(context, body, true)?;
-                if is_inside {
+                let body = self.observation(context, body, Nesting::Inside)?;
+                if nesting == Nesting::Inside {
                     return Some(body);
                 }
                 self.check_properties(context, &body, expr.span)?;
@@ -52,9 +59,9 @@ impl ObservationLowering<'_, '_> {
             ExprKind::Chain(first, rest)
                 if rest.iter().all(|(one, _)| one.level() < Level::Comparison && !one.is_temporal()) =>
             {
-                self.chain(context, first, rest, is_inside)
+                self.chain(context, first, rest, nesting)
             }
-            _ => self.atom(context, expr, is_inside),
+            _ => self.atom(context, expr, nesting),
         }
     }
 
@@ -63,11 +70,11 @@ impl ObservationLowering<'_, '_> {
         context: &mut Context<'_>,
         first: &Expr,
         rest: &[(Operator, Expr)],
-        is_inside: bool,
+        nesting: Nesting,
     ) -> Option<Observation> {
         let operands = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
         let made: Vec<Option<Observation>> =
-            operands.map(|operand| self.observation(context, operand, is_inside)).collect();
+            operands.map(|operand| self.observation(context, operand, nesting)).collect();
         let made: Option<Vec<Observation>> = made.into_iter().collect();
         let mut made = made?.into_iter();
         Some(match rest.first().map_or(Level::And, |(operator, _)| operator.level()) {
@@ -86,11 +93,11 @@ impl ObservationLowering<'_, '_> {
         })
     }
 
-    fn atom(&self, context: &mut Context<'_>, expr: &Expr, is_inside: bool) -> Option<Observation> {
+    fn atom(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
         let lowering = Lowering { names: self.names, system: self.system, scope: self };
         let term = lowering.condition(context, expr)?;
         let atom = Observation::Atom(term);
-        if is_inside || atom.properties().is_empty() {
+        if nesting == Nesting::Inside || atom.properties().is_empty() {
             return Some(atom);
         }
         self.check_properties(context, &atom, expr.span)?;

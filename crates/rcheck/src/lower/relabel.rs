@@ -4,7 +4,7 @@ use rustc_hash::FxHashSet;
 
 use super::context::Context;
 use super::names::Names;
-use crate::model::{Action, AgentId, System};
+use crate::model::{Action, AgentId, PropertyId, System};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::source::Span;
@@ -13,7 +13,7 @@ use paramcheck_text::source::Span;
 pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     let count = |agent| system.instances.iter().filter(|instance| instance.agent == agent).count();
     let counts: Vec<(AgentId, usize)> = system.agents.indices().map(|agent| (agent, count(agent))).collect();
-    let mut reported: FxHashSet<(AgentId, usize)> = FxHashSet::default();
+    let mut reported: FxHashSet<(AgentId, PropertyId)> = FxHashSet::default();
     for (asking, _) in counts.iter().filter(|(_, count)| *count > 0) {
         for command in &system.agents[*asking].commands {
             let (Action::Send { to: condition, .. } | Action::GetBy(condition)) = &command.action else {
@@ -30,7 +30,7 @@ pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &Syste
                 for id in &mentioned {
                     let is_relabelled = agent.relabels.get(*id).is_some_and(Option::is_some);
                     if !is_relabelled && reported.insert((*asked, *id)) {
-                        missing_relabel(context, names, system, (*asked, *id), command.span);
+                        missing_relabel(context, names, system, *asked, *id, command.span);
                     }
                 }
             }
@@ -42,7 +42,8 @@ fn missing_relabel(
     context: &mut Context<'_>,
     names: &Names<'_>,
     system: &System,
-    (agent, id): (AgentId, usize),
+    agent: AgentId,
+    id: PropertyId,
     mention: Span,
 ) {
     let variable = system.properties.get(id).map_or("", |one| one.name.as_str());

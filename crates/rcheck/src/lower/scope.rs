@@ -7,7 +7,7 @@ use super::misplaced;
 use super::names::{Global, Names};
 use super::value::{Scope, Value};
 use crate::ast::{Expr, Word};
-use crate::model::{AgentId, Atom, System, Term, Type};
+use crate::model::{AgentId, Atom, MessageId, System, Term, Type};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
@@ -21,7 +21,7 @@ pub(super) enum Messages<'a> {
     None,
     All,
     /// Those that the command sends.
-    Sent(&'a FxHashSet<usize>),
+    Sent(&'a FxHashSet<MessageId>),
 }
 
 /// The meaning of names in a part of the model.
@@ -42,7 +42,13 @@ impl ModelScope<'_, '_> {
         context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, ""));
     }
 
-    fn message(&self, context: &mut Context<'_>, id: usize, name: &str, span: Span) -> Option<Value<Atom>> {
+    fn message(
+        &self,
+        context: &mut Context<'_>,
+        id: MessageId,
+        name: &str,
+        span: Span,
+    ) -> Option<Value<Atom>> {
         match self.messages {
             Messages::All => {}
             Messages::Sent(sent) if sent.contains(&id) => {}

@@ -8,6 +8,7 @@ use crate::model::{Formula, StateAtom, System, Term};
 use crate::parser::Options;
 use crate::semantics::check::{Answer, Fairness, check};
 use crate::semantics::explore::explore;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 fn codes(text: &str) -> Vec<&'static str> {
@@ -116,7 +117,7 @@ fn quantifiers_are_expanded_in_the_order_of_the_system() {
         system(&format!("{MODEL}SPEC forall k : A . k-x; SPEC exists k : A . forall j : A . k = j | F j-x"));
     let Formula::Atom(State(Term::All(all))) = &made.specs[0].formula else { panic!("{:?}", made.specs[0]) };
     let ids: Vec<_> = made.instances.indices().collect();
-    assert_eq!(all[..], [0, 1].map(|at| Term::Atom(StateAtom::Local(ids[at], 0))));
+    assert_eq!(all[..], [0, 1].map(|at| Term::Atom(StateAtom::Local(ids[at], Idx::new(0)))));
     let Formula::Or(any) = &made.specs[1].formula else { panic!("{:?}", made.specs[1]) };
     assert_eq!(any.len(), 2);
 }

@@ -63,8 +63,8 @@ fn search(
     // Per variable what can be looked at once it has a value; the first place is for what mentions none.
     let mut ready: Vec<Vec<&Expr>> = vec![Vec::new(); instance.bounds.len() + 1];
     for conjunct in conjuncts {
-        let mentioned =
-            conjunct.select(|atom| if let Atom::Local(local) = atom { Some(local + 1) } else { None });
+        let mentioned = conjunct
+            .select(|atom| if let Atom::Local(local) = atom { Some(local.index() + 1) } else { None });
         ready[mentioned.into_iter().max().unwrap_or(0)].push(conjunct);
     }
     let mut search =
@@ -146,7 +146,7 @@ impl Search<'_> {
         let Some(conjuncts) = self.ready.get(self.values.len()) else { return Ok(true) };
         for conjunct in conjuncts {
             let mut atom = |atom| match atom {
-                Atom::Local(local) => self.values.get(local).copied().ok_or(NoValue::Missing),
+                Atom::Local(local) => self.values.get(local.index()).copied().ok_or(NoValue::Missing),
                 Atom::Myself => Ok(i64::from(self.id.number())),
                 Atom::Message(_) | Atom::Property(_) | Atom::Channel => Err(NoValue::Missing),
             };

@@ -2,7 +2,7 @@
 
 use super::evaluate::{NoValue, evaluate};
 use super::step::{Message, State, property};
-use crate::model::{Action, Atom, Expr, MessageAtom, Observation, System, Term};
+use crate::model::{Action, Atom, Expr, MessageAtom, Observation, PropertyId, System, Term};
 use itertools::Itertools;
 use paramcheck_text::index::Idx;
 
@@ -85,16 +85,16 @@ impl<'a> Environment<'a> {
             MessageAtom::Initiator if is_point_to_point => getter,
             MessageAtom::Initiator => Some(producer),
             MessageAtom::PointToPoint => Some(i64::from(is_point_to_point)),
-            MessageAtom::Message(id) => message.data.get(id).copied().flatten(),
+            MessageAtom::Message(id) => message.data.get(id.index()).copied().flatten(),
             MessageAtom::SupplierProperty(id) if is_point_to_point => return self.of_supplier(id),
             MessageAtom::SupplierProperty(_) => None,
-            MessageAtom::Property(id) => properties.and_then(|all| all.get(id).copied().flatten()),
+            MessageAtom::Property(id) => properties.and_then(|all| all.get(id.index()).copied().flatten()),
         };
         found.ok_or(NoValue::Missing)
     }
 
     /// A property variable of the supplier.
-    fn of_supplier(self, id: usize) -> Result<i64, NoValue> {
+    fn of_supplier(self, id: PropertyId) -> Result<i64, NoValue> {
         let supplier = self.message.producer.0;
         property(self.system, supplier, self.locals(), id)
     }
@@ -108,7 +108,7 @@ impl<'a> Environment<'a> {
         let count = self.system.properties.len();
         if self.message.channel.is_none() {
             let mut actual = Vec::with_capacity(count);
-            for id in 0..count {
+            for id in self.system.properties.indices() {
                 actual.push(match self.of_supplier(id) {
                     Ok(value) => Some(value),
                     Err(NoValue::Missing) => None,
@@ -122,7 +122,7 @@ impl<'a> Environment<'a> {
         let mentioned = [to.properties(), body.properties()].concat();
         let (mut ranges, mut size) = (Vec::new(), 1_u64);
         // The first variable varies fastest.
-        for id in (0..count).rev().filter(|id| mentioned.contains(id)) {
+        for id in self.system.properties.indices().rev().filter(|id| mentioned.contains(id)) {
             let (low, high) = self.system.bounds(self.system.properties[id].ty).ok_or(NoValue::TooMany)?;
             size = size.saturating_mul(low.abs_diff(high).saturating_add(1));
             ranges.push((low..=high).map(move |value| (id, value)));
@@ -133,7 +133,7 @@ impl<'a> Environment<'a> {
         let mut values = vec![None; count];
         for assignment in ranges.into_iter().multi_cartesian_product() {
             for (id, value) in assignment {
-                values[id] = Some(value);
+                values[id.index()] = Some(value);
             }
             if self.addresses(to, &values)? && self.holds(body, Some(&values))? != is_universal {
                 return Ok(!is_universal);
@@ -153,11 +153,11 @@ impl<'a> Environment<'a> {
     /// Whether the send guard holds of these values.
     fn addresses(self, to: &Expr, values: &[Option<i64>]) -> Result<bool, NoValue> {
         let value = evaluate(to, &mut |atom| match atom {
-            Atom::Local(local) => self.locals().get(local).copied().ok_or(NoValue::Missing),
-            Atom::Message(id) => self.message.data.get(id).copied().flatten().ok_or(NoValue::Missing),
+            Atom::Local(local) => self.locals().get(local.index()).copied().ok_or(NoValue::Missing),
+            Atom::Message(id) => self.message.data.get(id.index()).copied().flatten().ok_or(NoValue::Missing),
             Atom::Channel => self.message.channel.ok_or(NoValue::Missing),
             Atom::Myself => Ok(i64::from(self.message.producer.0.number())),
-            Atom::Property(id) => values.get(id).copied().flatten().ok_or(NoValue::Missing),
+            Atom::Property(id) => values.get(id.index()).copied().flatten().ok_or(NoValue::Missing),
         });
         Ok(value? != 0)
     }

@@ -11,9 +11,10 @@ use paramcheck_text::source::Span;
 
 use super::evaluate::{NoValue, evaluate};
 use crate::model::{
-    Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, StateAtom, System, Type, Variable,
+    Action, Agent, Atom, BROADCAST, Command, Expr, InstanceId, MessageId, PropertyId, StateAtom, System,
+    Type, Variable,
 };
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
 mod exchange;
 
@@ -32,7 +33,7 @@ impl State {
     /// The value of a local or location; other atoms are not about a state alone.
     pub fn value(&self, atom: StateAtom) -> Option<i64> {
         match atom {
-            StateAtom::Local(id, local) => self.locals.get(id.index())?.get(local).copied(),
+            StateAtom::Local(id, local) => self.locals.get(id.index())?.get(local.index()).copied(),
             StateAtom::Location(id) => i64::try_from(*self.locations.get(id.index())?).ok(),
             StateAtom::Label(..) | StateAtom::Progress => None,
         }
@@ -152,7 +153,7 @@ pub enum NotReady {
     /// It receives on another channel.
     OtherChannel(i64),
     /// The message lacks this message variable.
-    Lacks(usize),
+    Lacks(MessageId),
     /// Its condition does not hold.
     Condition,
     /// It would assign a value outside the range of the variable; only with [`System::as_rcheck`].
@@ -193,8 +194,8 @@ struct View<'a> {
 impl View<'_> {
     fn value(&self, expr: &Expr) -> Result<i64, NoValue> {
         evaluate(expr, &mut |atom| match atom {
-            Atom::Local(local) => self.locals.get(local).copied().ok_or(NoValue::Missing),
-            Atom::Message(id) => self.data.get(id).copied().flatten().ok_or(NoValue::Missing),
+            Atom::Local(local) => self.locals.get(local.index()).copied().ok_or(NoValue::Missing),
+            Atom::Message(id) => self.data.get(id.index()).copied().flatten().ok_or(NoValue::Missing),
             Atom::Channel => self.channel.ok_or(NoValue::Missing),
             Atom::Myself => Ok(i64::from(self.id.number())),
             Atom::Property(id) => {
@@ -214,8 +215,8 @@ impl View<'_> {
 
     /// Whether one of the assignments leaves its range and thereby disables its command. An expression without a
     /// value does not: it remains a fault if the step is taken.
-    fn disables(&self, assignments: &[(usize, Expr)], variables: &[Variable]) -> bool {
-        let leaves = |(to, expr): &(usize, Expr)| match (variables.get(*to), self.value(expr)) {
+    fn disables<I: Idx>(&self, assignments: &[(I, Expr)], variables: &IndexVec<I, Variable>) -> bool {
+        let leaves = |(to, expr): &(I, Expr)| match (variables.get(*to), self.value(expr)) {
             (Some(variable), Ok(value)) => !is_within(self.system, variable.ty, value),
             _ => false,
         };
@@ -227,7 +228,7 @@ impl View<'_> {
 ///
 /// # Errors
 /// That it has none, or one outside of its type.
-pub fn property(system: &System, of: InstanceId, locals: &[i64], id: usize) -> Result<i64, NoValue> {
+pub fn property(system: &System, of: InstanceId, locals: &[i64], id: PropertyId) -> Result<i64, NoValue> {
     let relabel = system.agent_of(of).relabels.get(id).and_then(Option::as_ref).ok_or(NoValue::Missing)?;
     let view = View { system, id: of, locals, data: &[], channel: None, addressed: None };
     let value = view.value(relabel)?;
@@ -278,7 +279,7 @@ impl<'a> Now<'a> {
             let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
             let declared = &self.system.messages[*variable];
             self.check_range(id, command, &declared.name, declared.ty, value)?;
-            data[*variable] = Some(value);
+            data[variable.index()] = Some(value);
         }
         Ok(data)
     }
@@ -313,7 +314,7 @@ impl<'a> Now<'a> {
             let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
             let declared = &agent.locals[*local];
             self.check_range(id, command, &declared.name, declared.ty, value)?;
-            target.locals[id.index()][*local] = value;
+            target.locals[id.index()][local.index()] = value;
         }
         target.locations[id.index()] = command.target;
         Ok(())
@@ -430,8 +431,8 @@ impl<'a> Now<'a> {
 }
 
 /// A message variable that a command needs and a message lacks.
-fn lacks(command: &Command, data: &[Option<i64>]) -> Option<usize> {
-    command.needs().filter(|id| data.get(*id).copied().flatten().is_none()).last()
+fn lacks(command: &Command, data: &[Option<i64>]) -> Option<MessageId> {
+    command.needs().filter(|id| data.get(id.index()).copied().flatten().is_none()).last()
 }
 
 /// What all agents can send on channels, whether or not somebody blocks it.

@@ -11,6 +11,7 @@ use crate::load;
 use crate::model::{Spec, System};
 use crate::parser::Options;
 use paramcheck_temporal::system::{End, Run};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
 
@@ -54,7 +55,7 @@ fn each_cell_of_the_table() {
     let not_ready = vec![
         (0, NotReady::OtherChannel(1)),
         (1, NotReady::OtherChannel(1)),
-        (2, NotReady::Lacks(1)),
+        (2, NotReady::Lacks(Idx::new(1))),
         (3, NotReady::OtherChannel(2)),
     ];
     assert_eq!(with("*", "true"), (Role::Stays(Reason::NotReady(not_ready)), 1));

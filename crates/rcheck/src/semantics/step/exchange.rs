@@ -1,7 +1,7 @@
 //! Point to point: whether a supplier and a getter can exchange their data, and why not.
 
 use super::{Executed, Fault, Message, Now, State, Step, View, lacks};
-use crate::model::{Action, Command, InstanceId, System};
+use crate::model::{Action, Command, InstanceId, MessageId, System};
 
 /// Why a `SUPPLY` does not serve a `GET`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub enum NotServed {
     /// It serves only those who name it.
     NotNamed,
     /// One of them needs this message variable, and the other does not send it.
-    Lacks(usize),
+    Lacks(MessageId),
     /// The condition of this instance's command does not hold.
     Condition(InstanceId),
     /// This instance would send or assign a value outside its range; only with [`System::as_rcheck`].
