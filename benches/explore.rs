@@ -29,7 +29,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
+use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use rustix::time::{ClockId, clock_gettime};
@@ -112,7 +112,14 @@ fn explore(system: &System, net: &Net, max_states: usize) -> NetExploration {
     // Spin and stateright look for dead states too.
     let budget = Budget::unlimited();
     let errors = [&ErrorFormula::Deadlock];
-    explore_net(system, net, &errors, Reduction::default(), &Limits { max_states, ..Limits::new(&budget) })
+    explore_net(
+        system,
+        net,
+        &errors,
+        Reduction::default(),
+        &Limits { max_states, ..Limits::new(&budget) },
+        Until::Exhausted,
+    )
 }
 
 /// The least of one or several runs.
@@ -280,6 +287,7 @@ fn largest() {
             &[&ErrorFormula::Deadlock],
             Reduction::default(),
             &Limits { memory: Some(8 << 30), ..Limits::new(&Budget::unlimited()) },
+            Until::Exhausted,
         );
         println!(
             "{count} philosophers: {:?}, {} states, {} bits, {:.2} GiB, {:.0} s",

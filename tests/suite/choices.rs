@@ -17,7 +17,7 @@ use paramcheck_nets::instance::isomorphism::canonical_form;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
-use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
+use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -49,6 +49,7 @@ fn explored(system: &System, size: usize, reduction: Reduction) -> NetExploratio
         &[],
         reduction,
         &Limits { max_states: 10_000, ..Limits::new(&Budget::unlimited()) },
+        Until::Exhausted,
     )
 }
 

@@ -21,7 +21,7 @@ use paramcheck_nets::system::Reach as Reached;
 use paramcheck_nets::system::goal::implies_dead;
 use paramcheck_nets::system::petri::NetSystem;
 use paramcheck_nets::system::search::{
-    ErrorReach, NetExploration, Reduction, explore_net, find, find_directed, find_marking,
+    ErrorReach, NetExploration, Reduction, Until, explore_net, find_directed, find_marking,
 };
 use paramcheck_nets::system::symmetry::Family;
 use paramcheck_nets::system::trace::{Trace, replay};
@@ -117,7 +117,7 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     let mut first: Option<Vec<Option<Trace>>> = None;
     for threads in [1, 2, 4] {
         let limits = Limits { threads, ..Limits::new(&unlimited) };
-        let found = explore_net(system, net, &formulas, Reduction::default(), &limits);
+        let found = explore_net(system, net, &formulas, Reduction::default(), &limits, Until::Exhausted);
         assert_eq!(found.end, End::Exhausted, "{name}");
         assert_eq!(found.states, plain.distances.len(), "{name}");
         assert_eq!(found.transitions, plain.transitions, "{name}");
@@ -144,7 +144,8 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
         for (error, (_, _, nearest)) in errors.iter().zip(&expected) {
             let limits = Limits { max_states, ..Limits::new(&unlimited) };
             let name = format!("{name}, {}, {max_states} states", error.name);
-            let mut found = find(system, net, &[&error.formula], Reduction::default(), &limits);
+            let mut found =
+                explore_net(system, net, &[&error.formula], Reduction::default(), &limits, Until::Reached);
             if let Some(trace) = found.errors.remove(0).trace {
                 assert_eq!((found.end, Some(trace.steps.len())), (End::Reached, *nearest), "{name}");
                 assert!(found.states <= max_states, "{name}");
@@ -290,7 +291,7 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
                 let name = format!("seed {seed}, {} components, {}:\n{text}\n", tree.size(), error.name);
                 let (unlimited, plain) = (Budget::unlimited(), Reduction::default());
                 let limits = Limits { max_states: 2_000, ..Limits::new(&unlimited) };
-                let nearest = find(&system, &net, &[&error.formula], plain, &limits);
+                let nearest = explore_net(&system, &net, &[&error.formula], plain, &limits, Until::Reached);
                 let target = net.components().iter().map(|one| StateId::new(one.state_count - 1)).collect();
                 let found = find_directed(&system, &net, &error.formula, &target, 5_000, &unlimited).unwrap();
                 match nearest.end {
@@ -345,7 +346,7 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
     let explore = |stubborn, symmetry, errors: &[&ErrorFormula]| {
         let runs = [1, 2].map(|threads| {
             let limits = Limits { threads, ..Limits::new(&unlimited) };
-            explore_net(system, net, errors, Reduction { stubborn, symmetry }, &limits)
+            explore_net(system, net, errors, Reduction { stubborn, symmetry }, &limits, Until::Exhausted)
         });
         let traces = |run: &NetExploration| run.errors.iter().map(|e| e.trace.clone()).collect::<Vec<_>>();
         assert_eq!(traces(&runs[0]), traces(&runs[1]), "{name}: threads");

@@ -16,7 +16,7 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_nets::system::search::{Reduction, explore_net};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets_export::emit::Instance;
 use paramcheck_text::limits::Budget;
 
@@ -66,6 +66,7 @@ impl Explored {
             &formulas,
             Reduction::default(),
             &Limits { max_states: MAX_STATES, ..Limits::new(&budget) },
+            Until::Exhausted,
         );
         if found.end != End::Exhausted {
             return None;

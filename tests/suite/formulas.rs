@@ -109,7 +109,7 @@ impl<'a> Subject<'a> {
         let mut valuation = valuation.clone();
         for (id, component) in self.net.components().enumerate() {
             for state in 0..component.state_count {
-                if set[self.net.place(id, StateId::new(state))] {
+                if set[self.net.place(id, StateId::new(state)).index()] {
                     let track = tuple[component.atom][state];
                     let nodes: &mut BTreeSet<NodePath> = valuation.sets.entry(track).or_default();
                     nodes.insert(self.paths[component.node].clone());
@@ -125,7 +125,7 @@ impl<'a> Subject<'a> {
 
     /// How many places of `set` each transition takes and gives.
     fn flow(&self, set: &[bool]) -> Vec<(i64, i64)> {
-        let inside = |component: ComponentId, state| i64::from(set[self.net.place(component, state)]);
+        let inside = |component: ComponentId, state| i64::from(set[self.net.place(component, state).index()]);
         let transitions = self.net.transitions().iter();
         let counts = transitions.map(|transition| {
             let pre = transition.moves.iter().map(|m| inside(m.component, m.from)).sum();
@@ -136,7 +136,7 @@ impl<'a> Subject<'a> {
     }
 
     fn count(&self, set: &[bool], marking: &Marking) -> i64 {
-        marking.enumerate().map(|(id, &state)| i64::from(set[self.net.place(id, state)])).sum()
+        marking.enumerate().map(|(id, &state)| i64::from(set[self.net.place(id, state).index()])).sum()
     }
 
     /// A set of places that often is one of the kind: a random one, mended transition by transition.
@@ -148,7 +148,7 @@ impl<'a> Subject<'a> {
             let Some(broken) = broken else { break };
             let moves = &self.net.transitions().as_slice()[broken].moves;
             let m = moves[rng.random_range(0..moves.len())];
-            let place = self.net.place(m.component, if rng.random() { m.from } else { m.to });
+            let place = self.net.place(m.component, if rng.random() { m.from } else { m.to }).index();
             set[place] = !set[place];
         }
         set
@@ -400,8 +400,8 @@ fn the_papers_flow_formula_defines_the_transitions() {
             let sides = |subject: &Subject<'_>, number: usize| {
                 let (mut taken, mut given) = (vec![false; places], vec![false; places]);
                 for m in &subject.net.transitions().as_slice()[number].moves {
-                    taken[subject.net.place(m.component, m.from)] = true;
-                    given[subject.net.place(m.component, m.to)] = true;
+                    taken[subject.net.place(m.component, m.from).index()] = true;
+                    given[subject.net.place(m.component, m.to).index()] = true;
                 }
                 (taken, given)
             };

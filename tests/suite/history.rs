@@ -8,7 +8,7 @@ use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::{Reduction, find};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_text::limits::Budget;
 
 use super::support::scale::assert_enough;
@@ -31,12 +31,13 @@ fn distances(system: &System, error: &NamedError) -> Option<BTreeMap<(usize, Opt
         for tree in all {
             let net = unfold(system, &tree);
             let unlimited = Budget::unlimited();
-            let mut found = find(
+            let mut found = explore_net(
                 system,
                 &net,
                 &[&error.formula],
                 Reduction::default(),
                 &Limits { max_states: 100_000, ..Limits::new(&unlimited) },
+                Until::Reached,
             );
             let steps = found.errors.remove(0).trace.map(|trace| trace.steps.len());
             *counted.entry((size, steps)).or_default() += 1;

@@ -31,7 +31,7 @@ fn invariants(net: &Net, kind: InvariantKind) -> Option<Vec<Vec<i8>>> {
     }
     let mut all = product(vec![kind.weights().collect(); net.place_count()]);
     all.retain(|weights: &Vec<i8>| {
-        let weight = |component, state| i64::from(weights[net.place(component, state)]);
+        let weight = |component, state| i64::from(weights[net.place(component, state).index()]);
         net.transitions().iter().all(|transition| {
             let pre = transition.moves.iter().map(|m| weight(m.component, m.from)).sum();
             let post = transition.moves.iter().map(|m| weight(m.component, m.to)).sum();
@@ -44,7 +44,7 @@ fn invariants(net: &Net, kind: InvariantKind) -> Option<Vec<Vec<i8>>> {
 fn is_refuted(net: &Net, kind: InvariantKind, invariants: &[Vec<i8>], marking: &Marking) -> bool {
     invariants.iter().any(|weights| {
         let weigh = |marking: &Marking| {
-            marking.enumerate().map(|(id, &state)| i64::from(weights[net.place(id, state)])).sum()
+            marking.enumerate().map(|(id, &state)| i64::from(weights[net.place(id, state).index()])).sum()
         };
         kind.refutes(weigh(&net.initial()), weigh(marking))
     })

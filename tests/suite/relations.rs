@@ -14,7 +14,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::ground::{Ground, ground, holds, witnesses};
 use paramcheck_nets::instance::unfold::{unfold, unfold_within};
 use paramcheck_nets::sweep::Sweep;
-use paramcheck_nets::system::search::{Reduction, explore_net};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
@@ -111,6 +111,7 @@ fn exchanged_markings_agree_on_the_error() {
                 &[&error.formula],
                 SYMMETRY,
                 &Limits { max_states: 1, ..Limits::new(&Budget::unlimited()) },
+                Until::Exhausted,
             );
             let check = ErrorCheck::new(&system, &net, &error.formula);
             for (family, _) in found.families.iter().cartesian_product(0..16) {
@@ -149,8 +150,14 @@ fn symmetry_keeps_what_is_asked_about_and_no_more() {
     ] {
         let system = system(&format!("{CELL} {rules} error e = {formula};"));
         let net = first_net(&system, 4);
-        let found =
-            explore_net(&system, &net, &[&error(&system, "e")], SYMMETRY, &Limits::new(&Budget::unlimited()));
+        let found = explore_net(
+            &system,
+            &net,
+            &[&error(&system, "e")],
+            SYMMETRY,
+            &Limits::new(&Budget::unlimited()),
+            Until::Exhausted,
+        );
         assert_eq!(found.states, states, "{formula}");
     }
 }

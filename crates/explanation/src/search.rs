@@ -128,7 +128,7 @@ impl<'a> Search<'a> {
     }
 
     fn place(&self, (component, state): (ComponentId, StateId)) -> Lit {
-        self.places[self.net.place(component, state)]
+        self.places[self.net.place(component, state).index()]
     }
 
     fn clause(&mut self, literals: impl IntoIterator<Item = Lit>) {

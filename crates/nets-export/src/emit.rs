@@ -115,7 +115,7 @@ impl Instance<'_> {
         let collectives =
             parties(net).map(|(one, _)| self.origin_at(one.rule, preorder[one.node], Some(one.interaction)));
         Legend {
-            heading: self.heading(true),
+            heading: self.heading() + &self.error_lines(),
             types: system.types.iter().map(|component_type| component_type.name.clone()).collect(),
             type_of: net.components().iter().map(|component| component.component_type.index()).collect(),
             counters: net.components().iter().map(|one| self.component_origin(one, &preorder)).collect(),
@@ -128,14 +128,14 @@ impl Instance<'_> {
         }
     }
 
-    /// What a text begins with, without marks of comments: the model, the instance, the errors.
-    fn heading(&self, with_errors: bool) -> String {
+    /// What a text begins with, without marks of comments: the model and the instance.
+    fn heading(&self) -> String {
         let net = self.net;
         let mut transitions = plural(net.transitions().len(), "transition");
         if !net.collectives().is_empty() {
             transitions += &format!(", {}", plural(net.collectives().len(), "collective"));
         }
-        let mut text = format!(
+        format!(
             "model:     {}, system {}\ninstance:  {}, {}, {}; {}\n",
             self.model,
             self.system.name(),
@@ -143,8 +143,13 @@ impl Instance<'_> {
             plural(net.place_count(), "place"),
             transitions,
             print_term(self.system, self.tree),
-        );
-        for (position, error) in self.errors.iter().enumerate().filter(|_| with_errors) {
+        )
+    }
+
+    /// The errors with their definitions, as lines that continue the heading.
+    fn error_lines(&self) -> String {
+        let mut text = String::new();
+        for (position, error) in self.errors.iter().enumerate() {
             let title = if position == 0 { "errors:  " } else { "         " };
             let definition = print_formula(self.system, &error.formula);
             let definition =

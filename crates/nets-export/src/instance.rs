@@ -59,7 +59,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
             ..step(label)
         });
     }
-    collective::add(system, net, &mut structure, offers)?;
+    collective::add(system, net, &mut structure, OfferId(offers))?;
     Ok(structure)
 }
 

@@ -9,7 +9,7 @@
 //! ```
 //! use paramcheck_model::{error::ErrorFormula, lower::load};
 //! use paramcheck_explore::{answer::Limits, breadth_first::End};
-//! use paramcheck_nets::system::search::{Reduction, explore_net};
+//! use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 //! use paramcheck_nets::instance::{enumerate::trees, unfold::unfold};
 //! use paramcheck_text::limits::Budget;
 //!
@@ -22,7 +22,8 @@
 //!
 //! let budget = Budget::unlimited();
 //! let errors = [&ErrorFormula::Deadlock];
-//! let found = explore_net(&system, &net, &errors, Reduction::default(), &Limits::new(&budget));
+//! let limits = Limits::new(&budget);
+//! let found = explore_net(&system, &net, &errors, Reduction::default(), &limits, Until::Exhausted);
 //! assert_eq!((found.end, found.states, found.dead), (End::Exhausted, 32, 0));
 //! ```
 

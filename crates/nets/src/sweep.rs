@@ -11,7 +11,7 @@ use crate::instance::net::Net;
 use crate::instance::structure::Signature;
 use crate::instance::unfold::{MAX_TRANSITIONS, NotUnfolded, try_unfold};
 use crate::system::Reach;
-use crate::system::search::{NetExploration, Reduction, Until, explore_until};
+use crate::system::search::{NetExploration, Reduction, Until, explore_net};
 use crate::system::trace::Trace;
 use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
@@ -197,7 +197,7 @@ impl<'a> Sweep<'a> {
             };
             let net = try_unfold(self.system, &tree, MAX_TRANSITIONS, budget)?;
             let limits = Limits { threads: self.threads, max_states: self.left, ..Limits::new(budget) };
-            let found = explore_until(self.until, self.system, &net, &self.errors, self.reduction, &limits);
+            let found = explore_net(self.system, &net, &self.errors, self.reduction, &limits, self.until);
             if found.end != End::Exhausted {
                 self.end = Some(found.end);
                 if found.states == 0 {

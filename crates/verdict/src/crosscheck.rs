@@ -14,7 +14,7 @@ use paramcheck_nets::instance::marking::evaluate;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_nets::sweep::{ExploredInstance, ReachedError, SizeTotal, Sweep};
 use paramcheck_nets::system::fair::{Outcome, StateSpace};
-use paramcheck_nets::system::search::{Reduction, find};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_text::limits::Budget;
 
@@ -204,7 +204,8 @@ fn check_length(
 ) -> Result<(), Bug> {
     let (name, net, claimed) = (&error.name, unfold(system, &violated.tree), violated.trace.steps.len());
     let limits = Limits { threads: plan.threads, max_states: plan.max_states, ..Limits::new(budget) };
-    let mut found = find(system, &net, &[&error.formula], Reduction::default(), &limits);
+    let mut found =
+        explore_net(system, &net, &[&error.formula], Reduction::default(), &limits, Until::Reached);
     let Some(trace) = found.errors.pop().and_then(|error| error.trace) else {
         let unreached = || Bug::new(format!("the instance of the counterexample does not reach `{name}`"));
         return if found.end == End::Exhausted { Err(unreached()) } else { Ok(()) };

@@ -16,7 +16,7 @@ use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::{NotUnfolded, check_tree, try_unfold};
 use paramcheck_nets::sweep::{ReachedError, Sweep};
 use paramcheck_nets::system::Reach;
-use paramcheck_nets::system::search::{Reduction, find, find_directed, reachable};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net, find_directed, reachable};
 use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -121,7 +121,8 @@ impl<'a> Explorer<'a> {
         max_states: usize,
     ) -> Result<Reach, Stop> {
         let limits = Limits { max_states, threads: self.threads, ..Limits::new(self.budget) };
-        let mut found = find(self.system, net, &[&self.error.formula], reduction, &limits);
+        let mut found =
+            explore_net(self.system, net, &[&self.error.formula], reduction, &limits, Until::Reached);
         let reach = found.reach(0);
         match found.errors.pop().and_then(|error| error.trace) {
             Some(trace) => self.found(tree, net, trace, true),

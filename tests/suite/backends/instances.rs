@@ -11,7 +11,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_nets::system::search::{Reduction, explore_net};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
@@ -80,6 +80,7 @@ fn check_examples(backend: &dyn Backend) {
                 &formulas,
                 Reduction::default(),
                 &Limits { max_states: MAX_STATES, ..Limits::new(&Budget::unlimited()) },
+                Until::Exhausted,
             );
             if found.end != End::Exhausted {
                 continue;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paramcheck_nets_export::emit::pnml;
+use paramcheck_text::index::Idx;
 use roxmltree::{Document, Node};
 
 use super::{Explored, corpus};
@@ -116,8 +117,8 @@ fn expected(explored: &Explored) -> PlaceTransitionNet {
     }
     for (id, transition) in net.transitions().enumerate() {
         let name = format!("{}: {}", system.rules[transition.rule].label, net.transition_name(system, id));
-        let before = transition.moves.iter().map(|m| net.place(m.component, m.from)).collect();
-        let after = transition.moves.iter().map(|m| net.place(m.component, m.to)).collect();
+        let before = transition.moves.iter().map(|m| net.place(m.component, m.from).index()).collect();
+        let after = transition.moves.iter().map(|m| net.place(m.component, m.to).index()).collect();
         result.transitions.push((name, before, after));
     }
     result

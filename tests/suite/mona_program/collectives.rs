@@ -10,6 +10,7 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::unfold::unfold;
+use paramcheck_text::index::Idx;
 use paramcheck_wsks::encoding::Encoder;
 use paramcheck_wsks::formula::{FormulaId, Store};
 use paramcheck_wsks::normalize::{Normalized, normalize};
@@ -56,8 +57,8 @@ struct Transition {
 /// All transitions of a net; only those of collectives have names.
 fn expanded(net: &Net) -> Vec<Transition> {
     let transition = |moves: &[Move], names| Transition {
-        pre: moves.iter().map(|m| 1 << net.place(m.component, m.from)).sum(),
-        post: moves.iter().map(|m| 1 << net.place(m.component, m.to)).sum(),
+        pre: moves.iter().map(|m| 1 << net.place(m.component, m.from).index()).sum(),
+        post: moves.iter().map(|m| 1 << net.place(m.component, m.to).index()).sum(),
         names,
     };
     let local = |m: &Move| (net.components()[m.component].component_type, m.transition);

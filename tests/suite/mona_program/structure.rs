@@ -40,7 +40,7 @@ fn traps_and_mutexes_prove_what_they_should() {
 fn marking(net: &Net, places: u32) -> Option<Marking> {
     let state = |(id, one): (_, &Component)| {
         let states = (0..one.state_count).map(StateId::new);
-        states.filter(|&state| places >> net.place(id, state) & 1 == 1).exactly_one().ok()
+        states.filter(|&state| places >> net.place(id, state).index() & 1 == 1).exactly_one().ok()
     };
     net.components().enumerate().map(state).collect()
 }

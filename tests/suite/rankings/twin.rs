@@ -9,6 +9,7 @@ use paramcheck_model::live::{Fairness, Live, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net, NetTransition};
 use paramcheck_nets::system::search::reachable;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 /// How the rule is read.
@@ -165,7 +166,7 @@ impl<'n> Twin<'n> {
     fn has_ranking(&self, fired: &[&NetTransition]) -> bool {
         let base: i64 = if self.reading == Reading::Exact { 4 } else { 2 };
         (0..base.pow(self.net.place_count() as u32)).any(|digits| {
-            let weight = |id, state| digits / base.pow(self.net.place(id, state) as u32) % base;
+            let weight = |id, state| digits / base.pow(self.net.place(id, state).index() as u32) % base;
             let change = |one: &Move| weight(one.component, one.to) - weight(one.component, one.from);
             let mut changes = fired.iter().map(|step| step.moves.iter().map(change).sum::<i64>());
             changes.clone().all(|change| change <= 0) && changes.any(|change| change < 0)

@@ -38,7 +38,7 @@ impl Expanded {
         let keeps = |set: &Vec<i8>| {
             steps.iter().all(|(moves, _)| {
                 let sum = |state: fn(&Move) -> StateId| {
-                    moves.iter().map(|one| i64::from(set[net.place(one.component, state(one))])).sum()
+                    moves.iter().map(|one| i64::from(set[net.place(one.component, state(one)).index()])).sum()
                 };
                 kind.admits_transition(sum(|one| one.from), sum(|one| one.to))
             })
@@ -52,7 +52,10 @@ impl Expanded {
         let initial = self.net.initial();
         let refutes = |set: &Vec<i8>| {
             let [before, now] = [&initial, marking].map(|marking| {
-                marking.enumerate().map(|(id, &state)| i64::from(set[self.net.place(id, state)])).sum()
+                marking
+                    .enumerate()
+                    .map(|(id, &state)| i64::from(set[self.net.place(id, state).index()]))
+                    .sum()
             });
             self.kind.admits_initial(before) && self.kind.refutes(before, now)
         };

@@ -4,6 +4,7 @@
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_text::index::Idx;
 
 use super::naive::DeadSet;
 
@@ -32,7 +33,10 @@ pub(crate) fn all_invariants(
         .chain(net.collectives().iter().flat_map(|collective| collective.choices()))
         .map(|moves| {
             moves.iter().fold((0, 0), |(pre, post), m| {
-                (pre | 1 << net.place(m.component, m.from), post | 1 << net.place(m.component, m.to))
+                (
+                    pre | 1 << net.place(m.component, m.from).index(),
+                    post | 1 << net.place(m.component, m.to).index(),
+                )
             })
         })
         .collect();
@@ -63,5 +67,7 @@ pub(crate) fn in_all_invariants(net: &Net, marking: &Marking, kinds: &[Invariant
 }
 
 fn places(net: &Net, marking: &Marking) -> u32 {
-    marking.enumerate().fold(0, |places, (component, &state)| places | 1 << net.place(component, state))
+    marking
+        .enumerate()
+        .fold(0, |places, (component, &state)| places | 1 << net.place(component, state).index())
 }

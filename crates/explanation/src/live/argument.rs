@@ -8,6 +8,7 @@ use itertools::Itertools;
 use paramcheck_invariants::direct::live::ranking;
 use paramcheck_model::live::Strength;
 use paramcheck_nets::instance::net::{Marking, Move, NetTransitionId};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Sentence;
@@ -152,7 +153,7 @@ impl<'a> Case<'a> {
     fn by_ranking(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
         let (instance, net) = (self.instance, self.instance.net);
         let Some(weights) = ranking(net, &self.late.left, budget)? else { return Ok(None) };
-        let weight = |id, state| i64::from(weights[net.place(id, state)]);
+        let weight = |id, state| i64::from(weights[net.place(id, state).index()]);
         let terms = self.late.states.enumerate().flat_map(|(id, states)| {
             let by_weight = states.iter().into_group_map_by(|&&state| weight(id, state)).into_iter().sorted();
             by_weight.filter(|it| it.0 > 0).map(move |(weight, states)| {

@@ -20,7 +20,7 @@ pub fn dot(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 fn write(instance: &Instance<'_>) -> String {
     let Instance { system, net, .. } = *instance;
     let preorder = instance.preorder();
-    let heading = instance.heading(false)
+    let heading = instance.heading()
         + "\nA circle is a state of a component, a dot in it where the component starts, a box a transition.\n  \
          fdp -Tsvg FILE -o net.svg   (neighbours close together; or dot: in layers)\n";
     let mut graph = Graph::directed(system.name(), &heading);
@@ -57,7 +57,7 @@ fn write(instance: &Instance<'_>) -> String {
         for (state, definition) in system.types[component.component_type].states.enumerate() {
             let token = if state == component.initial { "\n●" } else { "" };
             let label = format!("{}{token}", definition.name);
-            graph.node(format_args!("p{}", net.place(id, state) + 1), &[("label", &label)]);
+            graph.node(format_args!("p{}", net.place(id, state).index() + 1), &[("label", &label)]);
         }
         graph.end_cluster();
     }
@@ -76,7 +76,8 @@ fn write(instance: &Instance<'_>) -> String {
         let (label, origin) = (label(instance, id), instance.origin(id, &preorder));
         graph.node(&number, &[("label", &label), ("tooltip", &origin)]);
         for m in &transition.moves {
-            let [from, to] = [m.from, m.to].map(|state| format!("p{}", net.place(m.component, state) + 1));
+            let [from, to] =
+                [m.from, m.to].map(|state| format!("p{}", net.place(m.component, state).index() + 1));
             if from == to {
                 graph.edge(from, &number, &[("dir", "both")]);
             } else {

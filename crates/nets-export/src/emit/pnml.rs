@@ -45,7 +45,7 @@ fn write(instance: &Instance<'_>) -> String {
     let [net_id, page] = ["net", "page"].map(|name| names.take(name));
 
     let mut text = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<!--\n");
-    text += &in_xml(&instance.heading(false));
+    text += &in_xml(&instance.heading());
     let _ = write!(
         text,
         "-->\n<pnml xmlns=\"http://www.pnml.org/version-2009/grammar/pnml\">\n\
@@ -57,7 +57,7 @@ fn write(instance: &Instance<'_>) -> String {
         let origin = format!("{}: {}", component.name, instance.component_origin(component, &preorder));
         let _ = writeln!(text, "<!-- {} -->", in_xml(&origin));
         for (state, definition) in system.types[component.component_type].states.enumerate() {
-            let place = &places[net.place(id, state)];
+            let place = &places[net.place(id, state).index()];
             let name = format!("{}.{}", component.name, definition.name);
             let _ = write!(text, "<place id=\"{place}\"><name><text>{}</text></name>", escape(name));
             if state == component.initial {
@@ -78,7 +78,7 @@ fn write(instance: &Instance<'_>) -> String {
             escape(title)
         );
         for m in &transition.moves {
-            let [from, to] = [m.from, m.to].map(|state| &places[net.place(m.component, state)]);
+            let [from, to] = [m.from, m.to].map(|state| &places[net.place(m.component, state).index()]);
             for (source, target) in [(from, name), (name, to)] {
                 arcs += 1;
                 let arc = names.take(&format!("a{arcs}"));

@@ -27,7 +27,7 @@ pub(super) fn add(
     system: &System,
     net: &Net,
     structure: &mut Structure,
-    next_offer: u32,
+    next_offer: OfferId,
 ) -> Result<(), NotEncoded> {
     check_size(net)?;
     let mut offers = Offers { known: FxHashMap::default(), next: next_offer };
@@ -85,7 +85,7 @@ fn cases(menu: &Menu) -> Cases {
 /// Ids that several locations of a counter offer.
 struct Offers {
     known: FxHashMap<(CounterId, Vec<LocationId>), OfferId>,
-    next: u32,
+    next: OfferId,
 }
 
 impl Offers {
@@ -96,8 +96,8 @@ impl Offers {
             return locations[only].offers[0];
         }
         *self.known.entry((counter, ready)).or_insert_with_key(|(_, ready)| {
-            let offer = OfferId(self.next);
-            self.next += 1;
+            let offer = self.next;
+            self.next = OfferId(offer.0 + 1);
             for &location in ready.iter() {
                 locations[location].offers.push(offer);
             }

@@ -271,8 +271,8 @@ impl<'a> Trees<'a> {
         }
         let rest = frame.rest.map_or(&self.nothing, |rest| &self.pending[rest].sizes);
         let found = rules.iter().enumerate().skip(position).find(|(_, rule)| {
-            let (created, children) = self.sizes.of_rule(**rule);
-            frame.remaining.checked_sub(created).is_some_and(|left| children.sums_to(rest, left))
+            let sizes = self.sizes.of_rule(**rule);
+            frame.remaining.checked_sub(sizes.created).is_some_and(|left| sizes.children.sums_to(rest, left))
         });
         let Some((position, &rule)) = found else { return false };
         let initial = vec![0; system.rules[rule].instance_atoms().count()];

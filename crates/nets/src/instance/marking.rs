@@ -8,14 +8,14 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use rustc_hash::FxHashMap;
 
-use crate::instance::net::Net;
+use crate::instance::net::{Net, NetPlaceId};
 use crate::instance::structure::{StructureCheck, ground};
 use paramcheck_model::error::wsks::{ColourId, ComponentFormula};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::TreeMarking;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
 #[cfg(test)]
 mod tests;
@@ -52,7 +52,7 @@ pub fn evaluate(system: &System, net: &Net, formula: &ErrorFormula, marking: &Ma
 #[derive(Debug)]
 pub struct ErrorCheck {
     /// Per place whether a component may rest there.
-    is_final: Vec<bool>,
+    is_final: IndexVec<NetPlaceId, bool>,
     formula: Prepared,
 }
 
@@ -61,7 +61,7 @@ enum Prepared {
     Deadlock,
     /// Per place its weight.
     Count {
-        weights: Vec<u64>,
+        weights: IndexVec<NetPlaceId, u64>,
         comparison: Comparison,
         bound: u64,
     },
@@ -79,7 +79,7 @@ enum Prepared {
 struct PreparedComponents {
     formula: Arc<ComponentFormula>,
     /// Per place its colour.
-    colours: Vec<ColourId>,
+    colours: IndexVec<NetPlaceId, ColourId>,
     memory: Mutex<Memory>,
 }
 
@@ -94,7 +94,7 @@ struct Memory {
 
 impl PreparedComponents {
     fn new(net: &Net, formula: &Arc<ComponentFormula>) -> Self {
-        let mut colours = vec![ColourId::new(0); net.place_count()];
+        let mut colours = net.per_place(ColourId::new(0));
         for (id, component) in net.components().enumerate() {
             for (colour, places) in formula.colours().enumerate() {
                 for &(_, state) in places.iter().filter(|place| place.0 == component.component_type) {
@@ -198,7 +198,7 @@ impl Prepared {
         match formula {
             ErrorFormula::Deadlock => Prepared::Deadlock,
             ErrorFormula::Count(count) => {
-                let mut weights = vec![0; net.place_count()];
+                let mut weights = net.per_place(0);
                 for (id, component) in net.components().enumerate() {
                     for &(component_type, state, weight) in &count.weights {
                         if component_type == component.component_type {

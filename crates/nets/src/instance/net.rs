@@ -11,6 +11,7 @@
 //! a set of marked places; [`Net::place`] numbers the places for those who need it.
 
 use std::borrow::Cow;
+use std::marker::PhantomData;
 use std::sync::OnceLock;
 
 use crate::instance::choices::Roles;
@@ -28,6 +29,8 @@ define_index! {
     pub struct ComponentId;
     /// A transition of an instance.
     pub struct NetTransitionId;
+    /// A place of an instance: one state of one component.
+    pub struct NetPlaceId;
 }
 
 /// A component of an instance.
@@ -122,12 +125,12 @@ pub struct Net {
     /// Made when first asked for: who looks for invariants needs none.
     roles: OnceLock<Vec<Roles>>,
     patterns: Vec<PatternOccurrence>,
-    /// The number of each component's first place; one more at the end.
-    first_place: Vec<usize>,
+    first_place: IndexVec<ComponentId, NetPlaceId>,
+    place_count: usize,
     /// Per place the transitions whose first move leaves it.
-    starting: Lists,
+    starting: Lists<NetPlaceId>,
     /// Per component the transitions that move it.
-    moving: Lists,
+    moving: Lists<ComponentId>,
     /// Per node of the tree the number of components before its own.
     first_of_node: Vec<usize>,
     tree: RewritingTree,
@@ -142,25 +145,24 @@ impl Net {
         patterns: Vec<PatternOccurrence>,
         first_of_node: Vec<usize>,
     ) -> Net {
-        let mut first_place = Vec::with_capacity(components.len() + 1);
-        let mut places = 0;
+        let mut first_place = IndexVec::<ComponentId, _>::new();
+        let mut place_count = 0;
         for component in &components {
-            first_place.push(places);
-            places += component.state_count;
+            first_place.push(NetPlaceId::new(place_count));
+            place_count += component.state_count;
         }
-        first_place.push(places);
         let starting: Vec<_> = transitions
             .enumerate()
             .filter_map(|(id, transition)| {
                 let first = transition.moves.first()?;
-                Some((first_place[first.component.index()] + first.from.index(), id))
+                Some((NetPlaceId::new(first_place[first.component].index() + first.from.index()), id))
             })
             .collect();
         let moving: Vec<_> = transitions
             .enumerate()
-            .flat_map(|(id, transition)| transition.moves.iter().map(move |m| (m.component.index(), id)))
+            .flat_map(|(id, transition)| transition.moves.iter().map(move |m| (m.component, id)))
             .collect();
-        let starting = Lists::new(places, &starting);
+        let starting = Lists::new(place_count, &starting);
         let moving = Lists::new(components.len(), &moving);
 
         Net {
@@ -171,6 +173,7 @@ impl Net {
             roles: OnceLock::new(),
             patterns,
             first_place,
+            place_count,
             starting,
             moving,
             first_of_node,
@@ -273,12 +276,17 @@ impl Net {
 
     /// The number of places: states over all components.
     pub fn place_count(&self) -> usize {
-        self.first_place[self.components.len()]
+        self.place_count
     }
 
-    /// The number of the place "`component` is in `state`": component by component, ascending.
-    pub fn place(&self, component: ComponentId, state: StateId) -> usize {
-        self.first_place[component.index()] + state.index()
+    /// A table with `value` for every place.
+    pub fn per_place<T: Clone>(&self, value: T) -> IndexVec<NetPlaceId, T> {
+        std::iter::repeat_n(value, self.place_count).collect()
+    }
+
+    /// The place "`component` is in `state`". Places are numbered by component, then by state.
+    pub fn place(&self, component: ComponentId, state: StateId) -> NetPlaceId {
+        NetPlaceId::new(self.first_place[component].index() + state.index())
     }
 
     /// Every component where it starts.
@@ -368,7 +376,7 @@ impl Net {
 
     /// The transitions that move `component`, ascending.
     pub fn transitions_of(&self, component: ComponentId) -> &[NetTransitionId] {
-        self.moving.at(component.index())
+        self.moving.at(component)
     }
 
     /// How `transition` is shown: `out(Node#1) in(Node#2)`, or `Node#1: busy -> idle` for an internal
@@ -397,19 +405,20 @@ impl Net {
     }
 }
 
-/// Lists of transitions by a small number, all in one vector.
+/// Lists of transitions by a key, all in one vector.
 #[derive(Clone, Debug)]
-struct Lists {
+struct Lists<K> {
     starts: Vec<usize>,
     items: Vec<NetTransitionId>,
+    key: PhantomData<K>,
 }
 
-impl Lists {
+impl<K: Idx> Lists<K> {
     /// The list of `key` holds its items in the order given; keys are below `count`.
-    fn new(count: usize, pairs: &[(usize, NetTransitionId)]) -> Lists {
+    fn new(count: usize, pairs: &[(K, NetTransitionId)]) -> Self {
         let mut starts = vec![0; count + 1];
         for &(key, _) in pairs {
-            starts[key + 1] += 1;
+            starts[key.index() + 1] += 1;
         }
         for key in 0..count {
             starts[key + 1] += starts[key];
@@ -417,13 +426,13 @@ impl Lists {
         let mut items = vec![NetTransitionId::new(0); starts[count]];
         let mut next = starts.clone();
         for &(key, item) in pairs {
-            items[next[key]] = item;
-            next[key] += 1;
+            items[next[key.index()]] = item;
+            next[key.index()] += 1;
         }
-        Lists { starts, items }
+        Lists { starts, items, key: PhantomData }
     }
 
-    fn at(&self, key: usize) -> &[NetTransitionId] {
-        &self.items[self.starts[key]..self.starts[key + 1]]
+    fn at(&self, key: K) -> &[NetTransitionId] {
+        &self.items[self.starts[key.index()]..self.starts[key.index() + 1]]
     }
 }

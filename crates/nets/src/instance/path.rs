@@ -15,8 +15,16 @@ use paramcheck_model::tree::RewritingTree;
 pub struct Paths<'a> {
     system: &'a System,
     tree: &'a RewritingTree,
-    /// Per node its parent, and which of its children it is, from 1.
-    parents: Vec<Option<(usize, usize)>>,
+    /// The parent of each node.
+    parents: Vec<Option<Parent>>,
+}
+
+/// The parent of a node.
+#[derive(Clone, Copy)]
+struct Parent {
+    node: usize,
+    /// The position of the child among the parent's children, from 1.
+    child_number: usize,
 }
 
 impl<'a> Paths<'a> {
@@ -26,7 +34,7 @@ impl<'a> Paths<'a> {
         for (position, node) in tree.nodes.iter().enumerate() {
             for (number, &child) in node.children.iter().enumerate() {
                 if let Some(parent) = parents.get_mut(child) {
-                    *parent = Some((position, number + 1));
+                    *parent = Some(Parent { node: position, child_number: number + 1 });
                 }
             }
         }
@@ -53,10 +61,10 @@ impl<'a> Paths<'a> {
         let mut next = Some(position);
         while let Some(node) = next.and_then(|position| self.tree.nodes.get(position)) {
             let parent = next.and_then(|position| *self.parents.get(position)?);
-            let above = parent.and_then(|(above, _)| self.tree.nodes.get(above));
+            let above = parent.and_then(|parent| self.tree.nodes.get(parent.node));
             let number = parent.filter(|_| above.is_some_and(|above| above.children.len() > 1));
-            steps.push((&self.system.rules[node.rule].label, number.map(|(_, number)| number)));
-            next = parent.map(|(above, _)| above);
+            steps.push((&self.system.rules[node.rule].label, number.map(|parent| parent.child_number)));
+            next = parent.map(|parent| parent.node);
         }
         steps.reverse();
         let mut text = String::new();

@@ -18,7 +18,8 @@ use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::error::structure::{Relation, Set, StructuralFormula};
 use paramcheck_model::rule::PredicateId;
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::define_index;
+use paramcheck_text::index::{Idx, IndexVec};
 
 pub mod ground;
 mod on_tree;
@@ -37,8 +38,27 @@ pub struct Signature {
     pub predicates: BTreeSet<PredicateId>,
 }
 
-/// Components with their roles, each once.
-pub(crate) type Tuple = Vec<(ComponentId, usize)>;
+define_index! {
+    /// A relation or predicate of a [`Signature`].
+    pub(crate) struct SymbolId;
+}
+
+/// A tuple of a relation, in which each component occurs at most once.
+pub(crate) type Tuple = Vec<Argument>;
+
+/// A component in a [`Tuple`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Argument {
+    pub(crate) component: ComponentId,
+    /// The argument position. Components with the same position are interchangeable in the tuple.
+    pub(crate) position: usize,
+}
+
+impl Argument {
+    fn first(component: ComponentId) -> Self {
+        Argument { component, position: 0 }
+    }
+}
 
 impl Signature {
     /// That of `errors` together.
@@ -82,20 +102,20 @@ impl Signature {
         })
     }
 
-    /// Tuples of `net`, an instance of `system`, each with the number of its relation or predicate. A map of
+    /// Tuples of `net`, an instance of `system`, each with its relation or predicate. A map of
     /// components keeps all of the signature if and only if it keeps these.
-    pub(crate) fn tuples(&self, system: &System, net: &Net) -> Vec<(usize, Tuple)> {
+    pub(crate) fn tuples(&self, system: &System, net: &Net) -> Vec<(SymbolId, Tuple)> {
         if self.is_empty() {
             return Vec::new();
         }
         let relations = Relations::new(system, net, self);
         let created = self.predicates.iter().map(|&predicate| {
             let members = net.components().indices().filter(|&id| relations.creator(id) == predicate);
-            members.map(|id| vec![(id, 0)]).collect()
+            members.map(|id| vec![Argument::first(id)]).collect()
         });
         let all = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
         all.enumerate()
-            .flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (number, one)))
+            .flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (SymbolId::new(number), one)))
             .collect()
     }
 }
@@ -180,7 +200,7 @@ impl Relations {
 
     /// What determines a relation: of an order the pairs with nothing between, of `within` its classes.
     fn tuples(&self, relation: Relation) -> Vec<Tuple> {
-        let pair = |(x, y)| vec![(x, 0), (y, 1)];
+        let pair = |(x, y)| vec![Argument::first(x), Argument { component: y, position: 1 }];
         let all = || self.positions.indices();
         match relation {
             Relation::Left => {
@@ -192,8 +212,9 @@ impl Relations {
                 all().flat_map(|y| upper(y).map(move |&x| pair((x, y)))).collect()
             }
             Relation::Within(bound) => {
-                let inside =
-                    all().filter_map(|id| Some((self.nearest[&bound][self.positions[id].node]?, (id, 0))));
+                let inside = all().filter_map(|id| {
+                    Some((self.nearest[&bound][self.positions[id].node]?, Argument::first(id)))
+                });
                 inside.into_group_map().into_values().sorted().collect()
             }
             Relation::Meets(..) => self

@@ -12,9 +12,10 @@ use thiserror::Error;
 use crate::instance::net::{
     Component, ComponentId, Move, Net, NetTransition, NetTransitionId, PatternOccurrence,
 };
-use paramcheck_model::rule::{Atom, Interaction, InteractionId, Pattern, Rule, RuleId, VariableId};
+use paramcheck_model::rule::{Atom, Interaction, InteractionId, Pattern, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
+use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -143,7 +144,9 @@ impl Bindings {
     pub(super) fn new(system: &System, tree: &RewritingTree) -> Bindings {
         let Ok(layout) = Layout::new(system, tree, &mut || Ok::<_, Infallible>(()));
         // Every variable has an owner, so every slot is filled.
-        let bound = |slots: &Vec<usize>| slots.iter().filter_map(|&slot| layout.filled[slot]).collect();
+        let bound = |slots: &IndexVec<VariableId, SlotId>| {
+            slots.iter().filter_map(|&slot| layout.filled[slot]).collect()
+        };
         Bindings {
             variables: layout.slots.iter().map(bound).collect(),
             document_order: collective::document_order(system, tree, &layout),
@@ -167,6 +170,11 @@ impl Bindings {
     }
 }
 
+define_index! {
+    /// A slot of a [`Layout`].
+    struct SlotId;
+}
+
 /// Which component each variable of each node is bound to.
 ///
 /// A variable's *slot* is made where the variable is bound by `new`, handed down as an argument, and
@@ -176,9 +184,9 @@ struct Layout {
     components: IndexVec<ComponentId, Component>,
     first_of_node: Vec<usize>,
     /// Per node the slots of its rule's variables.
-    slots: Vec<Vec<usize>>,
+    slots: Vec<IndexVec<VariableId, SlotId>>,
     /// Per slot its component.
-    filled: Vec<Option<ComponentId>>,
+    filled: IndexVec<SlotId, Option<ComponentId>>,
 }
 
 impl Layout {
@@ -193,8 +201,8 @@ impl Layout {
             preorder: Vec::with_capacity(count),
             components: IndexVec::new(),
             first_of_node: vec![0; count],
-            slots: vec![Vec::new(); count],
-            filled: Vec::new(),
+            slots: vec![IndexVec::new(); count],
+            filled: IndexVec::new(),
         };
         let mut numbers = vec![0_usize; system.types.len()];
         let mut open = if count == 0 { Vec::new() } else { vec![0] };
@@ -206,8 +214,7 @@ impl Layout {
             layout.first_of_node[position] = layout.components.len();
             let mut slots = std::mem::take(&mut layout.slots[position]);
             while slots.len() < rule.variables.len() {
-                slots.push(layout.filled.len());
-                layout.filled.push(None);
+                slots.push(layout.filled.push(None));
             }
             let (mut atoms, mut calls) = (0, 0);
             for atom in &rule.atoms {
@@ -224,12 +231,12 @@ impl Layout {
                             node: position,
                             atom: atoms,
                         });
-                        layout.filled[slots[instance.variable.index()]] = Some(component);
+                        layout.filled[slots[instance.variable]] = Some(component);
                         atoms += 1;
                     }
                     Atom::Predicate(call) => {
                         layout.slots[node.children[calls]] =
-                            call.arguments.iter().map(|argument| slots[argument.index()]).collect();
+                            call.arguments.iter().map(|&argument| slots[argument]).collect();
                         calls += 1;
                     }
                 }
@@ -241,7 +248,7 @@ impl Layout {
     }
 
     fn component(&self, node: usize, variable: VariableId) -> Option<ComponentId> {
-        self.filled[self.slots[node][variable.index()]]
+        self.filled[self.slots[node][variable]]
     }
 
     fn net<E>(
@@ -259,10 +266,9 @@ impl Layout {
             for interaction in
                 rule.interactions.indices().filter(|&id| !rule.interactions[id].is_collective())
             {
-                let number = (node, rule_id, interaction);
-                self.add_interaction(system, rule, number, &mut transitions, step)?;
+                self.add_interaction(system, node, rule_id, interaction, &mut transitions, step)?;
             }
-            self.add_internal(system, (node, rule_id), &mut transitions);
+            self.add_internal(system, node, rule_id, &mut transitions);
             patterns.extend(rule.patterns.iter().filter_map(|pattern| self.occurrence(node, pattern)));
         }
         let (collectives, order) = collective::collectives(system, tree, &self, step)?;
@@ -313,13 +319,14 @@ impl Layout {
     fn add_interaction<E>(
         &self,
         system: &System,
-        rule: &Rule,
-        (node, rule_id, interaction): (usize, RuleId, InteractionId),
+        node: usize,
+        rule: RuleId,
+        interaction: InteractionId,
         transitions: &mut IndexVec<NetTransitionId, NetTransition>,
         step: &mut impl FnMut() -> Result<(), E>,
     ) -> Result<(), E> {
         let mut combinations: Vec<Vec<Move>> = vec![Vec::new()];
-        for &(port, variable) in &rule.interactions[interaction].participants {
+        for &(port, variable) in &system.rules[rule].interactions[interaction].participants {
             let Some(component) = self.component(node, variable) else { return Ok(()) };
             let component_type = &system.types[self.components[component].component_type];
             let mut longer = Vec::new();
@@ -336,12 +343,7 @@ impl Layout {
         for moves in combinations {
             // No component takes part, so nothing can happen.
             if !moves.is_empty() {
-                transitions.push(NetTransition {
-                    node,
-                    rule: rule_id,
-                    interaction: Some(interaction),
-                    moves,
-                });
+                transitions.push(NetTransition { node, rule, interaction: Some(interaction), moves });
             }
         }
         Ok(())
@@ -351,7 +353,8 @@ impl Layout {
     fn add_internal(
         &self,
         system: &System,
-        (node, rule): (usize, RuleId),
+        node: usize,
+        rule: RuleId,
         transitions: &mut IndexVec<NetTransitionId, NetTransition>,
     ) {
         let first = self.first_of_node[node];

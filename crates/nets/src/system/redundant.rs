@@ -16,6 +16,7 @@
 //! Tests: that exploration finds what its naive twin finds, at the same distances (`tests/suite/explore.rs`).
 
 use crate::instance::net::{Net, NetTransitionId};
+use paramcheck_explore::system::Action;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -76,7 +77,7 @@ impl After {
 
     /// The transitions to be fired after `first`, as bits of words; nothing where all are.
     #[inline]
-    pub(super) fn row(&self, first: u32) -> Option<&[u64]> {
+    pub(super) fn row(&self, first: Action) -> Option<&[u64]> {
         let start = first as usize * self.groups;
         self.bits.get(start..start + self.groups)
     }

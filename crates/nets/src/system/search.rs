@@ -1,7 +1,7 @@
 //! Exploration of one instance: the engine applied to its net.
 //!
 //! [`explore_net`] chooses how markings are packed, prepares the error formulas, runs the engine and turns its result
-//! into markings and traces of the net. [`find`] ends at the errors, and [`reachable`] lists the markings.
+//! into markings and traces of the net. [`reachable`] lists the markings.
 //!
 //! The engine is compiled here once for each width of states, because a successor of a net costs less than a call
 //! through a trait object. Reduced nets share that code: see [`NetSystem`].
@@ -129,8 +129,8 @@ impl ErrorReach {
 }
 
 /// The point at which a search ends, unless it reaches a limit first.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Until {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Until {
     /// All markings are found.
     Exhausted,
     /// All errors are reached, or one cannot be decided.
@@ -145,29 +145,7 @@ pub fn explore_net(
     errors: &[&ErrorFormula],
     reduction: Reduction,
     limits: &Limits<'_>,
-) -> NetExploration {
-    explore_until(Until::Exhausted, system, net, errors, reduction, limits)
-}
-
-/// Like [`explore_net`], but ends when all `errors` are reached, or when one cannot be decided in some marking.
-pub fn find(
-    system: &System,
-    net: &Net,
-    errors: &[&ErrorFormula],
-    reduction: Reduction,
-    limits: &Limits<'_>,
-) -> NetExploration {
-    explore_until(Until::Reached, system, net, errors, reduction, limits)
-}
-
-/// [`explore_net`] or [`find`].
-pub(crate) fn explore_until(
     until: Until,
-    system: &System,
-    net: &Net,
-    errors: &[&ErrorFormula],
-    reduction: Reduction,
-    limits: &Limits<'_>,
 ) -> NetExploration {
     let job = limits.job.map(|job| job.part(("errors", errors, reduction)));
     let threads = if errors.iter().any(|error| depends_on_order(net, error)) { 1 } else { limits.threads };
@@ -177,7 +155,7 @@ pub(crate) fn explore_until(
         .unwrap_or_else(|stop| NetExploration::withdrawn(stop, errors.len(), limits))
 }
 
-/// [`explore_until`] with states of type `S`. Fails if the budget is exhausted before the net is prepared.
+/// [`explore_net`] with states of type `S`. Fails if the budget is exhausted before the net is prepared.
 fn explore_as<S: State>(
     until: Until,
     system: &System,

@@ -17,12 +17,12 @@
 //! Only dead markings are kept, and not their distances. The set of a marking depends on the marking alone.
 
 use crate::instance::choices::{Member, Roles};
-use crate::instance::net::{ComponentId, Move, Net};
+use crate::instance::net::{ComponentId, Move, Net, NetPlaceId};
 use crate::system::petri::MarkingLayout;
 use paramcheck_explore::pack::Layout;
-use paramcheck_explore::system::State;
+use paramcheck_explore::system::{Action, State};
 use paramcheck_model::component::StateId;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// A net, prepared for the search of stubborn sets.
@@ -32,18 +32,18 @@ pub(super) struct Stubborn<'a> {
     /// Per transition the places it is on, and whether it changes the component.
     moves: Vec<Vec<Place>>,
     /// Per place the transitions that leave it for another.
-    leaving: Vec<Vec<u32>>,
+    leaving: IndexVec<NetPlaceId, Vec<Action>>,
     /// Per place the transitions that need it and stay.
-    needing: Vec<Vec<u32>>,
+    needing: IndexVec<NetPlaceId, Vec<Action>>,
     /// Per place the transitions that enter it from another.
-    entering: Vec<Vec<u32>>,
+    entering: IndexVec<NetPlaceId, Vec<Action>>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Place {
     component: ComponentId,
     state: StateId,
-    number: usize,
+    id: NetPlaceId,
     is_changed: bool,
 }
 
@@ -54,8 +54,8 @@ pub(super) struct Search {
     taken: Vec<u32>,
     search: u32,
     is_enabled: Vec<bool>,
-    open: Vec<u32>,
-    set: Vec<u32>,
+    open: Vec<Action>,
+    set: Vec<Action>,
 }
 
 impl<'a> Stubborn<'a> {
@@ -63,19 +63,18 @@ impl<'a> Stubborn<'a> {
     /// `budget` ended before `net` was prepared.
     pub(super) fn new(net: &'a Net, budget: &Budget) -> Result<Self, Stop> {
         let mut step = budget.pace();
-        let places = net.place_count();
-        let lists = || vec![Vec::new(); places];
+        let lists = || net.per_place(Vec::new());
         let (mut leaving, mut needing, mut entering) = (lists(), lists(), lists());
         let mut note = |action: usize, m: &Move| {
             let place = net.place(m.component, m.from);
             let is_changed = m.from != m.to;
             if is_changed {
-                leaving[place].push(action as u32);
-                entering[net.place(m.component, m.to)].push(action as u32);
+                leaving[place].push(action as Action);
+                entering[net.place(m.component, m.to)].push(action as Action);
             } else {
-                needing[place].push(action as u32);
+                needing[place].push(action as Action);
             }
-            Place { component: m.component, state: m.from, number: place, is_changed }
+            Place { component: m.component, state: m.from, id: place, is_changed }
         };
         let mut moves = Vec::new();
         for (id, transition) in net.transitions().enumerate() {
@@ -92,7 +91,7 @@ impl<'a> Stubborn<'a> {
     }
 
     /// Calls `take` with what a set must have if it has this collective.
-    fn around<S: State>(&self, roles: &Roles, layout: &Layout, state: &S, mut take: impl FnMut(&[u32])) {
+    fn around<S: State>(&self, roles: &Roles, layout: &Layout, state: &S, mut take: impl FnMut(&[Action])) {
         let here = |member: &Member| layout.state_of(state, member.component);
         let place = |member: &Member| self.net.place(member.component, here(member));
         let blocks = |member: &&Member| {
@@ -114,7 +113,7 @@ impl<'a> Stubborn<'a> {
         &self,
         layout: &Layout,
         state: &S,
-        enabled: &mut Vec<u32>,
+        enabled: &mut Vec<Action>,
         search: &mut Search,
     ) {
         if enabled.len() <= 1 {
@@ -143,7 +142,7 @@ impl<'a> Stubborn<'a> {
     /// The stubborn set around `seed`, if it has fewer enabled transitions than the best so far. One that has
     /// an enabled transition with a smaller number contains the whole set around that one, which was computed
     /// before: it can't be better.
-    fn grow<S: State>(&self, layout: &Layout, state: &S, seed: u32, search: &mut Search) {
+    fn grow<S: State>(&self, layout: &Layout, state: &S, seed: Action, search: &mut Search) {
         let Search { taken, search: number, is_enabled, open, set } = search;
         if *number == u32::MAX {
             taken.fill(0);
@@ -159,7 +158,7 @@ impl<'a> Stubborn<'a> {
         let mut is_known = false;
         while let Some(&transition) = open.get(next) {
             next += 1;
-            let mut take = |list: &[u32]| {
+            let mut take = |list: &[Action]| {
                 for &other in list {
                     if taken[other as usize] != number {
                         taken[other as usize] = number;
@@ -178,18 +177,18 @@ impl<'a> Stubborn<'a> {
                 self.around(&self.net.roles()[collective], layout, state, take);
             } else if is_enabled[transition as usize] {
                 for place in &self.moves[transition as usize] {
-                    take(&self.leaving[place.number]);
+                    take(&self.leaving[place.id]);
                     if place.is_changed {
-                        take(&self.needing[place.number]);
+                        take(&self.needing[place.id]);
                     }
                 }
             } else {
                 let places = &self.moves[transition as usize];
                 let waiting =
                     places.iter().filter(|place| layout.state_of(state, place.component) != place.state);
-                let fewest = waiting.min_by_key(|place| self.entering[place.number].len());
+                let fewest = waiting.min_by_key(|place| self.entering[place.id].len());
                 if let Some(place) = fewest {
-                    take(&self.entering[place.number]);
+                    take(&self.entering[place.id]);
                 }
             }
             if is_known {

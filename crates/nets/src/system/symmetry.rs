@@ -22,13 +22,14 @@ use crate::system::petri::MarkingLayout;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::instance::net::{ComponentId, Net};
-use crate::instance::structure::Signature;
+use crate::instance::structure::{Signature, SymbolId};
 use paramcheck_explore::pack::Layout;
 use paramcheck_explore::system::State;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
+use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -120,6 +121,13 @@ impl Symmetry {
     }
 }
 
+define_index! {
+    /// An [`Item`] of a net.
+    struct ItemId;
+    /// A [`Family`] of a net.
+    struct FamilyId;
+}
+
 /// What exchanges must keep, with its components ascending. Each has the states that match, or its role in a tuple,
 /// or two numbers for its move, or three for each move in a collective.
 type Item = (ItemKind, Vec<(ComponentId, Vec<usize>)>);
@@ -129,8 +137,8 @@ enum ItemKind {
     /// A transition or a collective.
     Step,
     Pattern(PatternGroupId),
-    /// A tuple of the relation or predicate with this number.
-    Tuple(usize),
+    /// A tuple of this relation or predicate.
+    Tuple(SymbolId),
 }
 
 /// How many comparisons a look at an item counts for: a collective may have all components.
@@ -143,14 +151,14 @@ type Pace<'a> = &'a mut dyn FnMut() -> Result<(), Stop>;
 
 struct Finder<'a> {
     net: &'a Net,
-    items: Vec<Item>,
+    items: IndexVec<ItemId, Item>,
     /// How often each is there.
     counts: FxHashMap<Item, usize>,
     /// Per component the items that it takes part in.
-    items_of: IndexVec<ComponentId, Vec<usize>>,
+    items_of: IndexVec<ComponentId, Vec<ItemId>>,
     families: Vec<Family>,
     /// The last family of each component.
-    family_of: IndexVec<ComponentId, Option<usize>>,
+    family_of: IndexVec<ComponentId, Option<FamilyId>>,
     work: usize,
 }
 
@@ -183,13 +191,17 @@ impl<'a> Finder<'a> {
         });
         let tuples = Signature::of(errors.iter().copied()).tuples(system, net).into_iter();
         let tuples = tuples.map(|(relation, tuple)| {
-            (ItemKind::Tuple(relation), tuple.into_iter().map(|(id, role)| (id, vec![role])).collect())
+            (
+                ItemKind::Tuple(relation),
+                tuple.into_iter().map(|one| (one.component, vec![one.position])).collect(),
+            )
         });
-        let mut items: Vec<Item> = transitions.chain(patterns).chain(collectives).chain(tuples).collect();
+        let mut items: IndexVec<ItemId, Item> =
+            transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         let mut counts = FxHashMap::default();
-        let mut items_of: IndexVec<ComponentId, Vec<usize>> =
+        let mut items_of: IndexVec<ComponentId, Vec<ItemId>> =
             net.components().iter().map(|_| Vec::new()).collect();
-        for (number, item) in items.iter_mut().enumerate() {
+        for (number, item) in items.indices().zip(items.iter_mut()) {
             step()?;
             item.1.sort_unstable();
             for (component, _) in &item.1 {
@@ -406,7 +418,7 @@ impl<'a> Finder<'a> {
         };
         let is_nested = |group: &Vec<ComponentId>| {
             group.iter().all(|&id| match self.family_of[id] {
-                Some(family) => contains(group, &self.families[family]),
+                Some(family) => contains(group, &self.families[family.index()]),
                 None => true,
             })
         };
@@ -419,7 +431,7 @@ impl<'a> Finder<'a> {
             return;
         }
         for &id in groups.iter().flatten() {
-            self.family_of[id] = Some(self.families.len());
+            self.family_of[id] = Some(FamilyId::new(self.families.len()));
         }
         self.families.push(Family { groups });
     }
@@ -429,7 +441,7 @@ impl<'a> Finder<'a> {
     fn align(&mut self, first: &[ComponentId], other: &mut [ComponentId]) -> bool {
         let mut image: FxHashMap<ComponentId, ComponentId> =
             first.iter().copied().zip(other.iter().copied()).collect();
-        let families = |id: ComponentId| self.family_of[id].map(|family| &self.families[family]);
+        let families = |id: ComponentId| self.family_of[id].map(|family| &self.families[family.index()]);
         for (&id, theirs) in first.iter().zip(&*other) {
             match (families(id), families(*theirs)) {
                 (None, None) => {}

@@ -8,7 +8,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::search::{Reduction, explore_net};
+use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::Budget;
 
@@ -30,6 +30,7 @@ fn example() -> (System, Net, [NamedError; 2], Trace) {
         &[&moved.formula],
         Reduction::default(),
         &Limits::new(&Budget::unlimited()),
+        Until::Exhausted,
     );
     let mut trace = start.errors[0].trace.clone().unwrap();
     let step = net.step(&trace.markings[0], 0).unwrap();

@@ -13,7 +13,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
-use paramcheck_nets::system::search::{ErrorReach, NetExploration, Reduction, explore_net, reachable};
+use paramcheck_nets::system::search::{ErrorReach, NetExploration, Reduction, Until, explore_net, reachable};
 use paramcheck_nets_export::instance::encode;
 use paramcheck_nets_export::question::question_of_error;
 use paramcheck_process::semantics::check::Schedule;
@@ -64,7 +64,14 @@ pub(super) fn explored() -> Vec<Explored> {
 
 /// Explores all of an instance.
 fn explore(name: &str, model: &System, net: &Net, errors: &[&ErrorFormula]) -> NetExploration {
-    let found = explore_net(model, net, errors, Reduction::default(), &Limits::new(&Budget::unlimited()));
+    let found = explore_net(
+        model,
+        net,
+        errors,
+        Reduction::default(),
+        &Limits::new(&Budget::unlimited()),
+        Until::Exhausted,
+    );
     assert_eq!(found.end, End::Exhausted, "{name}");
     assert!(found.errors.iter().all(|error| error.undecided == 0), "{name}");
     found

@@ -17,7 +17,7 @@ use paramcheck_model::property::{Atom, Property as LtlProperty};
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::system::Reach;
 use paramcheck_nets::system::fair::{Outcome, StateSpace};
-use paramcheck_nets::system::search::{explore_net, find, find_marking};
+use paramcheck_nets::system::search::{Until, explore_net, find_marking};
 use paramcheck_nets::system::trace::replay;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::{self, Budget, Phase};
@@ -145,10 +145,10 @@ impl<'a> Engine<'a, InstanceModel> {
         }
         let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
         let (limits, wanted) = (search_limits(&self.options, instance, budget), reduction(&self.options));
-        let mut found = find(&core.system, net, &formulas, wanted, &limits);
+        let mut found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Reached);
         // A condition that cannot be evaluated in one state has ended the search for all of them.
         if found.end == End::Undecided {
-            found = explore_net(&core.system, net, &formulas, wanted, &limits);
+            found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Exhausted);
         }
         for (position, ((error, task), reach)) in open.into_iter().zip(&found.errors).enumerate() {
             if wanted.stubborn && !wanted.sound_for(&[&error.formula]).stubborn {

@@ -10,7 +10,7 @@ use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, State
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::NotUnfolded;
-use paramcheck_nets::system::search::{NetExploration, Reduction, explore_net};
+use paramcheck_nets::system::search::{NetExploration, Reduction, Until, explore_net};
 use paramcheck_text::limits::{Budget, Phase};
 
 use super::select::not_enumerated;
@@ -55,7 +55,7 @@ pub(super) fn explore(
         };
         budget.progress.enter(Phase::Exploring);
         let limits = search_limits(options, &instance, budget);
-        let found = explore_net(system, &instance.net, &[], reduction(options), &limits);
+        let found = explore_net(system, &instance.net, &[], reduction(options), &limits, Until::Exhausted);
         each(StateSpace {
             scope: instance.scope(core),
             states: found.states.to_string(),

@@ -24,10 +24,10 @@
 use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::sizes::{Calls, Sizes};
+use super::sizes::{Calls, SccId, Sizes};
 
 mod plan;
 #[cfg(test)]
@@ -135,9 +135,9 @@ impl Front {
 struct Shapes {
     calls: Calls,
     /// To which component of [`Calls::components`] a predicate belongs.
-    component: IndexVec<PredicateId, usize>,
+    component: IndexVec<PredicateId, SccId>,
     /// Per component whether some rule has several predicate atoms of the component.
-    branches: Vec<bool>,
+    branches: IndexVec<SccId, bool>,
     /// By predicate and size, with parts that are most even.
     fronts: IndexVec<PredicateId, Vec<Front>>,
     /// Of these the best.
@@ -147,13 +147,14 @@ struct Shapes {
 impl Shapes {
     fn new(system: &System, size: usize, work: &mut Work<'_>) -> Result<Self, NotEven> {
         let calls = Calls::new(system);
-        let mut component: IndexVec<PredicateId, usize> = system.predicates.iter().map(|_| 0).collect();
-        for (number, members) in calls.components.iter().enumerate() {
+        let mut component: IndexVec<PredicateId, SccId> =
+            system.predicates.iter().map(|_| SccId::new(0)).collect();
+        for (number, members) in calls.components.enumerate() {
             for &member in members {
                 component[member] = number;
             }
         }
-        let mut branches = vec![false; calls.components.len()];
+        let mut branches: IndexVec<SccId, bool> = calls.components.iter().map(|_| false).collect();
         for rule in system.rules.iter() {
             let own = component[rule.head];
             let inside = rule.predicate_atoms().filter(|call| component[call.predicate] == own).count();
@@ -166,7 +167,7 @@ impl Shapes {
             best: system.predicates.iter().map(|_| vec![None; size + 1]).collect(),
             calls,
         };
-        for number in 0..shapes.calls.components.len() {
+        for number in shapes.calls.components.indices() {
             shapes.of_component(system, number, size, work)?;
         }
         Ok(shapes)
@@ -181,7 +182,7 @@ impl Shapes {
     fn of_component(
         &mut self,
         system: &System,
-        number: usize,
+        number: SccId,
         size: usize,
         work: &mut Work<'_>,
     ) -> Result<(), NotEven> {

@@ -6,6 +6,7 @@ use std::collections::VecDeque;
 use fixedbitset::FixedBitSet;
 use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_model::system::System;
+use paramcheck_text::define_index;
 use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -76,8 +77,16 @@ impl SizeSet {
 pub(super) struct Sizes {
     bound: usize,
     predicates: IndexVec<PredicateId, SizeSet>,
-    /// Per rule what it creates itself, and the possible sizes of its children together.
-    rules: IndexVec<RuleId, (usize, SizeSet)>,
+    rules: IndexVec<RuleId, RuleSizes>,
+}
+
+/// The contribution of a rule to the size of a tree.
+#[derive(Clone, Debug)]
+pub(super) struct RuleSizes {
+    /// The number of components that the rule creates itself.
+    pub(super) created: usize,
+    /// The possible total sizes of its children.
+    pub(super) children: SizeSet,
 }
 
 impl Sizes {
@@ -123,7 +132,7 @@ impl Sizes {
         let mut rules = IndexVec::new();
         for rule in system.rules.indices() {
             step()?;
-            rules.push((created(rule), children(&predicates, rule)));
+            rules.push(RuleSizes { created: created(rule), children: children(&predicates, rule) });
         }
         Ok(Sizes { bound, predicates, rules })
     }
@@ -137,16 +146,20 @@ impl Sizes {
         &self.predicates[predicate]
     }
 
-    pub(super) fn of_rule(&self, rule: RuleId) -> (usize, &SizeSet) {
-        let (created, children) = &self.rules[rule];
-        (*created, children)
+    pub(super) fn of_rule(&self, rule: RuleId) -> &RuleSizes {
+        &self.rules[rule]
     }
+}
+
+define_index! {
+    /// A strongly connected component of the call graph of predicates.
+    pub(super) struct SccId;
 }
 
 /// Which predicates need which.
 pub(super) struct Calls {
     /// Predicates that need each other, together; callees before callers.
-    pub(super) components: Vec<Vec<PredicateId>>,
+    pub(super) components: IndexVec<SccId, Vec<PredicateId>>,
     /// Per predicate the rules with an atom of it whose head is in the same component.
     pub(super) again: IndexVec<PredicateId, Vec<RuleId>>,
 }
@@ -175,6 +188,6 @@ impl Calls {
                 }
             }
         }
-        Calls { components, again }
+        Calls { components: components.into_iter().collect(), again }
     }
 }

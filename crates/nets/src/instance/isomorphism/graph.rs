@@ -4,9 +4,17 @@ use std::collections::BTreeMap;
 
 use rustc_hash::FxHashMap;
 
-use crate::instance::net::Net;
-use crate::instance::structure::Tuple;
-use paramcheck_text::index::Idx;
+use crate::instance::net::{ComponentId, Net};
+use crate::instance::structure::{SymbolId, Tuple};
+use paramcheck_text::define_index;
+use paramcheck_text::index::{Idx, IndexVec};
+
+define_index! {
+    /// An edge of a [`Graph`].
+    pub(super) struct EdgeId;
+    /// The label of an end of an edge. Isomorphic nets number their labels alike.
+    pub(super) struct LabelId;
+}
 
 /// A good mixture of all bits (the finaliser of splitmix64).
 pub(super) fn mix(word: u64) -> u64 {
@@ -22,13 +30,13 @@ pub(super) struct Graph {
     /// of twins (see [`Graph::new`]).
     pub(crate) colors: Vec<u32>,
     /// Per vertex its type and initial state, as written in a form.
-    kinds: Vec<[u32; 2]>,
+    kinds: IndexVec<ComponentId, [u32; 2]>,
     /// The edges.
-    pub(crate) edges: Vec<Edge>,
-    /// Per vertex its edges (positions), and its label in each.
-    pub(crate) incident: Vec<Vec<(u32, u32)>>,
+    pub(crate) edges: IndexVec<EdgeId, Edge>,
+    /// Per vertex its edges, and its label in each.
+    pub(crate) incident: IndexVec<ComponentId, Vec<(EdgeId, LabelId)>>,
     /// Per label what it means, as written in a form.
-    labels: Vec<Vec<u32>>,
+    labels: IndexVec<LabelId, Vec<u32>>,
 }
 
 /// An edge.
@@ -37,11 +45,11 @@ pub(super) struct Edge {
     /// below it for the tuples of relations.
     pub(crate) kind: u32,
     /// The vertices, each once, with their labels.
-    pub(crate) ends: Vec<(u32, u32)>,
+    pub(crate) ends: Vec<(ComponentId, LabelId)>,
 }
 
 /// A vertex of an edge, with its label in full.
-type RawEnd = (usize, Vec<u32>);
+type RawEnd = (ComponentId, Vec<u32>);
 
 impl Graph {
     /// The hypergraph of `net` with these tuples of its relations.
@@ -49,17 +57,17 @@ impl Graph {
     /// Vertices with the same neighbourhood (*twins*, such as the leaves of a star) are numbered within
     /// their class, and the number becomes part of their colour. Twins can be swapped whatever the rest
     /// does, so it does not matter which gets which number; and the search need not try.
-    pub(crate) fn new(net: &Net, tuples: &[(usize, Tuple)]) -> Graph {
-        let kinds: Vec<[u32; 2]> = net
+    pub(crate) fn new(net: &Net, tuples: &[(SymbolId, Tuple)]) -> Graph {
+        let kinds: IndexVec<ComponentId, [u32; 2]> = net
             .components()
             .iter()
             .map(|component| [component.component_type.index() as u32, component.initial.index() as u32])
             .collect();
         // (kind, label) → number, by content: the same in isomorphic nets.
-        let mut known: BTreeMap<(u32, Vec<u32>), u32> = BTreeMap::new();
+        let mut known: BTreeMap<(u32, Vec<u32>), LabelId> = BTreeMap::new();
         let transitions = net.transitions().iter().map(|transition| {
             let ends = transition.moves.iter();
-            (0, ends.map(|m| (m.component.index(), vec![m.transition.index() as u32])).collect::<Vec<_>>())
+            (0, ends.map(|m| (m.component, vec![m.transition.index() as u32])).collect::<Vec<_>>())
         });
         let patterns = net.patterns().iter().map(|pattern| {
             let states = |states: &[_]| {
@@ -68,46 +76,44 @@ impl Graph {
                     .map(|state: &paramcheck_model::component::StateId| state.index() as u32)
                     .collect()
             };
-            let ends =
-                pattern.conditions.iter().map(|(component, matching)| (component.index(), states(matching)));
+            let ends = pattern.conditions.iter().map(|(component, matching)| (*component, states(matching)));
             (1 + pattern.group.index() as u32, ends.collect())
         });
         let collectives = net.roles().iter().map(|roles| {
             let ends = roles.members.iter().map(|member| {
                 let moves = member.moves.iter();
                 let label = moves.flat_map(|(role, m)| [role.picks() as u32, m.transition.index() as u32]);
-                (member.component.index(), label.collect())
+                (member.component, label.collect())
             });
             (u32::MAX, ends.collect())
         });
         let tuples = tuples.iter().map(|(relation, tuple)| {
-            let ends = tuple.iter().map(|&(component, role)| (component.index(), vec![role as u32]));
-            (u32::MAX - 1 - *relation as u32, ends.collect())
+            let ends = tuple.iter().map(|one| (one.component, vec![one.position as u32]));
+            (u32::MAX - 1 - relation.index() as u32, ends.collect())
         });
         let raw: Vec<(u32, Vec<RawEnd>)> =
             transitions.chain(patterns).chain(collectives).chain(tuples).collect();
         for (kind, ends) in &raw {
             for (_, label) in ends {
-                known.entry((*kind, label.clone())).or_insert(0);
+                known.entry((*kind, label.clone())).or_insert(LabelId::new(0));
             }
         }
         for (number, label) in known.values_mut().enumerate() {
-            *label = number as u32;
+            *label = LabelId::new(number);
         }
         let mut graph = Graph {
             colors: Vec::new(),
-            incident: vec![Vec::new(); kinds.len()],
-            edges: Vec::with_capacity(raw.len()),
+            incident: kinds.iter().map(|_| Vec::new()).collect(),
+            edges: IndexVec::new(),
             labels: known.keys().map(|(_, label)| label.clone()).collect(),
             kinds,
         };
         for (kind, ends) in raw {
-            let position = graph.edges.len() as u32;
+            let edge = EdgeId::new(graph.edges.len());
             let number = |label: Vec<u32>| known[&(kind, label)];
-            let ends: Vec<(u32, u32)> =
-                ends.into_iter().map(|(vertex, label)| (vertex as u32, number(label))).collect();
+            let ends: Vec<_> = ends.into_iter().map(|(vertex, label)| (vertex, number(label))).collect();
             for &(vertex, label) in &ends {
-                graph.incident[vertex as usize].push((position, label));
+                graph.incident[vertex].push((edge, label));
             }
             graph.edges.push(Edge { kind, ends });
         }
@@ -120,7 +126,6 @@ impl Graph {
         let mut ordinals: FxHashMap<Vec<u32>, u32> = FxHashMap::default();
         let keys: Vec<([u32; 2], u32)> = self
             .kinds
-            .iter()
             .enumerate()
             .map(|(vertex, &kind)| {
                 let ordinal = ordinals.entry(self.surroundings(vertex, kind)).or_insert(0);
@@ -137,18 +142,22 @@ impl Graph {
 
     /// What `vertex` is, and all about its edges but its own name. Vertices with equal surroundings can be
     /// swapped; they are not in one edge, for each would name the other there.
-    fn surroundings(&self, vertex: usize, kind: [u32; 2]) -> Vec<u32> {
+    fn surroundings(&self, vertex: ComponentId, kind: [u32; 2]) -> Vec<u32> {
         let mut edges: Vec<Vec<u32>> = self.incident[vertex]
             .iter()
             .map(|&(edge, label)| {
-                let edge = &self.edges[edge as usize];
-                let others = edge.ends.iter().filter(|(other, _)| *other as usize != vertex);
-                let mut others: Vec<(u32, u32)> = others.copied().collect();
+                let edge = &self.edges[edge];
+                let others = edge.ends.iter().filter(|(other, _)| *other != vertex);
+                let mut others: Vec<_> = others.copied().collect();
                 others.sort_unstable();
-                let words = [edge.kind, label, others.len() as u32];
+                let words = [edge.kind, label.index() as u32, others.len() as u32];
                 words
                     .into_iter()
-                    .chain(others.into_iter().flat_map(|(other, label)| [other, label]))
+                    .chain(
+                        others
+                            .into_iter()
+                            .flat_map(|(other, label)| [other.index() as u32, label.index() as u32]),
+                    )
                     .collect()
             })
             .collect();
@@ -176,13 +185,13 @@ impl Graph {
             .edges
             .iter()
             .map(|edge| {
-                let position = |vertex: u32| positions[vertex as usize];
-                let mut ends: Vec<(u32, u32)> =
+                let position = |vertex: ComponentId| positions[vertex.index()];
+                let mut ends: Vec<(u32, LabelId)> =
                     edge.ends.iter().map(|&(vertex, label)| (position(vertex), label)).collect();
                 ends.sort_unstable();
                 let mut words = vec![edge.kind, ends.len() as u32];
                 for (position, label) in ends {
-                    let label = &self.labels[label as usize];
+                    let label = &self.labels[label];
                     words.extend([position, label.len() as u32]);
                     words.extend(label);
                 }
@@ -201,7 +210,7 @@ impl Graph {
         let ends = edge
             .ends
             .iter()
-            .map(|&(vertex, label)| mix(u64::from(label) << 32 | u64::from(colors[vertex as usize])));
+            .map(|&(vertex, label)| mix((label.index() as u64) << 32 | u64::from(colors[vertex.index()])));
         mix(ends.fold(u64::from(edge.kind), u64::wrapping_add))
     }
 }

@@ -4,7 +4,9 @@
 //! colour of their own have the position they will have in a form. Everything here depends on a graph only
 //! up to isomorphism.
 
-use super::graph::{Graph, mix};
+use super::graph::{EdgeId, Graph, mix};
+use crate::instance::net::ComponentId;
+use paramcheck_text::index::{Idx, IndexVec};
 
 /// Refines `colors` as far as neighbourhoods distinguish vertices. The result is a hash of what was seen on
 /// the way: other graphs, or vertices that were individualised, nearly always have another. `work` grows by
@@ -17,13 +19,14 @@ pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u
         if *work > limit {
             return None;
         }
-        let edges: Vec<u64> = graph.edges.iter().map(|edge| graph.edge_hash(edge, colors)).collect();
+        let edges: IndexVec<EdgeId, u64> =
+            graph.edges.iter().map(|edge| graph.edge_hash(edge, colors)).collect();
         let hashes: Vec<u64> = graph
             .incident
             .iter()
             .map(|incident| {
                 let parts =
-                    incident.iter().map(|&(edge, label)| mix(edges[edge as usize] ^ mix(label.into())));
+                    incident.iter().map(|&(edge, label)| mix(edges[edge] ^ mix(label.index() as u64)));
                 parts.fold(0, u64::wrapping_add)
             })
             .collect();
@@ -46,10 +49,10 @@ pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u
 }
 
 /// Gives `vertex` a colour of its own, before those of the colour it had.
-pub(super) fn individualize(colors: &mut [u32], vertex: usize) {
-    let Some(&own) = colors.get(vertex) else { return };
+pub(super) fn individualize(colors: &mut [u32], vertex: ComponentId) {
+    let Some(&own) = colors.get(vertex.index()) else { return };
     for (other, color) in colors.iter_mut().enumerate() {
-        if *color == own && other != vertex {
+        if *color == own && other != vertex.index() {
             *color += 1;
         }
     }
@@ -68,7 +71,7 @@ fn distinct(colors: &[u32]) -> usize {
 
 /// The smallest set of vertices that share a colour, of several the one with the smallest colour; `None`
 /// where each has its own.
-pub(super) fn target_cell(colors: &[u32]) -> Option<Vec<usize>> {
+pub(super) fn target_cell(colors: &[u32]) -> Option<Vec<ComponentId>> {
     let mut sizes = vec![0_usize; colors.len()];
     for &color in colors {
         if let Some(size) = sizes.get_mut(color as usize) {
@@ -80,6 +83,7 @@ pub(super) fn target_cell(colors: &[u32]) -> Option<Vec<usize>> {
     Some(
         (0..colors.len())
             .filter(|&vertex| colors.get(vertex).is_some_and(|&other| other as usize == color))
+            .map(ComponentId::new)
             .collect(),
     )
 }

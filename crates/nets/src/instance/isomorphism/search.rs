@@ -7,6 +7,8 @@
 
 use super::graph::Graph;
 use super::refine::{individualize, refine, target_cell};
+use crate::instance::net::ComponentId;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 /// No more automorphisms are remembered: they only save work.
@@ -22,38 +24,40 @@ pub(super) fn least_form(graph: &Graph, limit: u64, budget: &Budget) -> Option<V
     search.best.map(|best| best.form)
 }
 
+/// The image of each vertex.
+type Automorphism = IndexVec<ComponentId, ComponentId>;
+
 struct Search<'a> {
     graph: &'a Graph,
     work: u64,
     best: Option<Leaf>,
-    /// Per automorphism the image of each vertex.
-    automorphisms: Vec<Vec<u32>>,
+    automorphisms: Vec<Automorphism>,
 }
 
 /// A node of the search tree.
 struct Level {
     colors: Vec<u32>,
     /// The vertices to be individualised in turn.
-    cell: Vec<usize>,
+    cell: Vec<ComponentId>,
     next: usize,
 }
 
 /// The least leaf so far.
 struct Leaf {
     /// The vertices individualised.
-    path: Vec<usize>,
+    path: Vec<ComponentId>,
     /// What refinement saw after each.
     seen: Vec<u64>,
     form: Vec<u32>,
     /// Per position the vertex.
-    order: Vec<u32>,
+    order: Vec<ComponentId>,
 }
 
 impl Search<'_> {
     /// The whole search below `root`; `None` where it was ended.
     fn levels(&mut self, root: Level, limit: u64, budget: &Budget) -> Option<()> {
         let mut levels = vec![root];
-        let mut path: Vec<usize> = Vec::new();
+        let mut path: Vec<ComponentId> = Vec::new();
         let mut seen: Vec<u64> = Vec::new();
         while let Some(depth) = levels.len().checked_sub(1) {
             // One vertex was individualised at each level above.
@@ -95,7 +99,7 @@ impl Search<'_> {
 
     /// Compares a leaf with the best one. Where they have the same form, gives how many vertices their
     /// paths have in common.
-    fn leaf(&mut self, path: &[usize], seen: &[u64], colors: &[u32]) -> Option<usize> {
+    fn leaf(&mut self, path: &[ComponentId], seen: &[u64], colors: &[u32]) -> Option<usize> {
         self.work += self.graph.weight();
         let form = self.graph.form(colors);
         if let Some(best) = &self.best {
@@ -111,10 +115,10 @@ impl Search<'_> {
                 std::cmp::Ordering::Less => {}
             }
         }
-        let mut order = vec![0; colors.len()];
+        let mut order = vec![ComponentId::new(0); colors.len()];
         for (vertex, &position) in colors.iter().enumerate() {
             if let Some(slot) = order.get_mut(position as usize) {
-                *slot = vertex as u32;
+                *slot = ComponentId::new(vertex);
             }
         }
         self.best = Some(Leaf { path: path.to_vec(), seen: seen.to_vec(), form, order });
@@ -124,23 +128,23 @@ impl Search<'_> {
 
 /// Whether automorphisms that leave every vertex of `path` in its place map `vertex` to one of `earlier`.
 fn is_known(
-    automorphisms: &[Vec<u32>],
-    path: &[usize],
-    earlier: &[usize],
-    vertex: usize,
+    automorphisms: &[Automorphism],
+    path: &[ComponentId],
+    earlier: &[ComponentId],
+    vertex: ComponentId,
     work: &mut u64,
 ) -> bool {
     if earlier.is_empty() || automorphisms.is_empty() {
         return false;
     }
-    let fixes = |map: &&Vec<u32>| path.iter().all(|&v| map.get(v).is_some_and(|&image| image as usize == v));
+    let fixes = |map: &&Automorphism| path.iter().all(|&v| map.get(v) == Some(&v));
     // All that `vertex` can be mapped to.
-    let maps: Vec<&Vec<u32>> = automorphisms.iter().filter(fixes).collect();
-    let count = automorphisms.first().map_or(0, Vec::len);
+    let maps: Vec<&Automorphism> = automorphisms.iter().filter(fixes).collect();
+    let count = automorphisms.first().map_or(0, IndexVec::len);
     let mut is_reached = vec![false; count];
     let mut is_earlier = vec![false; count];
     for &vertex in earlier {
-        if let Some(is_earlier) = is_earlier.get_mut(vertex) {
+        if let Some(is_earlier) = is_earlier.get_mut(vertex.index()) {
             *is_earlier = true;
         }
     }
@@ -149,11 +153,10 @@ fn is_known(
         for map in &maps {
             *work += 1;
             let Some(&image) = map.get(vertex) else { continue };
-            let image = image as usize;
-            if is_earlier.get(image) == Some(&true) {
+            if is_earlier.get(image.index()) == Some(&true) {
                 return true;
             }
-            if let Some(reached) = is_reached.get_mut(image)
+            if let Some(reached) = is_reached.get_mut(image.index())
                 && !*reached
             {
                 *reached = true;

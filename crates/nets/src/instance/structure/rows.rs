@@ -34,6 +34,13 @@ pub(super) struct Rows {
     related: IndexVec<SubformulaId, Vec<[OnceLock<Vec<u64>>; 2]>>,
 }
 
+/// One of the two operands of a relation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Operand {
+    First,
+    Second,
+}
+
 /// Whether `formula` in `net` is evaluated on rows alone.
 pub(crate) fn rows_suffice(net: &Net, formula: &StructuralFormula) -> bool {
     let count = net.components().len();
@@ -127,14 +134,15 @@ impl Rows {
         Evaluation { rows: self, unary, values, work: MAX_WORK }.holds(self.formula.whole)
     }
 
-    /// The row of those related to `other` by the literal `id`, in which `other` is the first or the second.
-    fn related(&self, id: SubformulaId, relation: Relation, other: ComponentId, is_first: bool) -> &[u64] {
-        let has = |one| match is_first {
-            true => self.relations.holds(other, relation, one),
-            false => self.relations.holds(one, relation, other),
+    /// The row of those related to `other` by the literal `id`, in which `other` is `operand`.
+    fn related(&self, id: SubformulaId, relation: Relation, other: ComponentId, operand: Operand) -> &[u64] {
+        let has = |one| match operand {
+            Operand::First => self.relations.holds(other, relation, one),
+            Operand::Second => self.relations.holds(one, relation, other),
         };
         let rows = &self.related[id];
-        rows[other.index()][usize::from(is_first)].get_or_init(|| row(rows.len(), has).collect())
+        rows[other.index()][usize::from(operand == Operand::First)]
+            .get_or_init(|| row(rows.len(), has).collect())
     }
 }
 
@@ -236,7 +244,8 @@ impl Evaluation<'_> {
             Atom::Same(..) if x == y => u64::MAX,
             Atom::Same(..) => u64::from(other.index() / BITS == word) << (other.index() % BITS),
             Atom::Related(_, relation, _) if x != y => {
-                self.rows.related(id, relation, other, y == variable)[word]
+                let operand = if y == variable { Operand::First } else { Operand::Second };
+                self.rows.related(id, relation, other, operand)[word]
             }
             Atom::In(..) | Atom::Related(..) | Atom::Subset(..) => self.unary(id, word),
         })

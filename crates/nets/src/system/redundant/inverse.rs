@@ -16,9 +16,9 @@
 
 use fixedbitset::FixedBitSet;
 
-use crate::instance::net::{ComponentId, Move, Net, NetTransition, NetTransitionId};
+use crate::instance::net::{ComponentId, Move, Net, NetPlaceId, NetTransition, NetTransitionId};
 use paramcheck_model::component::StateId;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
 /// In nets with more transitions times words of places, none is searched for.
@@ -47,7 +47,11 @@ pub(super) fn redundant(net: &Net, budget: &Budget) -> Result<Vec<NetTransitionI
 }
 
 /// Whether a transition has the effect of some others undone.
-fn reverses(net: &Net, undoable: &[Option<NetTransitionId>], transition: &NetTransition) -> bool {
+fn reverses(
+    net: &Net,
+    undoable: &IndexVec<NetPlaceId, Option<NetTransitionId>>,
+    transition: &NetTransition,
+) -> bool {
     let mut at: Vec<(ComponentId, StateId)> =
         transition.moves.iter().map(|m| (m.component, m.from)).collect();
     let mut undone = 0;
@@ -72,9 +76,9 @@ fn reverses(net: &Net, undoable: &[Option<NetTransitionId>], transition: &NetTra
 }
 
 /// Per place the transition that can be undone while it is marked.
-fn undoable(net: &Net, budget: &Budget) -> Result<Vec<Option<NetTransitionId>>, Stop> {
+fn undoable(net: &Net, budget: &Budget) -> Result<IndexVec<NetPlaceId, Option<NetTransitionId>>, Stop> {
     let together = Concurrency::new(net, budget)?;
-    let mut undoable = vec![None; net.place_count()];
+    let mut undoable = net.per_place(None);
     let mut step = budget.pace();
     for component in net.components().indices() {
         let moves = || {
@@ -125,17 +129,16 @@ fn stays(
 /// The concurrency relation: pairs of places that may be marked together.
 struct Concurrency {
     /// For each place, a set of places.
-    rows: Vec<FixedBitSet>,
+    rows: IndexVec<NetPlaceId, FixedBitSet>,
 }
 
 impl Concurrency {
     fn new(net: &Net, budget: &Budget) -> Result<Concurrency, Stop> {
-        let places = net.place_count();
-        let mut together = Concurrency { rows: vec![FixedBitSet::with_capacity(places); places] };
+        let mut together = Concurrency { rows: net.per_place(FixedBitSet::with_capacity(net.place_count())) };
         let initial = net.components().enumerate().map(|(id, component)| net.place(id, component.initial));
-        let initial: Vec<usize> = initial.collect();
+        let initial: Vec<NetPlaceId> = initial.collect();
         for &one in &initial {
-            together.rows[one].extend(initial.iter().copied());
+            together.rows[one].extend(initial.iter().map(|place| place.index()));
         }
         let mut step = budget.pace();
         loop {
@@ -150,8 +153,8 @@ impl Concurrency {
         }
     }
 
-    fn has(&self, one: usize, other: usize) -> bool {
-        self.rows[one].contains(other)
+    fn has(&self, one: NetPlaceId, other: NetPlaceId) -> bool {
+        self.rows[one].contains(other.index())
     }
 
     /// What is marked together after the transition, if it may happen; whether there is anything new.
@@ -167,11 +170,11 @@ impl Concurrency {
             others.intersect_with(&self.rows[place]);
         }
         for m in &transition.moves {
-            let first = net.place(m.component, StateId::new(0));
+            let first = net.place(m.component, StateId::new(0)).index();
             others.remove_range(first..first + net.components()[m.component].state_count);
         }
         let after = transition.moves.iter().map(|m| net.place(m.component, m.to));
-        others.extend(after.clone());
+        others.extend(after.clone().map(Idx::index));
         let mut has_changed = false;
         for place in after {
             if others.is_subset(&self.rows[place]) {
@@ -182,7 +185,7 @@ impl Concurrency {
             new.difference_with(&self.rows[place]);
             for other in new.ones() {
                 self.rows[place].insert(other);
-                self.rows[other].insert(place);
+                self.rows[NetPlaceId::new(other)].insert(place.index());
             }
         }
         has_changed

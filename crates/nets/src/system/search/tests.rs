@@ -25,7 +25,7 @@ fn counters(count: usize, last: usize) -> Net {
     unfold(&system, &trees(&system, count).next().unwrap())
 }
 
-/// Searches the markings of `net` for one that `goal` accepts, as [`find`] does for an error.
+/// Searches the markings of `net` for one that `goal` accepts, as [`explore_net`] does for an error.
 fn search(
     net: &Net,
     goal: impl Fn(&Marking) -> Option<bool> + Sync,
@@ -115,12 +115,13 @@ fn an_ended_budget_ends_every_way_of_preparing() {
     for (stubborn, symmetry) in [(false, false), (false, true), (true, false), (true, true)] {
         let reduction = Reduction { stubborn, symmetry };
         let errors = [&ErrorFormula::Deadlock];
-        let found = explore_net(&system, &net, &errors, reduction, &Limits::new(&budget));
+        let found = explore_net(&system, &net, &errors, reduction, &Limits::new(&budget), Until::Exhausted);
         assert_eq!((found.end, found.states), (End::Stopped(Stop::Memory), 0));
         // Nothing is known of the error, and nothing else is claimed.
         assert_eq!(found.errors.len(), 1);
         assert!(found.errors[0].trace.is_none());
-        let found = find(&system, &net, &errors, Reduction::default(), &Limits::new(&budget));
+        let found =
+            explore_net(&system, &net, &errors, Reduction::default(), &Limits::new(&budget), Until::Reached);
         assert_eq!(
             (found.end, found.states, found.reach(0)),
             (End::Stopped(Stop::Memory), 0, Reach::Undecided)

@@ -15,7 +15,7 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeNode};
 use paramcheck_text::index::IndexVec;
 
-use super::super::sizes::Sizes;
+use super::super::sizes::{SccId, Sizes};
 use super::{NotEven, Shape, Shapes, Work};
 
 /// What is minimised, in this order.
@@ -49,20 +49,27 @@ struct Choice {
 /// The nodes that a stretch can have at one height, with the best choice at each.
 type Layer = BTreeMap<(PredicateId, usize), Option<Choice>>;
 
-/// The sums that some atoms of a rule can have: per sum from `from` on the least cost, and the size of the last
-/// atom in it.
+/// The cheapest way to divide a sum among atoms.
+#[derive(Clone, Copy, Default)]
+struct Division {
+    cost: Cost,
+    /// The size of the last atom.
+    last: usize,
+}
+
+/// The sums that some atoms of a rule can have, starting at `from`.
 struct Sums {
     from: usize,
-    cells: Vec<Option<(Cost, usize)>>,
+    cells: Vec<Option<Division>>,
 }
 
 impl Sums {
     /// Those of no atom.
     fn nothing() -> Self {
-        Sums { from: 0, cells: vec![Some((Cost::default(), 0))] }
+        Sums { from: 0, cells: vec![Some(Division::default())] }
     }
 
-    fn get(&self, sum: usize) -> Option<(Cost, usize)> {
+    fn get(&self, sum: usize) -> Option<Division> {
         self.cells.get(sum.checked_sub(self.from)?).copied().flatten()
     }
 
@@ -74,15 +81,15 @@ impl Sums {
         };
         let from = self.from + least;
         let end = (self.from + self.cells.len() + greatest).min(most + 1);
-        let mut cells: Vec<Option<(Cost, usize)>> = vec![None; end.saturating_sub(from)];
+        let mut cells: Vec<Option<Division>> = vec![None; end.saturating_sub(from)];
         for &(size, cost) in child {
             for (position, before) in self.cells.iter().enumerate() {
-                let Some((before, _)) = before else { continue };
+                let Some(before) = before else { continue };
                 let cell = (self.from + position + size).checked_sub(from).and_then(|sum| cells.get_mut(sum));
                 let Some(cell) = cell else { break };
-                let sum = before.plus(cost);
-                if cell.is_none_or(|(best, _)| sum < best) {
-                    *cell = Some((sum, size));
+                let sum = before.cost.plus(cost);
+                if cell.is_none_or(|best| sum < best.cost) {
+                    *cell = Some(Division { cost: sum, last: size });
                 }
             }
         }
@@ -98,13 +105,21 @@ struct Wanted {
     begins: IndexVec<PredicateId, Vec<bool>>,
 }
 
+/// The first node of a stretch.
+struct Top {
+    predicate: PredicateId,
+    size: usize,
+    /// The height of the stretch.
+    height: usize,
+}
+
 /// The most even stretches.
 struct Planner<'a> {
     system: &'a System,
     sizes: &'a Sizes,
     shapes: &'a Shapes,
-    /// The layers, the lowest first, for predicates that need each other whose parts have at most this extent.
-    layers: FxHashMap<(usize, u32), Vec<Layer>>,
+    /// The layers, the lowest first, for each bound on the extent of parts.
+    layers: IndexVec<SccId, FxHashMap<u32, Vec<Layer>>>,
     /// The squares of the most even trees, by predicate and size, as far as they are wanted.
     squares: IndexVec<PredicateId, Vec<Option<u64>>>,
 }
@@ -119,27 +134,32 @@ impl<'a> Planner<'a> {
         work: &mut Work<'_>,
     ) -> Result<Self, NotEven> {
         let squares = system.predicates.iter().map(|_| vec![None; size + 1]).collect();
-        let mut planner = Planner { system, sizes, shapes, layers: FxHashMap::default(), squares };
+        let layers = shapes.calls.components.iter().map(|_| FxHashMap::default()).collect();
+        let mut planner = Planner { system, sizes, shapes, layers, squares };
         let wanted = planner.wanted(size, work)?;
-        for (number, members) in shapes.calls.components.iter().enumerate() {
-            let mut by_parts: BTreeMap<u32, Vec<(PredicateId, usize, usize)>> = BTreeMap::new();
+        for (number, members) in shapes.calls.components.enumerate() {
+            let mut by_parts: BTreeMap<u32, Vec<Top>> = BTreeMap::new();
             for &member in members {
                 for (size, _) in wanted.begins[member].iter().enumerate().filter(|(_, begins)| **begins) {
                     if let Some(best) = shapes.best[member][size] {
-                        by_parts.entry(best.parts).or_default().push((member, size, best.height as usize));
+                        by_parts.entry(best.parts).or_default().push(Top {
+                            predicate: member,
+                            size,
+                            height: best.height as usize,
+                        });
                     }
                 }
             }
             for (parts, tops) in by_parts {
                 let layers = planner.stretches(&tops, parts, work)?;
-                for (predicate, size, height) in tops {
+                for Top { predicate, size, height } in tops {
                     let choice =
                         height.checked_sub(1).and_then(|level| layers[level].get(&(predicate, size)));
                     let squares = choice.and_then(Option::as_ref).map(|choice| choice.cost.squares);
                     let own = square(if shapes.branches[number] { size } else { height });
                     planner.squares[predicate][size] = squares.map(|squares| squares + own);
                 }
-                planner.layers.insert((number, parts), layers);
+                planner.layers[number].insert(parts, layers);
             }
         }
         Ok(planner)
@@ -182,7 +202,7 @@ impl<'a> Planner<'a> {
     ) -> impl Iterator<Item = (PredicateId, RangeInclusive<usize>)> + use<'a> {
         let system = self.system;
         let definition = &system.rules[rule];
-        let (created, _) = self.sizes.of_rule(rule);
+        let created = self.sizes.of_rule(rule).created;
         let atoms = definition.predicate_atoms().count();
         let left = size.checked_sub(created).filter(|&left| atoms > 0 && left >= atoms);
         let possible = left.map(|left| if atoms == 1 { left..=left } else { 1..=left + 1 - atoms });
@@ -192,15 +212,10 @@ impl<'a> Planner<'a> {
     }
 
     /// The layers for trees of these predicates of one component, of these sizes and heights, which exist.
-    fn stretches(
-        &self,
-        tops: &[(PredicateId, usize, usize)],
-        parts: u32,
-        work: &mut Work<'_>,
-    ) -> Result<Vec<Layer>, NotEven> {
-        let height = tops.iter().map(|top| top.2).max().unwrap_or(0);
+    fn stretches(&self, tops: &[Top], parts: u32, work: &mut Work<'_>) -> Result<Vec<Layer>, NotEven> {
+        let height = tops.iter().map(|top| top.height).max().unwrap_or(0);
         let mut layers: Vec<Layer> = vec![Layer::new(); height];
-        for &(predicate, size, height) in tops {
+        for &Top { predicate, size, height } in tops {
             if let Some(layer) = height.checked_sub(1).and_then(|level| layers.get_mut(level)) {
                 layer.insert((predicate, size), None);
             }
@@ -208,8 +223,8 @@ impl<'a> Planner<'a> {
         for level in (1..height).rev() {
             let nodes: Vec<(PredicateId, usize)> = layers[level].keys().copied().collect();
             let below = Shape { height: level as u32, parts };
-            for node in nodes {
-                self.add_children(node, below, &mut layers[level - 1], work)?;
+            for (predicate, size) in nodes {
+                self.add_children(predicate, size, below, &mut layers[level - 1], work)?;
             }
         }
         let lowest = Layer::new();
@@ -225,7 +240,8 @@ impl<'a> Planner<'a> {
     /// Adds to `layer` the nodes of the stretch that can stand below a node, within `most`.
     fn add_children(
         &self,
-        (predicate, size): (PredicateId, usize),
+        predicate: PredicateId,
+        size: usize,
         most: Shape,
         layer: &mut Layer,
         work: &mut Work<'_>,
@@ -255,12 +271,14 @@ impl<'a> Planner<'a> {
         }
         for (&predicate, &most) in &greatest {
             for &rule in &self.system.predicates[predicate].rules {
-                let (created, _) = self.sizes.of_rule(rule);
+                let created = self.sizes.of_rule(rule).created;
                 let Some(most) = most.checked_sub(created) else { continue };
                 let sums = self.sums(rule, below, parts, most, work)?;
                 for (&(_, size), choice) in layer.range_mut((predicate, 0)..=(predicate, created + most)) {
                     let Some(left) = size.checked_sub(created) else { continue };
-                    let Some((cost, _)) = sums.last().and_then(|all| all.get(left)) else { continue };
+                    let Some(Division { cost, .. }) = sums.last().and_then(|all| all.get(left)) else {
+                        continue;
+                    };
                     let cost = cost.plus(Cost { squares: 0, nodes: 1 });
                     if choice.as_ref().is_none_or(|best| cost < best.cost) {
                         *choice = Some(Choice { cost, rule, sizes: divide(&sums, left) });
@@ -312,7 +330,9 @@ fn divide(sums: &[Sums], total: usize) -> Vec<usize> {
     let mut sizes = Vec::new();
     let mut left = total;
     for sums in sums.iter().skip(1).rev() {
-        let Some((_, size)) = sums.get(left) else { unreachable!("the total is a sum of sizes") };
+        let Some(Division { last: size, .. }) = sums.get(left) else {
+            unreachable!("the total is a sum of sizes")
+        };
         sizes.push(size);
         left -= size;
     }
@@ -325,9 +345,8 @@ struct Open {
     parent: Option<usize>,
     predicate: PredicateId,
     size: usize,
-    /// Of its stretch: the extent of parts, and how many nodes may be below and including it; `None` where it
-    /// begins one.
-    stretch: Option<(u32, usize)>,
+    /// The bounds on the rest of its stretch, including the node itself; `None` if it begins a stretch.
+    stretch: Option<Shape>,
 }
 
 /// The most even tree of `size` components, of which there is one.
@@ -344,9 +363,9 @@ pub(super) fn tree(
     while let Some(Open { parent, predicate, size, stretch }) = open.pop() {
         // There is a tree of every size that a choice names.
         let best = shapes.best[predicate][size].ok_or(NotEven::TooExpensive)?;
-        let (parts, height) = stretch.unwrap_or((best.parts, best.height as usize));
-        let layers = planner.layers.get(&(shapes.component[predicate], parts));
-        let layer = height.checked_sub(1).and_then(|level| layers?.get(level));
+        let Shape { height, parts } = stretch.unwrap_or(best);
+        let layers = planner.layers[shapes.component[predicate]].get(&parts);
+        let layer = height.checked_sub(1).and_then(|level| layers?.get(level as usize));
         let choice = layer.and_then(|layer| layer.get(&(predicate, size))).and_then(Option::as_ref);
         let Some(Choice { rule, sizes, .. }) = choice else { return Err(NotEven::TooExpensive) };
         let definition = &system.rules[*rule];
@@ -358,7 +377,7 @@ pub(super) fn tree(
         }
         let children = definition.predicate_atoms().zip(sizes).map(|(call, &size)| {
             let is_inside = shapes.is_inside(system, *rule, call.predicate);
-            let stretch = is_inside.then(|| (parts, height - 1));
+            let stretch = is_inside.then(|| Shape { height: height - 1, parts });
             Open { parent: Some(number), predicate: call.predicate, size, stretch }
         });
         let children: Vec<Open> = children.collect();
