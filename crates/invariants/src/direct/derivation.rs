@@ -267,7 +267,7 @@ impl Derivation {
             initial[here] = step.children.iter().map(|&child| initial[child]).sum();
             if let Some((node, atom)) = step.creates {
                 let start = self.tree.nodes[node].initial[atom];
-                initial[here] = i64::from(set[net.place(component(net, step.creates), start)]);
+                initial[here] = i64::from(set[net.place(component(net, step.creates), start).index()]);
             }
             let parts = step.slots.iter().map(|&owner| Part::of(net, set, component(net, owner)));
             let parts = parts.map(|part| sets.parts.intern(system, part)).collect();

@@ -98,7 +98,7 @@ pub(super) fn find_uniform(
             matches!(uniform, Uniform::ByAtom).then(|| (tree.nodes[component.node].rule, component.atom));
         let first = *first_of.entry((component.component_type, atom)).or_insert(id);
         for state in (0..component.state_count).map(StateId::new) {
-            let [own, other] = [id, first].map(|id| encoder.members[net.place(id, state)]);
+            let [own, other] = [id, first].map(|id| encoder.members[net.place(id, state).index()]);
             encoder.clause([own, !other]);
             encoder.clause([!own, other]);
         }
@@ -139,7 +139,7 @@ impl<'a> Encoder<'a> {
         encoder.members = (0..net.place_count()).map(|_| encoder.member()).collect();
         let mut seen = FxHashSet::with_capacity_and_hasher(net.transitions().len(), FxBuildHasher);
         for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
-            let place = |component, state| encoder.members[net.place(component, state)];
+            let place = |component, state| encoder.members[net.place(component, state).index()];
             let mut pre: SmallVec<[Lit; 4]> =
                 transition.moves.iter().map(|m| place(m.component, m.from)).collect();
             let mut post: SmallVec<[Lit; 4]> =
@@ -172,7 +172,7 @@ impl<'a> Encoder<'a> {
 
     /// The variables of the places that a marking marks.
     fn marked(&self, net: &Net, marking: &Marking) -> Vec<Lit> {
-        marking.enumerate().map(|(id, &state)| self.members[net.place(id, state)]).collect()
+        marking.enumerate().map(|(id, &state)| self.members[net.place(id, state).index()]).collect()
     }
 
     /// Why the run must end, if it must.

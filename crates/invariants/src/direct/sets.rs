@@ -52,7 +52,7 @@ impl Part {
     /// The part of one component of `net` in a set that has a weight for each place.
     pub(crate) fn of(net: &Net, set: &[i8], id: ComponentId) -> Self {
         let component = &net.components()[id];
-        let weights = (0..component.state_count).map(|state| set[net.place(id, StateId::new(state))]);
+        let weights = (0..component.state_count).map(|state| set[net.place(id, StateId::new(state)).index()]);
         Part { component: component.component_type, weights: weights.collect() }
     }
 

@@ -13,6 +13,7 @@ use crate::kind::InvariantKind;
 use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Instances with more components are not looked at.
@@ -119,8 +120,8 @@ fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i6
     for moves in steps {
         let mut row = vec![0_i64; net.place_count()];
         for change in moves {
-            row[net.place(change.component, change.from)] -= 1;
-            row[net.place(change.component, change.to)] += 1;
+            row[net.place(change.component, change.from).index()] -= 1;
+            row[net.place(change.component, change.to).index()] += 1;
         }
         for entry in row.iter_mut() {
             *entry = entry.rem_euclid(modulus);
@@ -131,8 +132,8 @@ fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i6
     rows.dedup();
     let mut rest = vec![0_i64; net.place_count()];
     for (id, component) in net.components().enumerate() {
-        rest[net.place(id, component.initial)] -= 1;
-        rest[net.place(id, marking[id])] += 1;
+        rest[net.place(id, component.initial).index()] -= 1;
+        rest[net.place(id, marking[id]).index()] += 1;
     }
     for entry in rest.iter_mut() {
         *entry = entry.rem_euclid(modulus);

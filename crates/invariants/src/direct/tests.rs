@@ -54,7 +54,7 @@ fn markings(net: &Net) -> Vec<Marking> {
 
 /// Whether a set (a weight per place) is an invariant of the kind by the table, and refutes the marking.
 fn refutes(net: &Net, kind: InvariantKind, set: &[i8], marking: &Marking) -> bool {
-    let weight = |component, state| i64::from(set[net.place(component, state)]);
+    let weight = |component, state| i64::from(set[net.place(component, state).index()]);
     let count = |marking: &Marking| marking.enumerate().map(|(id, &state)| weight(id, state)).sum();
     let (initial, marked) = (count(&net.initial()), count(marking));
     kind.admits_initial(initial)

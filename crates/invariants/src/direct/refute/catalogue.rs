@@ -7,6 +7,7 @@ use batsat::{SolverInterface, lbool};
 
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::Net;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoder;
@@ -73,7 +74,7 @@ impl Catalogue {
     /// The sets that refute a marking of the net that the catalogue was made of.
     pub(crate) fn refuting(&self, net: &Net, marking: &Marking) -> Refuting<'_> {
         let weight = |set: &[i8], marking: &Marking| {
-            marking.enumerate().map(|(id, &state)| i64::from(set[net.place(id, state)])).sum()
+            marking.enumerate().map(|(id, &state)| i64::from(set[net.place(id, state).index()])).sum()
         };
         let initial = net.initial();
         let mut all =

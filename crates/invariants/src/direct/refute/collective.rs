@@ -15,6 +15,7 @@ use crate::summary::values::{Measure, Value};
 use paramcheck_model::collective::Quantifier;
 use paramcheck_nets::instance::collective::{Collective, Menu};
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 
 /// What one component can do in a collective.
@@ -28,7 +29,7 @@ struct Options {
 
 impl Options {
     fn add(&mut self, net: &Net, pick: u16, menu: &Menu) {
-        let place = |state| net.place(menu.component, state);
+        let place = |state| net.place(menu.component, state).index();
         self.moves.extend(menu.moves.iter().map(|one| (pick, place(one.from), place(one.to))));
         self.must |= pick == 0;
     }

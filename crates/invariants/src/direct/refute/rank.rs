@@ -6,6 +6,7 @@ use batsat::Lit;
 use itertools::Itertools;
 
 use paramcheck_nets::instance::net::{Net, NetTransitionId};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Encoder;
@@ -56,8 +57,8 @@ fn up_to(
         encoder.check()?;
         let (mut pre, mut post): (Vec<Lit>, Vec<Lit>) = Default::default();
         for one in net.transitions()[transition].moves.iter().filter(|one| one.from != one.to) {
-            pre.extend(&encoder.members[net.place(one.component, one.from) * bound..][..bound]);
-            post.extend(&encoder.members[net.place(one.component, one.to) * bound..][..bound]);
+            pre.extend(&encoder.members[net.place(one.component, one.from).index() * bound..][..bound]);
+            post.extend(&encoder.members[net.place(one.component, one.to).index() * bound..][..bound]);
         }
         let (taken, given) = (encoder.counter(&pre, pre.len()), encoder.counter(&post, post.len()));
         for (taken, given) in taken.into_iter().zip(given) {

@@ -13,6 +13,7 @@ use crate::direct::dead::DeadInteractions;
 use crate::kind::InvariantKind;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net};
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Encoder, Joins, collective, is_dead};
@@ -32,8 +33,8 @@ pub(super) fn find(
         clauses.encoder.check()?;
         // A component that stays where it is takes nothing and gives nothing.
         let moves = || transition.moves.iter().filter(|m| m.from != m.to);
-        let mut pre: Vec<usize> = moves().map(|m| net.place(m.component, m.from)).collect();
-        let mut post: Vec<usize> = moves().map(|m| net.place(m.component, m.to)).collect();
+        let mut pre: Vec<usize> = moves().map(|m| net.place(m.component, m.from).index()).collect();
+        let mut post: Vec<usize> = moves().map(|m| net.place(m.component, m.to).index()).collect();
         pre.sort_unstable();
         post.sort_unstable();
         if seen.insert((pre.clone(), post.clone())) {
@@ -43,7 +44,9 @@ pub(super) fn find(
             }
         }
     }
-    let change = |id: ComponentId| (net.place(id, net.components()[id].initial), net.place(id, marking[id]));
+    let change = |id: ComponentId| {
+        (net.place(id, net.components()[id].initial).index(), net.place(id, marking[id]).index())
+    };
     if let InvariantKind::Modulo(modulus) = kind {
         let changes = net.components().indices().map(change).filter(|(start, now)| start != now);
         let (initial, marked): (Vec<_>, Vec<_>) = changes.unzip();
