@@ -1,6 +1,5 @@
 //! Evidence: steps and stores of a run, as the rules on process terms have them.
 
-use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Label;
 use paramcheck_labs::semantics::store::Store;
@@ -49,18 +48,23 @@ pub(crate) fn store_of(machine: &Machine<'_>, fields: &[i64]) -> Store {
     let system = machine.system;
     let cells = fields[..system.initial.len()].iter().map(|word| (*word != UNDEFINED).then_some(*word));
     let mut store = Store::new(system, cells.collect());
-    for (agent, id) in machine.agents.iter().zip(system.agents.indices()) {
-        for (position, (tuple, _)) in agent.held.iter().enumerate() {
-            store.set_confirms(system, id, *tuple, fields[agent.confirm] >> position & 1 == 1);
-            store.set_propagates(system, id, *tuple, fields[agent.propagate] >> position & 1 == 1);
+    for (id, agent) in machine.agents.enumerate() {
+        for (position, held) in agent.held.iter().enumerate() {
+            store.set_confirms(system, id, held.tuple, fields[agent.confirm.index()] >> position & 1 == 1);
+            store.set_propagates(
+                system,
+                id,
+                held.tuple,
+                fields[agent.propagate.index()] >> position & 1 == 1,
+            );
         }
     }
-    for (number, tuple) in machine.tuples.iter().enumerate() {
+    for (id, tuple) in machine.tuples.enumerate() {
         for copy in &tuple.copies {
-            let rank = index(fields[copy.rank]) as u32;
-            store.set_rank(system, AgentId::new(copy.agent), TupleId::new(number), rank);
+            let rank = index(fields[copy.rank.index()]) as u32;
+            store.set_rank(system, copy.agent, id, rank);
         }
     }
-    store.turn = index(fields[machine.turn]);
+    store.turn = index(fields[machine.turn.index()]);
     store
 }

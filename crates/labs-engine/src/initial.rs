@@ -2,6 +2,7 @@
 
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::Initial;
+use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::Unsupported;
@@ -19,11 +20,11 @@ pub(crate) fn fields(machine: &Machine<'_>) -> Vec<i64> {
     let mut fields: Vec<i64> = machine.system.initial.iter().map(|values| word(values, 0)).collect();
     fields.resize(machine.layout.field_count(), 0);
     for agent in &machine.agents {
-        fields[agent.counter] = agent.initial.word();
+        fields[agent.counter.index()] = agent.initial.word();
     }
     for tuple in &machine.tuples {
         for (rank, copy) in (0..).zip(&tuple.copies) {
-            fields[copy.rank] = rank;
+            fields[copy.rank.index()] = rank;
         }
     }
     fields

@@ -10,6 +10,7 @@ use paramcheck_explore::pack::{FieldId, Layout, ValueSet};
 use paramcheck_labs::model::{self, AgentId, KindId, System, TupleId};
 use paramcheck_labs::number::Width;
 use paramcheck_labs::semantics::step::{Rules, Schedule};
+use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -21,6 +22,11 @@ use super::tabulate::Tabulator;
 use super::triples::{Component, ComponentId, LocationId, Structure, TripleId};
 use super::values::Values;
 use super::word::{UNDEFINED, index, is_halt, is_true, number};
+
+define_index! {
+    /// One of the copies of a tuple, in the order of their agents.
+    pub(crate) struct CopyId;
+}
 
 /// The most members of a set that is kept as bits of a word: the tuples of an agent, and who hears an agent.
 const MAX_BITS: usize = 60;
@@ -38,10 +44,10 @@ pub(crate) struct Machine<'a> {
     pub(crate) system: &'a System,
     pub(crate) rules: Rules,
     pub(crate) layout: Layout,
-    pub(crate) agents: Vec<Agent>,
-    pub(crate) tuples: Vec<Tuple>,
+    pub(crate) agents: IndexVec<AgentId, Agent>,
+    pub(crate) tuples: IndexVec<TupleId, Tuple>,
     /// The field of the turn.
-    pub(crate) turn: usize,
+    pub(crate) turn: FieldId,
     /// The fields of the program counters.
     pub(crate) counters: std::ops::Range<FieldId>,
     pub(crate) assumptions: Vec<Code>,
@@ -55,28 +61,35 @@ pub(crate) struct Machine<'a> {
 #[derive(Debug)]
 pub(crate) struct Agent {
     /// The fields of its pending messages: bits of its tuples, in their order.
-    pub(crate) confirm: usize,
-    pub(crate) propagate: usize,
+    pub(crate) confirm: FieldId,
+    pub(crate) propagate: FieldId,
     /// The field of its first component.
-    pub(crate) counter: usize,
+    pub(crate) counter: FieldId,
     pub(crate) components: Arc<IndexVec<ComponentId, Component>>,
     pub(crate) triples: IndexVec<TripleId, Prepared>,
-    /// The tuples of which it has copies, and its position among those that have.
-    pub(crate) held: Vec<(TupleId, usize)>,
+    /// Its copies of tuples.
+    pub(crate) held: Vec<Held>,
     /// Where it is at first.
     pub(crate) initial: LocationId,
+}
+
+/// A copy that an agent has.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Held {
+    pub(crate) tuple: TupleId,
+    pub(crate) copy: CopyId,
 }
 
 impl Agent {
     /// The location of a component.
     #[inline]
     pub(crate) fn location(&self, fields: &[i64], component: ComponentId) -> LocationId {
-        LocationId::new(index(fields[self.counter + component.index()]))
+        LocationId::new(index(fields[self.counter.index() + component.index()]))
     }
 
     /// The field of its pending messages of one kind.
     #[inline]
-    pub(crate) fn pending(&self, message: Message) -> usize {
+    pub(crate) fn pending(&self, message: Message) -> FieldId {
         match message {
             Message::Confirm => self.confirm,
             Message::Propagate => self.propagate,
@@ -86,7 +99,7 @@ impl Agent {
     /// Whether it has messages to send.
     #[inline]
     pub(crate) fn is_pending(&self, fields: &[i64]) -> bool {
-        fields[self.confirm] | fields[self.propagate] != 0
+        fields[self.confirm.index()] | fields[self.propagate.index()] != 0
     }
 }
 
@@ -106,7 +119,7 @@ impl Message {
 /// A message that an agent has to send.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Pending {
-    pub(crate) agent: usize,
+    pub(crate) agent: AgentId,
     /// The position of the tuple in [`Agent::held`].
     pub(crate) position: usize,
     pub(crate) message: Message,
@@ -129,9 +142,9 @@ pub(crate) struct Prepared {
 /// A tuple.
 #[derive(Debug)]
 pub(crate) struct Tuple {
-    pub(crate) copies: Vec<Copy>,
+    pub(crate) copies: IndexVec<CopyId, Copy>,
     /// The first field of their ranks, which follow one another.
-    pub(crate) ranks: usize,
+    pub(crate) ranks: FieldId,
     /// Whether the second hears the first, by the positions of their copies, by rows.
     pub(crate) links: Vec<Code>,
     /// Per copy, as bits, the copies whose agents always hear its agent, and those that it depends on.
@@ -147,7 +160,7 @@ pub(crate) struct Hearers {
 }
 
 impl Tuple {
-    fn new(copies: Vec<Copy>, ranks: usize, links: Vec<Code>) -> Tuple {
+    fn new(copies: IndexVec<CopyId, Copy>, ranks: FieldId, links: Vec<Code>) -> Tuple {
         let row = |from: usize| &links[from * copies.len()..(from + 1) * copies.len()];
         let of = |from: usize| {
             let mut hearers = Hearers { always: 0, sometimes: 0 };
@@ -170,21 +183,27 @@ impl Tuple {
         self.copies.len() > MAX_BITS
     }
 
-    pub(crate) fn link(&self, sender: usize, receiver: usize) -> &Code {
-        &self.links[sender * self.copies.len() + receiver]
+    /// The ranks of its copies.
+    #[inline]
+    pub(crate) fn ranks_in<'f>(&self, fields: &'f [i64]) -> &'f [i64] {
+        &fields[self.ranks.index()..self.ranks.index() + self.copies.len()]
+    }
+
+    pub(crate) fn link(&self, sender: CopyId, receiver: CopyId) -> &Code {
+        &self.links[sender.index() * self.copies.len() + receiver.index()]
     }
 }
 
 /// An agent's copy of a tuple.
 #[derive(Debug)]
 pub(crate) struct Copy {
-    pub(crate) agent: usize,
+    pub(crate) agent: AgentId,
     /// The fields of the agent's pending messages.
-    pub(crate) confirm: usize,
-    pub(crate) propagate: usize,
+    pub(crate) confirm: FieldId,
+    pub(crate) propagate: FieldId,
     pub(crate) cells: Vec<usize>,
     /// The field of its rank.
-    pub(crate) rank: usize,
+    pub(crate) rank: FieldId,
     /// The bit of the tuple among the agent's.
     pub(crate) bit: i64,
 }
@@ -208,13 +227,13 @@ impl<'a> Machine<'a> {
         }
         let mut add = |values: Values| {
             fields.push(values);
-            fields.len() - 1
+            FieldId::new(fields.len() - 1)
         };
         let mut compiler = Compiler::new(system, rules.width).within(budget);
         let mut tabulator = Tabulator::new(values, rules.width);
         let components: IndexVec<KindId, _> =
             triples.iter().map(|own| Arc::new(own.components.clone())).collect();
-        let mut agents = Vec::new();
+        let mut agents: IndexVec<AgentId, Agent> = IndexVec::new();
         for kind in &system.agents {
             let is_held = |tuple: &&model::Tuple| system.kinds[*kind].stigmergies.contains(&tuple.stigmergy);
             let held = system.tuples.iter().filter(is_held).count();
@@ -224,28 +243,28 @@ impl<'a> Machine<'a> {
             agents.push(Agent {
                 confirm: add(Values::between(0, (1 << held) - 1)),
                 propagate: add(Values::between(0, (1 << held) - 1)),
-                counter: 0,
+                counter: FieldId::new(0),
                 components: Arc::clone(&components[*kind]),
                 triples: IndexVec::new(),
                 held: Vec::new(),
                 initial: triples[*kind].initial,
             });
         }
-        let mut tuples = Vec::new();
+        let mut tuples = IndexVec::new();
         for (id, tuple) in system.tuples.enumerate() {
             let holders: Vec<AgentId> = system.holders(id).collect();
             if holders.len().saturating_pow(2) > MAX_CODE {
                 return Err(Unsupported::TooLarge);
             }
-            let mut copies = Vec::new();
-            for (position, holder) in holders.iter().enumerate() {
-                let agent = &mut agents[holder.index()];
+            let mut copies: IndexVec<CopyId, Copy> = IndexVec::new();
+            for holder in &holders {
+                let agent = &mut agents[*holder];
                 let bit = 1 << agent.held.len();
-                agent.held.push((id, position));
                 let cells = system.cells_of(id, *holder).collect();
                 let rank = add(Values::between(0, number(holders.len()) - 1));
                 let Agent { confirm, propagate, .. } = *agent;
-                copies.push(Copy { agent: holder.index(), confirm, propagate, cells, rank, bit });
+                let copy = copies.push(Copy { agent: *holder, confirm, propagate, cells, rank, bit });
+                agent.held.push(Held { tuple: id, copy });
             }
             let link = &system.stigmergies[tuple.stigmergy].link;
             let mut links = Vec::new();
@@ -256,20 +275,21 @@ impl<'a> Machine<'a> {
                     tabulator.tabulated(slice::folded(code, values, rules.width))
                 }));
             }
-            let ranks = copies.first().map_or(0, |copy| copy.rank);
+            let ranks = copies.as_slice().first().map_or(FieldId::new(0), |copy| copy.rank);
             tuples.push(Tuple::new(copies, ranks, links));
         }
-        let first_counter = fields.len();
-        for agent in &mut agents {
-            agent.counter = fields.len();
+        let first_counter = FieldId::new(fields.len());
+        for agent in agents.iter_mut() {
+            agent.counter = FieldId::new(fields.len());
             fields.extend(
                 agent.components.iter().map(|own| Values::between(0, number(own.locations.len()) - 1)),
             );
         }
-        let (counters, turn) = (FieldId::new(first_counter)..FieldId::new(fields.len()), fields.len());
+        let turn = FieldId::new(fields.len());
+        let counters = first_counter..turn;
         let has_turns = rules.schedule != Schedule::Free && !agents.is_empty();
         fields.push(Values::between(0, if has_turns { number(agents.len()) - 1 } else { 0 }));
-        for ((id, kind), agent) in system.agents.enumerate().zip(&mut agents) {
+        for ((id, kind), agent) in system.agents.enumerate().zip(agents.iter_mut()) {
             compiler.check(Unsupported::TooLarge)?;
             for triple in &triples[*kind].triples {
                 let guards = triple.guards.iter().map(|(guard, is_positive)| {
@@ -281,7 +301,7 @@ impl<'a> Machine<'a> {
                     slice::leave_out(action, kept);
                 }
                 let [confirms, propagates] = triple.messages(system, *kind, rules.semantics).map(|tuples| {
-                    let held = agent.held.iter().positions(|(tuple, _)| tuples.contains(tuple));
+                    let held = agent.held.iter().positions(|held| tuples.contains(&held.tuple));
                     held.fold(0, |bits, position| bits | 1 << position)
                 });
                 agent.triples.push(Prepared {

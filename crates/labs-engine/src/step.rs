@@ -3,9 +3,9 @@
 //! Each changes the fields in place and writes down what was there, so that a successor costs what it changes.
 //! The rules are those of `paramcheck_labs::semantics::step`.
 
-use paramcheck_explore::pack::Layout;
+use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_explore::system::{Packed, State};
-use paramcheck_labs::model::TupleId;
+use paramcheck_labs::model::AgentId;
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_labs::semantics::step::{Schedule, Semantics};
 use paramcheck_text::bits::ones;
@@ -14,7 +14,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
-use super::machine::{Agent, Hearers, Machine, Message, Pending, Prepared, Tuple};
+use super::machine::{Agent, CopyId, Hearers, Held, Machine, Message, Pending, Prepared, Tuple};
 use super::triples::ComponentId;
 use super::word::{fault, index, is_halt, is_number, is_true, number};
 
@@ -23,7 +23,7 @@ use super::word::{fault, index, is_halt, is_number, is_true, number};
 pub(crate) struct Scratch {
     pub(crate) fields: Vec<i64>,
     /// The fields changed, and their words before.
-    pub(crate) changed: Vec<(usize, i64)>,
+    pub(crate) changed: Vec<(FieldId, i64)>,
     pub(crate) locals: Vec<i64>,
     pub(crate) choices: Choices,
     assigned: Vec<(Assigned, i64)>,
@@ -62,16 +62,22 @@ impl Scratch {
         self.changed.clear();
     }
 
+    /// The word in a field.
+    #[inline]
+    pub(crate) fn get(&self, field: FieldId) -> i64 {
+        self.fields[field.index()]
+    }
+
     /// The [`index`] in a field.
     #[inline]
-    pub(crate) fn index(&self, field: usize) -> usize {
-        index(self.fields[field])
+    pub(crate) fn index(&self, field: FieldId) -> usize {
+        index(self.get(field))
     }
 
     /// Changes a field.
     #[inline]
-    pub(crate) fn set(&mut self, field: usize, word: i64) {
-        let before = std::mem::replace(&mut self.fields[field], word);
+    pub(crate) fn set(&mut self, field: FieldId, word: i64) {
+        let before = std::mem::replace(&mut self.fields[field.index()], word);
         if before != word {
             self.changed.push((field, before));
         }
@@ -81,7 +87,7 @@ impl Scratch {
     #[inline]
     pub(crate) fn undo(&mut self) {
         while let Some((field, before)) = self.changed.pop() {
-            self.fields[field] = before;
+            self.fields[field.index()] = before;
         }
     }
 
@@ -105,13 +111,13 @@ impl Scratch {
     }
 }
 
-/// The copy at one position takes the values of that at another, and is no longer to be confirmed.
+/// The receiver takes the values of the sender, and is no longer to be confirmed.
 #[inline]
-fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: usize, sender: usize) {
+fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: CopyId, sender: CopyId) {
     let receiver = &tuple.copies[receiver];
-    scratch.set(receiver.confirm, scratch.fields[receiver.confirm] & !receiver.bit);
+    scratch.set(receiver.confirm, scratch.get(receiver.confirm) & !receiver.bit);
     for (to, from) in receiver.cells.iter().zip(&tuple.copies[sender].cells) {
-        scratch.set(*to, scratch.fields[*from]);
+        scratch.set(FieldId::new(*to), scratch.get(FieldId::new(*from)));
     }
 }
 
@@ -125,7 +131,7 @@ impl Machine<'_> {
     pub(crate) fn act(
         &self,
         scratch: &mut Scratch,
-        actor: usize,
+        actor: AgentId,
         triple: &Prepared,
         budget: &Budget,
     ) -> Fired {
@@ -141,14 +147,14 @@ impl Machine<'_> {
         for position in ones(triple.propagates as u64) {
             self.renew(scratch, agent.held[position]);
         }
-        scratch.set(agent.propagate, scratch.fields[agent.propagate] | triple.propagates);
-        scratch.set(agent.confirm, scratch.fields[agent.confirm] | triple.confirms);
+        scratch.set(agent.propagate, scratch.get(agent.propagate) | triple.propagates);
+        scratch.set(agent.confirm, scratch.get(agent.confirm) | triple.confirms);
         if self.rules.schedule != Schedule::Free {
-            let next = if actor + 1 == self.agents.len() { 0 } else { actor + 1 };
+            let next = if actor.index() + 1 == self.agents.len() { 0 } else { actor.index() + 1 };
             scratch.set(self.turn, number(next));
         }
         for (component, location) in &triple.exit {
-            scratch.set(agent.counter + component.index(), location.word());
+            scratch.set(agent.counter.offset(component.index()), location.word());
         }
         if let Some(operand) = triple.operand {
             self.join(scratch, agent, operand);
@@ -166,7 +172,7 @@ impl Machine<'_> {
             let has_ended = |child: &ComponentId| agent.location(&scratch.fields, *child).index() == 0;
             let joined = component.locations[agent.location(&scratch.fields, parent)].joined;
             let Some(joined) = joined.filter(|_| component.children.iter().all(has_ended)) else { return };
-            scratch.set(agent.counter + parent.index(), joined.word());
+            scratch.set(agent.counter.offset(parent.index()), joined.word());
             at = parent;
         }
     }
@@ -189,7 +195,7 @@ impl Machine<'_> {
         let width = self.width();
         if let [(PlaceCode::Cell(cell), code)] = all {
             let word = scratch.number(code, width)?;
-            scratch.set(*cell, word);
+            scratch.set(FieldId::new(*cell), word);
             return Ok(());
         }
         scratch.assigned.clear();
@@ -207,7 +213,7 @@ impl Machine<'_> {
         }
         for at in 0..scratch.assigned.len() {
             match scratch.assigned[at] {
-                (Assigned::Cell(cell), word) => scratch.set(cell, word),
+                (Assigned::Cell(cell), word) => scratch.set(FieldId::new(cell), word),
                 (Assigned::Local(local), word) => scratch.locals[local] = word,
             }
         }
@@ -239,21 +245,22 @@ impl Machine<'_> {
     }
 
     /// Makes a copy the strictly newest.
-    fn renew(&self, scratch: &mut Scratch, (tuple, own): (TupleId, usize)) {
-        let copies = &self.tuples[tuple.index()].copies;
-        let before = scratch.fields[copies[own].rank];
+    fn renew(&self, scratch: &mut Scratch, held: Held) {
+        let Held { tuple, copy: own } = held;
+        let copies = &self.tuples[tuple].copies;
+        let before = scratch.get(copies[own].rank);
         let (mut newest, mut is_alone) = (0, true);
-        for (position, copy) in copies.iter().enumerate() {
-            let rank = scratch.fields[copy.rank];
+        for (id, copy) in copies.enumerate() {
+            let rank = scratch.get(copy.rank);
             newest = newest.max(rank);
-            is_alone &= position == own || rank != before;
+            is_alone &= id == own || rank != before;
         }
         if !is_alone {
             scratch.set(copies[own].rank, newest + 1);
             return;
         }
         for copy in copies {
-            let rank = scratch.fields[copy.rank];
+            let rank = scratch.get(copy.rank);
             if rank > before {
                 scratch.set(copy.rank, rank - 1);
             }
@@ -265,10 +272,10 @@ impl Machine<'_> {
     pub(crate) fn pending(
         &self,
         fields: &[i64],
-        agent: usize,
+        agent: AgentId,
         message: Message,
     ) -> impl Iterator<Item = Pending> + use<> {
-        let positions = ones(fields[self.agents[agent].pending(message)] as u64);
+        let positions = ones(fields[self.agents[agent].pending(message).index()] as u64);
         positions.map(move |position| Pending { agent, position, message })
     }
 
@@ -276,16 +283,15 @@ impl Machine<'_> {
     pub(crate) fn send(&self, scratch: &mut Scratch, sent: Pending) -> Result<(), Fault> {
         let Pending { agent, position, message } = sent;
         let agent = &self.agents[agent];
-        let (tuple, own) = agent.held[position];
-        let tuple = &self.tuples[tuple.index()];
+        let Held { tuple, copy: own } = agent.held[position];
+        let tuple = &self.tuples[tuple];
         if tuple.is_wide() {
             return self.send_wide(scratch, tuple, own, message);
         }
         let copy = &tuple.copies[own];
-        let ranks = tuple.ranks..tuple.ranks + tuple.copies.len();
-        let rank = scratch.fields[copy.rank];
+        let rank = scratch.get(copy.rank);
         let (mut older, mut newer) = (0u64, 0u64);
-        for (at, known) in scratch.fields[ranks.clone()].iter().enumerate() {
+        for (at, known) in tuple.ranks_in(&scratch.fields).iter().enumerate() {
             older |= u64::from(*known < rank) << at;
             newer |= u64::from(*known > rank) << at;
         }
@@ -295,35 +301,35 @@ impl Machine<'_> {
             Semantics::Sliver => older | newer,
         };
         // Who hears it is known before anything is changed.
-        let Hearers { always, sometimes } = tuple.hearers[own];
+        let Hearers { always, sometimes } = tuple.hearers[own.index()];
         let mut hearing = may & always;
         for at in ones(may & sometimes) {
-            let word = tuple.link(own, at).in_store(scratch.fields.as_slice(), self.width());
+            let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
             hearing |= u64::from(is_true(word)) << at;
         }
         let field = agent.pending(message);
-        scratch.set(field, scratch.fields[field] & !copy.bit);
+        scratch.set(field, scratch.get(field) & !copy.bit);
         for at in ones(hearing) {
-            let receiver = &tuple.copies[at];
-            scratch.set(receiver.propagate, scratch.fields[receiver.propagate] | receiver.bit);
+            let receiver = &tuple.copies[CopyId::new(at)];
+            scratch.set(receiver.propagate, scratch.get(receiver.propagate) | receiver.bit);
         }
         let renewed = hearing & older;
         if renewed == 0 {
             return Ok(());
         }
         for at in ones(renewed) {
-            take_over(scratch, tuple, at, own);
+            take_over(scratch, tuple, CopyId::new(at), own);
         }
         let ranked = |at: usize, before: i64| if renewed >> at & 1 == 1 { rank } else { before };
         let mut used = 0u64;
-        for (at, before) in scratch.fields[ranks].iter().enumerate() {
+        for (at, before) in tuple.ranks_in(&scratch.fields).iter().enumerate() {
             used |= 1 << ranked(at, *before);
         }
         // Where nobody is left of a rank, there would be a gap.
         if used & (used + 1) == 0 {
             for at in ones(renewed) {
-                scratch.set(tuple.ranks + at, rank);
+                scratch.set(tuple.ranks.offset(at), rank);
             }
             return Ok(());
         }
@@ -332,8 +338,8 @@ impl Machine<'_> {
             closed[before] = after;
         }
         for at in 0..tuple.copies.len() {
-            let before = ranked(at, scratch.fields[tuple.ranks + at]);
-            scratch.set(tuple.ranks + at, closed[before as usize & 63]);
+            let before = ranked(at, scratch.get(tuple.ranks.offset(at)));
+            scratch.set(tuple.ranks.offset(at), closed[before as usize & 63]);
         }
         Ok(())
     }
@@ -344,29 +350,31 @@ impl Machine<'_> {
         &self,
         scratch: &mut Scratch,
         tuple: &Tuple,
-        own: usize,
+        own: CopyId,
         message: Message,
     ) -> Result<(), Fault> {
         let copy = &tuple.copies[own];
-        let mut ranks = scratch.fields[tuple.ranks..tuple.ranks + tuple.copies.len()].to_vec();
-        let rank = ranks[own];
+        let mut ranks = tuple.ranks_in(&scratch.fields).to_vec();
+        let rank = ranks[own.index()];
         let answers = |known: i64| {
             message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
         };
         let mut hearing = Vec::new();
-        for at in (0..ranks.len()).filter(|at| *at != own && (ranks[*at] < rank || answers(ranks[*at]))) {
-            let word = tuple.link(own, at).in_store(scratch.fields.as_slice(), self.width());
+        for at in
+            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || answers(ranks[*at])))
+        {
+            let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
             hearing.extend(is_true(word).then_some(at));
         }
         let field = self.agents[copy.agent].pending(message);
-        scratch.set(field, scratch.fields[field] & !copy.bit);
+        scratch.set(field, scratch.get(field) & !copy.bit);
         for at in hearing {
-            let receiver = &tuple.copies[at];
-            scratch.set(receiver.propagate, scratch.fields[receiver.propagate] | receiver.bit);
+            let receiver = &tuple.copies[CopyId::new(at)];
+            scratch.set(receiver.propagate, scratch.get(receiver.propagate) | receiver.bit);
             if ranks[at] < rank {
                 ranks[at] = rank;
-                take_over(scratch, tuple, at, own);
+                take_over(scratch, tuple, CopyId::new(at), own);
             }
         }
         let mut used = ranks.clone();
@@ -374,7 +382,7 @@ impl Machine<'_> {
         used.dedup();
         for (at, rank) in ranks.iter().enumerate() {
             let older = used.partition_point(|other| other < rank);
-            scratch.set(tuple.ranks + at, number(older));
+            scratch.set(tuple.ranks.offset(at), number(older));
         }
         Ok(())
     }
@@ -382,12 +390,14 @@ impl Machine<'_> {
     /// Sends messages until none is pending: of the lowest agent first, its questions before what it propagates.
     fn deliver(&self, scratch: &mut Scratch, budget: &Budget) -> Fired {
         let mut sent: u8 = 0;
-        while let Some(agent) = self.agents.iter().position(|agent| agent.is_pending(&scratch.fields)) {
+        while let Some((agent, own)) =
+            self.agents.enumerate().find(|(_, own)| own.is_pending(&scratch.fields))
+        {
             sent = sent.wrapping_add(1);
             if sent == 0 {
                 budget.check().map_err(Blocked::Stopped)?;
             }
-            let pending = |message| scratch.fields[self.agents[agent].pending(message)];
+            let pending = |message| scratch.get(own.pending(message));
             let message = if pending(Message::Confirm) == 0 { Message::Propagate } else { Message::Confirm };
             let position = pending(message).trailing_zeros() as usize;
             self.send(scratch, Pending { agent, position, message }).map_err(Blocked::Fault)?;

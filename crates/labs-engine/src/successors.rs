@@ -5,7 +5,6 @@
 use std::ops::ControlFlow;
 
 use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
-use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
@@ -148,9 +147,10 @@ impl<'a> Space<'a> {
     }
 
     /// The action that sends a message.
-    pub(crate) fn action(&self, Pending { agent, position, message }: Pending) -> Action {
-        let tuple = self.machine.agents[agent].held[position].0.index();
-        let number = (agent * self.machine.tuples.len() + tuple) * 2 + message as usize;
+    pub(crate) fn action(&self, sent: Pending) -> Action {
+        let Pending { agent, position, message } = sent;
+        let tuple = self.machine.agents[agent].held[position].tuple.index();
+        let number = (agent.index() * self.machine.tuples.len() + tuple) * 2 + message as usize;
         (self.machine.agents.len() + number) as Action
     }
 }
@@ -173,11 +173,11 @@ impl Successors<'_, '_> {
         let agents = machine.agents.len();
         let turn = self.scratch.index(machine.turn);
         match machine.rules.schedule {
-            Schedule::Free => (0..agents).try_for_each(|agent| self.acts_of(agent))?,
-            Schedule::StrictTurns if agents > 0 => self.acts_of(turn)?,
+            Schedule::Free => machine.agents.indices().try_for_each(|agent| self.acts_of(agent))?,
+            Schedule::StrictTurns if agents > 0 => self.acts_of(AgentId::new(turn))?,
             Schedule::StrictTurns => {}
             Schedule::RoundRobin => {
-                for agent in (turn..agents).chain(0..turn) {
+                for agent in (turn..agents).chain(0..turn).map(AgentId::new) {
                     if self.expanded.enabled > 0 || machine.agents[agent].is_pending(&self.scratch.fields) {
                         break;
                     }
@@ -186,15 +186,15 @@ impl Successors<'_, '_> {
             }
         }
         if !machine.rules.is_sync {
-            (0..agents).try_for_each(|agent| self.messages_of(agent))?;
+            machine.agents.indices().try_for_each(|agent| self.messages_of(agent))?;
         }
         ControlFlow::Continue(())
     }
 
     /// The steps of an agent's behavior. It has none while it has messages to send.
-    fn acts_of(&mut self, number: usize) -> ControlFlow<()> {
+    fn acts_of(&mut self, actor: AgentId) -> ControlFlow<()> {
         let Space { machine, budget, .. } = *self.space;
-        let agent = &machine.agents[number];
+        let agent = &machine.agents[actor];
         if agent.is_pending(&self.scratch.fields) {
             return ControlFlow::Continue(());
         }
@@ -207,11 +207,11 @@ impl Successors<'_, '_> {
                     if choice % CHOICES_PER_CHECK == 0 || machine.is_large {
                         self.check_budget()?;
                     }
-                    let fired = machine.act(self.scratch, number, triple, budget);
+                    let fired = machine.act(self.scratch, actor, triple, budget);
                     if let Some(result) = self.finish(fired)?
                         && (last.replace(result) != Some(result) || result.is_ok() && self.next != self.last)
                     {
-                        self.emit(number as Action, result)?;
+                        self.emit(actor.index() as Action, result)?;
                         std::mem::swap(&mut self.next, &mut self.last);
                     }
                     if !triple.chooses || !self.scratch.choices.next() {
@@ -223,9 +223,9 @@ impl Successors<'_, '_> {
         ControlFlow::Continue(())
     }
 
-    fn messages_of(&mut self, agent: usize) -> ControlFlow<()> {
+    fn messages_of(&mut self, agent: AgentId) -> ControlFlow<()> {
         let machine = self.space.machine;
-        let pending = Message::ALL.map(|message| self.scratch.fields[machine.agents[agent].pending(message)]);
+        let pending = Message::ALL.map(|message| self.scratch.get(machine.agents[agent].pending(message)));
         let any = pending[0] | pending[1];
         if any != 0 && machine.is_large {
             self.check_budget()?;
@@ -267,7 +267,7 @@ impl Successors<'_, '_> {
         }
         let (words, Scratch { fields, changed, .. }) = (self.next.words_mut(), &*self.scratch);
         words.copy_from_slice(self.state.words());
-        changed.iter().all(|(field, _)| machine.layout.set_value(words, FieldId::new(*field), fields[*field]))
+        changed.iter().all(|(field, _)| machine.layout.set_value(words, *field, fields[field.index()]))
     }
 
     #[inline]

@@ -11,6 +11,7 @@
 mod expressions;
 mod temporal;
 
+pub(crate) use temporal::BoundCondition;
 pub use temporal::Temporal;
 
 use std::borrow::Cow;

@@ -33,7 +33,7 @@ pub(crate) fn written(file: &File, source: Source<'_>) -> String {
 /// The canonical text of a property's formula, on one line.
 pub(crate) fn one_line(formula: &Expr) -> String {
     let source = Source::default();
-    let text = Layout::text(&Printer { source }.condition(formula, false), source);
+    let text = Layout::text(&Printer { source }.condition(formula, expression::Grammar::Plain), source);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

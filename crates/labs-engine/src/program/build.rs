@@ -7,7 +7,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use crate::compile::Compiler;
-use crate::machine::Machine;
+use crate::machine::{Held, Machine};
 use crate::triples::{self, Texts};
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 use paramcheck_emulation::question::Question;
@@ -29,7 +29,7 @@ use paramcheck_emulation::expression::terms::{
 /// A triple in the making.
 pub(super) struct Draft {
     label: Label,
-    agent: usize,
+    agent: AgentId,
     /// The entry condition; a message has none.
     entry: Vec<(CounterId, OfferId)>,
     /// What else must hold.
@@ -46,7 +46,7 @@ pub(super) struct Builder<'a, 'm> {
     pub(super) machine: &'a Machine<'m>,
     pub(super) kinds: &'a IndexVec<KindId, triples::Structure>,
     pub(super) texts: Texts<'a>,
-    pub(super) counters: Vec<Counters>,
+    pub(super) counters: IndexVec<AgentId, Counters>,
     pub(super) definitions: Definitions,
     pub(super) cells: Cells,
     pub(super) shared: Shared,
@@ -123,12 +123,12 @@ impl Builder<'_, '_> {
 
     /// Per agent, the condition that it has messages to send.
     fn pending(&mut self) -> Result<Vec<Expression>, Unsupported> {
-        let pending = |agent| {
+        let pending = |agent: AgentId| {
             let bits =
                 self.shared.messages(self.machine, agent).into_iter().map(|message| is_set(message.bit));
-            Ok(self.definitions.named(&format!("is_pending_{agent}"), any(bits))?)
+            Ok(self.definitions.named(&format!("is_pending_{}", agent.index()), any(bits))?)
         };
-        (0..self.machine.agents.len()).map(pending).collect()
+        self.machine.agents.indices().map(pending).collect()
     }
 
     /// The condition that no synchronous step is still sending its messages.
@@ -138,7 +138,7 @@ impl Builder<'_, '_> {
 
     fn messages(&mut self, pending: &[Expression]) -> Result<(), Unsupported> {
         let machine = self.machine;
-        for agent in 0..machine.agents.len() {
+        for agent in machine.agents.indices() {
             let messages = self.shared.messages(machine, agent);
             for (position, message) in messages.iter().enumerate() {
                 self.budget.check()?;
@@ -146,7 +146,7 @@ impl Builder<'_, '_> {
                 let mut guard = vec![is_set(message.bit)];
                 if machine.rules.is_sync {
                     // Agents send in ascending order, each its messages in order.
-                    guard.extend(pending[..agent].iter().cloned().map(not));
+                    guard.extend(pending[..agent.index()].iter().cloned().map(not));
                     guard.extend(messages[..position].iter().map(|earlier| not(is_set(earlier.bit))));
                 }
                 let word = if matches!(message.label, Label::Confirm(..)) { "confirm" } else { "propagate" };
@@ -171,8 +171,8 @@ impl Builder<'_, '_> {
         let system = machine.system;
         let mut able: Vec<Vec<Expression>> = vec![Vec::new(); machine.agents.len()];
         let first = self.drafts.len();
-        for (number, agent) in machine.agents.iter().enumerate() {
-            let kind = system.agents[AgentId::new(number)];
+        for (id, agent) in machine.agents.enumerate() {
+            let (number, kind) = (id.index(), system.agents[id]);
             for (triple, prepared) in agent.triples.enumerate() {
                 let branches = act::branches(
                     prepared,
@@ -183,13 +183,13 @@ impl Builder<'_, '_> {
                 )?;
                 let mut renewed = Vec::new();
                 for position in ones(prepared.propagates as u64) {
-                    let (tuple, own) = agent.held[position];
-                    let copies = &self.shared.copies[tuple.index()];
+                    let Held { tuple, copy: own } = agent.held[position];
+                    let copies = &self.shared.copies[tuple];
                     let name = format!("{number}_{}", tuple.index());
                     renewed.extend(shared::renewed(copies, own, &name, &mut self.definitions)?);
                 }
-                for (position, (tuple, own)) in agent.held.iter().enumerate() {
-                    let copy = &self.shared.copies[tuple.index()][*own];
+                for (position, held) in agent.held.iter().enumerate() {
+                    let copy = &self.shared.copies[held.tuple][held.copy];
                     let bits = [(prepared.confirms, copy.confirm), (prepared.propagates, copy.propagate)];
                     let set = bits.into_iter().filter(|(bits, _)| bits >> position & 1 == 1);
                     renewed.extend(set.filter_map(|(_, bit)| Some((bit?, TRUE))));
@@ -206,19 +206,19 @@ impl Builder<'_, '_> {
                     if self.drafts.len() >= MAX_CHOICES {
                         return Err(Unsupported::Choices);
                     }
-                    let is_offered = self.counters[number].is_offered(triple.index());
+                    let is_offered = self.counters[id].is_offered(triple);
                     able[number].push(and(is_offered, or(branch.alive.clone(), branch.fault.clone())));
                     let mut assigned = branch.assigned;
                     assigned.extend(renewed.iter().cloned());
-                    let counters = &self.counters[number];
+                    let counters = &self.counters[id];
                     let exit = prepared.exit.iter();
                     let mut exit: Vec<_> =
-                        exit.map(|(at, to)| (counters.of(at.index()), LocationId::new(to.index()))).collect();
+                        exit.map(|(at, to)| (counters.of(*at), LocationId::new(to.index()))).collect();
                     exit.sort_unstable();
                     self.drafts.push(Draft {
-                        label: Label::Act(AgentId::new(number)),
-                        agent: number,
-                        entry: vec![counters.entries[triple.index()]],
+                        label: Label::Act(id),
+                        agent: id,
+                        entry: vec![counters.entries[triple]],
                         guard: TRUE,
                         alive: branch.alive,
                         fault: branch.fault,
@@ -232,8 +232,11 @@ impl Builder<'_, '_> {
         let turns = self.turns(pending, able)?;
         let is_quiet = self.is_quiet(pending);
         for draft in &mut self.drafts[first..] {
-            draft.guard =
-                all([not(pending[draft.agent].clone()), is_quiet.clone(), turns[draft.agent].clone()]);
+            draft.guard = all([
+                not(pending[draft.agent.index()].clone()),
+                is_quiet.clone(),
+                turns[draft.agent.index()].clone(),
+            ]);
         }
         Ok(())
     }
@@ -285,7 +288,7 @@ impl Builder<'_, '_> {
         let structure = &mut self.definitions.structure;
         let mut add = |title, guard, assigned, exit, is_fault| {
             let action = Action::Step(structure.labels.push(title));
-            let triple = Triple::new(draft.agent as u32, draft.entry.clone(), action, exit);
+            let triple = Triple::new(draft.agent.index() as u32, draft.entry.clone(), action, exit);
             structure.triples.push(triple.with_data(and(may.clone(), guard), assigned));
             meanings.push(Some(Meaning { label: draft.label.clone(), is_fault }));
         };

@@ -1,6 +1,6 @@
 //! Program counters of agents as counters of a structure, and what joins operands that have ended.
 
-use paramcheck_labs::model::{KindId, System};
+use paramcheck_labs::model::{AgentId, KindId, System};
 use paramcheck_text::index::{Idx, IndexVec};
 
 use crate::triples;
@@ -12,22 +12,22 @@ use paramcheck_emulation::triple::{
 
 /// The counters of an agent.
 pub(super) struct Counters {
-    /// The position of the first one.
-    first: usize,
+    /// The counter of its first component.
+    first: CounterId,
     /// Per triple of the agent where it is offered.
-    pub(super) entries: Vec<(CounterId, OfferId)>,
+    pub(super) entries: IndexVec<triples::TripleId, (CounterId, OfferId)>,
     /// Per triple the locations at which it is offered.
-    pub(super) places: Vec<Vec<LocationId>>,
+    places: IndexVec<triples::TripleId, Vec<LocationId>>,
 }
 
 impl Counters {
     /// The counter of a component.
-    pub(super) fn of(&self, component: usize) -> CounterId {
-        CounterId::new(self.first + component)
+    pub(super) fn of(&self, component: triples::ComponentId) -> CounterId {
+        CounterId::new(self.first.index() + component.index())
     }
 
     /// The condition that a triple is offered.
-    pub(super) fn is_offered(&self, triple: usize) -> Expression {
+    pub(super) fn is_offered(&self, triple: triples::TripleId) -> Expression {
         Expression::Atom(Reference::At(self.entries[triple].0, self.places[triple].clone()))
     }
 }
@@ -39,9 +39,9 @@ pub(super) fn counters(
     kinds: &IndexVec<KindId, triples::Structure>,
     title: impl Fn(KindId, triples::TripleId) -> String,
     structure: &mut Structure,
-) -> (Vec<Counters>, Vec<Triple>) {
+) -> (IndexVec<AgentId, Counters>, Vec<Triple>) {
     let mut unused = (1..).map(OfferId);
-    let mut all = Vec::new();
+    let mut all = IndexVec::new();
     let mut joins = Vec::new();
     for (agent, kind) in system.agents.enumerate() {
         let own = &kinds[*kind];
@@ -51,7 +51,8 @@ pub(super) fn counters(
         structure.agents.push(Agent { name: name.clone(), counter: CounterId::new(first) });
         let offers: Vec<OfferId> = unused.by_ref().take(own.triples.len()).collect();
         let done: Vec<OfferId> = unused.by_ref().take(own.components.len()).collect();
-        let mut places: Vec<Vec<LocationId>> = vec![Vec::new(); own.triples.len()];
+        let mut places: IndexVec<triples::TripleId, Vec<LocationId>> =
+            own.triples.iter().map(|_| Vec::new()).collect();
         let mut own_joins = Vec::new();
         for (id, component) in own.components.enumerate() {
             let counter = CounterId::new(first + id.index());
@@ -61,7 +62,7 @@ pub(super) fn counters(
                 let mut offered: Vec<OfferId> =
                     location.offers.iter().map(|one| offers[one.index()]).collect();
                 for one in &location.offers {
-                    places[one.index()].push(LocationId::new(at.index()));
+                    places[*one].push(LocationId::new(at.index()));
                 }
                 if is_final && component.parent.is_some() {
                     offered.push(done[id.index()]);
@@ -106,7 +107,7 @@ pub(super) fn counters(
             (CounterId::new(first + triple.component.index()), *offer)
         };
         let entries = own.triples.iter().zip(&offers).map(entry).collect();
-        all.push(Counters { first, entries, places });
+        all.push(Counters { first: CounterId::new(first), entries, places });
     }
     (all, joins)
 }

@@ -30,33 +30,39 @@ pub(super) fn sent(
     shared: &Shared,
     definitions: &mut Definitions,
 ) -> Result<Sent, Unsupported> {
-    let (tuple, own) = (message.tuple.index(), message.copy);
+    let (tuple, own) = (message.tuple, message.copy);
     let is_confirm = matches!(message.label, Label::Confirm(..));
     let holders = &machine.tuples[tuple];
     let copies = &shared.copies[tuple];
-    let name = format!("{}_{tuple}{}", holders.copies[own].agent, if is_confirm { "_confirm" } else { "" });
+    let name = format!(
+        "{}_{}{}",
+        holders.copies[own].agent.index(),
+        tuple.index(),
+        if is_confirm { "_confirm" } else { "" }
+    );
     let mut assigned = vec![(message.bit, FALSE)];
     let mut fault = FALSE;
     let mut older = vec![FALSE; copies.len()];
-    for (position, holder) in holders.copies.iter().enumerate().filter(|(position, _)| *position != own) {
-        let (Some(mine), Some(theirs)) = (copies[own].rank, copies[position].rank) else { continue };
+    for (other, holder) in holders.copies.enumerate().filter(|(other, _)| *other != own) {
+        let position = other.index();
+        let (Some(mine), Some(theirs)) = (copies[own].rank, copies[other].rank) else { continue };
         let is_older = less(variable(theirs), variable(mine));
         let may = match (is_confirm, machine.rules.semantics) {
             (false, _) => is_older.clone(),
             (true, Semantics::Paper) => TRUE,
             (true, Semantics::Sliver) => not(equal(variable(theirs), variable(mine))),
         };
-        let link = of_store(holders.link(own, position), cells, machine.width(), definitions)?;
+        let link = of_store(holders.link(own, other), cells, machine.width(), definitions)?;
         fault = or(fault, and(may.clone(), link.fault.clone()));
         let hears = definitions.named(&format!("hears_{name}_{position}"), and(may, link.is_true()))?;
         let takes = match is_confirm {
             true => definitions.named(&format!("takes_{name}_{position}"), and(hears.clone(), is_older))?,
             false => hears.clone(),
         };
-        if let Some(bit) = copies[position].propagate {
+        if let Some(bit) = copies[other].propagate {
             assigned.push((bit, choose(hears, TRUE, variable(bit))));
         }
-        if let Some(bit) = copies[position].confirm {
+        if let Some(bit) = copies[other].confirm {
             assigned.push((bit, choose(takes.clone(), FALSE, variable(bit))));
         }
         assigned.extend(cells.copied(&holders.copies[own].cells, &holder.cells, &takes));

@@ -2,9 +2,9 @@
 
 use paramcheck_labs::model::{AgentId, System, TupleId};
 use paramcheck_labs::semantics::step::{Label, Rules, Schedule, Semantics};
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
-use crate::machine::Machine;
+use crate::machine::{CopyId, Held, Machine};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
 
@@ -31,8 +31,8 @@ pub(super) struct Message {
     /// [`Label::Confirm`] or [`Label::Propagate`].
     pub(super) label: Label,
     pub(super) tuple: TupleId,
-    /// The position of the sender's copy among those of the tuple.
-    pub(super) copy: usize,
+    /// The sender's copy.
+    pub(super) copy: CopyId,
     /// Whether it is pending.
     pub(super) bit: VariableId,
 }
@@ -40,8 +40,7 @@ pub(super) struct Message {
 /// The variables beside cells.
 #[derive(Clone, Debug)]
 pub(super) struct Shared {
-    /// By tuple and the position among those that have copies.
-    pub(super) copies: Vec<Vec<Copy>>,
+    pub(super) copies: IndexVec<TupleId, IndexVec<CopyId, Copy>>,
     /// Whose turn it is.
     pub(super) turn: Option<VariableId>,
 }
@@ -50,11 +49,11 @@ impl Shared {
     /// Adds the variables to a structure.
     pub(super) fn new(machine: &Machine<'_>, structure: &mut Structure) -> Shared {
         let system = machine.system;
-        let mut copies = Vec::new();
+        let mut copies = IndexVec::new();
         for id in system.tuples.indices() {
-            let machine_tuple = &machine.tuples[id.index()];
+            let machine_tuple = &machine.tuples[id];
             let name = tuple_name(system, id);
-            let of = |agent: usize, bit: i64| {
+            let of = |agent: AgentId, bit: i64| {
                 let triples = &machine.agents[agent].triples;
                 let asks = triples.iter().any(|triple| triple.confirms & bit != 0);
                 let sends = triples.iter().any(|triple| triple.propagates & bit != 0);
@@ -63,14 +62,13 @@ impl Shared {
             let holders = &machine_tuple.copies;
             let is_active =
                 holders.len() > 1 && holders.iter().any(|copy| of(copy.agent, copy.bit) != (false, false));
-            let mut own = Vec::new();
+            let mut own = IndexVec::new();
             for (position, holder) in holders.iter().enumerate() {
                 let (asks, sends) = of(holder.agent, holder.bit);
-                let agent = AgentId::new(holder.agent);
                 let mut add = |what: &str, greatest: i64, initial: i64| {
                     structure.variables.push(Variable {
-                        name: identifier(system, Some(agent), &format!("{what} {name}")),
-                        agent: u32::try_from(holder.agent).ok(),
+                        name: identifier(system, Some(holder.agent), &format!("{what} {name}")),
+                        agent: u32::try_from(holder.agent.index()).ok(),
                         least: 0,
                         greatest,
                         initial: vec![initial],
@@ -94,13 +92,13 @@ impl Shared {
     }
 
     /// The messages of an agent, in the order in which a synchronous step sends them: confirmations first.
-    pub(super) fn messages(&self, machine: &Machine<'_>, agent: usize) -> Vec<Message> {
+    pub(super) fn messages(&self, machine: &Machine<'_>, agent: AgentId) -> Vec<Message> {
         let (mut confirmed, mut propagated) = (Vec::new(), Vec::new());
-        for &(tuple, copy) in &machine.agents[agent].held {
-            let (own, sender) = (&self.copies[tuple.index()][copy], AgentId::new(agent));
+        for &Held { tuple, copy } in &machine.agents[agent].held {
+            let own = &self.copies[tuple][copy];
             let message = |label, bit| Message { label, tuple, copy, bit };
-            confirmed.extend(own.confirm.map(|bit| message(Label::Confirm(sender, tuple), bit)));
-            propagated.extend(own.propagate.map(|bit| message(Label::Propagate(sender, tuple), bit)));
+            confirmed.extend(own.confirm.map(|bit| message(Label::Confirm(agent, tuple), bit)));
+            propagated.extend(own.propagate.map(|bit| message(Label::Propagate(agent, tuple), bit)));
         }
         confirmed.extend(propagated);
         confirmed
@@ -135,13 +133,13 @@ pub(super) fn is_set(id: VariableId) -> Expression {
 
 /// What an agent's copy of a tuple becomes when it is made the strictly newest: ranks and their new values.
 pub(super) fn renewed(
-    copies: &[Copy],
-    own: usize,
+    copies: &IndexVec<CopyId, Copy>,
+    own: CopyId,
     name: &str,
     definitions: &mut Definitions,
 ) -> Result<Vec<(VariableId, Expression)>, Unsupported> {
     let Some(before) = copies[own].rank else { return Ok(Vec::new()) };
-    let others = || copies.iter().enumerate().filter(move |(position, _)| *position != own);
+    let others = || copies.enumerate().filter(move |(id, _)| *id != own);
     let ranks = || others().filter_map(|(_, copy)| copy.rank);
     let is_alone = all(ranks().map(|rank| not(equal(variable(rank), variable(before)))));
     let is_alone = definitions.named(&format!("is_alone_{name}"), is_alone)?;
@@ -167,8 +165,8 @@ pub(super) fn renewed(
 
 /// What ranks become when some copies get the rank of another.
 pub(super) fn levelled(
-    copies: &[Copy],
-    with: usize,
+    copies: &IndexVec<CopyId, Copy>,
+    with: CopyId,
     older: &[Expression],
     name: &str,
     definitions: &mut Definitions,

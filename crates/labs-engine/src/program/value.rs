@@ -264,8 +264,8 @@ impl Evaluator<'_> {
             Sign::AtMost => compared(at_most(a(), b()), left.high <= right.low, left.low > right.high),
             Sign::Greater => compared(less(b(), a()), left.low > right.high, left.high <= right.low),
             Sign::AtLeast => compared(at_most(b(), a()), left.low >= right.high, left.high < right.low),
-            Sign::And => compared(and(left.truth(), right.truth()), false, false),
-            Sign::Or => compared(or(left.truth(), right.truth()), false, false),
+            Sign::And => with(and(left.truth(), right.truth()), 0, 1),
+            Sign::Or => with(or(left.truth(), right.truth()), 0, 1),
             Sign::Divide | Sign::RoundDivide | Sign::Modulo => {
                 let is_zero = equal(b(), FALSE);
                 let is_zero = if right.low > 0 || right.high < 0 { FALSE } else { is_zero };

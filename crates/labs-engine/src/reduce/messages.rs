@@ -14,16 +14,17 @@
 //! Weijland, *Branching time and abstraction in bisimulation semantics*, 1996), the step between them is confluent
 //! (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages for ever.
 
+use paramcheck_labs::model::TupleId;
 use paramcheck_text::bits::ones;
-use paramcheck_text::index::Idx;
+use paramcheck_text::index::{Idx, IndexVec};
 
-use crate::machine::{Hearers, Machine, Message, Pending, Tuple};
+use crate::machine::{CopyId, Hearers, Held, Machine, Message, Pending, Tuple};
 use crate::step::Scratch;
 
 /// Where messages may be idle.
 pub(crate) struct Messages {
     /// Per tuple whether everybody always hears everybody.
-    is_complete: Vec<bool>,
+    is_complete: IndexVec<TupleId, bool>,
 }
 
 impl Messages {
@@ -43,9 +44,9 @@ impl Messages {
     #[inline]
     pub(crate) fn settle(&self, machine: &Machine<'_>, scratch: &mut Scratch) {
         for message in [Message::Propagate, Message::Confirm] {
-            for (agent, own) in machine.agents.iter().enumerate() {
+            for (agent, own) in machine.agents.enumerate() {
                 let field = own.pending(message);
-                let mut kept = scratch.fields[field];
+                let mut kept = scratch.get(field);
                 if kept == 0 {
                     continue;
                 }
@@ -62,7 +63,7 @@ impl Messages {
     /// An idle message. Propagations come first.
     pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<Pending> {
         let mut pending = [Message::Propagate, Message::Confirm].into_iter().flat_map(|message| {
-            (0..machine.agents.len()).flat_map(move |agent| machine.pending(fields, agent, message))
+            machine.agents.indices().flat_map(move |agent| machine.pending(fields, agent, message))
         });
         pending.find(|pending| self.is_idle(machine, fields, *pending))
     }
@@ -70,17 +71,20 @@ impl Messages {
     /// Whether a pending message is idle. For a query, the idle propagations must have been removed.
     fn is_idle(&self, machine: &Machine<'_>, fields: &[i64], pending: Pending) -> bool {
         let Pending { agent, position, message } = pending;
-        let (number, own) = machine.agents[agent].held[position];
-        let tuple = &machine.tuples[number.index()];
-        let ranks = &fields[tuple.ranks..tuple.ranks + tuple.copies.len()];
-        let rank = ranks[own];
+        let Held { tuple: id, copy: own } = machine.agents[agent].held[position];
+        let tuple = &machine.tuples[id];
+        let ranks = tuple.ranks_in(fields);
+        let rank = ranks[own.index()];
         if message == Message::Propagate {
-            let Hearers { always, sometimes } = tuple.hearers[own];
+            let Hearers { always, sometimes } = tuple.hearers[own.index()];
             let is_heard = |at: usize| (always | sometimes) >> at & 1 == 1;
             return !ranks.iter().enumerate().any(|(at, known)| *known < rank && is_heard(at));
         }
-        let is_sending = |at: usize| fields[tuple.copies[at].propagate] & tuple.copies[at].bit != 0;
-        self.is_complete[number.index()]
+        let is_sending = |at: usize| {
+            let copy = &tuple.copies[CopyId::new(at)];
+            fields[copy.propagate.index()] & copy.bit != 0
+        };
+        self.is_complete[id]
             && ranks.iter().enumerate().all(|(at, known)| *known == rank || *known > rank && is_sending(at))
     }
 }

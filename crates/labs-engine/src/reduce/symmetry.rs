@@ -6,7 +6,8 @@
 //! turns, only the next may become the first, and all others move up: rotations of a single kind. Messages that are
 //! delivered at once go by number, so then there is no symmetry.
 
-use paramcheck_labs::model::{Expr, Modality, Property, Statement, System, Temporal, Who};
+use paramcheck_explore::pack::FieldId;
+use paramcheck_labs::model::{AgentId, Expr, Modality, Property, Statement, System, Temporal, Who};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule};
 use paramcheck_text::index::Idx;
 
@@ -17,9 +18,9 @@ use crate::values::Values;
 /// What an exchange of agents takes along.
 pub(crate) struct Symmetry {
     /// Per kind and agent its fields, in the same order for all of a kind.
-    kinds: Vec<Vec<Vec<usize>>>,
+    kinds: Vec<Vec<Vec<FieldId>>>,
     /// The field of the turn, if agents take turns.
-    turn: Option<usize>,
+    turn: Option<FieldId>,
 }
 
 /// Whether agents may be exchanged: whether nothing says which is which, and some are alike.
@@ -86,18 +87,18 @@ impl Symmetry {
     /// For a machine whose cells have values that are alike ([`joined`]).
     pub(crate) fn new(machine: &Machine<'_>) -> Symmetry {
         let system = machine.system;
-        let fields_of = |number: usize| {
-            let agent = &machine.agents[number];
-            let first = system.first_cells[Idx::new(number)];
-            let cells = first..first + system.kinds[system.agents[Idx::new(number)]].cells;
+        let fields_of = |id: AgentId| {
+            let agent = &machine.agents[id];
+            let first = system.first_cells[id];
+            let cells = first..first + system.kinds[system.agents[id]].cells;
             let cells = cells.filter(|cell| machine.kept.as_ref().is_none_or(|kept| kept[*cell]));
-            let ranks = agent.held.iter().map(|(tuple, own)| machine.tuples[tuple.index()].copies[*own].rank);
-            let counters = agent.counter..agent.counter + agent.components.len();
+            let ranks = agent.held.iter().map(|held| machine.tuples[held.tuple].copies[held.copy].rank);
+            let counters = agent.components.indices().map(|own| agent.counter.offset(own.index()));
             let messages = [agent.confirm, agent.propagate];
-            cells.chain(messages).chain(counters).chain(ranks).collect::<Vec<usize>>()
+            cells.map(FieldId::new).chain(messages).chain(counters).chain(ranks).collect::<Vec<FieldId>>()
         };
         let kinds = system.kinds.iter().filter(|kind| kind.agents.len() > 1);
-        let kinds = kinds.map(|kind| kind.agents.clone().map(fields_of).collect());
+        let kinds = kinds.map(|kind| kind.agents.clone().map(AgentId::new).map(fields_of).collect());
         let turn = (machine.rules.schedule != Schedule::Free).then_some(machine.turn);
         Symmetry { kinds: kinds.collect(), turn }
     }
@@ -105,7 +106,7 @@ impl Symmetry {
     /// Puts agents in order: those whose turn is next come first; without turns by what they have.
     pub(crate) fn settle(&self, scratch: &mut Scratch) {
         for agents in &self.kinds {
-            let words = |fields: &Vec<usize>| fields.iter().map(|field| scratch.fields[*field]).collect();
+            let words = |fields: &Vec<FieldId>| fields.iter().map(|field| scratch.get(*field)).collect();
             let mut all: Vec<Vec<i64>> = agents.iter().map(words).collect();
             match self.turn {
                 Some(turn) => all.rotate_left(scratch.index(turn)),

@@ -38,7 +38,7 @@ pub enum End {
 #[derive(Clone, Copy)]
 enum Candidate {
     /// An agent does what one of its triples says.
-    Act { agent: usize, triple: TripleId },
+    Act { agent: AgentId, triple: TripleId },
     /// An agent sends a message.
     Send(Pending),
 }
@@ -58,15 +58,15 @@ impl<'e, 'a> Walker<'e, 'a> {
         let (agents, turn) = (machine.agents.len(), self.scratch.index(machine.turn));
         match machine.rules.schedule {
             Schedule::Free => {
-                for agent in 0..agents {
+                for agent in machine.agents.indices() {
                     self.offers(agent);
                 }
             }
-            Schedule::StrictTurns if agents > 0 => self.offers(turn),
+            Schedule::StrictTurns if agents > 0 => self.offers(AgentId::new(turn)),
             Schedule::StrictTurns => {}
             Schedule::RoundRobin => self.first_enabled(turn, chance)?,
         }
-        for agent in (0..agents).filter(|_| !machine.rules.is_sync) {
+        for agent in machine.agents.indices().filter(|_| !machine.rules.is_sync) {
             for message in Message::ALL {
                 self.candidates
                     .extend(machine.pending(&self.scratch.fields, agent, message).map(Candidate::Send));
@@ -91,20 +91,20 @@ impl<'e, 'a> Walker<'e, 'a> {
     }
 
     /// Adds the triples that an agent offers, whether or not they are enabled.
-    fn offers(&mut self, number: usize) {
-        let agent = &self.machine.agents[number];
+    fn offers(&mut self, actor: AgentId) {
+        let agent = &self.machine.agents[actor];
         if agent.is_pending(&self.scratch.fields) {
             return;
         }
         for (id, component) in agent.components.enumerate() {
             let offers = component.locations[agent.location(&self.scratch.fields, id)].offers.iter();
-            self.candidates.extend(offers.map(|triple| Candidate::Act { agent: number, triple: *triple }));
+            self.candidates.extend(offers.map(|triple| Candidate::Act { agent: actor, triple: *triple }));
         }
     }
 
     /// Adds the enabled triples of the first agent from `turn` on that has any. A turn waits for messages.
     fn first_enabled(&mut self, turn: usize, chance: &mut Random) -> Result<(), Stop> {
-        for agent in (turn..self.machine.agents.len()).chain(0..turn) {
+        for agent in (turn..self.machine.agents.len()).chain(0..turn).map(AgentId::new) {
             if !self.candidates.is_empty() || self.machine.agents[agent].is_pending(&self.scratch.fields) {
                 break;
             }
@@ -152,7 +152,7 @@ impl<'e, 'a> Walker<'e, 'a> {
     /// A random one of the combinations of choices that enable a triple.
     fn enabling(
         &mut self,
-        agent: usize,
+        agent: AgentId,
         triple: &Prepared,
         chance: &mut Random,
     ) -> Result<Option<Choices>, Stop> {
@@ -178,12 +178,12 @@ impl<'e, 'a> Walker<'e, 'a> {
 
     fn label(&self, candidate: Candidate) -> Label {
         match candidate {
-            Candidate::Act { agent, .. } => Label::Act(AgentId::new(agent)),
+            Candidate::Act { agent, .. } => Label::Act(agent),
             Candidate::Send(Pending { agent, position, message }) => {
-                let (tuple, _) = self.machine.agents[agent].held[position];
+                let tuple = self.machine.agents[agent].held[position].tuple;
                 match message {
-                    Message::Confirm => Label::Confirm(AgentId::new(agent), tuple),
-                    Message::Propagate => Label::Propagate(AgentId::new(agent), tuple),
+                    Message::Confirm => Label::Confirm(agent, tuple),
+                    Message::Propagate => Label::Propagate(agent, tuple),
                 }
             }
         }

@@ -18,6 +18,12 @@ use crate::model::{DefinitionId, Process, ProcessId, System};
 #[derive(Clone, Copy)]
 struct Call {
     to: DefinitionId,
+    at: Position,
+}
+
+/// The position of a process in a body.
+#[derive(Clone, Copy)]
+struct Position {
     is_first: bool,
     is_last: bool,
 }
@@ -29,19 +35,19 @@ pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnost
         .iter()
         .map(|definition| {
             let mut calls = Vec::new();
-            collect(system, definition.body, (true, true), &mut calls);
+            collect(system, definition.body, Position { is_first: true, is_last: true }, &mut calls);
             calls
         })
         .collect();
     // On a cycle of calls in front: the call leads to the same component.
-    let in_front = cycles(&calls, |call| call.is_first);
+    let in_front = cycles(&calls, |call| call.at.is_first);
     let any = cycles(&calls, |_| true);
     for (id, all) in calls.enumerate() {
         let returns = |component: &[u32], call: &Call| component[call.to.index()] == component[id.index()];
-        if all.iter().any(|call| call.is_first && returns(&in_front, call)) {
+        if all.iter().any(|call| call.at.is_first && returns(&in_front, call)) {
             let (what, help) = ("calls itself before it acts", "put a step in front of the call");
             report(file, system, id, diagnostics, &codes::UNGUARDED_CALL, what, help);
-        } else if all.iter().any(|call| !call.is_last && returns(&any, call)) {
+        } else if all.iter().any(|call| !call.at.is_last && returns(&any, call)) {
             let what = "calls itself and then has more to do";
             let help = "a process can call itself only at its end, and not inside of `||`";
             report(file, system, id, diagnostics, &codes::UNBOUNDED_RECURSION, what, help);
@@ -59,19 +65,22 @@ fn cycles(calls: &IndexVec<DefinitionId, Vec<Call>>, wanted: impl Fn(&Call) -> b
     components(graph.len(), |node| &graph[node])
 }
 
-/// The calls of a process; whether they are `at` the front and the end.
-fn collect(system: &System, process: ProcessId, at: (bool, bool), calls: &mut Vec<Call>) {
-    let (is_first, is_last) = at;
+/// The calls of a process that is `at` this position.
+fn collect(system: &System, process: ProcessId, at: Position, calls: &mut Vec<Call>) {
+    let Position { is_first, is_last } = at;
     match &system.processes[process] {
-        Process::Call(to) => calls.push(Call { to: *to, is_first, is_last }),
+        Process::Call(to) => calls.push(Call { to: *to, at }),
         Process::Act(_) | Process::Nil => {}
         Process::Guarded { body, .. } => collect(system, *body, at, calls),
         Process::Choice(parts) | Process::Parallel(parts) | Process::Sequence(parts) => {
             for (position, part) in parts.iter().enumerate() {
                 let at = match system.processes[process] {
                     Process::Choice(_) => at,
-                    Process::Parallel(_) => (is_first, is_last && parts.len() == 1),
-                    _ => (is_first && position == 0, is_last && position + 1 == parts.len()),
+                    Process::Parallel(_) => Position { is_first, is_last: is_last && parts.len() == 1 },
+                    _ => Position {
+                        is_first: is_first && position == 0,
+                        is_last: is_last && position + 1 == parts.len(),
+                    },
                 };
                 collect(system, *part, at, calls);
             }

@@ -9,7 +9,7 @@ use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 
 use super::expression::{Resolver, Setting};
 use crate::ast::{self, ExprKind};
-use crate::model::{AgentId, Expr, KindId, System, Temporal};
+use crate::model::{AgentId, BoundCondition, Expr, KindId, System, Temporal};
 
 /// The most operators and atoms of a formula whose quantifiers are written out.
 const MAX_PARTS: usize = 10_000;
@@ -39,8 +39,9 @@ pub(super) fn temporal(
         return None;
     }
     let mut atoms = IndexSet::new();
-    let mut number =
-        |condition, bound: &[AgentId]| Atom(atoms.insert_full((condition, bound.to_vec())).0 as u32);
+    let mut number = |condition, bound: &[AgentId]| {
+        Atom(atoms.insert_full(BoundCondition { condition, bound: bound.to_vec() }).0 as u32)
+    };
     let formula = expanded(system, &resolved, &[], &mut number);
     Some(Temporal {
         formula,

@@ -13,14 +13,22 @@ pub struct Temporal {
     pub(crate) text: String,
     /// The conditions as they are written, each once.
     pub(crate) conditions: Vec<Expr>,
-    /// For each atom, the index of its condition and the agents bound around it, the outermost first.
-    pub(crate) atoms: Vec<(usize, Vec<AgentId>)>,
+    pub(crate) atoms: Vec<BoundCondition>,
+}
+
+/// An atom: a condition with agents for its quantified variables.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct BoundCondition {
+    /// The position in [`Temporal::conditions`].
+    pub(crate) condition: usize,
+    /// The agents, the outermost first.
+    pub(crate) bound: Vec<AgentId>,
 }
 
 impl Temporal {
     /// Per atom its condition, and the agents that are bound around it.
     pub fn atoms(&self) -> impl Iterator<Item = (&Expr, &[AgentId])> {
-        self.atoms.iter().map(|(condition, bound)| (&self.conditions[*condition], bound.as_slice()))
+        self.atoms.iter().map(|atom| (&self.conditions[atom.condition], atom.bound.as_slice()))
     }
 
     /// Whether it has `X`. Without, it can't see steps that change nothing (Lamport 1983).

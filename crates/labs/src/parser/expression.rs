@@ -150,7 +150,7 @@ pub(crate) fn number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
 
 fn tall_number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
     let (input, tall) = binary(input, scope, Level::Sum)?;
-    if let Some((operator, _)) = operator(input, false)
+    if let Some((operator, _)) = operator(input, Level::Sum)
         && operator.level() < Level::Sum
     {
         return input.fail(bare_condition(input));
@@ -175,7 +175,7 @@ fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, T
         |input, _| operand(input, scope, required.get()).map(|(rest, tall)| (rest, Start::Operand(tall))),
         |input, pending, last| {
             let is_end = scope.is_atom && matches!(input.word(), "&" | "|" | "&&" | "||");
-            let found = if is_end { None } else { operator(input, least == Level::Logic) };
+            let found = if is_end { None } else { operator(input, least) };
             let Some((operator, rest)) = found.filter(|(operator, _)| operator.level() >= least) else {
                 return Ok((input, Next::End));
             };
@@ -229,10 +229,10 @@ fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
 }
 
 /// The operator that is next and the input behind it. Other spellings are reported; `|` and `||` are `or`
-/// only where a condition `is_whole`, for processes are parallel.
-fn operator(input: Input<'_>, is_whole: bool) -> Option<(Operator, Input<'_>)> {
+/// only where `least` allows logical operators; elsewhere they compose processes.
+fn operator(input: Input<'_>, least: Level) -> Option<(Operator, Input<'_>)> {
     let is_bar = matches!(input.word(), "|" | "||");
-    let operator = Operator::find(input.word()).filter(|_| is_whole || !is_bar)?;
+    let operator = Operator::find(input.word()).filter(|_| least == Level::Logic || !is_bar)?;
     if input.word() != operator.spelling() {
         input.report(input.misspelled(&codes::WRONG_OPERATOR, operator.spelling()));
     }

@@ -14,14 +14,22 @@ pub(super) struct Within {
     pub(super) least: Level,
     /// Whether an operator of numbers follows, which what is open at its right end would take.
     pub(super) is_followed: bool,
-    /// Whether what stands behind `of` takes what follows: in processes.
-    pub(super) is_process: bool,
+    pub(super) grammar: Grammar,
+}
+
+/// The grammar by which an expression is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Grammar {
+    /// In guards and assignments, the agent after `of` extends as far to the right as possible.
+    Process,
+    /// Everywhere else.
+    Plain,
 }
 
 impl Within {
     /// Alone.
-    pub(super) fn alone(least: Level, is_process: bool) -> Within {
-        Within { least, is_followed: false, is_process }
+    pub(super) fn alone(least: Level, grammar: Grammar) -> Within {
+        Within { least, is_followed: false, grammar }
     }
 
     fn least(self, least: Level) -> Within {
@@ -51,7 +59,7 @@ fn is_open(kind: &ExprKind, within: Within) -> bool {
     match kind {
         ExprKind::If(_) => true,
         ExprKind::Reference(Reference { of: Some(who), .. }) | ExprKind::Id(Some(who)) => {
-            within.is_process && matches!(**who, Who::Agent(_))
+            within.grammar == Grammar::Process && matches!(**who, Who::Agent(_))
         }
         _ => false,
     }
@@ -59,13 +67,13 @@ fn is_open(kind: &ExprKind, within: Within) -> bool {
 
 impl Printer<'_> {
     /// A condition, as in guards.
-    pub(super) fn condition(self, expr: &Expr, is_process: bool) -> Doc {
-        self.expr(expr, Within::alone(Level::Logic, is_process))
+    pub(super) fn condition(self, expr: &Expr, grammar: Grammar) -> Doc {
+        self.expr(expr, Within::alone(Level::Logic, grammar))
     }
 
     /// A number.
-    pub(super) fn number(self, expr: &Expr, is_process: bool) -> Doc {
-        self.expr(expr, Within::alone(Level::Sum, is_process))
+    pub(super) fn number(self, expr: &Expr, grammar: Grammar) -> Doc {
+        self.expr(expr, Within::alone(Level::Sum, grammar))
     }
 
     /// An expression. Recursion is bounded by the parser's limits.
@@ -96,7 +104,7 @@ impl Printer<'_> {
             }
             ExprKind::Reference(reference) => {
                 let mut parts = vec![self.name(&reference.name)];
-                self.indices(&mut parts, &reference.indices, within.is_process);
+                self.indices(&mut parts, &reference.indices, within.grammar);
                 self.owner(&mut parts, reference.of.as_deref(), within);
                 parts
             }
@@ -168,7 +176,7 @@ impl Printer<'_> {
                 }
                 gap = Some(if matches!(word, "&" | "|" | "->" | "<->") { Doc::Line } else { Doc::Blank });
             }
-            parts.extend(atom.map(|atom| self.condition(atom, false)));
+            parts.extend(atom.map(|atom| self.condition(atom, Grammar::Plain)));
             at = atom.map_or(at, |atom| atom.span.end);
         }
         parts
@@ -267,11 +275,11 @@ impl Printer<'_> {
     }
 
     /// `[i, j]`, if there are indices.
-    pub(super) fn indices(self, parts: &mut Vec<Doc>, indices: &[Expr], is_process: bool) {
+    pub(super) fn indices(self, parts: &mut Vec<Doc>, indices: &[Expr], grammar: Grammar) {
         let (Some(first), Some(last)) = (indices.first(), indices.last()) else { return };
         let span = first.span.to(last.span);
         parts.push(self.before("[", span.start));
-        let indices = indices.iter().map(|index| (self.number(index, is_process), index.span)).collect();
+        let indices = indices.iter().map(|index| (self.number(index, grammar), index.span)).collect();
         parts.push(self.separated(indices, ","));
         parts.push(self.behind("]", span.end));
     }

@@ -1,6 +1,7 @@
 //! Processes and statements. A guard takes all to its right: it stands in parentheses where more follows.
 
 use super::Printer;
+use super::expression::Grammar;
 use crate::ast::{Arrow, Assignment, Definition, Pick, Process, ProcessKind, Statement};
 use crate::parser::expression::Level;
 use paramcheck_text::document::{Doc, Print};
@@ -47,7 +48,7 @@ impl Printer<'_> {
             _ => is_bracketed(body),
         };
         let ends_line = self.ends_line(name.span.end, body.span.start);
-        let body_doc = self.process(body, Strength::Parallel, true);
+        let body_doc = self.whole(body);
         if begins && !ends_line {
             parts.push(Doc::Blank);
             parts.push(body_doc);
@@ -57,12 +58,18 @@ impl Printer<'_> {
         self.group(parts, name.span.to(body.span), ends_line)
     }
 
+    /// A process that needs no parentheses, because no operator precedes or follows it.
+    fn whole(self, process: &Process) -> Doc {
+        let is_last = true;
+        self.process(process, Strength::Parallel, is_last)
+    }
+
     /// A process that binds as tightly as `least`; what follows it would become a part of a guard unless it
     /// `is_last`.
     fn process(self, process: &Process, least: Strength, is_last: bool) -> Doc {
         let is_guarded = matches!(process.kind, ProcessKind::Guarded { .. });
         if strength(process) < least || is_guarded && !is_last {
-            let inside = self.process(process, Strength::Parallel, true);
+            let inside = self.whole(process);
             let [open, close] = ["(", ")"].map(Doc::plain);
             return Doc::group(vec![open, Doc::Indented(vec![Doc::Soft, inside]), Doc::Soft, close], false);
         }
@@ -73,10 +80,13 @@ impl Printer<'_> {
             ProcessKind::Sequence(operands) => self.sequence(operands, is_last),
             ProcessKind::Guarded { guard, is_conditional, body } => {
                 let arrow = if *is_conditional { "=>" } else { "->" };
-                let mut parts =
-                    vec![self.condition(guard, true), Doc::Blank, self.behind(arrow, guard.span.end)];
+                let mut parts = vec![
+                    self.condition(guard, Grammar::Process),
+                    Doc::Blank,
+                    self.behind(arrow, guard.span.end),
+                ];
                 let ends_line = self.ends_line(guard.span.end, body.span.start);
-                let inside = self.process(body, Strength::Parallel, true);
+                let inside = self.whole(body);
                 if is_bracketed(body) && !ends_line {
                     parts.extend([Doc::Blank, inside]);
                 } else {
@@ -100,7 +110,7 @@ impl Printer<'_> {
             ProcessKind::Nil => self.text("Nil", start),
             ProcessKind::Call(name) => self.name(name),
             ProcessKind::Parenthesised(inside) => {
-                let body = self.process(inside, Strength::Parallel, true);
+                let body = self.whole(inside);
                 let [open, close] = [self.text("(", start), self.last(")", process.span)];
                 let ends_line = self.ends_line(start, inside.span.start);
                 let parts = if ends_line || self.source.text.is_empty() {
@@ -163,7 +173,7 @@ impl Printer<'_> {
         let Assignment { span, targets, arrow, arrow_span, values } = assignment;
         let targets = targets.iter().map(|target| {
             let mut parts = vec![self.name(&target.name)];
-            self.indices(&mut parts, &target.indices, true);
+            self.indices(&mut parts, &target.indices, Grammar::Process);
             let last = target.indices.last().map_or(target.name.span, |index| index.span);
             (Doc::group(parts, false), target.name.span.to(last))
         });
@@ -172,7 +182,7 @@ impl Printer<'_> {
         let values_from = values.first().map_or(arrow_span.end, |value| value.span.start);
         let values = values.iter().zip(0..).map(|(value, position)| {
             let level = if is_truth && position == 0 { Level::Logic } else { Level::Sum };
-            let within = super::expression::Within::alone(level, true);
+            let within = super::expression::Within::alone(level, Grammar::Process);
             (self.expr(value, within), value.span)
         });
         let parts = vec![
@@ -192,7 +202,7 @@ impl Printer<'_> {
             Doc::Blank,
             self.before("pick", count.span.start),
             Doc::Blank,
-            self.number(count, false),
+            self.number(count, Grammar::Plain),
         ];
         if let Some(kind) = kind {
             parts.extend([Doc::Blank, self.name(kind)]);
@@ -202,7 +212,7 @@ impl Printer<'_> {
                 Doc::Line,
                 self.before("where", condition.span.start),
                 Doc::Blank,
-                self.condition(condition, false),
+                self.condition(condition, Grammar::Plain),
             ]));
         }
         self.group(parts, *span, false)

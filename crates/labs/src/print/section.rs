@@ -1,6 +1,7 @@
 //! Sections, in the order of the source; their parts too.
 
 use super::Printer;
+use super::expression::Grammar;
 use crate::ast::{
     AgentSection, Assumption, Declaration, Definition, Expr, File, Initial, Modality, Property, Section,
     Spawn, StigmergySection, SystemSection, Tuple, Variable, Within,
@@ -94,7 +95,12 @@ impl Printer<'_> {
         let link = stigmergy.link.as_ref().map(|link| {
             let (head, equal, start) = self.part_word("link", link.span.start);
             let doc = self.group(
-                vec![head, Doc::Blank, equal, Doc::Indented(vec![Doc::Line, self.condition(link, false)])],
+                vec![
+                    head,
+                    Doc::Blank,
+                    equal,
+                    Doc::Indented(vec![Doc::Line, self.condition(link, Grammar::Plain)]),
+                ],
                 Span::new(start, link.span.end),
                 self.ends_line(start, link.span.start),
             );
@@ -127,8 +133,12 @@ impl Printer<'_> {
 
     fn spawn(self, spawn: &Spawn) -> (Doc, Span) {
         let Spawn { kind, count } = spawn;
-        let parts =
-            vec![self.name(kind), self.behind(":", kind.span.end), Doc::Blank, self.number(count, false)];
+        let parts = vec![
+            self.name(kind),
+            self.behind(":", kind.span.end),
+            Doc::Blank,
+            self.number(count, Grammar::Plain),
+        ];
         let span = kind.span.to(count.span);
         (self.group(parts, span, false), span)
     }
@@ -162,7 +172,7 @@ impl Printer<'_> {
 
     fn variable(self, variable: &Variable) -> (Doc, Span) {
         let mut parts = vec![self.name(&variable.name)];
-        self.indices(&mut parts, &variable.extents, false);
+        self.indices(&mut parts, &variable.extents, Grammar::Plain);
         let mut span = variable.name.span;
         if let Some(last) = variable.extents.last() {
             // Up to the bracket.
@@ -175,16 +185,20 @@ impl Printer<'_> {
     fn initial(self, initial: &Initial) -> (Doc, Span) {
         match initial {
             Initial::Undefined(span) => (self.text("undef", span.start), *span),
-            Initial::Value(value) => (self.number(value, false), value.span),
+            Initial::Value(value) => (self.number(value, Grammar::Plain), value.span),
             Initial::Range(low, high) => {
-                let parts =
-                    vec![self.number(low, false), self.behind("..", low.span.end), self.number(high, false)];
+                let parts = vec![
+                    self.number(low, Grammar::Plain),
+                    self.behind("..", low.span.end),
+                    self.number(high, Grammar::Plain),
+                ];
                 let span = low.span.to(high.span);
                 (self.group(parts, span, false), span)
             }
             Initial::OneOf(values) => {
                 let span = Span::covering(values.iter().map(|value| value.span));
-                let values = values.iter().map(|value| (self.number(value, false), value.span)).collect();
+                let values =
+                    values.iter().map(|value| (self.number(value, Grammar::Plain), value.span)).collect();
                 let signs = ["[", "{"].iter();
                 let at = signs.filter_map(|sign| self.source.word_before(sign, span.start)).max();
                 let (open, close) = (Doc::Text("[".to_owned(), at), Doc::plain("]"));
@@ -205,14 +219,14 @@ impl Printer<'_> {
 
     fn assumption(self, assumption: &Assumption) -> Part {
         let Assumption { name, formula } = assumption;
-        self.named(name, vec![self.condition(formula, false)], formula.span)
+        self.named(name, vec![self.condition(formula, Grammar::Plain)], formula.span)
     }
 
     fn property(self, property: &Property) -> Part {
         let Property { name, modality, formula } = property;
         let word =
             |word: &str| self.behind(word, self.source.next(name.span.end).map_or(0, |equal| equal + 1));
-        let condition = |expr: &Expr| self.condition(expr, false);
+        let condition = |expr: &Expr| self.condition(expr, Grammar::Plain);
         let mut parts = match modality {
             Modality::Always => vec![word("always"), Doc::Blank],
             Modality::Eventually { is_finally: false } => vec![word("eventually"), Doc::Blank],

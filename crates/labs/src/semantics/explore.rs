@@ -16,10 +16,21 @@ use crate::number::Fault;
 #[derive(Clone, Debug)]
 pub struct Space {
     graph: Graph<State, Label>,
-    /// The first state found that leads out of the language, by which step, and why.
-    pub fault: Option<(usize, Label, Fault)>,
+    /// The first step found that causes a runtime error.
+    pub fault: Option<FaultyStep>,
     /// The states in which some step leads out of the language.
     pub faulty: FxHashSet<usize>,
+}
+
+/// A step that causes a runtime error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FaultyStep {
+    /// The position of its source among the states.
+    pub state: usize,
+    /// Its label.
+    pub label: Label,
+    /// The error.
+    pub fault: Fault,
 }
 
 impl Deref for Space {
@@ -165,7 +176,7 @@ pub fn explore_by(
             match outcome {
                 Ok(next) => each(label, next),
                 Err(found) => {
-                    fault.get_or_insert((number, label, found));
+                    fault.get_or_insert(FaultyStep { state: number, label, fault: found });
                     faulty.insert(number);
                 }
             }

@@ -81,9 +81,17 @@ const TERM_COST: u64 = 1 << 9;
 pub struct Replayed<'a> {
     /// Its states, the initial one first.
     pub states: Vec<State>,
-    /// All states that are possible at each position, and from which each of them came.
-    layers: Vec<Vec<(State, usize)>>,
+    /// All states that are possible at each position.
+    layers: Vec<Vec<Reached>>,
     stepper: Stepper<'a>,
+}
+
+/// A state that is possible at some position of a run.
+#[derive(Debug)]
+struct Reached {
+    state: State,
+    /// The position of its predecessor in the previous layer.
+    parent: usize,
 }
 
 /// What lies behind the end of a run.
@@ -112,7 +120,8 @@ impl Replayed<'_> {
     /// What lies behind the end of the run: a closed set of states as wanted, of at most so many. A run that may
     /// have gone several ways is left to one behind which such a set lies.
     pub fn behind(&mut self, most: usize, budget: &Budget, is_such: impl Fn(&Store) -> bool) -> Behind {
-        let ends: Vec<State> = self.layers.last().into_iter().flatten().map(|(end, _)| end.clone()).collect();
+        let ends: Vec<State> =
+            self.layers.last().into_iter().flatten().map(|end| end.state.clone()).collect();
         let mut found = Behind::Other;
         let own = self.stepper.control().budget.clone();
         self.stepper.set_budget(budget);
@@ -190,11 +199,11 @@ pub fn replay_all<'a>(
     }
     let mut stepper = Stepper::limited(system, rules, MAX_OUTCOMES).within(budget);
     let undecided = |stepper: &Stepper<'_>| stepper.stop().map_or(NoRun::TooMuch, NoRun::Stopped);
-    // Per position the states that are possible there, and which state before each came from.
-    let mut layers: Vec<Vec<(State, usize)>> = vec![vec![(stepper.initial(run.initial.clone()), 0)]];
+    let mut layers: Vec<Vec<Reached>> =
+        vec![vec![Reached { state: stepper.initial(run.initial.clone()), parent: 0 }]];
     for (number, (label, store)) in run.steps.iter().enumerate() {
-        let mut next: Vec<(State, usize)> = Vec::new();
-        for (from, (state, _)) in layers[number].iter().enumerate() {
+        let mut next: Vec<Reached> = Vec::new();
+        for (parent, Reached { state, .. }) in layers[number].iter().enumerate() {
             budget.check().map_err(NoRun::Stopped)?;
             if is_overworked(&stepper) {
                 return Err(NoRun::TooMuch);
@@ -203,9 +212,9 @@ pub fn replay_all<'a>(
                 stepper.outcomes(state, label, &|one| one.as_ref().is_ok_and(|one| one.store == *store))
             {
                 if let Ok(state) = outcome
-                    && !next.iter().any(|(known, _)| *known == state)
+                    && !next.iter().any(|known| known.state == state)
                 {
-                    next.push((state, from));
+                    next.push(Reached { state, parent });
                 }
             }
         }
@@ -232,11 +241,11 @@ fn is_overworked(stepper: &Stepper<'_>) -> bool {
 }
 
 /// The states on the way to one of the last.
-fn way(layers: &[Vec<(State, usize)>], end: usize) -> Vec<State> {
+fn way(layers: &[Vec<Reached>], end: usize) -> Vec<State> {
     let (mut at, mut states) = (end, Vec::new());
     for layer in layers.iter().rev() {
-        states.push(layer[at].0.clone());
-        at = layer[at].1;
+        states.push(layer[at].state.clone());
+        at = layer[at].parent;
     }
     states.reverse();
     states

@@ -58,7 +58,7 @@ fn a_run_ends_as_it_says() {
     let system = system(text);
     let rules = Rules::default();
     let space = space(&system, rules);
-    let (at, label, fault) = space.fault.clone().expect("there is one");
+    let super::explore::FaultyStep { state: at, label, fault } = space.fault.clone().expect("there is one");
     assert_eq!(fault, Fault::Index);
     let run = run_to(&space, at);
     assert!(replay(&system, rules, &run, &Ending::Fault(label.clone(), fault)).is_ok());
@@ -133,7 +133,7 @@ fn what_can_only_fault_is_not_stuck() {
         check { P = finally forall A a, x of a = 5 }";
     let system = system(text);
     let space = space(&system, Rules::default());
-    assert_eq!((space.fault.clone().map(|(at, _, _)| at), space.stuck_stores()), (Some(1), 0));
+    assert_eq!((space.fault.clone().map(|step| step.state), space.stuck_stores()), (Some(1), 0));
     let answer = decide(&system, &space, &system.properties[0], &Rules::default());
     assert_eq!(answer, Ok(Answer::Holds));
 }

@@ -160,7 +160,7 @@ impl<'a> Recorder<'a> {
         });
         let mut trace = Trace {
             property: Some(property.clone()),
-            initial: run.stores.first().map(|store| self.values(store)).unwrap_or_default(),
+            initial: self.values(&run.stores[0]),
             steps: steps.collect(),
             ..self.header()
         };

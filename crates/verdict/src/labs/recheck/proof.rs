@@ -9,7 +9,7 @@ use paramcheck_interface::Bug;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::semantics::check::{Answer, decide};
 use paramcheck_labs::semantics::domain::Domain;
-use paramcheck_labs::semantics::explore::{Space, explore_by, holds_in};
+use paramcheck_labs::semantics::explore::{FaultyStep, Space, explore_by, holds_in};
 use paramcheck_labs::semantics::inductive::implies;
 use paramcheck_labs::semantics::step::{Rules, Stepper};
 use paramcheck_labs::semantics::store::Store;
@@ -72,7 +72,7 @@ impl<'a> Rechecks<'a> {
         }
         // The search does not go on where a temporal formula is settled, so a fault may lie behind.
         let is_temporal = matches!(property.modality, Modality::Ltl(_));
-        if let Some((_, _, fault)) = &space.fault {
+        if let Some(FaultyStep { fault, .. }) = &space.fault {
             if is_temporal {
                 return Ok(Proof::Explored);
             }
