@@ -7,7 +7,6 @@ use paramcheck_labs::model::{AgentId, Expr, Modality, Property};
 use paramcheck_labs::number::{Fault, Width};
 use paramcheck_temporal::formula::Atom;
 use paramcheck_temporal::letter::set;
-use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::Unsupported;
@@ -91,7 +90,7 @@ pub(crate) struct PackedCells<'a> {
 
 impl Cells for PackedCells<'_> {
     #[inline]
-    fn cell(&self, at: usize) -> i64 {
-        self.layout.value(self.words, FieldId::new(at))
+    fn cell(&self, at: FieldId) -> i64 {
+        self.layout.value(self.words, at)
     }
 }

@@ -3,8 +3,10 @@
 //! In: the words of all cells ([`Cells`]: unpacked, or read from a packed state), locals, choices. Out: a word.
 //! The rules are those of `paramcheck_labs::semantics::evaluate`.
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::number::Width;
+use paramcheck_text::index::Idx;
 use paramcheck_text::random::Random;
 
 use super::tabulate::Table;
@@ -15,20 +17,20 @@ use super::word::{
 /// Where the words of cells are.
 pub(crate) trait Cells {
     /// The word of a cell.
-    fn cell(&self, at: usize) -> i64;
+    fn cell(&self, at: FieldId) -> i64;
 }
 
 impl Cells for [i64] {
     #[inline]
-    fn cell(&self, at: usize) -> i64 {
-        self[at]
+    fn cell(&self, at: FieldId) -> i64 {
+        self[at.index()]
     }
 }
 
 /// An array: its first cell, and its extents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Array {
-    pub(crate) first: usize,
+    pub(crate) first: FieldId,
     pub(crate) extents: Box<[usize]>,
 }
 
@@ -37,15 +39,20 @@ pub(crate) struct Array {
 pub(crate) enum Code {
     /// A word, known beforehand.
     Word(i64),
-    Cell(usize),
+    /// A cell. The cells are the first fields of a state.
+    Cell(FieldId),
     Element(Array, Box<[Code]>),
     /// A variable of an agent that is computed; per agent where it is.
     Of(Box<Code>, std::sync::Arc<[Option<Array>]>, Box<[Code]>),
     /// The number, if there are more agents than that.
     Agent(Box<Code>, usize),
     Local(usize),
-    /// The first local, how many there are, which.
-    Picked(usize, usize, Box<Code>),
+    /// One of the `count` locals from `first` on.
+    Picked {
+        first: usize,
+        count: usize,
+        index: Box<Code>,
+    },
     Negative(Box<Code>),
     Not(Box<Code>),
     Both(Operator, Box<[Code; 2]>),
@@ -67,11 +74,17 @@ pub(crate) enum Code {
 /// The choices made in a step; [`Choices::next`] goes on to the next combination.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Choices {
-    /// What was chosen, and of how many.
-    made: Vec<(u64, u64)>,
+    made: Vec<Choice>,
     at: usize,
     /// What chooses, if it is chance.
     chance: Option<Random>,
+}
+
+/// A choice among `of` alternatives.
+#[derive(Clone, Copy, Debug)]
+struct Choice {
+    chosen: u64,
+    of: u64,
 }
 
 impl Choices {
@@ -84,11 +97,11 @@ impl Choices {
     /// One of so many, at least one.
     pub(crate) fn choose(&mut self, of: u64) -> u64 {
         self.at += 1;
-        if let Some((chosen, _)) = self.made.get(self.at - 1) {
+        if let Some(Choice { chosen, .. }) = self.made.get(self.at - 1) {
             return *chosen;
         }
         let chosen = self.chance.as_mut().map_or(0, |chance| chance.below(of));
-        self.made.push((chosen, of));
+        self.made.push(Choice { chosen, of });
         chosen
     }
 
@@ -113,9 +126,9 @@ impl Choices {
     pub(crate) fn next(&mut self) -> bool {
         self.made.truncate(self.at);
         self.at = 0;
-        while let Some((chosen, of)) = self.made.pop() {
+        while let Some(Choice { chosen, of }) = self.made.pop() {
             if chosen + 1 < of {
-                self.made.push((chosen + 1, of));
+                self.made.push(Choice { chosen: chosen + 1, of });
                 return true;
             }
         }
@@ -141,7 +154,7 @@ macro_rules! operands {
             Code::Of(_, _, parts) => parts,
             Code::Agent(part, _)
             | Code::Table(_, part)
-            | Code::Picked(_, _, part)
+            | Code::Picked { index: part, .. }
             | Code::Negative(part)
             | Code::Not(part)
             | Code::Absolute(part) => $single(&$($mutable)? **part),
@@ -252,7 +265,7 @@ impl Code {
                 let is_agent = usize::try_from(number).is_ok_and(|number| number < *agents);
                 if is_agent || !is_number(number) { number } else { NO_AGENT }
             }
-            Code::Picked(first, count, index) => {
+            Code::Picked { first, count, index } => {
                 let index = index.word(context);
                 if !is_number(index) {
                     return index;
@@ -323,7 +336,7 @@ impl Code {
     /// Whether its word depends on nothing but its parts.
     pub(crate) fn is_pure(&self) -> bool {
         let is_read = matches!(self, Code::Cell(_) | Code::Element(..) | Code::Of(..) | Code::Table(..));
-        !is_read && !matches!(self, Code::Local(_) | Code::Picked(..) | Code::AnyOf(_) | Code::Foreign)
+        !is_read && !matches!(self, Code::Local(_) | Code::Picked { .. } | Code::AnyOf(_) | Code::Foreign)
     }
 
     /// Whether something is chosen in it.
@@ -348,9 +361,9 @@ fn conjunction<C: Cells + ?Sized>(left: &Code, right: &Code, context: &mut Conte
 }
 
 impl Array {
-    /// The cells of its elements.
+    /// The positions of its elements among the cells.
     pub(crate) fn cells(&self) -> std::ops::Range<usize> {
-        self.first..self.first + self.extents.iter().product::<usize>()
+        self.first.index()..self.first.index() + self.extents.iter().product::<usize>()
     }
 
     /// The word of an element.
@@ -368,7 +381,7 @@ impl Array {
         &self,
         indices: &[Code],
         context: &mut Context<'_, C>,
-    ) -> Result<usize, i64> {
+    ) -> Result<FieldId, i64> {
         let mut flat = 0;
         let mut is_undefined = false;
         for (extent, index) in self.extents.iter().zip(indices) {
@@ -382,6 +395,6 @@ impl Array {
                 is_undefined = true;
             }
         }
-        if is_undefined { Err(UNDEFINED) } else { Ok(self.first + flat) }
+        if is_undefined { Err(UNDEFINED) } else { Ok(self.first.offset(flat)) }
     }
 }

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::model::{
     Action, AgentId, Expr, NameId, Place, Statement, System, Target, Variable, Who,
@@ -60,7 +61,7 @@ pub(crate) enum StatementCode {
 /// Where a word goes.
 #[derive(Clone, Debug)]
 pub(crate) enum PlaceCode {
-    Cell(usize),
+    Cell(FieldId),
     Element(Array, Vec<Code>),
     Local(usize),
     /// Nowhere: the kind doesn't have the variable.
@@ -200,7 +201,7 @@ impl<'a> Compiler<'a> {
 
     fn array(&self, agent: AgentId, place: &Place) -> Array {
         let first = self.system.first_cells[agent] + place.offset;
-        Array { first, extents: place.extents.as_slice().into() }
+        Array { first: FieldId::new(first), extents: place.extents.as_slice().into() }
     }
 
     fn arrays(&mut self, name: NameId) -> Arc<[Option<Array>]> {
@@ -252,7 +253,9 @@ impl<'a> Compiler<'a> {
                 }
             }
             Expr::Local(at) => Code::Local(*at),
-            Expr::Picked(first, count, index) => Code::Picked(*first, *count, Box::new(self.expr(index))),
+            Expr::Picked(first, count, index) => {
+                Code::Picked { first: *first, count: *count, index: Box::new(self.expr(index)) }
+            }
             Expr::Negative(inner) => Code::Negative(Box::new(self.expr(inner))),
             Expr::Not(inner) => Code::Not(Box::new(self.expr(inner))),
             Expr::Binary(Operator::And, operands) => Code::And(self.two(operands)),
@@ -314,17 +317,17 @@ fn word_of(agent: AgentId) -> i64 {
 }
 
 fn environment(variable: &Variable) -> Array {
-    Array { first: variable.offset, extents: variable.extents.as_slice().into() }
+    Array { first: FieldId::new(variable.offset), extents: variable.extents.as_slice().into() }
 }
 
 /// The cell, if all indices are known and within the array.
-fn known(array: &Array, indices: &[Code]) -> Option<usize> {
+fn known(array: &Array, indices: &[Code]) -> Option<FieldId> {
     let mut flat = 0;
     for (extent, index) in array.extents.iter().zip(indices) {
         let index = usize::try_from(index.constant()?).ok().filter(|index| index < extent)?;
         flat = flat * extent + index;
     }
-    Some(array.first + flat)
+    Some(array.first.offset(flat))
 }
 
 fn element(array: Array, indices: Box<[Code]>) -> Code {

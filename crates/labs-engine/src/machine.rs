@@ -201,7 +201,7 @@ pub(crate) struct Copy {
     /// The fields of the agent's pending messages.
     pub(crate) confirm: FieldId,
     pub(crate) propagate: FieldId,
-    pub(crate) cells: Vec<usize>,
+    pub(crate) cells: Vec<FieldId>,
     /// The field of its rank.
     pub(crate) rank: FieldId,
     /// The bit of the tuple among the agent's.
@@ -260,7 +260,7 @@ impl<'a> Machine<'a> {
             for holder in &holders {
                 let agent = &mut agents[*holder];
                 let bit = 1 << agent.held.len();
-                let cells = system.cells_of(id, *holder).collect();
+                let cells = system.cells_of(id, *holder).map(FieldId::new).collect();
                 let rank = add(Values::between(0, number(holders.len()) - 1));
                 let Agent { confirm, propagate, .. } = *agent;
                 let copy = copies.push(Copy { agent: *holder, confirm, propagate, cells, rank, bit });

@@ -6,8 +6,10 @@
 //! all states that differ in them alone become one. An assignment can be left out if it always has a value:
 //! else it would decide whether the step is possible. [`unfold`](crate::reduce::unfold) restores them in a run.
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::number::Width;
+use paramcheck_text::index::Idx;
 
 use super::code::Code;
 use super::compile::{ActionCode, PlaceCode, StatementCode};
@@ -22,13 +24,13 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
     // What is received comes from elsewhere.
     let copies = machine.tuples.iter().flat_map(|tuple| &tuple.copies);
     for cell in copies.flat_map(|copy| &copy.cells) {
-        kept[*cell] = true;
+        kept[cell.index()] = true;
     }
     let links = machine.tuples.iter().flat_map(|tuple| &tuple.links);
     let triples = || machine.agents.iter().flat_map(|agent| &agent.triples);
     let guards = triples().flat_map(|triple| triple.guards.iter().map(|(guard, _)| guard));
     reads_all(links.chain(guards).chain(&machine.assumptions).chain(formulas), &mut kept);
-    let mut open: Vec<(usize, &Code)> = Vec::new();
+    let mut open: Vec<(FieldId, &Code)> = Vec::new();
     for action in triples().filter_map(|triple| triple.action.as_ref()) {
         // Only a single statement reads nothing but the store before the step.
         let is_single = action.statements.len() == 1;
@@ -53,7 +55,7 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
         }
     }
     loop {
-        let (found, rest): (Vec<_>, Vec<_>) = open.into_iter().partition(|(cell, _)| kept[*cell]);
+        let (found, rest): (Vec<_>, Vec<_>) = open.into_iter().partition(|(cell, _)| kept[cell.index()]);
         if found.is_empty() {
             break;
         }
@@ -66,7 +68,7 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
 /// Leaves out what is assigned to cells that are not kept.
 pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
     if let [StatementCode::Assign(all)] = action.statements.as_mut_slice() {
-        all.retain(|(place, _)| !matches!(place, PlaceCode::Cell(cell) if !kept[*cell]));
+        all.retain(|(place, _)| !matches!(place, PlaceCode::Cell(cell) if !kept[cell.index()]));
         if all.is_empty() {
             action.statements.clear();
         }
@@ -77,7 +79,7 @@ pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
 fn assignment_reads(place: &PlaceCode, code: &Code, kept: &mut [bool]) {
     reads(code, kept);
     match place {
-        PlaceCode::Cell(cell) => kept[*cell] = true,
+        PlaceCode::Cell(cell) => kept[cell.index()] = true,
         PlaceCode::Element(array, indices) => {
             kept[array.cells()].fill(true);
             reads_all(indices, kept);
@@ -89,7 +91,7 @@ fn assignment_reads(place: &PlaceCode, code: &Code, kept: &mut [bool]) {
 /// Keeps the cells that an expression reads.
 pub(crate) fn reads(code: &Code, kept: &mut [bool]) {
     match code {
-        Code::Cell(cell) => kept[*cell] = true,
+        Code::Cell(cell) => kept[cell.index()] = true,
         Code::Element(array, _) => kept[array.cells()].fill(true),
         Code::Of(who, places, _) => {
             reads(who, kept);
@@ -113,7 +115,7 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
     let of = |code: &Code| bounds(code, values, width);
     let (low, high) = match code {
         Code::Word(word) if is_number(*word) => (*word, *word),
-        Code::Cell(cell) if !values[*cell].is_undefined => values[*cell].bounds()?,
+        Code::Cell(cell) if !values[cell.index()].is_undefined => values[cell.index()].bounds()?,
         Code::Table(_, code) => of(code)?,
         Code::Negative(inner) => of(inner).map(|(low, high)| (-high, -low))?,
         Code::Absolute(inner) => {

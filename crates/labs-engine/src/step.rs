@@ -32,7 +32,7 @@ pub(crate) struct Scratch {
 
 #[derive(Clone, Copy, Debug)]
 enum Assigned {
-    Cell(usize),
+    Cell(FieldId),
     Local(usize),
 }
 
@@ -117,7 +117,7 @@ fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: CopyId, sender: Cop
     let receiver = &tuple.copies[receiver];
     scratch.set(receiver.confirm, scratch.get(receiver.confirm) & !receiver.bit);
     for (to, from) in receiver.cells.iter().zip(&tuple.copies[sender].cells) {
-        scratch.set(FieldId::new(*to), scratch.get(FieldId::new(*from)));
+        scratch.set(*to, scratch.get(*from));
     }
 }
 
@@ -195,7 +195,7 @@ impl Machine<'_> {
         let width = self.width();
         if let [(PlaceCode::Cell(cell), code)] = all {
             let word = scratch.number(code, width)?;
-            scratch.set(FieldId::new(*cell), word);
+            scratch.set(*cell, word);
             return Ok(());
         }
         scratch.assigned.clear();
@@ -213,7 +213,7 @@ impl Machine<'_> {
         }
         for at in 0..scratch.assigned.len() {
             match scratch.assigned[at] {
-                (Assigned::Cell(cell), word) => scratch.set(FieldId::new(cell), word),
+                (Assigned::Cell(cell), word) => scratch.set(cell, word),
                 (Assigned::Local(local), word) => scratch.locals[local] = word,
             }
         }

@@ -4,7 +4,9 @@
 //! becomes a table of its words, one for each combination of values. Values that are not in the table (inside of a
 //! block there may be some) are computed as before.
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::number::Width;
+use paramcheck_text::index::Idx;
 
 use super::code::{Cells, Code};
 use super::values::Values;
@@ -29,7 +31,7 @@ pub(crate) struct Table {
 /// A cell of a table: its first number, how many there are, and whether undefined comes after them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TableCell {
-    cell: usize,
+    cell: FieldId,
     low: i64,
     size: u64,
     is_undefined: bool,
@@ -89,11 +91,11 @@ impl<'a> Tabulator<'a> {
         code
     }
 
-    fn table(&mut self, cells: &[usize], code: &Code) -> Option<Table> {
+    fn table(&mut self, cells: &[FieldId], code: &Code) -> Option<Table> {
         let mut places = Vec::new();
         let mut count: u64 = 1;
         for cell in cells {
-            let values = &self.values[*cell];
+            let values = &self.values[cell.index()];
             let (low, high) = values.bounds().unwrap_or((0, 0));
             let size = high.abs_diff(low).checked_add(1)?;
             // The place after all numbers is that of undefined.
@@ -113,7 +115,7 @@ impl<'a> Tabulator<'a> {
                 let at = rest % all;
                 rest /= all;
                 let is_undefined = at == place.size;
-                self.cells[place.cell] =
+                self.cells[place.cell.index()] =
                     if is_undefined { UNDEFINED } else { place.low.wrapping_add_unsigned(at) };
             }
             words.push(code.in_store(self.cells.as_slice(), self.width));
@@ -128,7 +130,7 @@ pub(crate) fn size(code: &Code) -> usize {
 }
 
 /// The cells that an expression depends on, if it depends on nothing else.
-fn gather(code: &Code, cells: &mut Vec<usize>) -> bool {
+fn gather(code: &Code, cells: &mut Vec<FieldId>) -> bool {
     match code {
         Code::Cell(cell) => {
             if !cells.contains(cell) {

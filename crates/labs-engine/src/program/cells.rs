@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::model::{AgentId, Initial, System};
 use paramcheck_text::index::Idx;
 
@@ -59,7 +60,7 @@ pub(super) struct Cells {
     /// The cells of each array of the structure.
     arrays: Vec<Range<usize>>,
     /// What was assigned in this step.
-    changed: Vec<(usize, Value)>,
+    changed: Vec<(FieldId, Value)>,
 }
 
 impl Cells {
@@ -111,10 +112,10 @@ impl Cells {
     }
 
     /// The value of a cell.
-    pub(super) fn read(&self, cell: usize) -> Value {
+    pub(super) fn read(&self, cell: FieldId) -> Value {
         match self.changed.iter().find(|(changed, _)| *changed == cell) {
             Some((_, value)) => value.clone(),
-            None => self.places[cell].decoded(variable),
+            None => self.places[cell.index()].decoded(variable),
         }
     }
 
@@ -123,21 +124,23 @@ impl Cells {
         let cells = array.cells();
         if let Expression::Constant(position) = index.number {
             let cell = usize::try_from(position).ok().and_then(|position| cells.clone().nth(position));
-            return cell.map_or_else(Value::undefined, |cell| self.read(cell));
+            return cell.map_or_else(Value::undefined, |cell| self.read(FieldId::new(cell)));
         }
         if let Some(position) = self.arrays.iter().position(|own| *own == cells)
-            && !self.changed.iter().any(|(cell, _)| cells.contains(cell))
+            && !self.changed.iter().any(|(cell, _)| cells.contains(&cell.index()))
         {
             let element = Expression::Atom(Reference::Element(position, Box::new(index.number.clone())));
-            return self.places[array.first].decoded(|_| element);
+            return self.places[array.first.index()].decoded(|_| element);
         }
         by_cases(
-            index.positions(cells.len()).map(|(position, is_it)| (is_it, self.read(array.first + position))),
+            index
+                .positions(cells.len())
+                .map(|(position, is_it)| (is_it, self.read(array.first.offset(position)))),
         )
     }
 
     /// Assigns a number to a cell.
-    pub(super) fn write(&mut self, cell: usize, value: Value) {
+    pub(super) fn write(&mut self, cell: FieldId, value: Value) {
         self.changed.retain(|(changed, _)| *changed != cell);
         self.changed.push((cell, value));
     }
@@ -147,10 +150,10 @@ impl Cells {
         let size = array.cells().len();
         if let Expression::Constant(position) = index.number {
             let position = (position.max(0) as usize).min(size.saturating_sub(1));
-            return self.write(array.first + position, value.clone());
+            return self.write(array.first.offset(position), value.clone());
         }
         for (position, is_it) in index.positions(size).rev() {
-            let cell = array.first + position;
+            let cell = array.first.offset(position);
             self.write(cell, by_condition(&is_it, value, &self.read(cell)));
         }
     }
@@ -162,7 +165,7 @@ impl Cells {
         let mut fits = Vec::new();
         for (cell, content) in &self.changed {
             let Value { number: own, low, high, defined, .. } = content;
-            let place = &self.places[*cell];
+            let place = &self.places[cell.index()];
             let is_one_of = |values: &Values| {
                 let is_inside = values.intervals().iter().any(|(from, to)| from <= low && high <= to);
                 let parts = values.intervals().iter().map(|(from, to)| {
@@ -196,14 +199,14 @@ impl Cells {
     /// That one agent's cells are copied to another's, where a condition holds.
     pub(super) fn copied(
         &self,
-        from: &[usize],
-        to: &[usize],
+        from: &[FieldId],
+        to: &[FieldId],
         condition: &Expression,
     ) -> Vec<(VariableId, Expression)> {
         let mut all = Vec::new();
         for (from, to) in from.iter().zip(to) {
-            let Place::Variable { id, undefined, .. } = self.places[*to] else { continue };
-            let value = match self.places[*from] {
+            let Place::Variable { id, undefined, .. } = self.places[to.index()] else { continue };
+            let value = match self.places[from.index()] {
                 Place::Fixed(value) => value.or(undefined).map(number),
                 Place::Variable { id, .. } => Some(variable(id)),
             };

@@ -225,7 +225,7 @@ impl Evaluator<'_> {
                 }
                 after(&who, by_cases(cases))
             }
-            Code::Picked(first, count, index) => {
+            Code::Picked { first, count, index } => {
                 let index = self.index(index, *count)?;
                 let mut sum = Value::undefined();
                 for position in (0..*count).rev() {
