@@ -137,7 +137,7 @@ impl Semantics for Rules<'_> {
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<State>, Halt> {
         let (mut locals, mut first) = (Vec::new(), 0);
         for (id, all) in self.initial.enumerate() {
-            let declared = &self.system.agent_of(id).locals;
+            let declared = self.system.agent_of(id).locals.as_slice();
             let chosen = chosen.get(first + 1..).unwrap_or_default();
             let value = |values: &[i64], local: usize| self.value(declared[local].ty, values[local]);
             let fits = |values: &&Vec<i64>| {
