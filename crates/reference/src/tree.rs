@@ -58,12 +58,10 @@ impl<S: Clone + Eq + Hash, L> Tree<S, L> {
             if let Ok(ControlFlow::Continue(())) = visited {
                 return ControlFlow::Continue(());
             }
-            let (mut at, steps) = tree.path();
-            let mut positions = Vec::new();
-            for (label, next) in steps {
-                positions.push((std::mem::replace(&mut at, next).clone(), Some(label.clone())));
-            }
-            positions.push((at.clone(), None));
+            let (first, steps) = tree.path();
+            let states = std::iter::once(first).chain(steps.iter().map(|(_, state)| *state));
+            let labels = steps.iter().map(|(label, _)| Some((*label).clone())).chain([None]);
+            let positions = states.cloned().zip(labels).collect();
             ControlFlow::Break(visited.map(|_| Run { positions, end: End::Open }))
         });
         found.break_value().transpose()

@@ -158,11 +158,9 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
                     let Some(ty) = types.of(context, one) else { continue };
                     let variable = Variable { name: one.name.text.clone(), ty };
                     let mut is_new = |global| declare(context, &mut names.globals, &one.name, global);
-                    if is_message {
-                        if is_new(Global::Message(Idx::new(system.messages.len()))) {
-                            system.messages.push(variable);
-                        }
-                    } else if is_new(Global::Property(Idx::new(system.properties.len()))) {
+                    if is_message && is_new(Global::Message(Idx::new(system.messages.len()))) {
+                        system.messages.push(variable);
+                    } else if !is_message && is_new(Global::Property(Idx::new(system.properties.len()))) {
                         system.properties.push(variable);
                     }
                 }
