@@ -130,11 +130,17 @@ impl<'a> Nodes<'a> {
         all
     }
 
+    /// The position of a named role in `order`. Every role that `targets` gives for the root, or below a named role,
+    /// is there.
+    fn position(&self, role: usize) -> usize {
+        let position = self.order.iter().position(|one| *one == role);
+        position.unwrap_or_else(|| unreachable!("role {role} has no name"))
+    }
+
     /// The name of a node. Names of component types are passed over: nobody could read "the A of A".
     pub(super) fn letter(&self, role: usize) -> String {
-        let position = self.order.iter().position(|one| *one == role);
         let mut free = (0..).map(letter).filter(|name| self.system.types.iter().all(|one| one.name != *name));
-        position.and_then(|position| free.nth(position)).unwrap_or_default()
+        free.nth(self.position(role)).unwrap_or_else(|| unreachable!("there are infinitely many letters"))
     }
 
     /// The letters of what a node with `role` is or leads to: `B`, `B or C`.
@@ -203,8 +209,7 @@ impl<'a> Nodes<'a> {
             }
         }
         forward = one_of(forward);
-        let position = self.order.iter().position(|one| *one == role).unwrap_or_default();
-        for from in &self.order[..position] {
+        for from in &self.order[..self.position(role)] {
             forward.extend(self.reached_from(*from, role));
         }
         (forward, self.reached_from(role, role))
