@@ -209,7 +209,10 @@ pub(super) fn print_last(value: &impl Serialize) {
 pub(super) fn print(value: &impl Serialize) {
     let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
     let mut output = io::stdout().lock();
-    if writeln!(output, "{}", printable::filter(&line, false)).and_then(|()| output.flush()).is_err() {
+    if writeln!(output, "{}", printable::filter(&line, printable::Color::Off))
+        .and_then(|()| output.flush())
+        .is_err()
+    {
         end(Exit::Interrupted);
     }
 }

@@ -11,6 +11,7 @@ use std::io::{self, IsTerminal, Write};
 use anstream::AutoStream;
 use clap::ColorChoice;
 use paramcheck_text::diagnostic::{Diagnostic, Severity, render};
+use paramcheck_text::printable::Color;
 use paramcheck_text::source::SourceFile;
 use paramcheck_text::{line, printable};
 
@@ -20,22 +21,27 @@ use crate::diagnostic::severity_name;
 /// The two streams.
 #[derive(Clone, Copy)]
 pub(super) struct Console {
-    /// Whether text on standard output has colors.
-    pub output_color: bool,
-    error_color: bool,
+    output_color: Color,
+    error_color: Color,
 }
 
 impl Console {
     /// The streams of this process.
     pub(super) fn new(color: ColorChoice) -> Self {
-        let has_color = |automatic| {
-            color == ColorChoice::Always
-                || color == ColorChoice::Auto && automatic != anstream::ColorChoice::Never
+        let color_of = |automatic| {
+            let is_on = color == ColorChoice::Always
+                || color == ColorChoice::Auto && automatic != anstream::ColorChoice::Never;
+            if is_on { Color::On } else { Color::Off }
         };
         Console {
-            output_color: has_color(AutoStream::choice(&io::stdout())),
-            error_color: has_color(AutoStream::choice(&io::stderr())),
+            output_color: color_of(AutoStream::choice(&io::stdout())),
+            error_color: color_of(AutoStream::choice(&io::stderr())),
         }
+    }
+
+    /// Whether text on standard output has colors.
+    pub(super) fn has_color(&self) -> bool {
+        self.output_color == Color::On
     }
 
     /// Prints `text` to standard output at once, with control characters escaped.
@@ -46,7 +52,7 @@ impl Console {
     /// Prints the contents of a file: unchanged to a pipe or a file, and like [`Console::print`] to a terminal.
     pub(super) fn print_source(&self, text: &str) -> io::Result<()> {
         match io::stdout().is_terminal() {
-            true => print_unchanged(&printable::filter(&line::with_ending(text, "\n"), false)),
+            true => print_unchanged(&printable::filter(&line::with_ending(text, "\n"), Color::Off)),
             false => print_unchanged(text),
         }
     }
@@ -80,8 +86,8 @@ impl Console {
     fn titled(&self, title: &str, message: &str) {
         let message = printable::escape(message);
         match self.error_color {
-            true => self.line(&format!("\x1b[1;91m{title}\x1b[0m\x1b[1m: {message}\x1b[0m")),
-            false => self.line(&format!("{title}: {message}")),
+            Color::On => self.line(&format!("\x1b[1;91m{title}\x1b[0m\x1b[1m: {message}\x1b[0m")),
+            Color::Off => self.line(&format!("{title}: {message}")),
         }
     }
 

@@ -113,7 +113,8 @@ impl InFile<Checked> {
             None => serde_json::to_writer_pretty(&mut text, self)?,
             // There may be very many of these, and escaping the whole text is much faster than token by token.
             Some(_) if is_short => {
-                text.output = printable::filter(&serde_json::to_string(self)?, false).as_bytes().into()
+                text.output =
+                    printable::filter(&serde_json::to_string(self)?, printable::Color::Off).as_bytes().into()
             }
             Some(_) => serde_json::to_writer(&mut text, self)?,
         }
@@ -143,7 +144,9 @@ impl<W: Write> Write for Escaping<W> {
         } else if bytes.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\n')) {
             self.output.write_all(bytes)?;
         } else {
-            self.output.write_all(printable::filter(&String::from_utf8_lossy(bytes), false).as_bytes())?;
+            self.output.write_all(
+                printable::filter(&String::from_utf8_lossy(bytes), printable::Color::Off).as_bytes(),
+            )?;
         }
         Ok(bytes.len())
     }

@@ -97,7 +97,7 @@ fn diff(name: &str, old: &str, new: &str) -> String {
     let diff = diff.unified_diff().header(name, &format!("{name} (canonical)")).to_string();
     let escaped = |line: &str| {
         let (content, ending) = line.split_at(line.trim_end_matches(line::BREAKS).len());
-        printable::filter(content, false).into_owned() + ending
+        printable::filter(content, printable::Color::Off).into_owned() + ending
     };
     line::split_inclusive(&diff).map(escaped).collect()
 }

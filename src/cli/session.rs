@@ -80,7 +80,7 @@ impl Session {
     /// Sets the form of the output.
     pub(super) fn present(&mut self, presentation: Presentation) {
         self.presentation = presentation;
-        let (record, color) = (Arc::clone(&self.record), self.console.output_color);
+        let (record, color) = (Arc::clone(&self.record), self.console.has_color());
         supervisor::on_overrun(move |stop| match presentation.json {
             true => lock(&record).print_document(stop),
             false => lock(&record).print_lines(stop, color),
@@ -91,7 +91,7 @@ impl Session {
     /// The style of text, with the value of `--full`.
     pub(super) fn style(&self, full: bool) -> Style {
         let Presentation { quiet, verbose, .. } = self.presentation;
-        Style { color: self.console.output_color, quiet, verbose, full }
+        Style { color: self.console.has_color(), quiet, verbose, full }
     }
 
     /// Whether a document is printed instead of text.

@@ -13,7 +13,7 @@ use std::path::Path;
 
 use paramcheck_explanation::{Explained, Set, ShownPair, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::Layout;
+use paramcheck_invariants::pairs::view::{Layout, Owner};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -232,7 +232,8 @@ fn has_view(
     marking: &Marking,
     shown: &ShownPair,
 ) -> bool {
-    let is_in = |(node, atom), state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
+    let is_in =
+        |Owner { node, atom }, state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
     Layout::new(system, tree).occurrences(&shown.view, is_in).next().is_some()
 }
 

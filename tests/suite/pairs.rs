@@ -11,7 +11,7 @@ use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::pairs::{Pairs, Piece};
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Layout, Relation, View};
+use paramcheck_invariants::pairs::view::{Layout, Owner, Relation, View};
 use paramcheck_invariants::pairs::{self, Precision};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -53,7 +53,7 @@ fn judge(system: &System, add: impl FnOnce(&mut Certificate)) -> Result<(), Reje
 }
 
 fn judge_views(system: &System, views: &[View], precision: Precision) -> Result<(), Rejection> {
-    let exclusive = views.iter().map(|view| view.named(system, false)).collect();
+    let exclusive = views.iter().map(|view| view.named(system)).collect();
     judge(system, |it| it.pairs = Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive }))
 }
 
@@ -82,8 +82,9 @@ fn is_met(system: &System, views: &[View]) -> bool {
         let mut all = BTreeSet::new();
         for view in views {
             for owners in layout.occurrences(view, |_, _| true) {
-                let ids =
-                    owners.iter().map(|&(node, atom)| net.component_at(node, atom).expect("a component"));
+                let ids = owners
+                    .iter()
+                    .map(|&Owner { node, atom }| net.component_at(node, atom).expect("a component"));
                 all.insert(ids.zip(view.places.iter().map(|place| place.1)).collect_vec());
             }
         }

@@ -132,7 +132,7 @@ fn messages(texts: &[&str]) -> String {
         assert!(!diagnostics.is_empty(), "nothing is said about {text}");
         shown.push_str(&std::format!("{0}\n{text}\n{0}\n", "=".repeat(60)));
         for diagnostic in diagnostics {
-            shown.push_str(&render(&file, &diagnostic, false));
+            shown.push_str(&render(&file, &diagnostic));
             shown.push_str("\n\n");
         }
     }

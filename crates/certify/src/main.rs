@@ -197,5 +197,5 @@ fn read(path: &Path) -> Result<SourceFile, String> {
 /// The errors among the diagnostics, each with the lines it is about.
 fn show(source: &SourceFile, diagnostics: &[Diagnostic]) -> String {
     let errors = diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
-    errors.map(|error| render(source, error, false)).collect::<Vec<_>>().join("\n\n")
+    errors.map(|error| render(source, error)).collect::<Vec<_>>().join("\n\n")
 }

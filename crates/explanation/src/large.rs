@@ -46,7 +46,7 @@ pub(crate) fn enabling(net: &Net, dropped: &Dropped) -> Vec<Together> {
 pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view: &View) -> Vec<Together> {
     let places = |owners: Vec<Owner>| {
         let all = owners.into_iter().zip(&view.places);
-        all.map(|((node, atom), (_, state))| Some((net.component_at(node, atom)?, *state))).collect()
+        all.map(|(Owner { node, atom }, (_, state))| Some((net.component_at(node, atom)?, *state))).collect()
     };
     Layout::new(system, tree).occurrences(view, |_, _| true).filter_map(places).collect()
 }

@@ -27,7 +27,7 @@ pub fn print(file: &File) -> String {
 /// The text of a tree, with what its source has beside it.
 pub(crate) fn written(file: &File, source: Source<'_>) -> String {
     let printer = Printer { source };
-    Layout::text(&Doc::group(printer.file(file), true), source)
+    Layout::text(&Doc::group(printer.file(file)).broken(), source)
 }
 
 /// The canonical text of a property's formula, on one line.

@@ -23,7 +23,7 @@ pub fn print(file: &File) -> String {
 /// The text of a tree, with what its source has beside it.
 pub(crate) fn written(file: &File, source: Source<'_>) -> String {
     let printer = Printer { source, syntax: file.syntax };
-    Layout::text(&Doc::group(printer.file(file), true), source)
+    Layout::text(&Doc::group(printer.file(file)).broken(), source)
 }
 
 /// Makes documents of trees.

@@ -7,6 +7,7 @@
 
 use crate::line;
 use crate::reading::Comment;
+use crate::source::Span;
 
 mod print;
 
@@ -66,19 +67,33 @@ impl Doc {
     }
 
     /// A group; its width is computed here.
-    pub fn group(parts: Vec<Doc>, is_broken: bool) -> Doc {
-        Doc::group_with_margin(parts, 0, is_broken)
+    pub fn group(parts: Vec<Doc>) -> Doc {
+        Doc::group_with_margin(parts, 0)
     }
 
     /// A group that is also broken if fewer than `margin` columns would remain after it.
-    pub fn group_with_margin(parts: Vec<Doc>, margin: usize, is_broken: bool) -> Doc {
-        let is_broken = is_broken || parts.iter().any(Doc::is_broken);
-        Doc::Group { width: width(&parts), parts, margin, is_broken }
+    pub fn group_with_margin(parts: Vec<Doc>, margin: usize) -> Doc {
+        Doc::Group { width: width(&parts), is_broken: parts.iter().any(Doc::is_broken), parts, margin }
+    }
+
+    /// This group, broken even if it fits in one line. Other documents are returned unchanged.
+    #[must_use]
+    pub fn broken(mut self) -> Doc {
+        if let Doc::Group { is_broken, .. } = &mut self {
+            *is_broken = true;
+        }
+        self
+    }
+
+    /// Like [`Doc::broken`], but only if `condition` holds.
+    #[must_use]
+    pub fn broken_if(self, condition: bool) -> Doc {
+        if condition { self.broken() } else { self }
     }
 
     /// A blank and `text` if they fit and leave `margin` columns free; otherwise `text` on a new line.
     pub fn filled(text: impl Into<String>, margin: usize) -> Doc {
-        Doc::group_with_margin(vec![Doc::Line, Doc::plain(text)], margin, false)
+        Doc::group_with_margin(vec![Doc::Line, Doc::plain(text)], margin)
     }
 
     fn width(&self) -> usize {
@@ -198,8 +213,8 @@ pub struct Layout<'a> {
     source: Source<'a>,
     /// How many comments are written.
     written: usize,
-    /// Where the last piece or comment that is in the source begins, and where it ends.
-    last: Option<(usize, usize)>,
+    /// The span of the last piece or comment that is in the source.
+    last: Option<Span>,
     output: String,
     column: usize,
     pending: Pending,
@@ -239,12 +254,12 @@ impl<'a> Layout<'a> {
     fn write(&mut self, doc: &Doc, is_broken: bool) {
         match doc {
             Doc::Text(text, at) => self.piece(text, *at),
-            Doc::Line | Doc::Soft if is_broken => self.end_line(false),
+            Doc::Line | Doc::Soft if is_broken => self.end_line(),
             Doc::Line | Doc::Blank if self.pending == Pending::Nothing => self.pending = Pending::Blank,
             Doc::Line | Doc::Blank | Doc::Soft => {}
-            Doc::Hard => self.end_line(false),
-            Doc::Apart => self.end_line(self.source.text.is_empty()),
-            Doc::BlankLine => self.end_line(true),
+            Doc::Hard => self.end_line(),
+            Doc::Apart if !self.source.text.is_empty() => self.end_line(),
+            Doc::Apart | Doc::BlankLine => self.leave_blank_line(),
             Doc::Comments { before, keeps_blank_lines } => self.comments_here(*before, *keeps_blank_lines),
             Doc::Indented(parts) => self.write_all(parts, INDENT, is_broken),
             Doc::Nested(indent, parts) => self.write_all(parts, *indent, is_broken),
@@ -268,9 +283,16 @@ impl<'a> Layout<'a> {
     }
 
     /// Ends the line before the next piece. A blank line that is already pending stays so.
-    fn end_line(&mut self, is_apart: bool) {
-        let is_apart = is_apart || matches!(self.pending, Pending::BlankLine(_));
-        self.pending = if is_apart { Pending::BlankLine(self.indent) } else { Pending::Newline(self.indent) };
+    fn end_line(&mut self) {
+        self.pending = match self.pending {
+            Pending::BlankLine(_) => Pending::BlankLine(self.indent),
+            _ => Pending::Newline(self.indent),
+        };
+    }
+
+    /// Ends the line and leaves a blank line before the next piece.
+    fn leave_blank_line(&mut self) {
+        self.pending = Pending::BlankLine(self.indent);
     }
 
     fn piece(&mut self, text: &str, at: Option<usize>) {
@@ -286,7 +308,7 @@ impl<'a> Layout<'a> {
         self.is_opened = text.ends_with(['{', '(']);
         self.column += text.chars().count();
         if let Some(at) = at {
-            self.last = Some((at, at + text.len()));
+            self.last = Some(Span { start: at, end: at + text.len() });
         }
     }
 
@@ -304,7 +326,7 @@ impl<'a> Layout<'a> {
                 self.output.push('\n');
                 self.is_line_closed = false;
                 let is_apart = match (at, self.last) {
-                    (Some(at), Some((_, end))) => self.source.line_ends(end.min(at), at) > 1,
+                    (Some(at), Some(Span { end, .. })) => self.source.line_ends(end.min(at), at) > 1,
                     _ => false,
                 };
                 if is_apart || is_blank_due {
@@ -330,12 +352,16 @@ impl<'a> Layout<'a> {
             if breaks == 0 && !self.is_line_closed && !self.output.is_empty() {
                 self.output.push(' ');
             } else {
-                self.end_line(keeps_blank_lines && breaks > 1);
+                if keeps_blank_lines && breaks > 1 {
+                    self.leave_blank_line();
+                } else {
+                    self.end_line();
+                }
                 self.separate(None);
             }
             self.output.push_str(text);
             self.is_line_closed = comment.is_line;
-            self.end_line(false);
+            self.end_line();
         }
     }
 
@@ -348,7 +374,7 @@ impl<'a> Layout<'a> {
         };
         while let Some((comment, text)) = self.next_comment(end) {
             let start = comment.span.start;
-            let is_behind = self.last.is_some_and(|(last, _)| !self.source.ends_line(last, start));
+            let is_behind = self.last.is_some_and(|last| !self.source.ends_line(last.start, start));
             if is_behind {
                 self.output.push(' ');
             } else {
@@ -357,7 +383,7 @@ impl<'a> Layout<'a> {
             }
             self.output.push_str(text);
             self.is_opened = false;
-            self.last = Some((start, comment.span.end));
+            self.last = Some(comment.span);
             self.pending = Pending::Newline(indent);
         }
     }

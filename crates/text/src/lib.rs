@@ -24,7 +24,7 @@
 //!     .help("did you mean `two`?");
 //!
 //! assert_eq!(file.line_column(place.start), (2, 13));
-//! let shown = render(&file, &diagnostic, false);
+//! let shown = render(&file, &diagnostic);
 //! assert!(shown.starts_with("error[E0004]: there is no error `too`\n --> ring.rs:2:13"));
 //! assert!(shown.contains("^^^ unknown") && shown.ends_with("= help: did you mean `two`?"));
 //! ```

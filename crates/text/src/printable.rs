@@ -33,9 +33,18 @@ pub fn replace(text: &str, replacement: char) -> String {
     text.chars().map(|character| if is_control(character) { replacement } else { character }).collect()
 }
 
+/// Whether output may contain color sequences.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Color {
+    /// It may.
+    On,
+    /// It is plain text.
+    Off,
+}
+
 /// Escapes the control characters of finished output, except LF and tabs. Color sequences (`ESC [ … m`) are kept
-/// if `has_color`. Escapes have the form `\u009b`, so a JSON document keeps its value.
-pub fn filter(output: &str, has_color: bool) -> Cow<'_, str> {
+/// with [`Color::On`]. Escapes have the form `\u009b`, so a JSON document keeps its value.
+pub fn filter(output: &str, color: Color) -> Cow<'_, str> {
     let is_color = |rest: &str| {
         let parameters = rest.strip_prefix("\u{1b}[");
         parameters.is_some_and(|rest| {
@@ -44,7 +53,7 @@ pub fn filter(output: &str, has_color: bool) -> Cow<'_, str> {
     };
     let (mut filtered, mut copied) = (String::new(), 0);
     for (at, character) in output.char_indices() {
-        let is_allowed = || matches!(character, '\n' | '\t') || has_color && is_color(&output[at..]);
+        let is_allowed = || matches!(character, '\n' | '\t') || color == Color::On && is_color(&output[at..]);
         if is_control(character) && !is_allowed() {
             let _ = write!(filtered, "{}\\u{:04x}", &output[copied..at], u32::from(character));
             copied = at + character.len_utf8();
@@ -96,8 +105,8 @@ mod tests {
     #[test]
     fn only_lines_tabs_and_colors_pass_the_filter() {
         let output = "\u{1b}[1;31ma\u{1b}[0m\t\u{1b}[2J\r\u{9b}ν\n";
-        assert_eq!(filter(output, true), "\u{1b}[1;31ma\u{1b}[0m\t\\u001b[2J\\u000d\\u009bν\n");
-        assert_eq!(filter(output, false), "\\u001b[1;31ma\\u001b[0m\t\\u001b[2J\\u000d\\u009bν\n");
+        assert_eq!(filter(output, Color::On), "\u{1b}[1;31ma\u{1b}[0m\t\\u001b[2J\\u000d\\u009bν\n");
+        assert_eq!(filter(output, Color::Off), "\\u001b[1;31ma\\u001b[0m\t\\u001b[2J\\u000d\\u009bν\n");
     }
 
     #[test]

@@ -36,7 +36,7 @@ fn read(system: &System, formula: &str) -> ErrorFormula {
 
 fn shown(name: &str, text: &str, said: &[Diagnostic]) -> String {
     let [only] = said else { panic!("{text}: {said:?}") };
-    render(&SourceFile::new(name, text), only, false)
+    render(&SourceFile::new(name, text), only)
 }
 
 #[test]

@@ -58,7 +58,7 @@ fn somebody_else_blocks() {
          error won = #won >= 1;",
     );
     let views = super::exclusive(&system, super::Precision::Bystanders, u64::MAX).expect("a table");
-    let exclusive: Vec<_> = views.iter().map(|view| view.named(&system, false)).collect();
+    let exclusive: Vec<_> = views.iter().map(|view| view.named(&system)).collect();
     assert!(
         exclusive
             .iter()

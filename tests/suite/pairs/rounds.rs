@@ -68,7 +68,7 @@ fn tables_and_checker_agree_without_some_transitions() {
         let is_closed = |views: &[View]| {
             let verdict = judge(&system, |it| {
                 it.dropped = gone.iter().map(|one| one.dropped(&system, it.proof.clone())).collect();
-                let exclusive = views.iter().map(|view| view.named(&system, false)).collect();
+                let exclusive = views.iter().map(|view| view.named(&system)).collect();
                 it.pairs = Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive });
             });
             !matches!(verdict, Err(Rejection::View { .. }))

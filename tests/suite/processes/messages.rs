@@ -75,7 +75,7 @@ fn bad_files_are_told_what_is_bad() {
         let loaded = load(&text, language_of(Path::new(name)));
         let file = SourceFile::new(name, text);
         for diagnostic in &loaded.diagnostics {
-            shown.push_str(&(render(&file, diagnostic, false) + "\n\n"));
+            shown.push_str(&(render(&file, diagnostic) + "\n\n"));
         }
     }
     insta::assert_snapshot!(shown);
@@ -89,7 +89,7 @@ fn messages(texts: &[&str], language: Language) -> String {
         let diagnostics = load(text, language).diagnostics;
         assert!(!diagnostics.is_empty(), "nothing is said about {text}");
         for diagnostic in diagnostics {
-            shown.push_str(&(render(&file, &diagnostic, false) + "\n\n"));
+            shown.push_str(&(render(&file, &diagnostic) + "\n\n"));
         }
     }
     shown
@@ -313,7 +313,7 @@ fn check_total(text: &str, language: Language) {
     assert_eq!(loaded.system.is_none(), has_errors);
     let file = SourceFile::new("model", text);
     for diagnostic in &loaded.diagnostics {
-        render(&file, diagnostic, false);
+        render(&file, diagnostic);
     }
     if let Ok(formatted) = format(text, language) {
         assert_eq!(format(&formatted, language).unwrap(), formatted);

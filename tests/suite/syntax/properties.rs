@@ -54,7 +54,7 @@ fn assert_total(text: &str) {
     assert!(parsed.diagnostics.len() <= MAX_DIAGNOSTICS + 1);
     let file = SourceFile::new("model.rs", text);
     for diagnostic in &parsed.diagnostics {
-        assert!(!render(&file, diagnostic, false).is_empty());
+        assert!(!render(&file, diagnostic).is_empty());
     }
     print(&parsed.model);
     match format(text) {

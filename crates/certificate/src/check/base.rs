@@ -40,6 +40,14 @@ impl Part {
 /// A transition of a component type that takes part in an interaction: type, state left, state entered.
 pub(super) type Move = (TypeId, StateId, StateId);
 
+/// One transition that some component takes for an `all`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Choice {
+    /// The position of the `all` among the quantified participants.
+    pub(super) quantified: usize,
+    pub(super) transition: Move,
+}
+
 /// A net transition that a rule stands for: an interaction with a transition for every participant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Combination {
@@ -49,8 +57,8 @@ pub(super) struct Combination {
     pub(super) interaction: InteractionId,
     /// The transitions of the named participants, then of the picked ones.
     pub(super) moves: Vec<Move>,
-    /// In place of these, an `all` by its position and a transition that somebody of it takes.
-    pub(super) choice: Option<(usize, Move)>,
+    /// In place of these, one transition of an `all`.
+    pub(super) choice: Option<Choice>,
 }
 
 /// The model's names. (Where two things had one name, the last counts; no claim is trusted because

@@ -193,7 +193,7 @@ impl<'a> Closure<'a> {
     /// The listed sets, with counts, that a set of entries over the head's parameters amounts to.
     fn available(&mut self, predicate: PredicateId, entries: EntrySetId) -> Result<Available, Stop> {
         let mut available = Available::default();
-        for number in self.store.entry_sets.get(entries) {
+        for number in self.store.entry_sets.get(entries.number()) {
             let Entry { shape, marked, notes } = self.store.entries.get(*number);
             // A set that is not listed cannot be claimed: nothing is lost by leaving it out.
             for &set in self.by_shape.get(&Set { predicate, shape: shape.clone() }).into_iter().flatten() {
@@ -275,7 +275,7 @@ impl<'a> Closure<'a> {
             positions.remove(chosen);
             let (before, after) = positions.split_at(chosen);
             plan.join.run =
-                Some((before.last().map_or(0, |at| at + 1), after.first().map_or(usize::MAX, |at| at - 1)));
+                Some(before.last().map_or(0, |at| at + 1)..=after.first().map_or(usize::MAX, |at| at - 1));
             result = self.store.join(&result, &table, &plan)?;
         }
         Ok(result)
@@ -347,7 +347,7 @@ impl<'a> Closure<'a> {
             for old in old_sets {
                 store.context.meter.tick()?;
                 if let hash_map::Entry::Vacant(new) = entry_sets.entry(old) {
-                    let numbers = store.entry_sets.get(old).clone();
+                    let numbers = store.entry_sets.get(old.number()).clone();
                     for &number in &numbers {
                         if let hash_map::Entry::Vacant(new) = entries.entry(number) {
                             let mut entry = store.entries.get(number).clone();
@@ -381,7 +381,9 @@ impl<'a> Closure<'a> {
     fn instance_rows(&mut self, rule: RuleId, instance: &InstanceAtom) -> RowList {
         let component = instance.component;
         let definition = &self.question.system.types[component];
-        let choices = self.choices(rule, instance.variable, component, true);
+        let mut choices = self.choices(rule, instance.variable, component);
+        // The component is created here, so its internal transitions must keep the invariant.
+        choices.retain(|(kind, id)| self.question.keeps_internal(*kind, self.resolved.parts.get(*id)));
         let mut rows = RowList::new();
         let moving: FxHashSet<_> = definition.internal_transitions().map(|(_, t)| t.from).collect();
         for (state, current) in definition.states.enumerate() {
@@ -412,7 +414,7 @@ impl<'a> Closure<'a> {
         let error = self.store.context.errors.number(self.question.formula.empty_state());
         let mut rows = RowList::new();
         for &component in parameter_types(system, rule.head, variable.index()) {
-            let choices = self.choices(rule_id, variable, component, false).into_iter();
+            let choices = self.choices(rule_id, variable, component).into_iter();
             let useful = choices.filter(|(kind, _)| kind.is_useful(0, 0));
             let entries = self.store.entry_set(useful.map(|(kind, id)| entry(kind, &[id], 0, 0)));
             for state in system.types[component].states.indices() {
@@ -422,21 +424,10 @@ impl<'a> Closure<'a> {
         rows
     }
 
-    /// The listed choices for what a set contains of a component; of one created here, its internal
-    /// transitions must keep the invariant.
-    fn choices(
-        &self,
-        rule: RuleId,
-        variable: VariableId,
-        component: TypeId,
-        is_created: bool,
-    ) -> Vec<(Kind, PartId)> {
+    /// The listed choices for what a set contains of a component.
+    fn choices(&self, rule: RuleId, variable: VariableId, component: TypeId) -> Vec<(Kind, PartId)> {
         let listed = self.resolved.choices.get(&(rule, variable)).map_or(&[][..], Vec::as_slice);
-        let is_choice = |(kind, id): &(Kind, PartId)| {
-            let part = self.resolved.parts.get(*id);
-            part.component == component && (!is_created || self.question.keeps_internal(*kind, part))
-        };
-        listed.iter().copied().filter(is_choice).collect()
+        listed.iter().copied().filter(|(_, id)| self.resolved.parts.get(*id).component == component).collect()
     }
 
     /// Whether every configuration of the root that is an error is refuted.

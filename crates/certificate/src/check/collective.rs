@@ -45,7 +45,7 @@ pub(super) fn extend<'a>(
         let mut ready: Vec<_> =
             dropped.iter().filter_map(|one| Variant::of(system, Choices::Dropped, one)).collect();
         ready.extend(suspect.and_then(|one| Variant::of(system, Choices::Suspect, one)));
-        if formula.has_deadlock(true) || formula.has_deadlock(false) {
+        if formula.has_deadlock() {
             ready.extend(Variant::steps(system, &[], budget)?);
         }
         of_sets = Some(Summaries::new(question, &Variant::steps(system, dropped, budget)?, budget)?);
@@ -97,7 +97,7 @@ impl<'a> Summaries<'a> {
         let mut notes = Interner::default();
         notes.intern(Summary::new());
         let collectives = Collectives::new(question.system, variants, budget)?;
-        let wants_step = question.formula.has_deadlock(false);
+        let wants_step = question.formula.denies_deadlock();
         Ok(Summaries { collectives, notes, products: FxHashMap::default(), wants_step })
     }
 

@@ -4,6 +4,8 @@
 //! marking, or to each set: a number that only the extension understands. It may also rule a marking or a set out.
 //! Without extensions, all notes are [`BLANK`] and nothing is ruled out.
 
+use std::ops::RangeInclusive;
+
 use super::base::{Interner, Meter, Part, Place, Tuple};
 use super::formula::ErrorStates;
 use super::question::{Item, Question};
@@ -51,16 +53,21 @@ pub(super) struct Site<'a> {
     pub(super) variables: &'a [VariableId],
 }
 
+/// An item that a join evaluates.
+pub(super) struct PlacedItem {
+    /// The positions of its variables in the joined marking: those of the left group, then the new ones.
+    pub(super) positions: Vec<usize>,
+    pub(super) item: Item,
+}
+
 /// A join of two groups of atoms of one rule.
 pub(super) struct Join {
     pub(super) rule: RuleId,
-    /// The items to evaluate, with the positions of their variables in the joined marking (the variables of the
-    /// left group, then the new ones).
-    pub(super) items: Vec<(Vec<usize>, Item)>,
+    pub(super) items: Vec<PlacedItem>,
     /// The variables that are still needed afterwards, ascending.
     pub(super) kept: Vec<VariableId>,
-    /// The first and last position of the run of consecutive atoms that this join completes.
-    pub(super) run: Option<(usize, usize)>,
+    /// The positions of the run of consecutive atoms that this join completes.
+    pub(super) run: Option<RangeInclusive<usize>>,
 }
 
 /// The reason why no more atoms follow.

@@ -209,10 +209,16 @@ impl Formula {
         self.groups.iter().position(|known| *known == group)
     }
 
-    /// Whether `deadlock` is in it as it is (`positive`), or negated.
-    pub(super) fn has_deadlock(&self, positive: bool) -> bool {
-        let is_it = |one: &Operation| matches!(one, Operation::Literal { atom: Atom::Deadlock, positive: sign } if *sign == positive);
-        self.program.iter().any(is_it)
+    /// Whether `deadlock` occurs in it, negated or not.
+    pub(super) fn has_deadlock(&self) -> bool {
+        self.program.iter().any(|one| matches!(one, Operation::Literal { atom: Atom::Deadlock, .. }))
+    }
+
+    /// Whether `deadlock` occurs in it negated.
+    pub(super) fn denies_deadlock(&self) -> bool {
+        self.program
+            .iter()
+            .any(|one| matches!(one, Operation::Literal { atom: Atom::Deadlock, positive: false }))
     }
 
     /// The error state of nothing at all.

@@ -105,8 +105,7 @@ pub(super) enum Effect {
 impl Question<'_> {
     /// Whether it matters which transitions a marking enables.
     pub(super) fn follows_enabling(&self) -> bool {
-        let has_deadlock = self.formula.has_deadlock(true) || self.formula.has_deadlock(false);
-        has_deadlock || self.suspect.is_some() || !self.dropped.is_empty()
+        self.formula.has_deadlock() || self.suspect.is_some() || !self.dropped.is_empty()
     }
 
     /// The interactions of a rule but its collectives, and its patterns, each with its variables.
@@ -154,7 +153,7 @@ impl Question<'_> {
         let mut nearer = self.allows_nearer.then(|| state.clone())?;
         if self.suspect.is_some() {
             nearer.patterns.fill(true);
-        } else if !self.formula.has_deadlock(false) {
+        } else if !self.formula.denies_deadlock() {
             nearer.live = false;
         }
         (nearer != *state).then_some(nearer)

@@ -14,11 +14,12 @@ use std::hash::{Hash, Hasher};
 use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
 use super::base::{Interner, Part, Place, Tuple};
-use super::extension::{Context, Extensions, Join, Marking, Notes};
+use super::extension::{Context, Extensions, Join, Marking, Notes, PlacedItem};
 use super::kind::Kind;
 use super::question::{Effect, Item};
 use super::resolve::{PartId, Shape};
 use paramcheck_model::rule::{RuleId, VariableId};
+use paramcheck_text::define_index;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 
@@ -32,8 +33,17 @@ pub(super) struct Entry {
     pub(super) notes: Notes,
 }
 
-/// The number of a set of entries in [`Store::entry_sets`].
-pub(super) type EntrySetId = u32;
+define_index! {
+    /// The number of a set of entries in [`Store::entry_sets`].
+    pub(super) struct EntrySetId;
+}
+
+impl EntrySetId {
+    /// The number that the interner gave to the set.
+    pub(super) fn number(self) -> u32 {
+        self.0
+    }
+}
 
 /// A row of a table without its entries.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -70,7 +80,7 @@ impl Store<'_> {
         let mut numbers: Tuple<u32> = entries.into_iter().map(|entry| self.entries.intern(entry)).collect();
         numbers.sort_unstable();
         numbers.dedup();
-        self.entry_sets.intern(numbers)
+        EntrySetId(self.entry_sets.intern(numbers))
     }
 
     /// A hash of what a partner of an entry must agree on: its kind, and its parts at `positions`.
@@ -83,27 +93,49 @@ impl Store<'_> {
         hasher.finish() as u32
     }
 
-    /// The entries of a set of the right table, each after that hash, ascending.
-    fn group(&self, plan: &Plan, entries: EntrySetId) -> Tuple<(u32, u32)> {
-        let hashed = |&number: &u32| (self.agreement(number, plan.shared.iter().map(|both| both.1)), number);
-        let mut groups: Tuple<_> = self.entry_sets.get(entries).iter().map(hashed).collect();
+    /// The entries of a set of the right table, each with that hash, ascending.
+    fn group(&self, plan: &Plan, entries: EntrySetId) -> Tuple<Hashed> {
+        let hashed = |&entry: &u32| Hashed {
+            hash: self.agreement(entry, plan.shared.iter().map(|both| both.right)),
+            entry,
+        };
+        let mut groups: Tuple<_> = self.entry_sets.get(entries.number()).iter().map(hashed).collect();
         groups.sort_unstable();
         groups
     }
 }
 
+/// The positions of a common variable in the left and in the right table.
+struct Shared {
+    left: usize,
+    right: usize,
+}
+
+/// The condition that an entry must meet to be of use.
+struct Aim {
+    /// The number of kept variables that are parameters.
+    parameters: usize,
+    /// The listed sets of the head, restricted to those parameters.
+    sets: FxHashSet<Agreement>,
+}
+
+/// An entry with the hash from [`Store::agreement`]. The order is by hash first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Hashed {
+    hash: u32,
+    entry: u32,
+}
+
 /// How two tables are joined.
 pub(super) struct Plan {
-    /// Positions of common variables in the left and in the right table.
-    shared: Vec<(usize, usize)>,
+    shared: Vec<Shared>,
     /// Positions in the right table of the variables that only it has.
     new: Vec<usize>,
     /// The part of the plan that extensions see.
     pub(super) join: Join,
     /// The positions in the joined row of the variables to keep, ascending by variable.
     keep: Vec<usize>,
-    /// How many of them are parameters, and what an entry must show there to be of use.
-    listed: Option<(usize, FxHashSet<Agreement>)>,
+    aim: Option<Aim>,
 }
 
 impl Plan {
@@ -122,7 +154,7 @@ impl Plan {
         let (mut shared, mut new) = (Vec::new(), Vec::new());
         for (position, variable) in right.iter().enumerate() {
             match find(left, *variable) {
-                Some(known) => shared.push((known, position)),
+                Some(known) => shared.push(Shared { left: known, right: position }),
                 None => {
                     new.push(position);
                     joined.push(*variable);
@@ -134,7 +166,7 @@ impl Plan {
             let positions: Option<Vec<usize>> =
                 variables.iter().map(|variable| find(&joined, *variable)).collect();
             let is_waiting = positions.is_none();
-            planned.extend(positions.map(|positions| (positions, item.clone())));
+            planned.extend(positions.map(|positions| PlacedItem { positions, item: item.clone() }));
             is_waiting
         });
         let mut kept: Vec<(VariableId, usize)> = Vec::new();
@@ -145,7 +177,7 @@ impl Plan {
         }
         kept.sort_unstable_by_key(|(variable, _)| variable.index());
         let (kept, keep) = kept.into_iter().unzip();
-        Plan { shared, new, join: Join { rule, items: planned, kept, run: None }, keep, listed: None }
+        Plan { shared, new, join: Join { rule, items: planned, kept, run: None }, keep, aim: None }
     }
 
     /// Drops the entries that agree with none of `sets`, those listed for the head, on the parameters so far.
@@ -154,7 +186,7 @@ impl Plan {
         let count = self.join.kept.partition_point(|variable| variable.index() < parameter_count);
         let shown =
             |set: &Shape| (set.kind, self.join.kept[..count].iter().map(|v| set.parts[v.index()]).collect());
-        self.listed = (count > 1).then(|| (count, sets.map(shown).collect()));
+        self.aim = (count > 1).then(|| Aim { parameters: count, sets: sets.map(shown).collect() });
     }
 
     /// Whether, with nothing on the left, it evaluates nothing and forgets nothing.
@@ -207,7 +239,7 @@ struct Memory {
     /// Joins of entries that agree; `None` if the result is no invariant, or useless.
     entries: FxHashMap<(u32, u32), Option<u32>>,
     /// Entry sets of the right table, grouped.
-    groups: FxHashMap<EntrySetId, Tuple<(u32, u32)>>,
+    groups: FxHashMap<EntrySetId, Tuple<Hashed>>,
     /// Whether the transitions of an item (by position in the plan) keep an invariant.
     keeps: FxHashMap<(usize, Agreement), bool>,
 }
@@ -221,7 +253,7 @@ impl Store<'_> {
         let mut partners: FxHashMap<Tuple<Place>, Vec<(&Cell, &FxHashSet<EntrySetId>)>> =
             FxHashMap::default();
         for (cell, entries) in &right.rows {
-            let key = plan.shared.iter().map(|(_, position)| cell.marking.places[*position]).collect();
+            let key = plan.shared.iter().map(|both| cell.marking.places[both.right]).collect();
             partners.entry(key).or_default().push((cell, entries));
         }
         // In the order of their numbers, entries are read from memory in order.
@@ -233,15 +265,14 @@ impl Store<'_> {
             .join
             .items
             .iter()
-            .filter(|one| follows_enabling || !matches!(one.1, Item::Interaction { .. }));
+            .filter(|one| follows_enabling || !matches!(one.item, Item::Interaction { .. }));
         let items: Vec<_> = items.collect();
         let mut memory = Memory::default();
         let mut rows = Rows::default();
         let mut joined = Marking::default();
         for (Cell { marking, notes }, entries) in &left.rows {
             self.context.meter.tick()?;
-            let key: Tuple<Place> =
-                plan.shared.iter().map(|(position, _)| marking.places[*position]).collect();
+            let key: Tuple<Place> = plan.shared.iter().map(|both| marking.places[both.left]).collect();
             for (partner, partner_entries) in partners.get(&key).into_iter().flatten() {
                 self.context.meter.tick()?;
                 joined.places.clear();
@@ -272,15 +303,10 @@ impl Store<'_> {
 
     /// The error state once `items` are evaluated; `None` if the marking is not reachable or
     /// the error cannot come true any more.
-    fn error_after(
-        &mut self,
-        items: &[&(Vec<usize>, Item)],
-        places: &[Place],
-        mut error: u32,
-    ) -> Option<u32> {
+    fn error_after(&mut self, items: &[&PlacedItem], places: &[Place], mut error: u32) -> Option<u32> {
         let Context { question, errors, .. } = &mut self.context;
         let mut seen: Tuple<Place> = Tuple::new();
-        for (positions, item) in items {
+        for PlacedItem { positions, item } in items {
             seen.clear();
             seen.extend(positions.iter().map(|position| places[*position]));
             let state = match question.effect(item, &seen) {
@@ -311,11 +337,11 @@ impl Store<'_> {
         }
         let groups = memory.groups.entry(right).or_insert_with(|| self.group(plan, right));
         let mut joined: Tuple<u32> = Tuple::new();
-        for number in self.entry_sets.get(left).clone() {
+        for number in self.entry_sets.get(left.number()).clone() {
             self.context.meter.tick()?;
-            let wanted = self.agreement(number, plan.shared.iter().map(|both| both.0));
-            let group = groups[groups.partition_point(|one| one.0 < wanted)..].iter();
-            for (_, partner) in group.take_while(|one| one.0 == wanted) {
+            let wanted = self.agreement(number, plan.shared.iter().map(|both| both.left));
+            let group = groups[groups.partition_point(|one| one.hash < wanted)..].iter();
+            for Hashed { entry: partner, .. } in group.take_while(|one| one.hash == wanted) {
                 self.context.meter.tick()?;
                 let known = match memory.entries.get(&(number, *partner)) {
                     Some(known) => *known,
@@ -330,7 +356,7 @@ impl Store<'_> {
         }
         joined.sort_unstable();
         joined.dedup();
-        let result = self.entry_sets.intern(joined);
+        let result = EntrySetId(self.entry_sets.intern(joined));
         memory.sets.insert((left, right), result);
         Ok(result)
     }
@@ -346,7 +372,9 @@ impl Store<'_> {
     ) -> Result<Option<u32>, Stop> {
         let (one, other) = (self.entries.get(left), self.entries.get(right));
         let (left, right, kind) = (&one.shape, &other.shape, one.shape.kind);
-        if kind != right.kind || plan.shared.iter().any(|&(l, r)| left.parts[l] != right.parts[r]) {
+        if kind != right.kind
+            || plan.shared.iter().any(|both| left.parts[both.left] != right.parts[both.right])
+        {
             return Ok(None);
         }
         let initial = kind.add_initial(left.initial, right.initial);
@@ -357,12 +385,12 @@ impl Store<'_> {
         let mut parts = Tuple::from_slice(&left.parts);
         parts.extend(plan.new.iter().map(|position| right.parts[*position]));
         let kept: Tuple<PartId> = plan.keep.iter().map(|position| parts[*position]).collect();
-        if let Some((count, listed)) = &plan.listed
-            && !listed.contains(&(kind, Tuple::from_slice(&kept[..*count])))
+        if let Some(aim) = &plan.aim
+            && !aim.sets.contains(&(kind, Tuple::from_slice(&kept[..aim.parameters])))
         {
             return Ok(None);
         }
-        for (number, (positions, item)) in plan.join.items.iter().enumerate() {
+        for (number, PlacedItem { positions, item }) in plan.join.items.iter().enumerate() {
             let Item::Interaction { id, .. } = item else { continue };
             let of_item: Tuple<PartId> = positions.iter().map(|position| parts[*position]).collect();
             let is_kept = *keeps.entry((number, (kind, of_item))).or_insert_with_key(|(_, (_, of_item))| {

@@ -17,7 +17,9 @@ use rustc_hash::FxHashMap;
 
 use self::literal::{Component, Event, Known, Open};
 use super::base::{Interner, Meter};
-use super::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
+use super::extension::{
+    BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, PlacedItem, Site,
+};
 use super::question::{Item, Question};
 use super::rejection::Rejection;
 use super::resolve::Resolved;
@@ -134,7 +136,7 @@ impl Extension<Marking> for Terms {
             self.automata.iter_mut().zip(both).map(|(one, (left, right))| one.join(*left, *right, meter));
         let row = row.collect::<Result<_, _>>()?;
         let mut row = self.rows.intern(row);
-        for (positions, item) in &join.items {
+        for PlacedItem { positions, item } in &join.items {
             let Item::Tie { named } = item else { continue };
             let types = positions.iter().map(|position| &question.system.types[marking.places[*position].0]);
             if types.zip(named).all(|(component, (port, _))| component.transitions_on(*port).next().is_some())
@@ -143,8 +145,8 @@ impl Extension<Marking> for Terms {
             }
         }
         row = self.after(row, Event::Keep(join.kept.clone()), meter)?;
-        if let Some((first, last)) = join.run {
-            row = self.after(row, Event::Run(first, last), meter)?;
+        if let Some(run) = &join.run {
+            row = self.after(row, Event::Run(*run.start(), *run.end()), meter)?;
         }
         self.if_possible(context, marking, row)
     }

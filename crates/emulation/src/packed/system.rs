@@ -15,26 +15,36 @@ use super::tables::{GROUP, Holders, Tables};
 use crate::evolution::{self, Evolution};
 use crate::triple::{Structure, Triple, TripleId};
 
+/// A change of one word of a packed state.
+#[derive(Debug)]
+struct WordChange {
+    /// The position of the word.
+    word: usize,
+    /// The mask of the changed fields.
+    mask: u64,
+    /// Their new bits.
+    bits: u64,
+}
+
 /// The exit condition of a triple on packed states.
 #[derive(Debug)]
 struct Effect {
-    /// For each word that changes, its position, the mask of the changed fields, and their new bits.
-    assignments: Vec<(usize, u64, u64)>,
+    assignments: Vec<WordChange>,
     /// The positions of the joins that a step may enable, in an order in which none enables an earlier one.
     joins: Vec<usize>,
 }
 
 impl Effect {
     fn new(layout: &Layout, triple: &Triple, joins: Vec<usize>) -> Effect {
-        let mut assignments: Vec<(usize, u64, u64)> = Vec::new();
+        let mut assignments: Vec<WordChange> = Vec::new();
         for (counter, location) in &triple.exit {
             let (word, mask, bits) = layout.assignment(FieldId::new(counter.index()), *location);
             match assignments.last_mut() {
-                Some((last_word, last_mask, last_bits)) if *last_word == word => {
-                    *last_mask |= mask;
-                    *last_bits |= bits;
+                Some(last) if last.word == word => {
+                    last.mask |= mask;
+                    last.bits |= bits;
                 }
-                _ => assignments.push((word, mask, bits)),
+                _ => assignments.push(WordChange { word, mask, bits }),
             }
         }
         Effect { assignments, joins }
@@ -43,7 +53,7 @@ impl Effect {
     #[inline]
     fn apply(&self, state: &mut Packed) {
         let words = state.words_mut();
-        for (word, mask, bits) in &self.assignments {
+        for WordChange { word, mask, bits } in &self.assignments {
             words[*word] = (words[*word] & !mask) | bits;
         }
     }

@@ -8,7 +8,7 @@ use crate::ShownPair;
 
 /// One of the `count` exclusive views of a proof.
 pub(crate) fn view(system: &System, view: &View, count: usize) -> ShownPair {
-    let data::View { relation, places, .. } = view.named(system, true);
+    let data::View { relation, places, .. } = view.named(system);
     let short = |at: usize| places.get(at).map(|one| format!("{} in {}", one.variable, one.state));
     let (first, second) = (short(0).unwrap_or_default(), short(1).unwrap_or_default());
     let rule = places.first().map(|one| one.rule.clone()).unwrap_or_default();

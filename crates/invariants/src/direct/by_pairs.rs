@@ -11,7 +11,8 @@ use std::rc::Rc;
 
 use rustc_hash::FxHashSet;
 
-use paramcheck_certificate::data::{Proof, pairs::Pairs};
+use paramcheck_certificate::data::Proof;
+use paramcheck_certificate::data::pairs::{self, Pairs};
 use paramcheck_model::component::StateId;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
@@ -23,7 +24,7 @@ use super::{Direct, Learner, Question, Session};
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::Precision;
-use crate::pairs::view::{Class, Layout, Relation, View};
+use crate::pairs::view::{Class, Layout, Owner, Relation, View};
 use crate::strategy::Answer;
 
 /// How many looks at a table take about as long as a join.
@@ -92,10 +93,10 @@ impl<'e> Learner<'e, '_> {
             answer = self.refine(None, question, &mut selection, kinds, effort)?;
         }
         if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
-            let named = views
-                .iter()
-                .enumerate()
-                .map(|(at, view)| view.named(engine.system, selection.used.contains(&at)));
+            let named = views.iter().enumerate().map(|(at, view)| pairs::View {
+                used: selection.used.contains(&at),
+                ..view.named(engine.system)
+            });
             case.pairs =
                 Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
         }
@@ -152,7 +153,7 @@ impl<'a> Selection<'a> {
     /// The positions of the views that a marking has, and that could be used as well.
     fn had_by(&self, tree: &RewritingTree, marking: &TreeMarking) -> Vec<usize> {
         let layout = Layout::new(self.engine.system, tree);
-        let is_in = |(node, atom): (usize, usize), state| marking[node][atom] == state;
+        let is_in = |owner: Owner, state| marking[owner.node][owner.atom] == state;
         let is_had = |view| layout.occurrences(view, is_in).next().is_some() && self.is_in_sight(view);
         (0..self.views.len()).filter(|at| !self.used.contains(at) && is_had(&self.views[*at])).collect()
     }

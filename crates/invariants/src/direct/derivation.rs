@@ -12,14 +12,12 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::engine::Direct;
 use super::fixpoint::Origin;
-use super::grammar::{Grammar, ProductionId, SymbolId, SymbolKind};
+use super::grammar::{Grammar, ProductionId, SharedSlot, SymbolId, SymbolKind};
 use super::level;
 use super::refute::Joins;
 use super::sets::{Part, SetState, Sets};
 use super::summaries::NOTHING;
-
-/// A component of the instance: tree node and instance atom.
-pub(crate) type Owner = (usize, usize);
+use crate::pairs::view::Owner;
 
 /// One step of the derivation of a failing configuration.
 #[derive(Clone, Debug)]
@@ -92,7 +90,7 @@ impl Derivation {
                     derivation.tree.nodes[node].initial[atom] =
                         grammar.instance(system, rule, atom).initial[initial as usize];
                     derivation.marking[node][atom] = places.get(place).1;
-                    (step.slots[0], step.creates) = (Some((node, atom)), Some((node, atom)));
+                    (step.slots[0], step.creates) = (Some(Owner { node, atom }), Some(Owner { node, atom }));
                 }
                 Origin::Joined { production: id, left, right } => {
                     let production = &grammar.productions[id];
@@ -164,9 +162,9 @@ impl Derivation {
                 combined[slot] = combined[slot].or(self.steps[here].slots[position]);
             }
             let split = grammar.symbols[production.left].slots;
-            for &(l, r) in &production.shared {
-                let owner = combined[l].or(combined[split + r]);
-                (combined[l], combined[split + r]) = (owner, owner);
+            for &SharedSlot { left, right } in &production.shared {
+                let owner = combined[left].or(combined[split + right]);
+                (combined[left], combined[split + right]) = (owner, owner);
             }
             for (position, child) in self.steps[here].children.clone().into_iter().enumerate() {
                 let offset = if position == 0 { 0 } else { split };
@@ -185,9 +183,9 @@ impl Derivation {
         if let Some(id) = step.production {
             let production = &grammar.productions[id];
             let split = grammar.symbols[production.left].slots;
-            for &(l, r) in &production.shared {
-                let owner = combined[l].or(combined[split + r]);
-                (combined[l], combined[split + r]) = (owner, owner);
+            for &SharedSlot { left, right } in &production.shared {
+                let owner = combined[left].or(combined[split + right]);
+                (combined[left], combined[split + right]) = (owner, owner);
             }
         }
         combined
@@ -208,7 +206,7 @@ impl Derivation {
                 let right = step.children.get(1).map(|&child| elements[child].as_slice());
                 sets.join_elements(production, &elements[step.children[0]], right, &mut bits);
             } else {
-                let (node, atom) = bound(step.slots[0]);
+                let Owner { node, atom } = bound(step.slots[0]);
                 let instance = sets.grammar().instance(system, self.tree.nodes[node].rule, atom);
                 let start = step.creates.map(|_| self.tree.nodes[node].initial[atom]);
                 bits = sets.leaf_elements(step.symbol, instance.component, start, self.marking[node][atom]);
@@ -265,7 +263,7 @@ impl Derivation {
             pace()?;
             let step = &self.steps[here];
             initial[here] = step.children.iter().map(|&child| initial[child]).sum();
-            if let Some((node, atom)) = step.creates {
+            if let Some(Owner { node, atom }) = step.creates {
                 let start = self.tree.nodes[node].initial[atom];
                 initial[here] = i64::from(set[net.place(component(net, step.creates), start).index()]);
             }
@@ -289,7 +287,7 @@ fn bound(slot: Option<Owner>) -> Owner {
 
 /// The component in a slot of a finished derivation, in the net of its tree.
 pub(crate) fn component(net: &Net, slot: Option<Owner>) -> ComponentId {
-    let (node, atom) = bound(slot);
+    let Owner { node, atom } = bound(slot);
     net.component_at(node, atom)
         .unwrap_or_else(|| unreachable!("the net has a component for each instance atom"))
 }

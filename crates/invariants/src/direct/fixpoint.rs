@@ -14,7 +14,7 @@
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::extension::Extension;
@@ -76,27 +76,36 @@ enum Status {
     Dropped,
 }
 
+/// The first configurations in the two lists of a cell.
+#[derive(Clone, Copy, Debug, Default)]
+struct Heads {
+    /// The first of its kin that is not dropped.
+    of_kin: Option<u32>,
+    /// The first of its own that was met.
+    met: Option<u32>,
+}
+
 /// The configurations of one symbol.
 struct SymbolState {
     refuting: Rows<u64>,
     /// What productions make of two Q, by the left one, which is of this symbol.
     joins: Vec<FxHashMap<(ProductionId, u32, u32), u32>>,
     configurations: Vec<Configuration>,
-    /// Per cell, the first configuration of its kin that is not dropped, and the first of its own that was met.
-    first: Vec<(Option<u32>, Option<u32>)>,
+    /// Per cell, the heads of its lists of configurations.
+    first: Vec<Heads>,
 }
 
 impl SymbolState {
-    fn at(&mut self, cell: CellId) -> &mut (Option<u32>, Option<u32>) {
-        let cell = cell as usize;
+    fn at(&mut self, cell: CellId) -> &mut Heads {
+        let cell = cell.index();
         if self.first.len() <= cell {
-            self.first.resize(cell + 1, (None, None));
+            self.first.resize(cell + 1, Heads::default());
         }
         &mut self.first[cell]
     }
 
     fn first_met(&self, cell: CellId) -> Option<u32> {
-        self.first.get(cell as usize).and_then(|first| first.1)
+        self.first.get(cell.index()).and_then(|first| first.met)
     }
 
     fn refuting_of(&self, id: u32) -> &[u64] {
@@ -231,7 +240,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         for (symbol, definition) in grammar.symbols.enumerate() {
             let state = &mut self.symbols[symbol];
             for first in &mut state.first {
-                first.1 = None;
+                first.met = None;
             }
             if definition.made_by.is_empty() {
                 let kept = |id: &u32| state.configurations[*id as usize].status != Status::Dropped;
@@ -261,7 +270,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         let wanted = state.refuting.get(joined.refuting);
         let size = |id: u32| state.refuting_of(id).iter().map(|word| word.count_ones()).sum::<u32>();
         let mut best: Option<(u32, u32)> = None;
-        let mut next = state.first.get(self.frame.cell(joined.symbol, joined.cell).kin as usize)?.0;
+        let mut next = state.first.get(self.frame.cell(joined.symbol, joined.cell).kin.index())?.of_kin;
         while let Some(id) = next {
             next = state.configurations[id as usize].next;
             let cell = state.configurations[id as usize].cell;
@@ -293,10 +302,11 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
     fn leaf(&mut self, leaf: &Leaf) {
         let Leaf { symbol, place, start, cell } = *leaf;
         let (component, state) = self.frame.places.get(place);
-        let start_state = start.map(|(start, _)| self.frame.places.get(start).1);
+        let start_state = start.map(|start| self.frame.places.get(start.place).1);
         let bits = self.sets.leaf_elements(symbol, component, start_state, state);
         let refuting = self.symbols[symbol].refuting.number(&bits);
-        let origin = start.map_or(Origin::Borrowed, |(_, initial)| Origin::Instance { initial, place });
+        let origin =
+            start.map_or(Origin::Borrowed, |start| Origin::Instance { initial: start.position, place });
         self.insert(Joined { symbol, cell, refuting, size: u32::from(start.is_some()), origin });
     }
 
@@ -319,7 +329,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         }
         let state = &mut self.symbols[symbol];
         let kin = self.frame.cell(symbol, cell).kin;
-        let first = state.at(kin).0;
+        let first = state.at(kin).of_kin;
         let mine = state.refuting.get(refuting);
         let mut next = first;
         let mut compared = 1;
@@ -356,7 +366,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         let id = state.configurations.len() as u32;
         configuration.next = first;
         state.configurations.push(configuration);
-        state.at(kin).0 = Some(id);
+        state.at(kin).of_kin = Some(id);
         self.queue.push(size, (symbol, id));
         compared
     }
@@ -384,13 +394,13 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
                 continue;
             }
             self.joined += 1;
-            if let Some(result) = self.frame.join(production, cell, 0) {
+            if let Some(result) = self.frame.join(production, cell, CellId::new(0)) {
                 made.push(self.combine(production, result, id, None));
             }
         }
         // A symbol joined with itself comes twice: as a left part it met no right one, now itself.
         let state = &mut self.symbols[symbol];
-        let before = state.at(cell).1.replace(id);
+        let before = state.at(cell).met.replace(id);
         state.configurations[id as usize].next_met = before;
         for (position, &production) in (definition.as_left.len()..).zip(&definition.as_right) {
             self.meet_partners::<false>(production, id, position, made, pause, budget)?;
@@ -425,7 +435,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             if next.is_none() {
                 continue;
             }
-            let (left, right) = ordered(cell, partner);
+            let (left, right) = if IS_LEFT { (cell, partner) } else { (partner, cell) };
             let Some(result) = self.frame.join(production, left, right) else {
                 self.joined += 1;
                 continue;

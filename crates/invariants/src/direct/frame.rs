@@ -13,7 +13,7 @@ use crate::firing::InteractionFiring;
 use crate::intern::Rows;
 use paramcheck_model::rule::{Combination, Parameter};
 use paramcheck_model::system::System;
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::index::{Idx, IndexVec};
 
 use super::engine::Direct;
 use super::error::{ErrorAutomaton, ErrorStateId, Group};
@@ -27,6 +27,14 @@ use super::unobserved::Unobserved;
 /// The maximum number of cached [`JoinedPlaces`]. A lookup among more takes longer than the computation.
 const MAX_CACHED: usize = 14_000;
 
+/// The initial state of a component.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Start {
+    pub(crate) place: PlaceId,
+    /// Its position among the initial states of the instance atom.
+    pub(crate) position: u32,
+}
+
 /// A component alone: what fixpoints begin with.
 #[derive(Clone, Copy)]
 pub(crate) struct Leaf {
@@ -36,7 +44,7 @@ pub(crate) struct Leaf {
     pub(crate) place: PlaceId,
     /// Where it started, and the position of that state in `InstanceAtom::initial`; a borrowed one is
     /// created elsewhere.
-    pub(crate) start: Option<(PlaceId, u32)>,
+    pub(crate) start: Option<Start>,
     /// Its cell.
     pub(crate) cell: CellId,
 }
@@ -161,7 +169,7 @@ impl<'a, E: Extension> Frame<'a, E> {
     }
 
     pub(crate) fn cell(&self, symbol: SymbolId, cell: CellId) -> Cell<E::Note> {
-        self.symbols[symbol].cells[cell as usize]
+        self.symbols[symbol].cells[cell.index()]
     }
 
     /// The places of a cell.
@@ -188,7 +196,7 @@ impl<'a, E: Extension> Frame<'a, E> {
     pub(crate) fn key(&self, symbol: SymbolId, cell: CellId, position: usize) -> usize {
         let definition = &self.grammar.symbols[symbol];
         let uses = definition.as_left.len() + definition.as_right.len();
-        self.symbols[symbol].keys[cell as usize * uses + position] as usize
+        self.symbols[symbol].keys[cell.index() * uses + position] as usize
     }
 
     /// The cells of one side (0: left, 1: right) of a production that have a key. New ones come at the end.
@@ -247,9 +255,9 @@ impl<'a, E: Extension> Frame<'a, E> {
     /// The number of a cell, which is added if it is new.
     fn number(&mut self, symbol: SymbolId, places: u32, error: ErrorStateId, note: E::Note) -> CellId {
         let state = &mut self.symbols[symbol];
-        let cell = state.cells.len() as CellId;
+        let cell = CellId::new(state.cells.len());
         let kin = *state.kins.entry((places, error)).or_insert(cell);
-        let is_first = kin == cell || state.cells[kin as usize].note == note;
+        let is_first = kin == cell || state.cells[kin.index()].note == note;
         let known = if is_first { kin } else { *state.further.entry((kin, note)).or_insert(cell) };
         if known != cell {
             return known;
@@ -262,7 +270,8 @@ impl<'a, E: Extension> Frame<'a, E> {
         for (production, is_left) in as_left.chain(as_right) {
             let shared = &self.grammar.productions[production].shared;
             self.output.clear();
-            self.output.extend(shared.iter().map(|&(l, r)| places[if is_left { l } else { r }]));
+            self.output
+                .extend(shared.iter().map(|both| places[if is_left { both.left } else { both.right }]));
             let known = &mut self.productions[production];
             let key = known.keys.number(&self.output);
             if known.partners.len() <= key as usize {
@@ -285,7 +294,12 @@ impl<'a, E: Extension> Frame<'a, E> {
                             let error = self.error.component(system, instance.component, state);
                             let start = self.places.id(instance.component, initial);
                             let place = self.places.id(instance.component, state);
-                            self.leaf(symbol, place, Some((start, position as u32)), error);
+                            self.leaf(
+                                symbol,
+                                place,
+                                Some(Start { place: start, position: position as u32 }),
+                                error,
+                            );
                         }
                     }
                 }
@@ -302,7 +316,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         }
     }
 
-    fn leaf(&mut self, symbol: SymbolId, place: PlaceId, start: Option<(PlaceId, u32)>, error: ErrorStateId) {
+    fn leaf(&mut self, symbol: SymbolId, place: PlaceId, start: Option<Start>, error: ErrorStateId) {
         if self.error.is_hopeless(error) {
             return;
         }
@@ -331,7 +345,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         }
         let (mut live, mut patterns) = (false, 0u64);
         for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
-            if !interaction.participants.iter().all(|&(port, slot)| self.places.offers(bound[slot], port)) {
+            if !interaction.participants.iter().all(|one| self.places.offers(bound[one.slot], one.port)) {
                 continue;
             }
             live = true;
@@ -348,7 +362,7 @@ impl<'a, E: Extension> Frame<'a, E> {
                         && pattern
                             .conditions
                             .iter()
-                            .all(|(slot, matching)| matching.binary_search(&bound[*slot]).is_ok())
+                            .all(|one| one.matching.binary_search(&bound[one.slot]).is_ok())
                 }),
                 Group::Suspect => self.suspect.is_some_and(|suspect| {
                     suspect.rule == production.rule
@@ -381,9 +395,9 @@ impl<'a, E: Extension> Frame<'a, E> {
 
     /// Whether the pre-places of an interaction's combination are all marked.
     fn is_marked(&self, interaction: &SlotInteraction, combination: &Combination, bound: &[PlaceId]) -> bool {
-        interaction.participants.iter().zip(combination).all(|(&(_, slot), &(component, transition))| {
+        interaction.participants.iter().zip(combination).all(|(one, &(component, transition))| {
             let from = self.system.types[component].transitions[transition].from;
-            bound[slot] == self.places.id(component, from)
+            bound[one.slot] == self.places.id(component, from)
         })
     }
 }

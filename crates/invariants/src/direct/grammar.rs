@@ -86,8 +86,8 @@ pub(crate) struct Production {
     pub(crate) result: SymbolId,
     /// The variable of each slot of the left, then of the right.
     pub(crate) variables: Vec<VariableId>,
-    /// Slots (of the left, of the right: numbered within the right) bound to the same variable.
-    pub(crate) shared: Vec<(usize, usize)>,
+    /// The slots that both parts have.
+    pub(crate) shared: Vec<SharedSlot>,
     /// Interactions, but collectives, whose participants are together for the first time.
     pub(crate) interactions: Vec<SlotInteraction>,
     /// Patterns whose variables are together for the first time.
@@ -100,13 +100,37 @@ pub(crate) struct Production {
     pub(crate) sites: [Option<Site>; 2],
 }
 
+/// Two slots that are bound to the same variable.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SharedSlot {
+    /// The slot of the left part.
+    pub(crate) left: usize,
+    /// The slot of the right part, numbered within that part.
+    pub(crate) right: usize,
+}
+
+/// A participant of an interaction over slots.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct SlotParticipant {
+    pub(crate) port: PortId,
+    pub(crate) slot: usize,
+}
+
+/// The condition of a pattern on one slot.
+#[derive(Clone, Debug)]
+pub(crate) struct SlotCondition {
+    pub(crate) slot: usize,
+    /// The places that match, ascending.
+    pub(crate) matching: Vec<PlaceId>,
+}
+
 /// An interaction over slots.
 #[derive(Clone, Debug)]
 pub(crate) struct SlotInteraction {
     /// Which of the rule's interactions.
     pub(crate) id: InteractionId,
-    /// Port and slot of each participant, in the interaction's order.
-    pub(crate) participants: Vec<(PortId, usize)>,
+    /// The participants, in the interaction's order.
+    pub(crate) participants: Vec<SlotParticipant>,
 }
 
 /// A pattern over slots.
@@ -114,8 +138,8 @@ pub(crate) struct SlotInteraction {
 pub(crate) struct SlotPattern {
     /// Its group.
     pub(crate) group: PatternGroupId,
-    /// Slot and the places that match, ascending.
-    pub(crate) conditions: Vec<(usize, Vec<PlaceId>)>,
+    /// The conditions, all of which must hold.
+    pub(crate) conditions: Vec<SlotCondition>,
 }
 
 /// A binary grammar.
@@ -319,10 +343,12 @@ impl Slots {
 }
 
 /// The slots of two parts that hold the same variable.
-fn shared(left: &Part, right: &Part) -> Vec<(usize, usize)> {
+fn shared(left: &Part, right: &Part) -> Vec<SharedSlot> {
     let of_left = Slots::new(&left.variables);
     let slots = right.variables.iter().enumerate();
-    slots.filter_map(|(slot, &variable)| Some((*of_left.0.get(&variable)?, slot))).collect()
+    slots
+        .filter_map(|(slot, &variable)| Some(SharedSlot { left: *of_left.0.get(&variable)?, right: slot }))
+        .collect()
 }
 
 /// The number of an interaction or a pattern of a rule: interactions first.
@@ -457,7 +483,8 @@ impl<'a> Waiting<'a> {
     fn slot_interaction(&self, id: InteractionId, slots: &Slots) -> Option<SlotInteraction> {
         let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_collective())?;
         let participants = interaction.participants.iter();
-        let participants = participants.map(|&(port, variable)| (port, slots.of(variable)));
+        let participants =
+            participants.map(|&(port, variable)| SlotParticipant { port, slot: slots.of(variable) });
         Some(SlotInteraction { id, participants: participants.collect() })
     }
 
@@ -467,7 +494,7 @@ impl<'a> Waiting<'a> {
             let places = states.iter().map(|&(component, state)| places.id(component, state));
             let mut matching: Vec<PlaceId> = places.collect();
             matching.sort();
-            (slots.of(*variable), matching)
+            SlotCondition { slot: slots.of(*variable), matching }
         });
         SlotPattern { group: pattern.group, conditions: conditions.collect() }
     }

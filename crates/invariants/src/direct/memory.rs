@@ -38,11 +38,19 @@ pub(super) struct Memory {
     tables: RefCell<FxHashMap<(Precision, u64), Table>>,
 }
 
+/// The searches for invariants of one kind in an instance.
+#[derive(Default)]
+struct Searched {
+    /// Their number so far.
+    searches: usize,
+    /// All sets of the kind, once they are listed.
+    catalogue: Option<Catalogue>,
+}
+
 /// An instance in which sets are looked for.
 pub(super) struct Instance {
     pub(super) net: Net,
-    /// Per kind the number of searches so far, and all its sets.
-    searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalogue>)>>,
+    searched: RefCell<FxHashMap<InvariantKind, Searched>>,
 }
 
 impl Memory {
@@ -99,7 +107,7 @@ impl Instance {
     ) -> Result<Option<Vec<i8>>, Stop> {
         if dead.all().is_empty() {
             let mut searched = self.searched.borrow_mut();
-            let (searches, catalogue) = searched.entry(kind).or_default();
+            let Searched { searches, catalogue } = searched.entry(kind).or_default();
             if *searches == SEARCHES_BEFORE_CATALOGUE {
                 *catalogue = Catalogue::new(&self.net, kind, budget)?;
             }

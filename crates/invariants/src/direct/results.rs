@@ -5,17 +5,20 @@
 
 use rustc_hash::FxHashMap;
 
-use paramcheck_text::index::IndexVec;
+use paramcheck_text::define_index;
+use paramcheck_text::index::{Idx, IndexVec};
 
 use super::grammar::{Grammar, ProductionId, SymbolId};
 
-/// The number of a cell of a symbol.
-pub(crate) type CellId = u32;
+define_index! {
+    /// The number of a cell of a symbol.
+    pub(crate) struct CellId;
+}
 
 /// In place of a cell: the join was not tried.
-pub(super) const UNTRIED: CellId = CellId::MAX;
+pub(super) const UNTRIED: CellId = CellId(u32::MAX);
 /// In place of a cell: the join makes none.
-pub(super) const BLOCKED: CellId = CellId::MAX - 1;
+pub(super) const BLOCKED: CellId = CellId(u32::MAX - 1);
 
 enum Table {
     /// The left symbol, and where in its rows the production begins.
@@ -58,12 +61,12 @@ impl Results {
     pub(super) fn at(&mut self, production: ProductionId, left: CellId, right: CellId) -> &mut CellId {
         let (Rows { width, begin, results }, column) = match &mut self.tables[production] {
             Table::Hashed(results) => return results.entry((left, right)).or_insert(UNTRIED),
-            Table::Columns(symbol, first) => (&mut self.rows[*symbol], *first + right as usize),
+            Table::Columns(symbol, first) => (&mut self.rows[*symbol], *first + right.index()),
         };
-        if begin.len() <= left as usize {
-            begin.resize(left as usize + 1, None);
+        if begin.len() <= left.index() {
+            begin.resize(left.index() + 1, None);
         }
-        let begin = *begin[left as usize].get_or_insert_with(|| {
+        let begin = *begin[left.index()].get_or_insert_with(|| {
             results.resize(results.len() + *width, UNTRIED);
             results.len() - *width
         });

@@ -31,7 +31,7 @@ use paramcheck_text::bits;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::dead::DeadInteractions;
-use super::grammar::{Grammar, ProductionId, SlotInteraction, SymbolId};
+use super::grammar::{Grammar, ProductionId, SlotInteraction, SlotParticipant, SymbolId};
 use super::level::{self, levels};
 use super::summaries::{NOTHING, Summaries, SummaryId};
 
@@ -166,13 +166,28 @@ fn set_bit(words: &mut [u64], position: usize) {
     words[position / 64] |= 1 << (position % 64);
 }
 
+/// A state of the right part and the resulting state, each by its first element.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Target {
+    pub(crate) with: u32,
+    pub(crate) to: u32,
+}
+
+/// Two states of the parts of a production, with the summary of their combination.
+#[derive(Clone, Copy, Debug)]
+struct Pending {
+    left: usize,
+    right: usize,
+    summary: SummaryId,
+}
+
 /// How states of the parts of a production combine.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ProductionSets {
-    /// Per state of the left, the states of right and result that go with it, by their first elements.
-    pub(crate) by_left: Vec<SmallVec<[(u32, u32); 2]>>,
+    /// Per state of the left, the states of right and result that go with it.
+    pub(crate) by_left: Vec<SmallVec<[Target; 2]>>,
     /// Combinations for which a result may yet be learnt, by all of it but the summary.
-    waiting: FxHashMap<SetState, Vec<(usize, usize, SummaryId)>>,
+    waiting: FxHashMap<SetState, Vec<Pending>>,
     /// Per side and state its factors.
     lifted: FxHashMap<(usize, usize), SummaryId>,
 }
@@ -252,7 +267,7 @@ impl<'a> Sets<'a> {
             let Some((shape, waiting)) = self.productions[production].waiting.remove_entry(&shape) else {
                 continue;
             };
-            for &(left, right, made) in &waiting {
+            for &Pending { left, right, summary: made } in &waiting {
                 if self.covers(summary, made) {
                     self.push(production, left, right, id);
                 }
@@ -292,7 +307,7 @@ impl<'a> Sets<'a> {
         if table.len() <= left {
             table.resize(left + 1, SmallVec::new());
         }
-        table[left].push((with as u32, to as u32));
+        table[left].push(Target { with: with as u32, to: to as u32 });
     }
 
     /// Combines two learnt states if they fit and no transition of the production forbids it.
@@ -304,7 +319,9 @@ impl<'a> Sets<'a> {
         let kind = x.kind;
         if let (Some(symbol), Some(right)) = (production.right, right) {
             let y = &self.symbols[symbol].states[right];
-            if y.kind != kind || production.shared.iter().any(|&(l, r)| x.parts[l] != y.parts[r]) {
+            if y.kind != kind
+                || production.shared.iter().any(|both| x.parts[both.left] != y.parts[both.right])
+            {
                 return;
             }
             parts.extend_from_slice(&y.parts);
@@ -335,7 +352,7 @@ impl<'a> Sets<'a> {
         for known in covering {
             self.push(id, left, right, known);
         }
-        self.productions[id].waiting.entry(result).or_default().push((left, right, summary));
+        self.productions[id].waiting.entry(result).or_default().push(Pending { left, right, summary });
     }
 
     /// Whether all net transitions that an interaction stands for meet the kind's condition.
@@ -351,7 +368,7 @@ impl<'a> Sets<'a> {
         }
         // Only the sums matter: which (pre, post) can the combinations have?
         let mut sums: SmallVec<[(i64, i64); 4]> = smallvec![(0, 0)];
-        for &(port, slot) in &interaction.participants {
+        for &SlotParticipant { port, slot } in &interaction.participants {
             let mut next: SmallVec<[_; 4]> = SmallVec::new();
             for (from, to) in self.parts.pairs(parts[slot], port) {
                 next.extend(sums.iter().map(|&(pre, post)| (pre + from, post + to)));
@@ -373,7 +390,7 @@ impl<'a> Sets<'a> {
     ) -> bool {
         let mut stack: Vec<(Combination, i64, i64)> = vec![(vec![], 0, 0)];
         while let Some((chosen, pre, post)) = stack.pop() {
-            let Some(&(port, slot)) = interaction.participants.get(chosen.len()) else {
+            let Some(&SlotParticipant { port, slot }) = interaction.participants.get(chosen.len()) else {
                 if !dead.contains(&chosen) && !kind.admits_transition(pre, post) {
                     return false;
                 }
@@ -447,7 +464,7 @@ impl<'a> Sets<'a> {
                 continue;
             }
             work += targets.len();
-            for &(with, to) in targets {
+            for &Target { with, to } in targets {
                 let (with, to) = (with as usize, to as usize);
                 let Some(right) = right else {
                     set_level(bits, to, kind, count);

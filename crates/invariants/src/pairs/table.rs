@@ -60,15 +60,23 @@ struct Sheet {
     grown: u64,
 }
 
+/// A component of a view. Its state is one digit of the position in a sheet.
+struct Digit {
+    /// The position of the component in the scene.
+    at: usize,
+    /// The number of its states.
+    count: usize,
+}
+
 /// Components of a scene that form a view: its sheet, and their positions with their numbers of states.
 struct Window {
     sheet: usize,
-    members: Vec<(usize, usize)>,
+    members: Vec<Digit>,
 }
 
 impl Window {
     fn entry(&self, states: &[StateId]) -> usize {
-        self.members.iter().fold(0, |entry, &(at, count)| entry * count + states[at].index())
+        self.members.iter().fold(0, |entry, &Digit { at, count }| entry * count + states[at].index())
     }
 }
 
@@ -195,12 +203,14 @@ impl Table<'_, '_> {
 
     fn window(&mut self, relation: Relation, seats: &[(usize, Class)]) -> Result<Window, Halt> {
         self.meter.spend(MAKING)?;
-        let members = seats.iter().map(|&(at, class)| (at, self.system.types[class.component].states.len()));
+        let members = seats
+            .iter()
+            .map(|&(at, class)| Digit { at, count: self.system.types[class.component].states.len() });
         let members = members.collect_vec();
         let classes = seats.iter().map(|&(_, class)| class).collect();
         let sheet = *self.ids.entry((relation, classes)).or_insert(self.sheets.len());
         if sheet == self.sheets.len() {
-            let size = members.iter().map(|&(_, count)| count).fold(1, usize::saturating_mul);
+            let size = members.iter().map(|digit| digit.count).fold(1, usize::saturating_mul);
             self.meter.spend(size.saturating_mul(MAKING))?;
             self.sheets.push(Sheet { has: vec![false; size], grown: 0 });
         }

@@ -52,8 +52,8 @@ pub struct View {
 }
 
 impl View {
-    /// As a certificate lists it; `used` is whether the proof of the error leaves out markings that have it.
-    pub fn named(&self, system: &System, used: bool) -> data::View {
+    /// As a certificate lists it, not marked as used by the proof of the error.
+    pub fn named(&self, system: &System) -> data::View {
         let place = |&(class, state): &(Class, StateId)| {
             let (rule, component) = (&system.rules[class.rule], &system.types[class.component]);
             data::ViewPlace {
@@ -68,7 +68,7 @@ impl View {
             Relation::Within(cluster) => data::Relation::Within(system.predicates[cluster].name.clone()),
             Relation::Bound => data::Relation::Bound,
         };
-        data::View { relation, places: self.places.iter().map(place).collect(), used }
+        data::View { relation, places: self.places.iter().map(place).collect(), used: false }
     }
 
     /// The view that a certificate lists; `None` if `system` lacks one of its names.
@@ -91,8 +91,14 @@ impl View {
     }
 }
 
-/// A component of an instance: its node, and its position among the instance atoms there.
-pub type Owner = (usize, usize);
+/// A component of an instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Owner {
+    /// The node of the tree that creates it.
+    pub node: usize,
+    /// Its position among the instance atoms of that node.
+    pub atom: usize,
+}
 
 /// Where the components of one instance stand.
 pub struct Layout<'a> {
@@ -106,13 +112,18 @@ pub struct Layout<'a> {
 }
 
 /// A node, and a variable of its rule that is no parameter.
-type Binder = (usize, VariableId);
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Binder {
+    node: usize,
+    variable: VariableId,
+}
 
 impl<'a> Layout<'a> {
     /// Writes out all rules of `tree`.
     pub fn new(system: &'a System, tree: &'a RewritingTree) -> Self {
         let rule_at = |node: usize| &system.rules[tree.nodes[node].rule];
-        let own = |node| rule_at(node).variables.indices().map(|variable| (node, variable)).collect();
+        let own =
+            |node| rule_at(node).variables.indices().map(|variable| Binder { node, variable }).collect();
         let mut binders: Vec<Vec<Binder>> = (0..tree.nodes.len()).map(own).collect();
         let (mut line, mut parents) = (Vec::new(), vec![None; tree.nodes.len()]);
         let mut open = vec![(0, 0, 0)];
@@ -120,7 +131,7 @@ impl<'a> Layout<'a> {
             match rule_at(node).atoms.get(created + called) {
                 Some(Atom::Instance(atom)) => {
                     let class = Class::of(tree.nodes[node].rule, atom);
-                    line.push(((node, created), class, binders[node][atom.variable.index()]));
+                    line.push((Owner { node, atom: created }, class, binders[node][atom.variable.index()]));
                     open.push((node, created + 1, called));
                 }
                 Some(Atom::Predicate(call)) => {
@@ -163,7 +174,7 @@ impl<'a> Layout<'a> {
         match view.relation {
             Relation::Ordered => is_ordered,
             Relation::Within(cluster) => {
-                let mut nearest = chosen.iter().map(|&at| self.nearest(self.line[at].0.0, cluster));
+                let mut nearest = chosen.iter().map(|&at| self.nearest(self.line[at].0.node, cluster));
                 is_ordered && matches!(nearest.all_equal_value(), Ok(Some(_)))
             }
             Relation::Bound => self.tree.nodes.iter().zip(&self.binders).any(|(node, binders)| {

@@ -84,7 +84,7 @@ impl Printer<'_> {
             return self.bare(expr, within);
         }
         let inside = self.bare(expr, within.enclosed(Level::Logic));
-        Doc::group(vec![Doc::plain("("), inside, Doc::plain(")")], false)
+        Doc::group(vec![Doc::plain("("), inside, Doc::plain(")")])
     }
 
     fn bare(self, expr: &Expr, within: Within) -> Doc {
@@ -148,7 +148,7 @@ impl Printer<'_> {
                 vec![self.text("(", start), inner(inside, Level::Logic), self.last(")", expr.span)]
             }
         };
-        self.group(parts, expr.span, false)
+        self.group(parts, expr.span)
     }
 
     /// A temporal formula that begins at `start`. Its own printer places operators and parentheses, around a hole for
@@ -225,7 +225,7 @@ impl Printer<'_> {
         }
         let rest = if level == Level::Logic { parts } else { vec![Doc::Indented(parts)] };
         let parts = std::iter::once(inner(first, least, false)).chain(rest).collect();
-        self.group(parts, span, is_broken)
+        self.group(parts, span).broken_if(is_broken)
     }
 
     /// `if … then … else if …`
@@ -249,7 +249,7 @@ impl Printer<'_> {
             rest = otherwise;
         }
         parts.push(self.expr(rest, within.enclosed(Level::Sum)));
-        self.group(parts, expr.span, is_broken)
+        self.group(parts, expr.span).broken_if(is_broken)
     }
 
     fn quantified(self, span: Span, quantifiers: &[Quantifier], body: &Expr, within: Within) -> Doc {
@@ -271,7 +271,7 @@ impl Printer<'_> {
         is_broken |= self.ends_line(end, body.span.start);
         parts.push(Doc::Line);
         parts.push(self.expr(body, within.enclosed(Level::Logic)));
-        self.group(vec![Doc::Indented(parts)], span, is_broken)
+        self.group(vec![Doc::Indented(parts)], span).broken_if(is_broken)
     }
 
     /// `[i, j]`, if there are indices.

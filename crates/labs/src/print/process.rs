@@ -55,7 +55,7 @@ impl Printer<'_> {
         } else {
             parts.push(Doc::Indented(vec![Doc::Line, body_doc]));
         }
-        self.group(parts, name.span.to(body.span), ends_line)
+        self.group(parts, name.span.to(body.span)).broken_if(ends_line)
     }
 
     /// A process that needs no parentheses, because no operator precedes or follows it.
@@ -71,7 +71,7 @@ impl Printer<'_> {
         if strength(process) < least || is_guarded && !is_last {
             let inside = self.whole(process);
             let [open, close] = ["(", ")"].map(Doc::plain);
-            return Doc::group(vec![open, Doc::Indented(vec![Doc::Soft, inside]), Doc::Soft, close], false);
+            return Doc::group(vec![open, Doc::Indented(vec![Doc::Soft, inside]), Doc::Soft, close]);
         }
         let Span { start, end } = process.span;
         match &process.kind {
@@ -92,7 +92,7 @@ impl Printer<'_> {
                 } else {
                     parts.push(Doc::Indented(vec![Doc::Line, inside]));
                 }
-                self.group(parts, process.span, ends_line)
+                self.group(parts, process.span).broken_if(ends_line)
             }
             ProcessKind::Block(statements) => {
                 let parts = statements.iter().map(|statement| self.statement(statement)).collect();
@@ -103,7 +103,7 @@ impl Printer<'_> {
                     Doc::Line,
                     self.last("}", process.span),
                 ];
-                self.group(block, process.span, self.ends_line(start, first))
+                self.group(block, process.span).broken_if(self.ends_line(start, first))
             }
             ProcessKind::Assign(assignment) => self.assignment(assignment),
             ProcessKind::Skip => self.text("Skip", start),
@@ -120,7 +120,7 @@ impl Printer<'_> {
                 } else {
                     vec![open, Doc::Indented(vec![body]), close]
                 };
-                self.group(parts, process.span, ends_line)
+                self.group(parts, process.span).broken_if(ends_line)
             }
         }
     }
@@ -153,7 +153,7 @@ impl Printer<'_> {
         {
             let sign = self.behind(";", first.span.end);
             let parts = vec![doc(first, 1).0, sign, Doc::Blank, doc(second, 2).0];
-            return self.group(parts, first.span.to(second.span), false);
+            return self.group(parts, first.span.to(second.span));
         }
         self.separated(
             operands.iter().zip(1..).map(|(operand, position)| doc(operand, position)).collect(),
@@ -175,7 +175,7 @@ impl Printer<'_> {
             let mut parts = vec![self.name(&target.name)];
             self.indices(&mut parts, &target.indices, Grammar::Process);
             let last = target.indices.last().map_or(target.name.span, |index| index.span);
-            (Doc::group(parts, false), target.name.span.to(last))
+            (Doc::group(parts), target.name.span.to(last))
         });
         let is_truth = *arrow == Arrow::Local && targets.len() == 1;
         let targets = self.separated(targets.collect(), ",");
@@ -191,7 +191,7 @@ impl Printer<'_> {
             self.text(arrow.spelling(), arrow_span.start),
             Doc::Indented(vec![Doc::Line, self.separated(values.collect(), ",")]),
         ];
-        self.group(parts, *span, self.ends_line(arrow_span.end, values_from))
+        self.group(parts, *span).broken_if(self.ends_line(arrow_span.end, values_from))
     }
 
     fn pick(self, pick: &Pick) -> Doc {
@@ -215,7 +215,7 @@ impl Printer<'_> {
                 self.condition(condition, Grammar::Plain),
             ]));
         }
-        self.group(parts, *span, false)
+        self.group(parts, *span)
     }
 }
 

@@ -60,7 +60,7 @@ impl Printer<'_> {
         let (open, close) = (self.behind("{", end), self.text("}", span.end.saturating_sub(1)));
         let parts =
             vec![self.text(head, span.start), Doc::Blank, open, Doc::Indented(inside), Doc::Hard, close];
-        Doc::group(parts, true)
+        Doc::group(parts).broken()
     }
 
     fn system(self, system: &SystemSection) -> Vec<Part> {
@@ -94,16 +94,9 @@ impl Printer<'_> {
     fn stigmergy(self, stigmergy: &StigmergySection) -> Vec<Part> {
         let link = stigmergy.link.as_ref().map(|link| {
             let (head, equal, start) = self.part_word("link", link.span.start);
-            let doc = self.group(
-                vec![
-                    head,
-                    Doc::Blank,
-                    equal,
-                    Doc::Indented(vec![Doc::Line, self.condition(link, Grammar::Plain)]),
-                ],
-                Span::new(start, link.span.end),
-                self.ends_line(start, link.span.start),
-            );
+            let body = Doc::Indented(vec![Doc::Line, self.condition(link, Grammar::Plain)]);
+            let doc = self.group(vec![head, Doc::Blank, equal, body], Span::new(start, link.span.end));
+            let doc = doc.broken_if(self.ends_line(start, link.span.start));
             Part { doc, start, is_definition: false }
         });
         // Those before the link, if it is not the first, and those behind it.
@@ -128,7 +121,7 @@ impl Printer<'_> {
         let (left, right) = (span(&variables), span(&initials));
         let colon = self.behind(":", left.end);
         let parts = vec![self.separated(variables, ","), colon, Doc::Blank, self.separated(initials, ",")];
-        (self.group(parts, left.to(right), false), left.to(right))
+        (self.group(parts, left.to(right)), left.to(right))
     }
 
     fn spawn(self, spawn: &Spawn) -> (Doc, Span) {
@@ -140,7 +133,7 @@ impl Printer<'_> {
             self.number(count, Grammar::Plain),
         ];
         let span = kind.span.to(count.span);
-        (self.group(parts, span, false), span)
+        (self.group(parts, span), span)
     }
 
     /// `word = …`; nothing if there is nothing.
@@ -150,7 +143,7 @@ impl Printer<'_> {
         let whole = Span::new(start, parts.last()?.1.end);
         let inside = self.separated(parts, sign);
         let doc = vec![head, Doc::Blank, equal, Doc::Indented(vec![Doc::Line, inside])];
-        let doc = self.group(doc, whole, self.ends_line(start, first));
+        let doc = self.group(doc, whole).broken_if(self.ends_line(start, first));
         Some(Part { doc, start, is_definition: false })
     }
 
@@ -165,7 +158,7 @@ impl Printer<'_> {
             let (variable, name) = self.variable(&declaration.variable);
             let (initial, value) = self.initial(&declaration.initial);
             let span = name.to(value);
-            (self.group(vec![variable, self.behind(":", name.end), Doc::Blank, initial], span, false), span)
+            (self.group(vec![variable, self.behind(":", name.end), Doc::Blank, initial], span), span)
         });
         self.listed(word, parts.collect(), ";")
     }
@@ -179,7 +172,7 @@ impl Printer<'_> {
             let end = self.source.next(last.span.end).map_or(last.span.end, |bracket| bracket + 1);
             span.end = end;
         }
-        (Doc::group(parts, false), span)
+        (Doc::group(parts), span)
     }
 
     fn initial(self, initial: &Initial) -> (Doc, Span) {
@@ -193,7 +186,7 @@ impl Printer<'_> {
                     self.number(high, Grammar::Plain),
                 ];
                 let span = low.span.to(high.span);
-                (self.group(parts, span, false), span)
+                (self.group(parts, span), span)
             }
             Initial::OneOf(values) => {
                 let span = Span::covering(values.iter().map(|value| value.span));
@@ -202,7 +195,7 @@ impl Printer<'_> {
                 let signs = ["[", "{"].iter();
                 let at = signs.filter_map(|sign| self.source.word_before(sign, span.start)).max();
                 let (open, close) = (Doc::Text("[".to_owned(), at), Doc::plain("]"));
-                (self.group(vec![open, self.separated(values, ","), close], span, false), span)
+                (self.group(vec![open, self.separated(values, ","), close], span), span)
             }
         }
     }
@@ -213,7 +206,7 @@ impl Printer<'_> {
         let mut inside = vec![Doc::Line];
         inside.extend(parts);
         let head = vec![self.name(name), Doc::Blank, self.behind("=", name.span.end), Doc::Indented(inside)];
-        let doc = self.group(head, name.span.to(span), ends_line);
+        let doc = self.group(head, name.span.to(span)).broken_if(ends_line);
         Part { doc, start: name.span.start, is_definition: false }
     }
 

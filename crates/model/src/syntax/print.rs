@@ -68,7 +68,7 @@ fn write(model: &Model, source: Source<'_>) -> String {
         parts.push(self::item(item, source));
     }
     parts.push(Doc::Comments { before: usize::MAX, keeps_blank_lines: true });
-    Layout::text(&Doc::group(parts, true), source)
+    Layout::text(&Doc::group(parts).broken(), source)
 }
 
 /// Items with the same number are not set apart by blank lines.
@@ -114,13 +114,13 @@ fn component(component: &Component, source: Source<'_>) -> Doc {
     }
     inside.push(Doc::Comments { before: component.span.end.saturating_sub(1), keeps_blank_lines: true });
     let head = Doc::plain(format!("component {} {{", component.name.text));
-    Doc::group(vec![head, Doc::Indented(inside), Doc::Hard, Doc::plain("}")], true)
+    Doc::group(vec![head, Doc::Indented(inside), Doc::Hard, Doc::plain("}")]).broken()
 }
 
 /// The comments before offset `start`, then `doc` on a new line.
 fn on_new_line(start: usize, doc: Doc, source: Source<'_>) -> Doc {
     let line = if source.breaks_before(start) > 1 { Doc::BlankLine } else { Doc::Hard };
-    Doc::group(vec![Doc::Comments { before: start, keeps_blank_lines: true }, line, doc], true)
+    Doc::group(vec![Doc::Comments { before: start, keeps_blank_lines: true }, line, doc]).broken()
 }
 
 /// A statement or item that starts at offset `start`, with its `;`.
@@ -136,7 +136,7 @@ fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
     }
     parts.push(Doc::plain(";"));
     let has_comments = construct.pieces().next_back().is_some_and(|last| source.has_comment(start, last.at));
-    on_new_line(start, Doc::group(parts, has_comments), source)
+    on_new_line(start, Doc::group(parts).broken_if(has_comments), source)
 }
 
 /// A body of a rule or link, after `|` if it `is_alternative`. Each segment starts a line unless all fit in one.
@@ -153,7 +153,7 @@ fn body(segments: &[Segment], is_alternative: bool, source: Source<'_>) -> Optio
         true => Doc::Nested(INDENT - "| ".len(), vec![Doc::Line, Doc::plain("|"), Doc::Blank]),
         false => Doc::Indented(vec![Doc::Line]),
     };
-    let body = Doc::group_with_margin(parts, ";".len(), source.has_comment(first.at, last.at));
+    let body = Doc::group_with_margin(parts, ";".len()).broken_if(source.has_comment(first.at, last.at));
     Some([Doc::Indented(vec![comments_before(first)]), lead, Doc::Indented(vec![body])])
 }
 

@@ -31,11 +31,7 @@ impl Printer<'_> {
     pub(super) fn expr(self, expr: &Expr, within: Within) -> Doc {
         if self.needs_parentheses(expr, within) {
             let inner = self.bare(expr, Within::alone());
-            return self.group(
-                vec![Doc::plain("("), Doc::Indented(vec![inner]), Doc::plain(")")],
-                expr.span,
-                false,
-            );
+            return self.group(vec![Doc::plain("("), Doc::Indented(vec![inner]), Doc::plain(")")], expr.span);
         }
         self.bare(expr, within)
     }
@@ -99,7 +95,7 @@ impl Printer<'_> {
                 vec![self.text("(", start), Doc::Indented(vec![inside]), self.last(")", expr.span)]
             }
         };
-        self.group(parts, expr.span, false)
+        self.group(parts, expr.span)
     }
 
     pub(super) fn truth(self, truth: bool) -> &'static str {
@@ -125,7 +121,7 @@ impl Printer<'_> {
             self.separated(all, ","),
             self.last(")", span),
         ];
-        self.group(parts, span, false)
+        self.group(parts, span)
     }
 
     fn chain(self, span: Span, first: &Expr, rest: &[(Operator, Expr)], within: Within) -> Doc {
@@ -148,7 +144,7 @@ impl Printer<'_> {
         }
         let rest = if level <= Level::Until { parts } else { vec![Doc::Indented(parts)] };
         let parts = std::iter::once(inner(first, Some(level))).chain(rest).collect();
-        self.group(parts, span, is_broken)
+        self.group(parts, span).broken_if(is_broken)
     }
 
     /// An operator, wherever it stands behind `end`; `==` and `&&` are written shorter.
@@ -181,7 +177,7 @@ impl Printer<'_> {
             Doc::Blank,
             self.body(body, within),
         ];
-        self.group(parts, span, false)
+        self.group(parts, span)
     }
 
     fn quantified(
@@ -217,7 +213,7 @@ impl Printer<'_> {
         parts.extend([Doc::Blank, self.behind(".", end), Doc::Line]);
         parts.push(self.expr(body, Within::alone()));
         let is_broken = self.ends_line(end, body.span.start);
-        self.group(vec![Doc::Indented(parts)], span, is_broken)
+        self.group(vec![Doc::Indented(parts)], span).broken_if(is_broken)
     }
 }
 

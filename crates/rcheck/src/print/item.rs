@@ -63,13 +63,13 @@ impl Printer<'_> {
                 self.behind(";", formula.span.end),
             ],
         };
-        self.group(parts, item.span, false)
+        self.group(parts, item.span)
     }
 
     /// A word with a colon, and what it is about.
     fn headed(self, head: &str, span: Span, inside: Doc) -> Doc {
         let parts = vec![self.text(head, span.start), Doc::Blank, Doc::Indented(vec![inside])];
-        self.group(parts, span, false)
+        self.group(parts, span)
     }
 
     /// A heading and its declarations, if any.
@@ -102,7 +102,7 @@ impl Printer<'_> {
                 self.text(ty, span.start),
             ];
             let whole = name.span.to(*span);
-            (self.group(parts, whole, false), whole)
+            (self.group(parts, whole), whole)
         });
         self.separated(all.collect(), ",")
     }
@@ -122,7 +122,7 @@ impl Printer<'_> {
             Doc::Indented(vec![Doc::Line, self.expr(body, Within::alone())]),
             self.behind(";", body.span.end),
         ];
-        self.group(parts, span, self.ends_line(end, body.span.start))
+        self.group(parts, span).broken_if(self.ends_line(end, body.span.start))
     }
 
     fn agent(self, start: usize, agent: &Agent) -> Doc {
@@ -132,7 +132,7 @@ impl Printer<'_> {
             inside.push(self.part(part));
         }
         let head = vec![self.text("agent", start), Doc::Blank, self.name(&agent.name), Doc::Indented(inside)];
-        Doc::group(head, true)
+        Doc::group(head).broken()
     }
 
     fn part(self, part: &Part) -> Doc {
@@ -153,7 +153,7 @@ impl Printer<'_> {
                 let first = all.first().map_or(part.span.start, |(variable, _)| variable.span.start);
                 let is_broken = self.ends_line(part.span.start, first);
                 let parts = vec![self.text("relabel:", part.span.start), Doc::Indented(inside)];
-                self.group(parts, part.span, is_broken)
+                self.group(parts, part.span).broken_if(is_broken)
             }
             PartKind::Repeat(process) => {
                 // A comment makes a line end here, if it stands alone.
@@ -167,7 +167,7 @@ impl Printer<'_> {
                 let mut parts = vec![self.text("repeat:", part.span.start)];
                 parts.extend(blank);
                 parts.push(inside);
-                self.group(parts, part.span, is_broken)
+                self.group(parts, part.span).broken_if(is_broken)
             }
         }
     }
@@ -183,7 +183,7 @@ impl Printer<'_> {
             Doc::Blank,
             Doc::Indented(inside),
         ];
-        self.group(parts, span, is_broken)
+        self.group(parts, span).broken_if(is_broken)
     }
 
     fn instance(self, instance: &Instance) -> Doc {
@@ -197,6 +197,6 @@ impl Printer<'_> {
             self.expr(init, Within::alone()),
             self.last(")", *span),
         ];
-        self.group(parts, *span, false)
+        self.group(parts, *span)
     }
 }

@@ -40,7 +40,7 @@ impl Printer<'_> {
                     Doc::Blank,
                     self.within(inner, Strength::Base),
                 ];
-                self.group(parts, process.span, false)
+                self.group(parts, process.span)
             }
             ProcessKind::Parenthesised(inner) => {
                 let (open, close) = (self.text("(", process.span.start), self.last(")", process.span));
@@ -54,7 +54,7 @@ impl Printer<'_> {
         let is_broken =
             self.ends_line(span.start, inner.span.start) || self.ends_line(inner.span.end, span.end);
         let inside = Doc::Indented(vec![Doc::Soft, self.within(inner, Strength::Choice)]);
-        self.group(vec![open, inside, Doc::Soft, close], span, is_broken)
+        self.group(vec![open, inside, Doc::Soft, close], span).broken_if(is_broken)
     }
 
     /// `a; b` and `a + b`: the sign ends a line, or begins one.
@@ -64,7 +64,7 @@ impl Printer<'_> {
             Strength::Base => self.interspersed(parts, sign, |sign| [sign, Doc::Line]),
             _ => self.interspersed(parts, sign, |sign| [Doc::Line, sign, Doc::Blank]),
         };
-        self.group(parts, span, is_broken)
+        self.group(parts, span).broken_if(is_broken)
     }
 
     fn command(self, span: Span, command: &Command) -> Doc {
@@ -116,7 +116,7 @@ impl Printer<'_> {
             }
         }
         parts.extend(update);
-        self.group(vec![Doc::Indented(parts)], span, false)
+        self.group(vec![Doc::Indented(parts)], span)
     }
 
     /// `{ψ}`, `<ψ>`
@@ -152,7 +152,7 @@ impl Printer<'_> {
                 Doc::Blank,
                 self.expr(value, Within::alone()),
             ];
-            (self.group(parts, span, false), span)
+            (self.group(parts, span), span)
         });
         (vec![open, self.separated(all.collect(), ","), close], at)
     }

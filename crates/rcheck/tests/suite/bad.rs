@@ -37,8 +37,7 @@ fn bad_texts_get_their_messages() {
         let text = fs::read_to_string(folder().join(file)).unwrap();
         let loaded = load(&text, Options::default());
         let source = SourceFile::new(file, text.as_str());
-        let rendered: Vec<String> =
-            loaded.diagnostics.iter().map(|one| render(&source, one, false)).collect();
+        let rendered: Vec<String> = loaded.diagnostics.iter().map(|one| render(&source, one)).collect();
         insta::assert_snapshot!(file.trim_end_matches(".rcp"), rendered.join("\n\n"));
     }
     assert_eq!(files.len(), 10);

@@ -111,7 +111,7 @@ fn parsed(text: &str) -> Result<Formula<String>, String> {
         (Some(formula), []) => Ok(formula),
         (_, diagnostics) => {
             let file = SourceFile::new("formula", text);
-            let shown: Vec<String> = diagnostics.iter().map(|one| render(&file, one, false)).collect();
+            let shown: Vec<String> = diagnostics.iter().map(|one| render(&file, one)).collect();
             Err(shown.join("\n"))
         }
     }

@@ -8,6 +8,7 @@
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::{Diagnostic, Severity};
+use crate::printable::Color;
 use crate::source::{SourceFile, Span};
 use crate::{line, printable};
 
@@ -23,14 +24,14 @@ const LEFT_OUT: &str = "...";
 /// How much of a long line is shown on either side of a place, in bytes.
 const MARGIN: usize = 60;
 
-/// The lines that show `diagnostic` in `file`, without a line break at the end; with escape sequences
-/// if `colour`. Total: places that do not fit the text are moved to where they do.
-pub fn render(file: &SourceFile, diagnostic: &Diagnostic, colour: bool) -> String {
-    render_as(file, diagnostic, diagnostic.code.severity, colour)
+/// The lines that show `diagnostic` in `file`, without a line break at the end and without color.
+/// Total: places that do not fit the text are moved to where they do.
+pub fn render(file: &SourceFile, diagnostic: &Diagnostic) -> String {
+    render_as(file, diagnostic, diagnostic.code.severity, Color::Off)
 }
 
-/// As [`render`], of a diagnostic that is taken to be as bad as `severity` says.
-pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity, colour: bool) -> String {
+/// Like [`render`], but with the given `severity` and `color`.
+pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity, color: Color) -> String {
     let text = file.text.as_str();
     let mut labels: Vec<(Span, &str)> =
         diagnostic.labels.iter().map(|label| (fitted(text, label.span), label.text.as_str())).collect();
@@ -67,7 +68,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     if let Some(help) = &diagnostic.help {
         group = group.element(Level::HELP.message(printable::escape(help)));
     }
-    let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
+    let renderer = if color == Color::On { Renderer::styled() } else { Renderer::plain() };
     let rendered = renderer.render(&[group]);
     if !is_cut {
         return rendered;

@@ -37,8 +37,8 @@ pub trait Print<'a>: Copy {
     }
 
     /// A group that covers `span` of the source. It is broken if it contains comments.
-    fn group(self, parts: Vec<Doc>, span: Span, is_broken: bool) -> Doc {
-        Doc::group(parts, is_broken || self.source().has_comment(span.start, span.end))
+    fn group(self, parts: Vec<Doc>, span: Span) -> Doc {
+        Doc::group(parts).broken_if(self.source().has_comment(span.start, span.end))
     }
 
     /// Whether a line of the source ends between `start` and `end`.
@@ -61,7 +61,7 @@ pub trait Print<'a>: Copy {
     ) -> Doc {
         let whole = Span::covering(parts.iter().map(|(_, span)| *span));
         let (docs, is_broken) = self.interspersed(parts, sign, spaced);
-        self.group(docs, whole, is_broken)
+        self.group(docs, whole).broken_if(is_broken)
     }
 
     /// The contents of [`Print::joined_by`], and whether the source has a line break between two parts.

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::base::{Combination, Move};
+use crate::check::base::{Choice, Combination, Move};
 use crate::check::premises::occurring_rules;
 use crate::check::rejection::Rejection;
 use crate::data::Choices;
@@ -83,7 +83,7 @@ impl Variant {
     pub(super) fn of(system: &System, of: Choices, combination: &Combination) -> Option<Variant> {
         let mut variant =
             Variant::whole(system, combination.rule, combination.interaction).doing(&combination.moves);
-        if let Some((all, one)) = combination.choice {
+        if let Some(Choice { quantified: all, transition: one }) = combination.choice {
             let port = variant.offers[variant.named.len() + all].port;
             variant.offers.push(Offer { bit: next_bit(&variant.offers), port, moves: vec![one] });
             variant.regions.push(variant.regions[all].clone());
@@ -108,7 +108,7 @@ impl Variant {
                 let mut gone = Vec::new();
                 for one in dropped.iter().filter(|one| (one.rule, one.interaction) == (rule, id)) {
                     match one.choice {
-                        Some((all, never)) => {
+                        Some(Choice { quantified: all, transition: never }) => {
                             variant.offers[variant.named.len() + all].moves.retain(|m| *m != never)
                         }
                         None => gone.push(&one.moves),
@@ -182,6 +182,12 @@ pub(super) struct Task {
     pub result: Option<usize>,
 }
 
+/// A key, by its position among those of a predicate.
+struct NewKey {
+    predicate: PredicateId,
+    position: usize,
+}
+
 /// The keys and tasks of some variants.
 pub(super) struct Collectives<'a> {
     pub(super) system: &'a System,
@@ -190,7 +196,7 @@ pub(super) struct Collectives<'a> {
     /// Per key its terms as documents write them.
     pub(super) names: IndexVec<PredicateId, Vec<Vec<String>>>,
     /// The keys that have no tasks yet.
-    new: Vec<(PredicateId, usize)>,
+    new: Vec<NewKey>,
 }
 
 impl<'a> Collectives<'a> {
@@ -209,7 +215,7 @@ impl<'a> Collectives<'a> {
             all.own(variant)?;
         }
         let rules = occurring_rules(system);
-        while let Some((predicate, position)) = all.new.pop() {
+        while let Some(NewKey { predicate, position }) = all.new.pop() {
             budget.check()?;
             let key = all.keys[predicate][position].clone();
             for &rule in &rules {
@@ -343,7 +349,7 @@ impl<'a> Collectives<'a> {
         let keys = &mut self.keys[predicate];
         keys.iter().position(|known| *known == key).unwrap_or_else(|| {
             keys.push(key);
-            self.new.push((predicate, keys.len() - 1));
+            self.new.push(NewKey { predicate, position: keys.len() - 1 });
             keys.len() - 1
         })
     }

@@ -55,6 +55,14 @@ pub(super) enum Link {
     Variables(RuleId, VariableId, VariableId),
 }
 
+/// The part of the region of a quantified participant that lies above the subtree.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct OpenRegion {
+    /// The position of the participant among the quantified ones.
+    term: usize,
+    beyond: Beyond,
+}
+
 /// See the module's text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Excerpt {
@@ -64,7 +72,7 @@ pub(super) struct Excerpt {
     pub(super) interaction: Option<(RuleId, InteractionId)>,
     pub(super) named: Vec<Name>,
     /// The quantified participants whose regions go on above.
-    open: Vec<(usize, Beyond)>,
+    open: Vec<OpenRegion>,
     /// How many of the listed were chosen.
     pub(super) chosen: usize,
     pub(super) bystanders: Bystanders,
@@ -223,13 +231,14 @@ impl<'a> Finder<'a> {
             body.named.extend(rule.interactions[own].participants.iter().map(|(_, it)| Name::Variable(*it)));
             for (term, quantified) in rule.interactions[own].quantified.iter().enumerate() {
                 cover(term, &|atom| quantified.region.covers(atom));
-                body.open.extend(quantified.region.beyond(rule.head).map(|beyond| (term, beyond)));
+                body.open
+                    .extend(quantified.region.beyond(rule.head).map(|beyond| OpenRegion { term, beyond }));
             }
         }
         for (from, child) in children.iter().enumerate() {
-            for (term, beyond) in child.iter().flat_map(|child| &child.open) {
+            for OpenRegion { term, beyond } in child.iter().flat_map(|child| &child.open) {
                 cover(*term, &|atom| beyond.covers(atom, from));
-                body.open.extend(beyond.above(rule.head).map(|beyond| (*term, beyond)));
+                body.open.extend(beyond.above(rule.head).map(|beyond| OpenRegion { term: *term, beyond }));
             }
         }
         for ((atom, child), regions) in rule.atoms.iter().zip(children).zip(regions) {

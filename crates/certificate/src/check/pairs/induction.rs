@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::excerpt::{Excerpt, Finder, Link, Name, Standing, alike};
 use super::view::{Class, MAX_WIDTH, Relation, View};
-use crate::check::base::{Combination, Meter};
+use crate::check::base::{Choice, Combination, Meter};
 use crate::check::rejection::Rejection;
 use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId};
@@ -190,7 +190,7 @@ impl Case<'_> {
                 .iter()
                 .zip(&dropped.moves)
                 .all(|(who, one)| matches!(*who, Name::Position(at) if does(at) == *one)),
-            Some((term, one)) => (0..listed.len()).any(|at| {
+            Some(Choice { quantified: term, transition: one }) => (0..listed.len()).any(|at| {
                 !way.contains(&Name::Position(at))
                     && listed[at].standing.regions.contains(&term)
                     && does(at) == one

@@ -80,7 +80,7 @@ impl Session<'_, '_> {
             if !used.is_empty() {
                 let table = (!std::mem::replace(&mut is_listed, true)).then(|| Pairs {
                     bystanders: false,
-                    exclusive: views.iter().map(|view| view.named(system, false)).collect(),
+                    exclusive: views.iter().map(|view| view.named(system)).collect(),
                 });
                 self.supports.push(Support { position: self.dropped.len(), table, views: used });
             }

@@ -12,7 +12,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::graph::{Edges, Graph};
 use crate::direct::Direct;
-use crate::direct::grammar::{SymbolId, SymbolKind};
+use crate::direct::grammar::{SharedSlot, SlotParticipant, SymbolId, SymbolKind};
 
 /// What any context can do to one slot.
 #[derive(Clone, Default)]
@@ -52,10 +52,12 @@ pub(super) fn contexts(
         for (&slot, above) in production.output.iter().zip(&all[production.result]) {
             here[slot] = above.clone();
         }
-        for &(port, slot) in production.interactions.iter().flat_map(|one| &one.participants) {
+        for &SlotParticipant { port, slot } in
+            production.interactions.iter().flat_map(|one| &one.participants)
+        {
             here[slot].ports.insert(port);
         }
-        for &(left, right) in &production.shared {
+        for &SharedSlot { left, right } in &production.shared {
             (here[left].is_shared, here[split + right].is_shared) = (true, true);
         }
         for (part, first) in

@@ -46,6 +46,13 @@ pub(super) struct Configuration {
 /// What the two parts of a production must agree in.
 type Guesses = SmallVec<[(TypeId, Motion); 2]>;
 
+/// A configuration in the queue. The order is by size first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Queued {
+    size: u32,
+    id: u32,
+}
+
 /// One computation, with what has been learnt so far.
 pub(super) struct Fixpoint<'f, 'q> {
     pub(super) cells: &'f mut Cells<'q>,
@@ -62,7 +69,7 @@ pub(super) struct Fixpoint<'f, 'q> {
     antichains: FxHashMap<(SymbolId, u32), Vec<u32>>,
     /// The left and the right parts that have been joined with each other.
     met: FxHashMap<(ProductionId, Guesses), [Vec<u32>; 2]>,
-    queue: BinaryHeap<Reverse<(u32, u32)>>,
+    queue: BinaryHeap<Reverse<Queued>>,
     failing: Vec<u32>,
 }
 
@@ -93,7 +100,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         }
         (0..self.cells.leaves.len()).try_for_each(|leaf| self.leaf(leaf, effort))?;
         let mut last = 0;
-        while let Some(Reverse((size, id))) = self.queue.pop() {
+        while let Some(Reverse(Queued { size, id })) = self.queue.pop() {
             if self.failing.len() >= BATCH || (size > last && !self.failing.is_empty()) {
                 break;
             }
@@ -156,7 +163,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
             return self.join(id, own, None, effort);
         }
         let slots = &self.cells.outlines.get(self.get(own).choice.cell).slots;
-        let shared = production.shared.iter().map(|&(left, right)| slots[[left, right][side]]);
+        let shared = production.shared.iter().map(|both| slots[[both.left, both.right][side]]);
         let met =
             self.met.entry((id, shared.map(|slot| (slot.component, slot.motion)).collect())).or_default();
         met[side].push(own);
@@ -244,7 +251,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         let id = configurations.len() as u32;
         antichain.push(id);
         configurations.push(new);
-        self.queue.push(Reverse((new.size, id)));
+        self.queue.push(Reverse(Queued { size: new.size, id }));
         Ok(())
     }
 

@@ -12,7 +12,7 @@ use paramcheck_model::live::Strength;
 use paramcheck_model::rule::{RuleId, VariableId};
 
 use super::graph::{Edges, bit, members};
-use super::outline::Outline;
+use super::outline::{Outline, Tuples};
 use super::question::{Question, Setting};
 use crate::direct::grammar::{Production, SymbolId};
 use crate::firing::firings;
@@ -67,13 +67,21 @@ struct Scope<'a> {
     variables: &'a [VariableId],
 }
 
+/// A place of the component in a slot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct SlotPlace {
+    slot: usize,
+    component: TypeId,
+    state: StateId,
+}
+
 /// The steps of a production or a leaf.
 pub(super) struct Junction {
     pub(super) steps: Vec<Step>,
     /// The internal transitions of their participants, if it is to look ahead.
     internal: Vec<Step>,
     /// Places that are never together.
-    never: Vec<Vec<(usize, TypeId, StateId)>>,
+    never: Vec<Vec<SlotPlace>>,
     result: SymbolId,
     output: Vec<usize>,
 }
@@ -84,7 +92,7 @@ impl Junction {
         let (system, at) =
             (question.engine.system, Scope { rule: production.rule, variables: &production.variables });
         let parties =
-            production.interactions.iter().map(|one| one.participants.iter().map(|it| it.1).collect_vec());
+            production.interactions.iter().map(|one| one.participants.iter().map(|it| it.slot).collect_vec());
         let parties = parties.collect_vec();
         let mut junction = Self::empty(setting, at, &parties, production.result, production.output.clone());
         for (interaction, slots) in production.interactions.iter().zip(&parties) {
@@ -134,7 +142,9 @@ impl Junction {
                 let slot = |variable| party.iter().copied().find(|&slot| variables[slot] == variable);
                 one.places
                     .iter()
-                    .map(|&(variable, component, state)| Some((slot(variable)?, component, state)))
+                    .map(|&(variable, component, state)| {
+                        Some(SlotPlace { slot: slot(variable)?, component, state })
+                    })
                     .collect()
             })
         });
@@ -156,7 +166,11 @@ impl Junction {
         });
         let moves = moves.collect_vec();
         let is_never = |state: fn(&Move) -> StateId| {
-            let has = |place: &_| moves.iter().any(|one| (one.slot, one.component, state(one)) == *place);
+            let has = |place: &_| {
+                moves.iter().any(|one| {
+                    SlotPlace { slot: one.slot, component: one.component, state: state(one) } == *place
+                })
+            };
             self.never.iter().any(|places| places.iter().all(has))
         };
         let before =
@@ -247,8 +261,8 @@ impl Junction {
 
     fn keep_apart(&self, outline: &mut Outline) -> Option<()> {
         for places in &self.never {
-            if places.iter().all(|&(slot, component, state)| outline.slots[slot].may_be(component, state)) {
-                outline.owe(places.iter().map(|&(slot, _, state)| (slot, state)), false)?;
+            if places.iter().all(|one| outline.slots[one.slot].may_be(one.component, one.state)) {
+                outline.owe(places.iter().map(|one| (one.slot, one.state)), Tuples::Forget)?;
             }
         }
         Some(())

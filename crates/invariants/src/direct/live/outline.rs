@@ -12,6 +12,7 @@ use paramcheck_model::live::Strength;
 
 use super::graph::{Edges, States, bit};
 use super::junction::Step;
+use crate::direct::grammar::SharedSlot;
 
 /// What is guessed of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -70,6 +71,13 @@ impl Slot {
 /// Slots that move, ascending, each with a state.
 pub(super) type Tuple = SmallVec<[(usize, StateId); 3]>;
 
+/// Whether an outline stores an owed tuple of several moving components.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tuples {
+    Keep,
+    Forget,
+}
+
 /// The fields are those of a [configuration](paramcheck_certificate::data::live::Configuration).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Outline {
@@ -115,12 +123,11 @@ impl Outline {
         Some(())
     }
 
-    /// These places are not marked together from some point on. Who stays must be where they say. What is
-    /// said of several that move is remembered only if it `is_kept`.
+    /// These places are not marked together from some point on. Who stays must be where they say.
     pub(super) fn owe(
         &mut self,
         places: impl Iterator<Item = (usize, StateId)>,
-        is_kept: bool,
+        tuples: Tuples,
     ) -> Option<()> {
         let tuple = self.moving(places);
         if tuple.iter().all(|&(slot, state)| self.slots[slot].motion.state() == Some(state)) {
@@ -133,7 +140,7 @@ impl Outline {
         if self.seen.iter().any(|seen| is_within(&tuple, seen)) {
             return None;
         }
-        if self.has_tuples && is_kept {
+        if self.has_tuples && tuples == Tuples::Keep {
             insert(&mut self.owed, tuple);
         }
         Some(())
@@ -162,12 +169,12 @@ impl Outline {
         match step.strength {
             Strength::Unfair | Strength::Progress => Some(()),
             Strength::Weak => step.moves.iter().any(|one| self.slots[one.slot].moves()).then_some(()),
-            Strength::Strong => self.owe(step.before(), true),
+            Strength::Strong => self.owe(step.before(), Tuples::Keep),
         }
     }
 
     /// With the slots of `other` behind its own. Of those that are `shared` its own stand for both.
-    pub(super) fn beside(&self, other: &Outline, shared: &[(usize, usize)]) -> Option<Outline> {
+    pub(super) fn beside(&self, other: &Outline, shared: &[SharedSlot]) -> Option<Outline> {
         let mut both = Outline {
             slots: [&self.slots[..], &other.slots].concat(),
             waits: self.waits || other.waits,
@@ -176,7 +183,7 @@ impl Outline {
             owed: self.owed.clone(),
             has_tuples: self.has_tuples,
         };
-        for &(left, right) in shared {
+        for &SharedSlot { left, right } in shared {
             let (own, more) = (&mut both.slots[left], other.slots[right]);
             own.visited |= more.visited;
             own.avoided |= more.avoided;
@@ -185,10 +192,16 @@ impl Outline {
             both.slots[self.slots.len() + right] = Slot::new(more.component, Motion::Closed);
         }
         let here = |&(slot, state): &(usize, StateId)| {
-            (shared.iter().find(|pair| pair.1 == slot).map_or(self.slots.len() + slot, |pair| pair.0), state)
+            (
+                shared
+                    .iter()
+                    .find(|pair| pair.right == slot)
+                    .map_or(self.slots.len() + slot, |pair| pair.left),
+                state,
+            )
         };
         other.seen.iter().try_for_each(|tuple| both.see(tuple.iter().map(here)))?;
-        other.owed.iter().try_for_each(|tuple| both.owe(tuple.iter().map(here), true))?;
+        other.owed.iter().try_for_each(|tuple| both.owe(tuple.iter().map(here), Tuples::Keep))?;
         Some(both)
     }
 

@@ -102,7 +102,8 @@ impl Ranks {
         let lefts = self.shown[production.left].values();
         effort.spend(lefts.len() * rights.len())?;
         let all = lefts.iter().enumerate().cartesian_product(rights.iter().enumerate());
-        let fitting = all.filter(|((_, x), (_, y))| production.shared.iter().all(|&(l, r)| x[l] == y[r]));
+        let fitting =
+            all.filter(|((_, x), (_, y))| production.shared.iter().all(|both| x[both.left] == y[both.right]));
         let combine = |((left, x), (right, y)): ((usize, &Shown), (usize, &Shown))| {
             let both = [&x[..], y].concat();
             let kept = production.output.iter().map(|&slot| both[slot]);

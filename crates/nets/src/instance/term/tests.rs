@@ -96,7 +96,7 @@ fn wrong_terms_are_reported_with_what_was_expected() {
     .map(|text| {
         let diagnostics = parse_term(&system, text).expect_err(text);
         let file = SourceFile::new("--tree", *text);
-        let rendered = diagnostics.iter().map(|diagnostic| render(&file, diagnostic, false));
+        let rendered = diagnostics.iter().map(|diagnostic| render(&file, diagnostic));
         itertools::join(rendered, "\n")
     })
     .collect();

@@ -2,8 +2,9 @@
 
 use pretty_assertions::assert_eq;
 
-use super::render;
-use crate::diagnostic::{Diagnostic, codes};
+use super::{render, render_as};
+use crate::diagnostic::{Diagnostic, Severity, codes};
+use crate::printable::Color;
 use crate::source::{SourceFile, Span};
 
 fn diagnostic(spans: &[(usize, usize)]) -> Diagnostic {
@@ -17,7 +18,7 @@ fn diagnostic(spans: &[(usize, usize)]) -> Diagnostic {
 }
 
 fn show(text: &str, spans: &[(usize, usize)]) -> String {
-    render(&SourceFile::new("m.rs", text), &diagnostic(spans), false)
+    render(&SourceFile::new("m.rs", text), &diagnostic(spans))
 }
 
 /// The rendered text: place, then the source lines, then the help.
@@ -118,7 +119,7 @@ fn parts_of_lines_have_dots_where_they_are_cut() {
 #[test]
 fn colour_adds_only_escape_sequences() {
     let file = SourceFile::new("m.rs", "a b c\n");
-    let coloured = render(&file, &diagnostic(&[(2, 3)]), true);
+    let coloured = render_as(&file, &diagnostic(&[(2, 3)]), Severity::Error, Color::On);
     assert!(coloured.contains('\u{1b}'));
     let mut plain = String::new();
     let mut rest = coloured.as_str();
@@ -127,5 +128,5 @@ fn colour_adds_only_escape_sequences() {
         rest = after.split_once('m').unwrap().1;
     }
     plain.push_str(rest);
-    assert_eq!(plain, render(&file, &diagnostic(&[(2, 3)]), false));
+    assert_eq!(plain, render(&file, &diagnostic(&[(2, 3)])));
 }
