@@ -60,7 +60,7 @@ use crate::outcome::{self, Halt, Scout};
 use crate::pairs::{Precision, view::View};
 use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
-use paramcheck_certificate::data::{Certificate, Proof};
+use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_nets::instance::marking;
@@ -170,7 +170,8 @@ struct Session<'e, 'a> {
     learner: Learner<'e, 'a>,
     /// The cases that are not proved yet. An error that is not split is one case, which stays here.
     open: Vec<Case<'e>>,
-    proved: Vec<cases::ProvedCase>,
+    /// The proved cases, each with its position.
+    proved: Vec<(usize, data::Case)>,
     dropped: Vec<(InteractionFiring, Proof)>,
     /// The exclusive views that were found so far.
     tables: FxHashMap<Precision, Rc<[View]>>,

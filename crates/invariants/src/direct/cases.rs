@@ -204,7 +204,7 @@ impl<'e, 'a> Session<'e, 'a> {
                     let Case { position, formula, pairs, .. } = open.remove(at);
                     let formula = print_formula(learner.engine.system, &formula);
                     let case = data::Case { formula, dropped: dropped.len(), pairs, views: vec![], proof };
-                    proved.push(ProvedCase { position, case });
+                    proved.push((position, case));
                     continue;
                 }
                 Answer::Candidate(tree, marking) => case.candidate = Some((tree, marking)),
@@ -224,17 +224,11 @@ impl<'e, 'a> Session<'e, 'a> {
     }
 }
 
-/// A proved case, with its position among the cases of the error.
-pub(super) struct ProvedCase {
-    position: usize,
-    case: data::Case,
-}
-
 /// The proved cases as a certificate lists them: in order, and without repeating a table of views.
-pub(super) fn listed(mut proved: Vec<ProvedCase>) -> Vec<data::Case> {
-    proved.sort_by_key(|one| one.position);
+pub(super) fn listed(mut proved: Vec<(usize, data::Case)>) -> Vec<data::Case> {
+    proved.sort_by_key(|(position, _)| *position);
     let mut cases: Vec<data::Case> = Vec::new();
-    for ProvedCase { mut case, .. } in proved {
+    for (_, mut case) in proved {
         for (at, view) in case.pairs.iter_mut().flat_map(|table| &mut table.exclusive).enumerate() {
             if std::mem::take(&mut view.used) {
                 case.views.push(at);

@@ -38,19 +38,11 @@ pub(super) struct Memory {
     tables: RefCell<FxHashMap<(Precision, u64), Table>>,
 }
 
-/// The searches for invariants of one kind in an instance.
-#[derive(Default)]
-struct Searched {
-    /// Their number so far.
-    searches: usize,
-    /// All sets of the kind, once they are listed.
-    catalogue: Option<Catalogue>,
-}
-
 /// An instance in which sets are looked for.
 pub(super) struct Instance {
     pub(super) net: Net,
-    searched: RefCell<FxHashMap<InvariantKind, Searched>>,
+    /// Per kind the number of searches so far, and all its sets.
+    searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalogue>)>>,
 }
 
 impl Memory {
@@ -107,7 +99,7 @@ impl Instance {
     ) -> Result<Option<Vec<i8>>, Stop> {
         if dead.all().is_empty() {
             let mut searched = self.searched.borrow_mut();
-            let Searched { searches, catalogue } = searched.entry(kind).or_default();
+            let (searches, catalogue) = searched.entry(kind).or_default();
             if *searches == SEARCHES_BEFORE_CATALOGUE {
                 *catalogue = Catalogue::new(&self.net, kind, budget)?;
             }

@@ -90,7 +90,7 @@ impl<'a> Plan<'a> {
             budget.check()?;
             planner.begin(selection);
         }
-        while let Some(OpenKey { predicate, key }) = planner.open.pop() {
+        while let Some((predicate, key)) = planner.open.pop() {
             budget.check()?;
             planner.follow(predicate, key);
         }
@@ -108,23 +108,17 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// A key, by its number among those of a predicate.
-struct OpenKey {
-    predicate: PredicateId,
-    key: usize,
-}
-
 struct Planner<'a> {
     plan: Plan<'a>,
     /// Keys whose products are still to be made.
-    open: Vec<OpenKey>,
+    open: Vec<(PredicateId, usize)>,
 }
 
 impl Planner<'_> {
     fn key(&mut self, predicate: PredicateId, purpose: Purpose, key: Key) -> usize {
         let keys = &mut self.plan.keys[predicate];
         let (count, number) = (keys.values().len(), keys.number((purpose, key)) as usize);
-        self.open.extend((number == count).then_some(OpenKey { predicate, key: number }));
+        self.open.extend((number == count).then_some((predicate, number)));
         number
     }
 

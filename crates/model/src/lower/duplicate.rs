@@ -48,15 +48,8 @@ pub(super) fn is_ordered(draft: &Draft) -> bool {
     quantified.any(|one| matches!(one.region, RegionDraft::Around { side: Some(_), .. }))
 }
 
-/// Whether rules differ if their atoms are in different orders.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum AtomOrder {
-    Significant,
-    Ignored,
-}
-
 /// The canonical form of a rule.
-pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, atom_order: AtomOrder) -> Canonical<'a> {
+pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical<'a> {
     let colours = colours(rule);
     let atoms: Vec<(AtomKey, Vec<u64>, &[VariableId])> = rule
         .atoms
@@ -67,7 +60,7 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, atom_order: AtomOrder) -> Cano
         })
         .collect();
     let mut order: Vec<usize> = (0..atoms.len()).collect();
-    if atom_order == AtomOrder::Ignored {
+    if !is_ordered {
         // Stable: what looks alike stays in source order.
         order.sort_by_key(|&atom| (&atoms[atom].0, &atoms[atom].1));
     }

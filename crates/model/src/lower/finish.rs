@@ -4,7 +4,6 @@ use rustc_hash::FxHashMap;
 
 use super::draft::{AtomDraft, Draft, Participant, PatternDraft, RuleDraft, Target};
 use super::duplicate;
-use super::duplicate::AtomOrder;
 use super::names::Report;
 use super::ownership::Owners;
 use super::productive::Derivable;
@@ -51,7 +50,6 @@ pub(super) fn finish(
     let mut rules = IndexVec::new();
     let is_ordered = duplicate::is_ordered(draft)
         || named.iter().any(|error| error.formula.relations().contains(&Relation::Left));
-    let atom_order = if is_ordered { AtomOrder::Significant } else { AtomOrder::Ignored };
     let mut reordered_duplicate = None;
     let mut seen = FxHashMap::default();
     let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
@@ -60,14 +58,13 @@ pub(super) fn finish(
         let ordinal = ordinals.entry(rule.head).or_default();
         *ordinal += 1;
         let label = format!("{}.{ordinal}", predicates[rule.head].name);
-        if let Some(first) = seen.insert(duplicate::canonical(rule, atom_order), id) {
+        if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
             let (span, first_span) = (rule_span(rule), rule_span(&draft.rules[first]));
             let message =
                 format!("this rule of `{}` is written twice", draft.predicates[rule.head].head.text);
             let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "left out");
             report.add(diagnostic.label(first_span, "first written here"));
-            let in_order = |rule| duplicate::canonical(rule, AtomOrder::Significant);
-            if in_order(rule) != in_order(&draft.rules[first]) {
+            if duplicate::canonical(rule, true) != duplicate::canonical(&draft.rules[first], true) {
                 reordered_duplicate.get_or_insert(label);
             }
             continue;

@@ -149,13 +149,6 @@ pub(super) struct Resolver<'d, 'a> {
     pub(crate) atoms: Option<&'a [ast::Atom]>,
 }
 
-/// The kinds of names that an atom of an interaction may have. Only a single atom may name a link.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Expected {
-    Port,
-    PortOrLink,
-}
-
 impl<'a> Resolver<'_, 'a> {
     /// Resolves an interaction or the use of a link; `None` if it is broken (reported).
     pub(crate) fn interaction(
@@ -170,10 +163,10 @@ impl<'a> Resolver<'_, 'a> {
         {
             return self.link_use(link, atom, scope, report).map(Resolved::Use);
         }
-        let expected = if interaction.single().is_some() { Expected::PortOrLink } else { Expected::Port };
+        let is_alone = interaction.single().is_some();
         let mut participants = Vec::new();
         for atom in &interaction.atoms {
-            let port = self.port(atom, expected, report);
+            let port = self.port(atom, is_alone, report);
             let variable = one_argument(atom, "port", port.is_some(), scope, report);
             if let (Some(port), Some(variable)) = (port, variable) {
                 participants.push(Participant { port, variable, span: atom.span, link: None });
@@ -231,7 +224,7 @@ impl<'a> Resolver<'_, 'a> {
     }
 
     /// The port of an atom.
-    fn port(&self, atom: &ast::PortAtom, expected: Expected, report: &mut Report) -> Option<PortId> {
+    fn port(&self, atom: &ast::PortAtom, is_alone: bool, report: &mut Report) -> Option<PortId> {
         let name = atom.name.text.as_str();
         if let Some(qualifier) = &atom.qualifier {
             report.add(
@@ -265,7 +258,7 @@ impl<'a> Resolver<'_, 'a> {
         if !report.is_first(&errors::UNKNOWN_PORT, name) {
             return None;
         }
-        let (what, label) = if expected == Expected::Port {
+        let (what, label) = if !is_alone {
             ("port", "no component has a transition on it")
         } else if atom.arguments.len() == 1 {
             ("port or link", "neither a port nor a link")

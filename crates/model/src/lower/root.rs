@@ -60,7 +60,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
     }
     let Some(declaration) = declaration else {
         let root = PredicateId::new(0);
-        check_parameters(draft, root, draft.predicates[root].head.span, Chosen::ByFirstRule, report);
+        check_parameters(draft, root, draft.predicates[root].head.span, false, report);
         draft.root = Some(root);
         return;
     };
@@ -80,7 +80,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
         report.add(with_help(diagnostic, help));
         return;
     };
-    check_parameters(draft, root, name.span, Chosen::ByDeclaration, report);
+    check_parameters(draft, root, name.span, true, report);
     draft.root = Some(root);
 }
 
@@ -97,16 +97,8 @@ fn candidates(draft: &Draft, name: &str) -> Option<String> {
     })
 }
 
-/// The way in which the system was chosen.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Chosen {
-    ByDeclaration,
-    ByFirstRule,
-}
-
 /// Complains of a system with parameters.
-fn check_parameters(draft: &Draft, root: PredicateId, span: Span, chosen: Chosen, report: &mut Report) {
-    let is_declared = chosen == Chosen::ByDeclaration;
+fn check_parameters(draft: &Draft, root: PredicateId, span: Span, is_declared: bool, report: &mut Report) {
     let predicate = &draft.predicates[root];
     if predicate.arity == 0 {
         return;

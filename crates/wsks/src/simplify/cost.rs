@@ -95,25 +95,22 @@ impl Cost {
         .step()
     }
 
-    fn exists_node(mut self, track: Tracks) -> Cost {
+    fn exists(mut self, track: Tracks, is_set: bool) -> Cost {
         self.tracks = self.tracks.without(track);
-        self.step()
-    }
-
-    fn exists_set(mut self, track: Tracks) -> Cost {
-        self.tracks = self.tracks.without(track);
-        self.size = match self.projected {
-            Projected::Negated => self.size.saturating_mul(2),
-            _ => self.size.saturating_mul(5) / 4,
-        };
-        self.projected = Projected::Plain;
+        if is_set {
+            self.size = match self.projected {
+                Projected::Negated => self.size.saturating_mul(2),
+                _ => self.size.saturating_mul(5) / 4,
+            };
+            self.projected = Projected::Plain;
+        }
         self.step()
     }
 
     fn exists_one(self, track: Tracks) -> Cost {
         let pair = self.product(&self);
         let pair = Cost { work: pair.work.saturating_sub(self.work), ..pair };
-        pair.step().exists_node(track).exists_node(track)
+        pair.step().exists(track, false).exists(track, false)
     }
 }
 
@@ -180,11 +177,7 @@ impl CostFunction<Node> for Prediction<'_> {
             Node::And(parts) => multiply(parts.iter().map(|&part| costs(part))),
             Node::Iff([left, right]) => costs(*left).product(&costs(*right)),
             Node::Exists(variable, part) => {
-                let (cost, track) = (costs(*part), self.numbers.track(*variable));
-                match variable {
-                    Variable::Set(_) => cost.exists_set(track),
-                    Variable::Node(_) => cost.exists_node(track),
-                }
+                costs(*part).exists(self.numbers.track(*variable), matches!(variable, Variable::Set(_)))
             }
             Node::ExistsOne(x, part) => costs(*part).exists_one(self.numbers.track(Variable::Node(*x))),
         }
@@ -234,10 +227,10 @@ impl Prediction<'_> {
                 multiply(parts.iter().enumerate().map(|(at, part)| if at == 0 { *part } else { part.not() }))
                     .not()
             }
-            Formula::ExistsNode(..) => first.exists_node(track),
-            Formula::ExistsSet(..) => first.exists_set(track),
-            Formula::ForallNode(..) => first.not().exists_node(track).not(),
-            Formula::ForallSet(..) => first.not().exists_set(track).not(),
+            Formula::ExistsNode(..) => first.exists(track, false),
+            Formula::ExistsSet(..) => first.exists(track, true),
+            Formula::ForallNode(..) => first.not().exists(track, false).not(),
+            Formula::ForallSet(..) => first.not().exists(track, true).not(),
             Formula::ExistsOneNode(..) => first.exists_one(track),
             _ => multiply(parts.iter().copied()),
         }

@@ -182,12 +182,6 @@ pub(super) struct Task {
     pub result: Option<usize>,
 }
 
-/// A key, by its position among those of a predicate.
-struct NewKey {
-    predicate: PredicateId,
-    position: usize,
-}
-
 /// The keys and tasks of some variants.
 pub(super) struct Collectives<'a> {
     pub(super) system: &'a System,
@@ -196,7 +190,7 @@ pub(super) struct Collectives<'a> {
     /// Per key its terms as documents write them.
     pub(super) names: IndexVec<PredicateId, Vec<Vec<String>>>,
     /// The keys that have no tasks yet.
-    new: Vec<NewKey>,
+    new: Vec<(PredicateId, usize)>,
 }
 
 impl<'a> Collectives<'a> {
@@ -215,7 +209,7 @@ impl<'a> Collectives<'a> {
             all.own(variant)?;
         }
         let rules = occurring_rules(system);
-        while let Some(NewKey { predicate, position }) = all.new.pop() {
+        while let Some((predicate, position)) = all.new.pop() {
             budget.check()?;
             let key = all.keys[predicate][position].clone();
             for &rule in &rules {
@@ -349,7 +343,7 @@ impl<'a> Collectives<'a> {
         let keys = &mut self.keys[predicate];
         keys.iter().position(|known| *known == key).unwrap_or_else(|| {
             keys.push(key);
-            self.new.push(NewKey { predicate, position: keys.len() - 1 });
+            self.new.push((predicate, keys.len() - 1));
             keys.len() - 1
         })
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::claims::Unions;
 use super::cut::{Context, Junction};
 use super::graph::{Edges, only, states_in};
-use super::outline::{Kept, Motion, Outline, Slot, Tuple};
+use super::outline::{Motion, Outline, Slot, Tuple};
 use super::question::{Bound, Question, hold};
 use super::steps::{self, Step};
 use crate::check::rejection::Rejection;
@@ -22,32 +22,18 @@ const MAX_AHEAD: usize = 3;
 /// How many comparisons a choice is worth, beside its size.
 const WORK_PER_CHOICE: usize = 32;
 
-/// A place of the component in a slot.
-#[derive(Clone, Copy, PartialEq, Eq)]
-struct SlotPlace {
-    slot: usize,
-    component: TypeId,
-    state: StateId,
-}
-
 /// Places by slots; ascending.
-type Places = Vec<SlotPlace>;
+type Places = Vec<(usize, TypeId, StateId)>;
 
 /// Facts, and steps that do to rankings what those do that fire.
 pub(super) type Choice = (Outline, BTreeSet<usize>);
-
-/// The edge that the component in a slot takes.
-struct SlotEdge {
-    slot: usize,
-    edge: Edges,
-}
 
 /// A step, over the slots of the junction.
 struct Placed {
     before: Places,
     after: Places,
     /// Those that change their state.
-    edges: Vec<SlotEdge>,
+    edges: Vec<(usize, Edges)>,
     strength: Strength,
     priority: usize,
     /// Whether it takes or gives places that are never together.
@@ -70,14 +56,12 @@ impl Placed {
 /// Those of `places` whose components move, provided that all types fit and the others stay just there. Late in
 /// the run, that tuple is marked exactly when all the places are.
 fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
-    let fits = |&SlotPlace { slot: at, component, state }: &SlotPlace| {
+    let fits = |&(at, component, state): &(usize, TypeId, StateId)| {
         let slot = &outline.slots[at];
         slot.component == component && (slot.is_moving() || slot.motion == Motion::Stays(state))
     };
-    let tuple = places
-        .iter()
-        .filter(|place| outline.slots[place.slot].is_moving())
-        .map(|place| (place.slot, place.state));
+    let tuple =
+        places.iter().filter(|place| outline.slots[place.0].is_moving()).map(|place| (place.0, place.2));
     places.iter().all(fits).then(|| tuple.collect())
 }
 
@@ -90,8 +74,8 @@ pub(super) struct Chooser<'a> {
     never: Vec<Places>,
     /// Per slot and each type that it may have, the edges along which a context of the result may take it.
     outside: Vec<BTreeMap<TypeId, Edges>>,
-    /// The slots of the result.
-    kept: Vec<Kept>,
+    /// The slots of the result, and whether each is closed.
+    kept: Vec<(usize, bool)>,
     keeps_tuples: bool,
 }
 
@@ -119,12 +103,11 @@ impl<'a> Chooser<'a> {
             kept: junction
                 .slots(&junction.result)
                 .into_iter()
-                .zip(contexts)
-                .map(|(slot, context)| Kept { slot, is_closed: context.is_closed() })
+                .zip(contexts.iter().map(Context::is_closed))
                 .collect(),
             keeps_tuples: question.precision == Precision::Tuples,
         };
-        for (Kept { slot, .. }, context) in chooser.kept.iter().zip(contexts) {
+        for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
             for (component, edges) in &mut chooser.outside[*slot] {
                 let open = system.types[*component].transitions.iter().filter(|one| context.may_fire(one));
                 *edges |= open.fold(0, |all, one| all | question.graphs[*component].edge(one.from, one.to));
@@ -158,10 +141,7 @@ impl<'a> Chooser<'a> {
         let position = preferred.iter().position(|one| one.rule == junction.rule && one.places == taken);
         Ok(Placed {
             edges: changes
-                .map(|it| SlotEdge {
-                    slot: junction.slot(it.variable),
-                    edge: graphs[it.component].edge(it.from, it.to),
-                })
+                .map(|it| (junction.slot(it.variable), graphs[it.component].edge(it.from, it.to)))
                 .collect(),
             strength: step.strength(fairness),
             priority: position.map_or(1, |position| position + 2),
@@ -188,7 +168,7 @@ impl<'a> Chooser<'a> {
         let mut to_come = Vec::new();
         for (at, _) in open.iter().rev() {
             to_come.push(edges.clone());
-            for SlotEdge { slot, edge } in &self.steps[*at].edges {
+            for (slot, edge) in &self.steps[*at].edges {
                 edges[*slot] |= edge;
             }
         }
@@ -239,7 +219,7 @@ impl<'a> Chooser<'a> {
     fn fire(&self, mut outline: Outline, step: &Placed, [before, after]: &[Tuple; 2]) -> Outline {
         outline.see(before, self.keeps_tuples);
         outline.see(after, self.keeps_tuples);
-        for SlotEdge { slot, edge } in &step.edges {
+        for (slot, edge) in &step.edges {
             outline.slots[*slot].touched |= edge;
         }
         let is_disabled =
@@ -281,11 +261,7 @@ impl<'a> Chooser<'a> {
         let start: Vec<_> = outline.slots.iter().map(Slot::marked).collect();
         let mut newest = vec![start.clone()];
         for (at, slot) in outline.slots.iter().enumerate() {
-            newest.extend(
-                states_in(slot.ahead).map(|state| {
-                    changed(&start, &[SlotPlace { slot: at, component: slot.component, state }])
-                }),
-            );
+            newest.extend(states_in(slot.ahead).map(|state| changed(&start, &[(at, slot.component, state)])));
         }
         let mut reached: BTreeSet<_> = newest.iter().cloned().collect();
         for _ in 0..MAX_AHEAD {
@@ -293,9 +269,11 @@ impl<'a> Chooser<'a> {
                 self.question.spend(self.steps.len() + self.internal.len())?;
                 hold(reached.len(), start.len())?;
                 for (at, step) in self.steps.iter().chain(&self.internal).enumerate() {
-                    if step.before.iter().any(|it| {
-                        (outline.slots[it.slot].component, marking[it.slot]) != (it.component, Some(it.state))
-                    }) {
+                    if step
+                        .before
+                        .iter()
+                        .any(|it| (outline.slots[it.0].component, marking[it.0]) != (it.1, Some(it.2)))
+                    {
                         continue;
                     }
                     if forced.insert(at) {
@@ -309,8 +287,8 @@ impl<'a> Chooser<'a> {
         }
         for marking in reached {
             let mut differing =
-                self.kept.iter().filter(|one| !one.is_closed && marking[one.slot] != start[one.slot]);
-            if let (Some(&Kept { slot: at, .. }), None) = (differing.next(), differing.next()) {
+                self.kept.iter().filter(|(at, is_closed)| !is_closed && marking[*at] != start[*at]);
+            if let (Some(&(at, _)), None) = (differing.next(), differing.next()) {
                 outline.slots[at].ahead |= marking[at].map_or(0, only);
             }
         }
@@ -319,15 +297,12 @@ impl<'a> Chooser<'a> {
 }
 
 fn by_slots(junction: &Junction<'_>, places: &[Bound]) -> Places {
-    places
-        .iter()
-        .map(|&(variable, component, state)| SlotPlace { slot: junction.slot(variable), component, state })
-        .collect()
+    places.iter().map(|&(variable, component, state)| (junction.slot(variable), component, state)).collect()
 }
 
-fn changed(marking: &[Option<StateId>], places: &[SlotPlace]) -> Vec<Option<StateId>> {
+fn changed(marking: &[Option<StateId>], places: &[(usize, TypeId, StateId)]) -> Vec<Option<StateId>> {
     let mut marking = marking.to_vec();
-    for &SlotPlace { slot, state, .. } in places {
+    for &(slot, _, state) in places {
         marking[slot] = Some(state);
     }
     marking

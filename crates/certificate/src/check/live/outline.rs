@@ -53,13 +53,6 @@ impl Slot {
 /// States of slots that move; ascending.
 pub(super) type Tuple = Vec<(usize, StateId)>;
 
-/// A slot that the result of a junction keeps.
-#[derive(PartialEq, Eq)]
-pub(super) struct Kept {
-    pub(super) slot: usize,
-    pub(super) is_closed: bool,
-}
-
 /// What is known of a piece of a limit.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Outline {
@@ -123,12 +116,12 @@ impl Outline {
         self.owed.iter().any(|owed| self.seen.iter().any(|seen| owed.iter().all(|it| seen.contains(it))))
     }
 
-    /// What they say of these slots.
-    pub(super) fn restricted(&self, kept: &[Kept]) -> Outline {
-        let slots = kept.iter().map(|&Kept { slot: at, is_closed }| {
+    /// What they say of these slots, each with whether it is closed.
+    pub(super) fn restricted(&self, kept: &[(usize, bool)]) -> Outline {
+        let slots = kept.iter().map(|&(at, is_closed)| {
             if is_closed { Slot::bare(self.slots[at].component, Motion::Closed) } else { self.slots[at] }
         });
-        let position = |slot| kept.iter().position(|one| *one == Kept { slot, is_closed: false });
+        let position = |slot| kept.iter().position(|one| *one == (slot, false));
         // A part of what is seen is seen. A part of what is owed is not owed.
         let seen = self.seen.iter().map(|tuple| renamed(tuple, position)).filter(|rest| rest.len() >= 2);
         let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|it| position(it.0).is_some()));
@@ -144,7 +137,7 @@ impl Outline {
 
     /// What is known exactly.
     pub(super) fn exact(&self) -> Exact {
-        Exact { slots: self.slots.iter().map(Slot::exact).collect(), activity: self.activity }
+        (self.slots.iter().map(Slot::exact).collect(), self.activity)
     }
 
     /// Of two that agree in what is exact: whether `weaker` is true wherever these are.
@@ -161,12 +154,8 @@ impl Outline {
     }
 }
 
-/// The part of an outline that is known exactly.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Exact {
-    slots: Vec<(TypeId, Motion)>,
-    activity: usize,
-}
+/// Types and motions, and the activity.
+pub(super) type Exact = (Vec<(TypeId, Motion)>, usize);
 
 /// With other positions; without the slots that have none.
 fn renamed(tuple: &Tuple, position: impl Fn(usize) -> Option<usize>) -> Tuple {

@@ -55,14 +55,6 @@ pub(super) enum Link {
     Variables(RuleId, VariableId, VariableId),
 }
 
-/// The part of the region of a quantified participant that lies above the subtree.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct OpenRegion {
-    /// The position of the participant among the quantified ones.
-    term: usize,
-    beyond: Beyond,
-}
-
 /// See the module's text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Excerpt {
@@ -72,7 +64,7 @@ pub(super) struct Excerpt {
     pub(super) interaction: Option<(RuleId, InteractionId)>,
     pub(super) named: Vec<Name>,
     /// The quantified participants whose regions go on above.
-    open: Vec<OpenRegion>,
+    open: Vec<(usize, Beyond)>,
     /// How many of the listed were chosen.
     pub(super) chosen: usize,
     pub(super) bystanders: Bystanders,
@@ -231,14 +223,13 @@ impl<'a> Finder<'a> {
             body.named.extend(rule.interactions[own].participants.iter().map(|(_, it)| Name::Variable(*it)));
             for (term, quantified) in rule.interactions[own].quantified.iter().enumerate() {
                 cover(term, &|atom| quantified.region.covers(atom));
-                body.open
-                    .extend(quantified.region.beyond(rule.head).map(|beyond| OpenRegion { term, beyond }));
+                body.open.extend(quantified.region.beyond(rule.head).map(|beyond| (term, beyond)));
             }
         }
         for (from, child) in children.iter().enumerate() {
-            for OpenRegion { term, beyond } in child.iter().flat_map(|child| &child.open) {
+            for (term, beyond) in child.iter().flat_map(|child| &child.open) {
                 cover(*term, &|atom| beyond.covers(atom, from));
-                body.open.extend(beyond.above(rule.head).map(|beyond| OpenRegion { term: *term, beyond }));
+                body.open.extend(beyond.above(rule.head).map(|beyond| (*term, beyond)));
             }
         }
         for ((atom, child), regions) in rule.atoms.iter().zip(children).zip(regions) {

@@ -15,13 +15,8 @@ use paramcheck_model::rule::{Ownership, Predicate, PredicateId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// A term of the table in a certificate, read for one subformula at one predicate.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Listed {
-    position: usize,
-    of: SubformulaId,
-    predicate: PredicateId,
-}
+/// A position in the table, as the term of a subformula at a predicate.
+pub(super) type Listed = (usize, SubformulaId, PredicateId);
 
 impl Terms {
     /// The row of the terms at these positions of `table`, which must be the same in every call.
@@ -36,9 +31,8 @@ impl Terms {
             return Err(format!("{} terms instead of {}", positions.len(), self.automata.len()));
         }
         let listed = self.automata.iter_mut().zip(positions);
-        let row = listed.map(|(one, position)| {
-            one.read(system, table, Listed { position: *position, of: one.formula.whole, predicate })
-        });
+        let row =
+            listed.map(|(one, position)| one.read(system, table, (*position, one.formula.whole, predicate)));
         Ok(self.rows.intern(row.collect::<Result<_, _>>()?))
     }
 }
@@ -48,11 +42,10 @@ impl Automaton {
         if let Some(known) = self.listed.get(&listed) {
             return Ok(*known);
         }
-        let (Listed { position, of, predicate }, formula) = (listed, Arc::clone(&self.formula));
+        let ((position, of, predicate), formula) = (listed, Arc::clone(&self.formula));
         let given = table.get(position).ok_or_else(|| format!("there is no term {position}"))?;
-        let mut read = |(part, of): (&usize, &SubformulaId)| {
-            self.read(system, table, Listed { position: *part, of: *of, predicate })
-        };
+        let mut read =
+            |(part, of): (&usize, &SubformulaId)| self.read(system, table, (*part, *of, predicate));
         let term = match (given, &formula.subformulas[of]) {
             (data::Term::Decided(value), _) => Term::Decided(*value),
             (data::Term::Open { x, y, ties }, Subformula::Literal(atom, _)) => {

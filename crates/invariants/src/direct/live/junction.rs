@@ -67,21 +67,13 @@ struct Scope<'a> {
     variables: &'a [VariableId],
 }
 
-/// A place of the component in a slot.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct SlotPlace {
-    slot: usize,
-    component: TypeId,
-    state: StateId,
-}
-
 /// The steps of a production or a leaf.
 pub(super) struct Junction {
     pub(super) steps: Vec<Step>,
     /// The internal transitions of their participants, if it is to look ahead.
     internal: Vec<Step>,
     /// Places that are never together.
-    never: Vec<Vec<SlotPlace>>,
+    never: Vec<Vec<(usize, TypeId, StateId)>>,
     result: SymbolId,
     output: Vec<usize>,
 }
@@ -142,9 +134,7 @@ impl Junction {
                 let slot = |variable| party.iter().copied().find(|&slot| variables[slot] == variable);
                 one.places
                     .iter()
-                    .map(|&(variable, component, state)| {
-                        Some(SlotPlace { slot: slot(variable)?, component, state })
-                    })
+                    .map(|&(variable, component, state)| Some((slot(variable)?, component, state)))
                     .collect()
             })
         });
@@ -166,11 +156,7 @@ impl Junction {
         });
         let moves = moves.collect_vec();
         let is_never = |state: fn(&Move) -> StateId| {
-            let has = |place: &_| {
-                moves.iter().any(|one| {
-                    SlotPlace { slot: one.slot, component: one.component, state: state(one) } == *place
-                })
-            };
+            let has = |place: &_| moves.iter().any(|one| (one.slot, one.component, state(one)) == *place);
             self.never.iter().any(|places| places.iter().all(has))
         };
         let before =
@@ -261,8 +247,8 @@ impl Junction {
 
     fn keep_apart(&self, outline: &mut Outline) -> Option<()> {
         for places in &self.never {
-            if places.iter().all(|one| outline.slots[one.slot].may_be(one.component, one.state)) {
-                outline.owe(places.iter().map(|one| (one.slot, one.state)), Tuples::Forget)?;
+            if places.iter().all(|&(slot, component, state)| outline.slots[slot].may_be(component, state)) {
+                outline.owe(places.iter().map(|&(slot, _, state)| (slot, state)), Tuples::Forget)?;
             }
         }
         Some(())

@@ -18,21 +18,11 @@ use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 
-/// A move of one component in a collective.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-struct PlaceMove {
-    /// The bit of the `some` that picks the component, or 0.
-    pick: u16,
-    /// The place that it leaves.
-    from: usize,
-    /// The place that it enters.
-    to: usize,
-}
-
 /// What one component can do in a collective.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct Options {
-    moves: Vec<PlaceMove>,
+    /// The bit of the `some` that it is picked by, or 0; the place left; the place entered.
+    moves: Vec<(u16, usize, usize)>,
     /// Whether it must do one of them.
     must: bool,
 }
@@ -40,11 +30,7 @@ struct Options {
 impl Options {
     fn add(&mut self, net: &Net, pick: u16, menu: &Menu) {
         let place = |state| net.place(menu.component, state).index();
-        self.moves.extend(menu.moves.iter().map(|one| PlaceMove {
-            pick,
-            from: place(one.from),
-            to: place(one.to),
-        }));
+        self.moves.extend(menu.moves.iter().map(|one| (pick, place(one.from), place(one.to))));
         self.must |= pick == 0;
     }
 }
@@ -117,7 +103,7 @@ fn single(
     if !options.must {
         achieve(encoder, &mut values, Value::default(), []);
     }
-    for &PlaceMove { pick, from, to } in &options.moves {
+    for &(pick, from, to) in &options.moves {
         for before in kind.weights() {
             for after in kind.weights().filter(|&after| from != to || after == before) {
                 if let Some(value) = Measure::Set(kind).of_move(pick, before, after) {

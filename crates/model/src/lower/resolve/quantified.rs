@@ -52,7 +52,7 @@ impl<'a> Resolver<'_, 'a> {
         }
         let atom =
             ast::PortAtom { qualifier: None, name: quantified.port.clone(), arguments: Vec::new(), span };
-        self.port(&atom, super::Expected::Port, report)
+        self.port(&atom, false, report)
     }
 
     fn region(
