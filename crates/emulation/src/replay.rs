@@ -122,7 +122,7 @@ fn from(
     if let Demand::Never(condition) = &program.question.demand
         && structure.triples.iter().any(Triple::branches)
     {
-        return outcomes::search(program, evolution, (initial, &claimed.steps), condition, budget);
+        return outcomes::search(program, evolution, initial, &claimed.steps, condition, budget);
     }
     let mut moments = vec![Moment::new(program, evolution, initial, None, 0)];
     let is_reached = |moment: &Moment| match &program.question.demand {

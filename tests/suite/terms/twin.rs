@@ -164,7 +164,7 @@ impl<'a> Instance<'a> {
                 Part::Atom(at) => (atoms[*at], rule.atoms[*at].variables()),
                 Part::Parameter(variable) => (nothing, std::slice::from_ref(variable)),
             };
-            all = terms.add(self.system, all, (step, term), |at| type_of(variables[at])).unwrap();
+            all = terms.add(self.system, all, step, term, |at| type_of(variables[at])).unwrap();
         }
         assert_eq!(all, terms.node(self.system, id, &atoms, type_of).unwrap().into());
         all.term

@@ -121,7 +121,8 @@ fn counterexample(
                     Ok(_) => return Ok(Some(claimed)),
                     Err(Mismatch::Stopped(stop)) => return Err(stop),
                     Err(Mismatch::NotReached | Mismatch::Open) => {
-                        open.push(successors(program, &evolution, &moment));
+                        let (state, turn, _) = &moment;
+                        open.push(successors(program, &evolution, state, *turn));
                         way.push(moment);
                     }
                     // The step is not allowed, or the condition holds.
@@ -164,7 +165,8 @@ fn counterexample(
 fn successors(
     program: &Program<'_>,
     evolution: &Evolution<'_>,
-    (state, turn, _): &Moment,
+    state: &State,
+    turn: u32,
 ) -> Vec<(TripleId, Moment)> {
     let structure = program.structure;
     let found = evolution.successors(state);
@@ -176,7 +178,7 @@ fn successors(
     let least = found.iter().filter_map(|(id, _)| wait(id)).min();
     let after = |id: &TripleId| match least {
         Some(least) if program.is_round_robin() && wait(id).is_some() => (turn + least + 1) % agents,
-        _ => *turn,
+        _ => turn,
     };
     found.into_iter().map(|(id, state)| (id, (state, after(&id), structure.triples[id].label()))).collect()
 }

@@ -14,7 +14,8 @@ use crate::triple::TripleId;
 pub(super) fn search(
     program: &Program<'_>,
     evolution: &Evolution<'_>,
-    (initial, steps): (State, &[TripleId]),
+    initial: State,
+    steps: &[TripleId],
     condition: &Condition,
     budget: &Budget,
 ) -> Result<Replayed, Mismatch> {

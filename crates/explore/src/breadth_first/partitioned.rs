@@ -214,7 +214,7 @@ impl<T: TransitionSystem> Search<'_, T> {
                 .first
                 .clone()
                 .filter(|_| goal.role != Role::Counted)
-                .map(|first| self.trace(first))
+                .map(|(level, state)| self.trace(level, state))
                 .transpose()
         });
         let (end, traces) =
@@ -247,7 +247,7 @@ impl<T: TransitionSystem> Search<'_, T> {
     }
 
     /// Backwards, level by level: each process names its greatest predecessor, and the greatest of these is taken.
-    fn trace(&self, (level, mut target): (usize, T::State)) -> Result<Vec<Step<T::State>>, Stop> {
+    fn trace(&self, level: usize, mut target: T::State) -> Result<Vec<Step<T::State>>, Stop> {
         let (mut steps, threads) = (Vec::new(), self.partitions.len());
         for before in (0..level).rev() {
             let own = self

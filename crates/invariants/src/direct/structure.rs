@@ -129,7 +129,7 @@ impl Extension for Structure<'_> {
             for (side, step) in steps.iter().enumerate() {
                 if let Some(step) = step {
                     let type_at = |slot: usize| all.places.get(join.places[side].1[slot]).0;
-                    joined = terms.add(all.system, joined, (step, part(side).term), type_at)?;
+                    joined = terms.add(all.system, joined, step, part(side).term, type_at)?;
                 }
             }
             Ok(joined)

@@ -42,8 +42,8 @@ fn print(system: &System, formula: &ErrorFormula, place: Place, text: &mut Strin
             print(system, inner, Place::Top, text);
             text.push(')');
         }
-        ErrorFormula::And(parts) => print_parts(system, parts, (" & ", "true"), place, Place::InAnd, text),
-        ErrorFormula::Or(parts) => print_parts(system, parts, (" | ", "false"), place, Place::InOr, text),
+        ErrorFormula::And(parts) => print_parts(system, parts, " & ", "true", place, Place::InAnd, text),
+        ErrorFormula::Or(parts) => print_parts(system, parts, " | ", "false", place, Place::InOr, text),
     }
 }
 
@@ -52,7 +52,8 @@ fn print(system: &System, formula: &ErrorFormula, place: Place, text: &mut Strin
 fn print_parts(
     system: &System,
     parts: &[ErrorFormula],
-    (sign, empty): (&str, &str),
+    sign: &str,
+    empty: &str,
     place: Place,
     inside: Place,
     text: &mut String,

@@ -43,7 +43,7 @@ impl Collectives<'_> {
     }
 
     /// A term as documents write it.
-    pub(super) fn name(&self, (offer, beyond): &(Offer, Option<Beyond>)) -> String {
+    pub(super) fn name(&self, offer: &Offer, beyond: Option<Beyond>) -> String {
         let system = self.system;
         let quantifier = if offer.bit == 0 { "all".to_owned() } else { format!("some({})", offer.bit) };
         let mut words = vec![quantifier, system.ports[offer.port].clone()];
@@ -53,7 +53,7 @@ impl Collectives<'_> {
             };
             words.push(format!("[{}]", offer.moves.iter().map(arrow).collect::<Vec<_>>().join(", ")));
         }
-        if let Some(Beyond { side, within }) = *beyond {
+        if let Some(Beyond { side, within }) = beyond {
             words.extend(side.map(|side| if side == Side::Left { "left" } else { "right" }.to_owned()));
             words.extend(within.map(|predicate| format!("within {}", system.predicates[predicate].name)));
         }

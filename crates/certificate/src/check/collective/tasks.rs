@@ -222,7 +222,7 @@ impl<'a> Collectives<'a> {
                 }
             }
         }
-        let names = |key: &Key| key.terms.iter().map(|term| all.name(term)).collect();
+        let names = |key: &Key| key.terms.iter().map(|(offer, beyond)| all.name(offer, *beyond)).collect();
         let names = all.keys.iter().map(|keys| keys.iter().map(names).collect()).collect();
         Ok(Collectives { names, ..all })
     }

@@ -22,7 +22,7 @@ pub(super) struct Move {
 }
 
 impl Move {
-    fn new(variable: VariableId, component: TypeId, (transition, ends): (TransitionId, &Transition)) -> Move {
+    fn new(variable: VariableId, component: TypeId, transition: TransitionId, ends: &Transition) -> Move {
         Move { variable, component, transition, from: ends.from, to: ends.to }
     }
 }
@@ -67,7 +67,7 @@ pub(super) fn internal(
     component: TypeId,
 ) -> impl Iterator<Item = Step> {
     let transitions = system.types[component].internal_transitions();
-    transitions.map(move |transition| Step(vec![Move::new(variable, component, transition)]))
+    transitions.map(move |(id, ends)| Step(vec![Move::new(variable, component, id, ends)]))
 }
 
 /// Interactions of a rule, in every combination of types and transitions.
@@ -83,7 +83,7 @@ pub(super) fn of_interactions<'a>(
             let mut moves = Vec::new();
             for &component in &rule.variables[variable].types {
                 let transitions = question.system.types[component].transitions_on(port);
-                moves.extend(transitions.map(|transition| Move::new(variable, component, transition)));
+                moves.extend(transitions.map(|(id, ends)| Move::new(variable, component, id, ends)));
             }
             if begun.len().saturating_mul(moves.len()) > MAX_STEPS {
                 return Err(Stop::Work.into());

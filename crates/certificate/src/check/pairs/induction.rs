@@ -237,7 +237,11 @@ impl Case<'_> {
                 open.extend(next.iter().map(|one| (last + 1, *one)));
             } else if let Some(index) = (0..=last).find_map(|last| self.view_up_to(last, |at| step[at].1))
                 && !is_gone(&step)
-                && self.excerpt.bystanders.iter().all(|one| self.can_stand_by(one, &step, interaction))
+                && self
+                    .excerpt
+                    .bystanders
+                    .iter()
+                    .all(|(left, one)| self.can_stand_by(*left, one, &step, interaction))
             {
                 return Ok(Some(index));
             }
@@ -254,7 +258,8 @@ impl Case<'_> {
     /// Whether a bystander has a move whose source is no listed view, alone or with one source of `step`.
     fn can_stand_by(
         &self,
-        (left, one): &(usize, Standing),
+        left: usize,
+        one: &Standing,
         step: &[Move],
         interaction: Option<&Interaction>,
     ) -> bool {
@@ -267,7 +272,7 @@ impl Case<'_> {
             let others =
                 self.excerpt.listed.iter().zip(step).map(|(other, step)| (other.standing.class, step.0));
             let mut pairs =
-                others.enumerate().map(|(at, other)| if at < *left { [other, own] } else { [own, other] });
+                others.enumerate().map(|(at, other)| if at < left { [other, own] } else { [own, other] });
             !is_listed(&[own]) && !pairs.any(|pair| is_listed(&pair))
         })
     }

@@ -147,7 +147,7 @@ impl Lowerer<'_, '_, '_> {
                 true => format!("`within` takes a predicate, but `{text}` is a component type"),
                 false => format!("`within` takes a predicate, but no rule rewrites `{text}`"),
             };
-            let help = self.hint(text, ("predicate", "predicates"), predicates.keys().copied());
+            let help = self.hint(text, "predicate", "predicates", predicates.keys().copied());
             let diagnostic =
                 Diagnostic::new(&errors::NO_PREDICATE, message, name.span, "expected a predicate");
             self.report.add(with_help(diagnostic, help));
@@ -161,7 +161,7 @@ impl Lowerer<'_, '_, '_> {
         if found.is_none() && self.report.is_first(&errors::UNKNOWN_PORT, text) {
             let help = match self.components.states_named.contains_key(text) {
                 true => Some(format!("`{text}` is a state; that x is in it is written `x in {text}`")),
-                false => self.hint(text, ("port", "ports"), ports.keys().copied()),
+                false => self.hint(text, "port", "ports", ports.keys().copied()),
             };
             let (message, label) = (format!("unknown port `{text}`"), "no component type has it");
             self.report
@@ -174,7 +174,8 @@ impl Lowerer<'_, '_, '_> {
     fn hint<'n>(
         &mut self,
         unknown: &str,
-        (one, many): (&str, &str),
+        one: &str,
+        many: &str,
         known: impl Iterator<Item = &'n str> + Clone,
     ) -> Option<String> {
         self.report.did_you_mean(unknown, known.clone()).or_else(|| listed(one, many, known.sorted()))

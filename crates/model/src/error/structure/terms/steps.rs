@@ -128,7 +128,8 @@ impl Terms {
         &mut self,
         system: &System,
         before: Partial,
-        (step, term): (&Step, TermId),
+        step: &Step,
+        term: TermId,
         type_at: impl Fn(usize) -> TypeId,
     ) -> Result<Partial, NoTerm> {
         let Partial { term: mut all, mut vanished } = before;
@@ -172,7 +173,7 @@ impl Terms {
         let terms = std::iter::repeat_n(nothing, steps.len() - atoms.len()).chain(atoms.iter().copied());
         let mut all = Partial::from(nothing);
         for (step, term) in steps.iter().zip(terms) {
-            all = self.add(system, all, (step, term), |position| type_of(step.variables[position]))?;
+            all = self.add(system, all, step, term, |position| type_of(step.variables[position]))?;
         }
         Ok(all.term)
     }
