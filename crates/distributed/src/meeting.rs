@@ -118,7 +118,7 @@ impl Meeting {
         let (mut others, mut waiting) = (BTreeMap::new(), Some(waiting));
         loop {
             if let Some(Ok((socket, _))) = listener.as_ref().map(TcpListener::accept) {
-                greeter.spawn(move |greeter| drop(greeter.greet(socket, false)));
+                greeter.spawn(move |greeter| drop(greeter.greet(socket, Side::Listener)));
             }
             if let Ok((hello, socket)) = greeted.recv_timeout(LOOK) {
                 if let Some(place @ None) = sockets.get_mut(hello.process) {
@@ -190,6 +190,13 @@ fn listen(address: &str) -> io::Result<TcpListener> {
     Ok(listener)
 }
 
+/// The end of a connection.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Caller,
+    Listener,
+}
+
 /// Says hello on a thread of its own, so that a silent stranger holds nobody up.
 #[derive(Clone)]
 struct Greeter {
@@ -211,7 +218,7 @@ impl Greeter {
         while self.own.strong_count() > 0 {
             let places = address.to_socket_addrs().into_iter().flatten();
             let mut sockets = places.filter_map(|place| TcpStream::connect_timeout(&place, RING).ok());
-            if sockets.any(|socket| self.greet(socket, true).is_ok()) {
+            if sockets.any(|socket| self.greet(socket, Side::Caller).is_ok()) {
                 return;
             }
             thread::sleep(pause);
@@ -219,7 +226,7 @@ impl Greeter {
         }
     }
 
-    fn greet(&self, mut socket: TcpStream, is_caller: bool) -> io::Result<()> {
+    fn greet(&self, mut socket: TcpStream, side: Side) -> io::Result<()> {
         let own = self.own.upgrade().ok_or(io::ErrorKind::TimedOut)?;
         let (text, process, nonce) = (serde_json::to_vec(&*own)?, own.process, own.nonce);
         drop(own);
@@ -239,7 +246,7 @@ impl Greeter {
         if other.nonce == nonce {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
-        let kept = (is_caller == (process > other.process)).then_some(socket);
+        let kept = ((side == Side::Caller) == (process > other.process)).then_some(socket);
         self.found.send((other, kept)).map_err(io::Error::other)
     }
 }

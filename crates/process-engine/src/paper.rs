@@ -158,8 +158,8 @@ impl Encoder<'_> {
         if self.ids.len() > MAX_ROWS { Err(NotPrinted::Many) } else { Ok(OfferId(self.ids.len() as u32)) }
     }
 
-    fn push(&mut self, occurrence: Occurrence, is_nothing: bool) -> OccurrenceId {
-        self.is_nothing.push(is_nothing);
+    fn push(&mut self, occurrence: Occurrence) -> OccurrenceId {
+        self.is_nothing.push(false);
         self.occurrences.push(occurrence)
     }
 
@@ -202,7 +202,7 @@ impl Encoder<'_> {
         let mut at = term;
         while let Term::Prefix(label, rest) = &system.terms[at] {
             let id = self.id(counter, Some(at))?;
-            prefixes.push(self.push(Occurrence::Act(*label, id), false));
+            prefixes.push(self.push(Occurrence::Act(*label, id)));
             at = *rest;
         }
         let below = depth + 1;
@@ -234,8 +234,9 @@ impl Encoder<'_> {
                 Occurrence::Parallel(*synchronisation, id, operands)
             }
         };
-        let last = self.push(last, self.nothing[at]);
-        let prefixed = |rest, act| self.push(Occurrence::Sequence(act, rest), false);
+        let last = self.push(last);
+        self.is_nothing[last] = self.nothing[at];
+        let prefixed = |rest, act| self.push(Occurrence::Sequence(act, rest));
         Ok(prefixes.into_iter().rev().fold(last, prefixed))
     }
 

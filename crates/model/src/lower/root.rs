@@ -60,7 +60,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
     }
     let Some(declaration) = declaration else {
         let root = PredicateId::new(0);
-        check_parameters(draft, root, draft.predicates[root].head.span, false, report);
+        check_parameters(draft, root, None, report);
         draft.root = Some(root);
         return;
     };
@@ -80,7 +80,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
         report.add(with_help(diagnostic, help));
         return;
     };
-    check_parameters(draft, root, name.span, true, report);
+    check_parameters(draft, root, Some(name.span), report);
     draft.root = Some(root);
 }
 
@@ -97,8 +97,8 @@ fn candidates(draft: &Draft, name: &str) -> Option<String> {
     })
 }
 
-/// Complains of a system with parameters.
-fn check_parameters(draft: &Draft, root: PredicateId, span: Span, is_declared: bool, report: &mut Report) {
+/// Rejects a system with parameters. `declaration` is the name in `system NAME;`, if there is one.
+fn check_parameters(draft: &Draft, root: PredicateId, declaration: Option<Span>, report: &mut Report) {
     let predicate = &draft.predicates[root];
     if predicate.arity == 0 {
         return;
@@ -107,10 +107,14 @@ fn check_parameters(draft: &Draft, root: PredicateId, span: Span, is_declared: b
     let mut diagnostic = Diagnostic::new(
         &errors::SYSTEM_WITH_PARAMETERS,
         format!("the system `{name}` has parameters"),
-        span,
-        if is_declared { "a predicate with parameters" } else { "the first rule's predicate is the system" },
+        declaration.unwrap_or(predicate.head.span),
+        if declaration.is_some() {
+            "a predicate with parameters"
+        } else {
+            "the first rule's predicate is the system"
+        },
     );
-    if is_declared {
+    if declaration.is_some() {
         diagnostic = diagnostic.label(predicate.head.span, "its first rule");
     }
     let candidate = draft.predicates.iter().find(|other| other.arity == 0);

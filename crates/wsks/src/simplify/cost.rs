@@ -20,6 +20,13 @@ use super::graph::Node;
 use super::tracks::{Numbers, Tracks};
 use crate::formula::{Formula, FormulaId, Store, Variable};
 
+/// The order of a quantified variable: it ranges over nodes or over sets.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    First,
+    Second,
+}
+
 /// A step costs as much as this many nodes.
 const STEP: u64 = 60;
 /// The size of an atom's automaton.
@@ -95,9 +102,9 @@ impl Cost {
         .step()
     }
 
-    fn exists(mut self, track: Tracks, is_set: bool) -> Cost {
+    fn exists(mut self, track: Tracks, order: Order) -> Cost {
         self.tracks = self.tracks.without(track);
-        if is_set {
+        if order == Order::Second {
             self.size = match self.projected {
                 Projected::Negated => self.size.saturating_mul(2),
                 _ => self.size.saturating_mul(5) / 4,
@@ -110,7 +117,7 @@ impl Cost {
     fn exists_one(self, track: Tracks) -> Cost {
         let pair = self.product(&self);
         let pair = Cost { work: pair.work.saturating_sub(self.work), ..pair };
-        pair.step().exists(track, false).exists(track, false)
+        pair.step().exists(track, Order::First).exists(track, Order::First)
     }
 }
 
@@ -177,7 +184,8 @@ impl CostFunction<Node> for Prediction<'_> {
             Node::And(parts) => multiply(parts.iter().map(|&part| costs(part))),
             Node::Iff([left, right]) => costs(*left).product(&costs(*right)),
             Node::Exists(variable, part) => {
-                costs(*part).exists(self.numbers.track(*variable), matches!(variable, Variable::Set(_)))
+                let order = if matches!(variable, Variable::Set(_)) { Order::Second } else { Order::First };
+                costs(*part).exists(self.numbers.track(*variable), order)
             }
             Node::ExistsOne(x, part) => costs(*part).exists_one(self.numbers.track(Variable::Node(*x))),
         }
@@ -227,10 +235,10 @@ impl Prediction<'_> {
                 multiply(parts.iter().enumerate().map(|(at, part)| if at == 0 { *part } else { part.not() }))
                     .not()
             }
-            Formula::ExistsNode(..) => first.exists(track, false),
-            Formula::ExistsSet(..) => first.exists(track, true),
-            Formula::ForallNode(..) => first.not().exists(track, false).not(),
-            Formula::ForallSet(..) => first.not().exists(track, true).not(),
+            Formula::ExistsNode(..) => first.exists(track, Order::First),
+            Formula::ExistsSet(..) => first.exists(track, Order::Second),
+            Formula::ForallNode(..) => first.not().exists(track, Order::First).not(),
+            Formula::ForallSet(..) => first.not().exists(track, Order::Second).not(),
             Formula::ExistsOneNode(..) => first.exists_one(track),
             _ => multiply(parts.iter().copied()),
         }

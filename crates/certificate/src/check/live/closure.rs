@@ -124,7 +124,8 @@ fn guesses(
     let mut cases = Vec::new();
     if let Some(atom) = atom {
         for waits in [false, true] {
-            let domain = safety::domain(question, leaf.rule, atom, waits);
+            let role = if waits { safety::Role::Starving } else { safety::Role::Any };
+            let domain = safety::domain(question, leaf.rule, atom, role);
             cases.extend(atom.initial.iter().map(|start| (atom.component, Some(*start), waits, domain)));
         }
     } else {

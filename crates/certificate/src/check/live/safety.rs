@@ -14,9 +14,17 @@ use paramcheck_model::rule::{InstanceAtom, Pattern, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 
-/// Where the component of an instance atom may be, late in a run that violates the property: as the one that
-/// `waits` in vain, or as anybody.
-pub(super) fn domain(question: &Question<'_>, rule: RuleId, atom: &InstanceAtom, waits: bool) -> States {
+/// The role of a component in a run that violates the property.
+#[derive(Clone, Copy)]
+pub(super) enum Role {
+    /// The component that starves.
+    Starving,
+    /// Any component.
+    Any,
+}
+
+/// The states in which the component of an instance atom may be, late in a run that violates the property.
+pub(super) fn domain(question: &Question<'_>, rule: RuleId, atom: &InstanceAtom, role: Role) -> States {
     let graph = &question.graphs[atom.component];
     let those = |is_in: &dyn Fn(_) -> bool| states_in(graph.states).filter(|it| is_in(*it)).map(only).sum();
     let among = |places: &Places| -> States { those(&|state| places.contains(&(atom.component, state))) };
@@ -28,13 +36,15 @@ pub(super) fn domain(question: &Question<'_>, rule: RuleId, atom: &InstanceAtom,
     });
     let start = those(&|state| atom.initial.contains(&state));
     let reached = graph.reached(start, never);
-    match (question.form, waits) {
-        (Live::Terminates | Live::Response { .. } | Live::PossibleEach(_), false) => reached,
-        (Live::Recurs(goal) | Live::PossibleSome(goal), false) => reached & !among(goal),
-        (Live::Eventually(goal), false) => graph.reached(start, never | among(goal)),
-        (Live::Response { from, to }, true) => graph.reached(reached & among(from), never | among(to)),
-        (Live::PossibleEach(goal), true) if among(goal) != 0 => reached & !among(goal),
-        (_, true) => 0,
+    match (question.form, role) {
+        (Live::Terminates | Live::Response { .. } | Live::PossibleEach(_), Role::Any) => reached,
+        (Live::Recurs(goal) | Live::PossibleSome(goal), Role::Any) => reached & !among(goal),
+        (Live::Eventually(goal), Role::Any) => graph.reached(start, never | among(goal)),
+        (Live::Response { from, to }, Role::Starving) => {
+            graph.reached(reached & among(from), never | among(to))
+        }
+        (Live::PossibleEach(goal), Role::Starving) if among(goal) != 0 => reached & !among(goal),
+        (_, Role::Starving) => 0,
     }
 }
 
@@ -67,12 +77,13 @@ pub(super) fn check_ending(question: &Question<'_>, proof: Option<&Certificate>)
         patterns.extend(steps.into_iter().filter(goes_on).map(|step| all_marked(excused, &step.before())));
         for atom in rule.instance_atoms() {
             question.spend(question.never.len())?;
-            let mut excusing = question.graphs[atom.component].states & !domain(question, id, atom, false);
+            let mut excusing =
+                question.graphs[atom.component].states & !domain(question, id, atom, Role::Any);
             for step in steps::internal(question.system, atom.variable, atom.component).filter(goes_on) {
                 excusing |= only(step.0[0].from);
             }
             patterns.extend(one_marked(excused, atom, excusing));
-            patterns.extend(one_marked(waits, atom, domain(question, id, atom, true)));
+            patterns.extend(one_marked(waits, atom, domain(question, id, atom, Role::Starving)));
         }
     }
     let is_end = ErrorFormula::Not(Box::new(ErrorFormula::Pattern(excused)));
