@@ -5,7 +5,7 @@ use std::fs;
 use crate::measure;
 
 /// Prints the median time of each question of a folder of `tests/cases`.
-pub fn questions(folder: &str) {
+pub fn queries(folder: &str) {
     let folder = measure::root().join("tests/cases").join(folder);
     let expected = measure::expected(&folder);
     println!("{:<34} {:<10} {:>10} {:>9} {:>5}", "model", "error", "median ms", "peak KiB", "exit");

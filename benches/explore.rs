@@ -21,8 +21,8 @@ use std::fs;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;

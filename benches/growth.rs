@@ -25,8 +25,8 @@ fn main() {
     let families: [Family; 6] = [
         ("states of a station", families::ring_with_states, "deadlock", 2, double),
         ("states of a station", families::ring_with_states, "exclusion", 2, double),
-        ("parameters of a predicate", families::crowd_with_locks, "deadlock", 2, one_more),
-        ("parameters of a predicate", families::crowd_with_locks, "critical", 2, one_more),
+        ("parameters of a predicate", families::symmetric_group_with_locks, "deadlock", 2, one_more),
+        ("parameters of a predicate", families::symmetric_group_with_locks, "critical", 2, one_more),
         ("rules", families::ring_with_rules, "deadlock", 4, double),
         ("rules", families::ring_with_rules, "exclusion", 4, double),
     ];

@@ -23,7 +23,7 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::lower::load;
 use paramcheck_verdict::{Status, Tuning, decide};
 use paramcheck_wsks::emit;
-use paramcheck_wsks::question::{Goal, question};
+use paramcheck_wsks::query::{Goal, query};
 
 const LIMITS: Limits = Limits { time: Duration::from_secs(60), memory_kib: 4 << 20 };
 /// Runs of a question that is quick, and what quick is.
@@ -56,8 +56,8 @@ fn table1(folder: &Path) {
         let text = fs::read_to_string(cases.join(model)).expect("a model");
         for error in errors {
             let measured = ask(folder, &text, error);
-            let answer = if measured.is_proved { "proved" } else { "violated" };
-            println!("| {} | {error} | {answer} {}", model.trim_end_matches(".rs"), columns(&measured));
+            let result = if measured.is_proved { "proved" } else { "violated" };
+            println!("| {} | {error} | {result} {}", model.trim_end_matches(".rs"), columns(&measured));
             all.push(measured);
         }
     }
@@ -109,8 +109,8 @@ fn growth(folder: &Path) {
     let families: [Family; 6] = [
         ("states of a station", families::ring_with_states, "deadlock", doubled),
         ("states of a station", families::ring_with_states, "exclusion", doubled),
-        ("parameters of a predicate", families::crowd_with_locks, "deadlock", one_more),
-        ("parameters of a predicate", families::crowd_with_locks, "critical", one_more),
+        ("parameters of a predicate", families::symmetric_group_with_locks, "deadlock", one_more),
+        ("parameters of a predicate", families::symmetric_group_with_locks, "critical", one_more),
         ("rules", families::ring_with_rules, "deadlock", &doubled[1..]),
         ("rules", families::ring_with_rules, "exclusion", &doubled[1..]),
     ];
@@ -155,10 +155,10 @@ fn ask(folder: &Path, text: &str, error: &str) -> Measured {
     let files: Vec<Result<PathBuf, String>> = [("pair", &pair), ("kinds", &kinds)]
         .into_iter()
         .map(|(name, kinds)| {
-            let question = question(&system, Goal::Error(&named.formula), kinds, &[])
+            let query = query(&system, Goal::Error(&named.formula), kinds, &[])
                 .map_err(|reason| format!("no formula: {reason}"))?;
             let path = folder.join(format!("{name}.mona"));
-            let program = emit::mona(&question, error).map_err(|reason| reason.to_string())?;
+            let program = emit::mona(&query, error).map_err(|reason| reason.to_string())?;
             fs::write(&path, program).expect("the file can be written");
             Ok(path)
         })
@@ -174,8 +174,8 @@ fn ask(folder: &Path, text: &str, error: &str) -> Measured {
             if turn > 0 && !is_quick {
                 continue;
             }
-            let answer = file.clone().and_then(|file| run_mona(folder, &file));
-            match (answer, result.as_ref().ok()) {
+            let result = file.clone().and_then(|file| run_mona(folder, &file));
+            match (result, result.as_ref().ok()) {
                 (Ok((time, is_unsatisfiable)), before) => {
                     // The pair may prove less than what the proof uses.
                     assert!(if is_pair {

@@ -22,9 +22,9 @@ use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 use paramcheck_wsks::encoding::Encoder;
 use paramcheck_wsks::formula::{FormulaId, Store};
-use paramcheck_wsks::mona::{Means, Question, Worker, decide};
+use paramcheck_wsks::mona::{Means, Query, Worker, decide};
 use paramcheck_wsks::normalize::normalize;
-use paramcheck_wsks::question::{Goal, question};
+use paramcheck_wsks::query::{Goal, query};
 use paramcheck_wsks::simplify::rules::Rule;
 use paramcheck_wsks::simplify::{Effort, pays, simplify};
 
@@ -69,8 +69,8 @@ fn system(text: &str) -> System {
 
 fn task(name: String, system: &System, error: &str, kinds: &[InvariantKind]) -> Task {
     let error = system.error_named(error).expect("the model has the error");
-    let question = question(system, Goal::Error(&error.formula), kinds, &[]).expect("a formula");
-    Task { name, store: question.store, formula: question.formula, kappa: question.kappa }
+    let query = query(system, Goal::Error(&error.formula), kinds, &[]).expect("a formula");
+    Task { name, store: query.store, formula: query.formula, kappa: query.kappa }
 }
 
 fn table1(kinds: &[InvariantKind]) -> Vec<Task> {
@@ -91,9 +91,9 @@ fn growth(kinds: &[InvariantKind]) -> Vec<Task> {
     let texts = [
         ("16 states", families::ring_with_states(16), "deadlock"),
         ("32 states", families::ring_with_states(32), "exclusion"),
-        ("4 parameters", families::crowd_with_locks(4), "deadlock"),
-        ("5 parameters", families::crowd_with_locks(5), "deadlock"),
-        ("6 parameters", families::crowd_with_locks(6), "critical"),
+        ("4 parameters", families::symmetric_group_with_locks(4), "deadlock"),
+        ("5 parameters", families::symmetric_group_with_locks(5), "deadlock"),
+        ("6 parameters", families::symmetric_group_with_locks(6), "critical"),
         ("16 rules", families::ring_with_rules(16), "deadlock"),
         ("32 rules", families::ring_with_rules(32), "exclusion"),
     ];
@@ -179,8 +179,8 @@ fn measure(task: &Task, efforts: &[Option<Effort>], runs: usize) -> Vec<Measured
             };
             let simplification = begin.elapsed();
             let begin = Instant::now();
-            let question = Question { store: &store, formula, successors: task.kappa };
-            let decision = decide(&question, &means).expect("an answer");
+            let query = Query { store: &store, formula, successors: task.kappa };
+            let decision = decide(&query, &means).expect("an answer");
             let mona = begin.elapsed();
             let built = &decision.built;
             let before = best.unwrap_or(Measured {

@@ -9,5 +9,5 @@
 )]
 
 fn main() {
-    paramcheck_bench::cases::questions("table1");
+    paramcheck_bench::cases::queries("table1");
 }

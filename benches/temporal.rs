@@ -10,11 +10,11 @@
 use std::ops::ControlFlow;
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
-use paramcheck_explore::answer::{Answer, Limits};
 use paramcheck_explore::automaton::Automaton;
 use paramcheck_explore::automaton::normal::Arena;
-use paramcheck_explore::labelled::{Labelled, Step, Strength};
+use paramcheck_explore::labeled::{Labeled, Step, Strength};
 use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::result::{CheckResult, Limits};
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::{Fairness, Kind};
@@ -60,7 +60,7 @@ impl TransitionSystem for Counters {
     }
 }
 
-impl Labelled for Counters {
+impl Labeled for Counters {
     type Unit = u32;
 
     fn atoms(&self) -> &[Kind] {
@@ -112,7 +112,7 @@ fn temporal(criterion: &mut Criterion) {
                 let system = Counters { count: counters, fairness: *fairness };
                 bencher.iter(|| {
                     let report = ltl(&system, formula, &Limits::new(&Budget::unlimited()));
-                    assert!(matches!(report.answer, Answer::Holds | Answer::Violated(_)));
+                    assert!(matches!(report.result, CheckResult::Holds | CheckResult::Violated(_)));
                     report.pairs
                 });
             });

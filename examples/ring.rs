@@ -2,15 +2,15 @@
 //
 //        out      in out      in
 //   .-> Node ----> Node ----> Node --.        Each node is idle or busy. A busy node holds the
-//   |                                |        token; it hands it to its right neighbour, which
+//   |                                |        token; it hands it to its right neighbor, which
 //   '--------------------------------'        becomes busy while the giver becomes idle.
 //
 // Question: can two nodes ever be busy at once, in a ring of whatever size? Can it get stuck?
 // Answer: no, and no. Exactly one place of the set { busy of every node } is marked in the
 // beginning, and every hand-over takes one token out of this set and puts one back: a *mutex*, in
-// every ring. And its owner can always pass it on, since the right neighbour is idle.
+// every ring. And its owner can always pass it on, since the right neighbor is idle.
 
-// 1. The parts. A component type is a small automaton; its transitions are labelled with ports.
+// 1. The parts. A component type is a small automaton; its transitions are labeled with ports.
 component Node {
     states idle, busy;
     init idle; // where an instance starts, unless its atom says otherwise

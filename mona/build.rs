@@ -86,7 +86,7 @@ fn compiler(source: &Path) -> cc::Build {
         .std("gnu89")
         .flag_if_supported("-fno-strict-aliasing")
         .warnings(false)
-        // In debug builds too: an unoptimised MONA makes tests crawl.
+        // In debug builds too: an unoptimized MONA makes tests crawl.
         .opt_level(2);
     build
 }

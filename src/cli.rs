@@ -4,7 +4,6 @@
 //! `options`. It loads models through `model` and reports through a `Session`, which prints text or one JSON
 //! [`Document`](document::Document). The `supervisor` enforces limits and signals for every command.
 
-mod answers;
 mod api;
 mod bug;
 mod certify;
@@ -36,6 +35,7 @@ mod options;
 mod outputs;
 mod replay;
 mod report;
+mod results;
 mod serve;
 mod session;
 mod step;

@@ -38,7 +38,7 @@ pub use paramcheck_driver::{
     CheckEvent, Order, Plan, Request, Selected, check, check_all, language_of, load, select,
 };
 pub use paramcheck_interface::{
-    self as interface, Answer, Bug, Decided, Failure, Fairness, Kind, Language, Loaded, Model, Options,
+    self as interface, Bug, CheckResult, Decided, Failure, Fairness, Kind, Language, Loaded, Model, Options,
     Property, PropertyId, Schedule, Scope, Selection, Settings, Status, Trace, Unknown, Verdict,
 };
 pub use paramcheck_text::diagnostic::Diagnostic;

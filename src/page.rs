@@ -21,12 +21,12 @@ use paramcheck_interface::{Failure, Language};
 pub use ask::{AskEvent, AskRequest, Evidence, Outcome, Suggestion, ask};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{
-    Certification, CertifyRequest, ExplainRequest, GrowAnswer, GrowRequest, certify, explain, grow,
+    Certification, CertifyRequest, ExplainRequest, GrowRequest, GrowResponse, certify, explain, grow,
 };
 pub use gallery::{Example, Gallery};
 pub use markdown::markdown;
 pub use report::{Card, Report, ReportFile, Reported, ReportedResult};
-pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepAnswer, StepRequest, step};
+pub use run::{Frame, Move, PaintedBox, RandomSteps, Run, StepRequest, StepResponse, step};
 pub use subject::{
     DrawRequest, Drawing, InstanceChoice, ModelRequest, ModelText, OfferedOption, Overview, draw, model,
 };
@@ -37,9 +37,9 @@ pub type Languages<'a> = &'a [&'a dyn Language];
 /// The reason why a call has no answer. It comes with a status of 400 or more, or as the last event of a stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "event", rename_all = "kebab-case")]
-pub enum Refusal {
+pub enum Rejection {
     /// The only kind.
-    Refusal {
+    Rejection {
         /// The problem.
         message: String,
         /// A possible remedy.
@@ -47,7 +47,7 @@ pub enum Refusal {
     },
 }
 
-impl From<Failure> for Refusal {
+impl From<Failure> for Rejection {
     fn from(failure: Failure) -> Self {
         let message = failure.to_string();
         let help = match failure {
@@ -57,7 +57,7 @@ impl From<Failure> for Refusal {
             }
             Failure::Bug(_) => Some("please report this, with the model".to_owned()),
         };
-        Refusal::Refusal { message, help }
+        Rejection::Rejection { message, help }
     }
 }
 

@@ -17,9 +17,9 @@ use std::time::Duration;
 use itertools::Itertools;
 use paramcheck_driver::{Walk, record};
 use paramcheck_interface::{
-    About, Answer, CheckedBy, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Halt, Info,
-    Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope, Semantics,
-    Settings, Simulator, Start, StateSpace, Summary, Trace, Truth, Value, Variable,
+    About, CheckResult, CheckedBy, Checker, Decided, Defined, Enabled, End, Event, Extent, Failure, Halt,
+    Info, Kind, Language, Loaded, Model, Options, Participant, Proof, Property, PropertyId, Run, Scope,
+    Semantics, Settings, Simulator, Start, StateSpace, Summary, Trace, Truth, Value, Variable,
 };
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax::UNEXPECTED;
@@ -236,7 +236,7 @@ impl Checker for &Counters {
                 Some(run) => record(self, &run, Some(&property), budget)?.into(),
                 None => Proof::new(format!("{} states", found.states), CheckedBy::None).into(),
             };
-            results.push(Ok(Answer::new(property, self.summary().scope, status)));
+            results.push(Ok(CheckResult::new(property, self.summary().scope, status)));
         }
         Ok(results)
     }

@@ -1,5 +1,5 @@
 // A bucket brigade: a line of people between a well and a fire. Everyone holds one bucket, full or
-// empty; neighbours swap a full one (towards the fire) for an empty one (towards the well).
+// empty; neighbors swap a full one (towards the fire) for an empty one (towards the well).
 //
 //   Well ==> Person ==> Person ==> ... ==> Person ==> Fire      full buckets ==>
 //        <--        <--        <--     <--        <--           empty buckets <--

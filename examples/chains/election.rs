@@ -26,11 +26,11 @@ component Node {
     right -yield-> done;
 }
 
-link neighbours(x, y) = <pass(x) reach(y) + meet(x) return(y) + win(x) yield(y)>;
+link neighbors(x, y) = <pass(x) reach(y) + meet(x) return(y) + win(x) yield(y)>;
 
-Row() <- new x, y . <neighbours(x, y)> (Node[left](x), Row1(y));
+Row() <- new x, y . <neighbors(x, y)> (Node[left](x), Row1(y));
 
-Row1(x) <- (Node[right](x)) | new y . <neighbours(x, y)> (Node(x), Row1(y));
+Row1(x) <- (Node[right](x)) | new y . <neighbors(x, y)> (Node(x), Row1(y));
 
 error two = #leader >= 2;
 error nobody = #idle + #left + #right == 0 & !#leader >= 1;

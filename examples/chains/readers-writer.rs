@@ -2,16 +2,16 @@
 // many there are; so it has a bar put before them, one after the other, from the first to the last.
 //
 //   out <--> in         a reader reads, whenever it is not barred
-//   out <--> barred     it is barred if its left neighbour is (the first one: at any time),
-//                       and let go as long as its right neighbour is not barred
+//   out <--> barred     it is barred if its left neighbor is (the first one: at any time),
+//                       and let go as long as its right neighbor is not barred
 //
-// The writer stands at the right end: it writes if its left neighbour is barred.
+// The writer stands at the right end: it writes if its left neighbor is barred.
 //
 //   Desk: the system.    Readers(x): the readers from x on, and the writer.
 //
 // Errors: clash (the writer writes while a reader reads), deadlock.
 // Answer: neither. Barred readers always form an unbroken row from the first one: for every two
-// neighbours { x barred, y out, y in } is a trap; so if the writer writes, all are barred.
+// neighbors { x barred, y out, y in } is a trap; so if the writer writes, all are barred.
 
 component Reader {
     states out, in, barred;

@@ -12,7 +12,7 @@
 //
 // Errors: collision (two gateways send), silent (the bus is taken, but nobody sends), deadlock.
 // Answer: none happens. { bus free, sends of every gateway } holds exactly one token. Every ring
-// has its own token for ever, which can always move unless its gateway is sending.
+// has its own token forever, which can always move unless its gateway is sending.
 
 component Bus {
     states free, taken;

@@ -7,7 +7,7 @@
 //   Table: the system.    Chain(l, p, q, r): the piece of it from fork l to fork r, with p the
 //   first and q the last philosopher between them.
 //
-// Errors: forbidden (two neighbours eat at once), deadlock.
+// Errors: forbidden (two neighbors eat at once), deadlock.
 // Answer: neither happens, for any number of philosophers. The circle in which everybody waits for
 // the next cannot close at z: whoever waits for z waits for one who eats, or can.
 

@@ -8,7 +8,7 @@
 //   first and q the last philosopher between them; its rules are: two left-handed ones; a
 //   left-handed one and a chain; a right-handed one and a chain.
 //
-// Errors: forbidden (two neighbours eat at once), deadlock.
+// Errors: forbidden (two neighbors eat at once), deadlock.
 // Answer: neither happens. A circle of philosophers who all hold one fork and wait for the next
 // would have to consist of one kind only.
 

@@ -6,10 +6,10 @@
 //   Table: the system.    Chain(l, p, q, r): the piece of it from fork l to fork r, with p the
 //   first and q the last philosopher between them.
 //
-// Errors: forbidden (two neighbours eat at once), deadlock.
-// Answer: neighbours never eat at once: each fork gives a mutex. But the table deadlocks, whatever
+// Errors: forbidden (two neighbors eat at once), deadlock.
+// Answer: neighbors never eat at once: each fork gives a mutex. But the table deadlocks, whatever
 // its size (the smallest here has three philosophers and three forks): everybody takes the left
-// fork, and then waits for the right one for ever.
+// fork, and then waits for the right one forever.
 
 component Phil {
     states think, one, eat;

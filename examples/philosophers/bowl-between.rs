@@ -8,7 +8,7 @@
 //
 // Errors: bowls (two have the bowl), full (two eat at once), deadlock.
 // Answer: there is one bowl, and so at most one eats: bowls and full are proved impossible. But two
-// locks are taken in different orders by neighbours: with two philosophers (five components), one
+// locks are taken in different orders by neighbors: with two philosophers (five components), one
 // has a fork and the bowl and waits for the other fork, whose owner waits for the bowl. Deadlock.
 
 component Bowl {

@@ -9,7 +9,7 @@
 //   Table: the system.    Chain(l, p, q, r, b): the piece of it from fork l to fork r, with p the
 //   first and q the last philosopher between them, who know the bowl b.
 //
-// Errors: forbidden (neighbours eat at once), bowls (two have the bowl), deadlock.
+// Errors: forbidden (neighbors eat at once), bowls (two have the bowl), deadlock.
 // Answer: none happens. Who holds a single fork has the bowl, so there is at most one of that kind,
 // and the forks it waits for are held by philosophers who eat and will put them down.
 

@@ -5,7 +5,7 @@
 //   Table: the system.    Chain(l, r): the piece of it from fork l to fork r.
 //
 // Answer: yes, again and again, under strong fairness. Nobody waits in a circle, so every fork is
-// free again and again. Weak fairness is too little: a quick neighbour may take it each time.
+// free again and again. Weak fairness is too little: a quick neighbor may take it each time.
 
 component Phil {
     states think, one, eat;

@@ -8,7 +8,7 @@
 // Errors: deadlock, and greedy (everybody is hungry with one fork, and nobody has given up yet;
 // this is the deadlock of the philosophers who are not polite).
 // Answer: no deadlock, since who holds one fork can always put it down. That says nothing about
-// progress: they may all take and put down their left forks together for ever, and greedy is
+// progress: they may all take and put down their left forks together forever, and greedy is
 // reachable, with two philosophers and two forks.
 
 component Phil {
@@ -38,6 +38,6 @@ Chain(l, r) <-
 
 error greedy = #think + #eat <= 0;
 
-// Two may be polite for ever. But all can put their forks down, and then anybody can eat.
+// Two may be polite forever. But all can put their forks down, and then anybody can eat.
 live meal = eventually some eat;
 live hope = possible some eat;

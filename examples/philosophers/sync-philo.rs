@@ -4,11 +4,11 @@
 //       '-----------  z  ----------'         and z closes the table between r and l
 //
 //   Table: the system.    Chain(l, p, q, r): a piece of the table from fork l to fork r, with p the
-//   first and q the last philosopher between them (so that "p and its neighbour" can be said).
+//   first and q the last philosopher between them (so that "p and its neighbor" can be said).
 //
-// Errors: forbidden (two *neighbours* eat at once; philosophers far apart may), deadlock.
-// Answer: neither happens. A fork serves one neighbour at a time: { fork free, left neighbour eats,
-// right neighbour eats } is a mutex. If nobody eats, all forks are free, and anybody can begin.
+// Errors: forbidden (two *neighbors* eat at once; philosophers far apart may), deadlock.
+// Answer: neither happens. A fork serves one neighbor at a time: { fork free, left neighbor eats,
+// right neighbor eats } is a mutex. If nobody eats, all forks are free, and anybody can begin.
 
 component Phil {
     states think, eat;

@@ -10,7 +10,7 @@
    token). Writing Node(x) directly in a rule is the same.
 
    Errors: deadlock, and two (the token has been doubled) or none (it has been lost).
-   Answer: all three are proved impossible; the busy places hold exactly one token for ever. */
+   Answer: all three are proved impossible; the busy places hold exactly one token forever. */
 
 component Node {
     states idle, busy;

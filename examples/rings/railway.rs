@@ -8,11 +8,11 @@
 // At the start every block is empty or holds a train, as you like (`init free, train`), but at
 // least one is free and at least one holds a train.
 //
-//   Line: the system.    Blocks(x, z): neighbouring blocks from x to z, trains run to the right.
+//   Line: the system.    Blocks(x, z): neighboring blocks from x to z, trains run to the right.
 //
 // Errors: collision (a train leaves for a block that has not been booked for it), phantom (a block
 // is booked although no train is coming), deadlock.
-// Answer: none happens. x is leaving exactly when y is booked: for every two neighbours, two traps
+// Answer: none happens. x is leaving exactly when y is booked: for every two neighbors, two traps
 // say so. And there is always a train, and always room (two more), so something can move.
 
 component Block {

@@ -3,12 +3,12 @@
 //   Ring: the whole system.    Chain(x, z): a piece of it, from its first node x to its last, z.
 //
 // Nodes start without the token, the one Holder with it; a token moves from `out` to the `in` of
-// the right neighbour. `hidle` and `hbusy` are the Holder's `idle` and `busy`.
+// the right neighbor. `hidle` and `hbusy` are the Holder's `idle` and `busy`.
 //
 // Errors: deadlock, and critical (two nodes have a token at once).
 // Answer: neither can happen. The token is never lost: all `busy` places together stay marked (a
 // trap), and its owner can always pass it on. It is never doubled either: the same set holds
-// exactly one token for ever (a mutex). Traps alone do not show the second.
+// exactly one token forever (a mutex). Traps alone do not show the second.
 
 component Node {
     states idle, busy;

@@ -7,7 +7,7 @@
 // (transitions without a port are internal: nobody else takes part), and hands the right on only
 // when its own street is red again.
 //
-//   Junction: the system.    Streets(x, z): neighbouring streets from x to z.
+//   Junction: the system.    Streets(x, z): neighboring streets from x to z.
 //
 // Error: crash (two streets see green or amber at once); deadlock.
 // Answer: neither happens. `ready`, `green` and `amber` of all lights hold one token together.

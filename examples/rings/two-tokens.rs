@@ -9,7 +9,7 @@
 // interaction below stands for every combination.
 //
 //   Ring: the system.    Chain(x, z): a piece of it.    Start(x, z): where the tokens are at first:
-//   with two neighbours, or both with one.
+//   with two neighbors, or both with one.
 //
 // Errors: doubled (two black tokens, or two white ones), lost (one of them is nowhere), deadlock.
 // Answer: all proved impossible. { black, both } of all nodes is a mutex, { white, both } too.

@@ -6,7 +6,7 @@
 // Errors: overfull (four cars are in), negative (three tickets are lent, but no car is in),
 // deadlock.
 // Answer: proved. Overfull cannot happen, for { free of every ticket, parked of every car } holds
-// exactly three tokens for ever. Unless told otherwise the tool counts up to two tokens only, and
+// exactly three tokens forever. Unless told otherwise the tool counts up to two tokens only, and
 // then proves it by a sum that never grows, whatever it is in the beginning (`linear`). With
 // `--invariants all:3` it counts up to three.
 

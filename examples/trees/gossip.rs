@@ -1,7 +1,7 @@
-// Gossip in a tree. One node hears a rumour, anywhere; it tells its parent and its children, these
+// Gossip in a tree. One node hears a rumor, anywhere; it tells its parent and its children, these
 // tell theirs. The system is at its end when everybody knows.
 //
-//          silent            Whole trees without the rumour come from Quiet; trees with one node
+//          silent            Whole trees without the rumor come from Quiet; trees with one node
 //         /      \           that knows it come from Tree: that node is the topmost one, or in
 //      silent    knows       one of the subtrees (in which one makes no difference).
 //               /     \
@@ -9,9 +9,9 @@
 //
 //   Main: the system.    Tree(x), Quiet(x): subtrees with topmost node x.
 //
-// Errors: forgotten (nobody knows the rumour), deadlock (the gossip stops before everybody knows).
-// Answer: neither happens. Knowing is for ever, so { knows of every node } is a trap; and between
-// one who knows and one who does not there are two neighbours of whom the same is true.
+// Errors: forgotten (nobody knows the rumor), deadlock (the gossip stops before everybody knows).
+// Answer: neither happens. Knowing is forever, so { knows of every node } is a trap; and between
+// one who knows and one who does not there are two neighbors of whom the same is true.
 
 component Node {
     states silent, knows;

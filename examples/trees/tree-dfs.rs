@@ -1,4 +1,4 @@
-// A token walks through a binary tree in depth-first order, for ever.
+// A token walks through a binary tree in depth-first order, forever.
 //
 //          Root
 //           |              An inner node that gets the token sends it down to the left (`dl`), gets

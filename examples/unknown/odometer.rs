@@ -32,5 +32,5 @@ Digits(d) <-
 
 error short = #lit >= 1 & #Digit.zero >= 4;
 
-// Proved, however long it takes: a digit that moved for ever would carry for ever, up to the lamp.
+// Proved, however long it takes: a digit that moved forever would carry forever, up to the lamp.
 live stops = terminates;

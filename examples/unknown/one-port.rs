@@ -4,7 +4,7 @@
 // Answer: that a worker is still in the morning when its foreman waits for the evening's work
 // (`late`) can't happen, but needs pairs: by the ports, `done` of a morning could go with `wait`
 // of an evening, and sets of places must bear that too. With a port per phase they prove it:
-// examples/modelling/phase-ports.rs.
+// examples/modeling/phase-ports.rs.
 
 component Foreman {
     states morning, morning1, noon, noon1, evening, evening1, night, night1;

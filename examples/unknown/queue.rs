@@ -2,7 +2,7 @@
 //
 // Answer: `late` cannot happen, for the cells keep the order, and nothing gets stuck; but "the
 // items are ahead of the mark" is a relation between cells far apart, which no set of places
-// expresses. With a history state traps prove both: examples/modelling/history-state.rs.
+// expresses. With a history state traps prove both: examples/modeling/history-state.rs.
 
 component Producer {
     states on, off;

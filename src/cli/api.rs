@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum, ValueHint};
-use paramcheck_interface::{Answer, Bug, Extent, Failure, Property, Scope, Unknown};
+use paramcheck_interface::{Bug, CheckResult, Extent, Failure, Property, Scope, Unknown};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::printable;
 use serde::Serialize;
@@ -24,7 +24,7 @@ use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{Languages, files, gallery};
 use crate::page::{
-    self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Refusal, Report, ReportFile, Reported,
+    self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Rejection, Report, ReportFile, Reported,
 };
 
 pub(super) const COMMAND: Command =
@@ -66,7 +66,7 @@ pub(super) enum Call {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        supervisor::on_overrun(|stop| Ok(refuse(stop.into())));
+        supervisor::on_overrun(|stop| Ok(reject(stop.into())));
         supervisor::enforce(Limits {
             time_limit: self.limits.time_limit.or(Some(DEFAULT_TIME_LIMIT)),
             memory_limit: self.limits.memory_limit.or(Some(DEFAULT_MEBIBYTES)),
@@ -75,10 +75,10 @@ impl Run for Arguments {
             if std::env::var_os(ATTACHED).is_some() {
                 end_with_input();
             }
-            self.answer(session.languages, &request)
+            self.response(session.languages, &request)
         });
         let _atomically = io::stdout().lock();
-        let exit = result.map_or_else(refuse, |()| Exit::Success);
+        let exit = result.map_or_else(reject, |()| Exit::Success);
         supervisor::finished(exit);
         session.exit_with(exit);
         Ok(())
@@ -86,7 +86,7 @@ impl Run for Arguments {
 }
 
 impl Arguments {
-    fn answer(&self, languages: Languages, request: &str) -> Result<(), Failure> {
+    fn response(&self, languages: Languages, request: &str) -> Result<(), Failure> {
         match self.call {
             Call::Model => once(page::model, languages, request),
             Call::Explain => once(page::explain, languages, request),
@@ -135,7 +135,7 @@ fn once<R: DeserializeOwned, A: Serialize>(
     languages: Languages,
     request: &str,
 ) -> Result<(), Failure> {
-    call(languages, &parse(request)?, &supervisor::budget()).map(|answer| print_last(&answer))
+    call(languages, &parse(request)?, &supervisor::budget()).map(|response| print_last(&response))
 }
 
 fn report(
@@ -166,10 +166,10 @@ fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
         let scope =
             Scope::new(if open.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
         for property in supervisor::while_printable(&open.properties) {
-            let answer = Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into());
-            print(&AskEvent::Verdict { outcome: Outcome::new(answer, &name, &settings) });
+            let response = CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into());
+            print(&AskEvent::Verdict { outcome: Outcome::new(response, &name, &settings) });
         }
-        Ok(refuse(stop.into()))
+        Ok(reject(stop.into()))
     });
     page::ask(languages, &request, &supervisor::budget(), &|event| {
         let _atomically = io::stdout().lock();
@@ -182,7 +182,7 @@ fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
                 *open = Open { properties, is_parameterized };
             }
             AskEvent::Verdict { outcome } => {
-                open.properties.retain(|it| it.name != outcome.answer.property.name)
+                open.properties.retain(|it| it.name != outcome.response.property.name)
             }
             AskEvent::Done => supervisor::finished(Exit::Success),
             _ => {}
@@ -191,10 +191,10 @@ fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
 }
 
 /// Prints a refusal, and returns its exit code.
-fn refuse(failure: Failure) -> Exit {
+fn reject(failure: Failure) -> Exit {
     let exit =
         if failure == Failure::Stopped(Stop::Interrupted) { Exit::Interrupted } else { Exit::InputError };
-    print(&Refusal::from(failure));
+    print(&Rejection::from(failure));
     exit
 }
 

@@ -58,11 +58,11 @@ impl Run for Arguments {
         };
         let judgment =
             |outcome, text| Judgment { evidence: certificate.name.clone(), outcome, text, steps: None };
-        let answer = match certified {
-            Certified::Accepted(answer) => *answer,
+        let result = match certified {
+            Certified::Accepted(result) => *result,
             Certified::Rejected(reason) => return session.judge(judgment(Acceptance::Rejected, reason)),
         };
-        let property = &answer.property;
+        let property = &result.property;
         for &id in selected.iter().filter(|_| self.properties.is_given()) {
             let wanted = driver::property(&*subject.model, id)?;
             if (&wanted.name, wanted.kind, &wanted.formula)
@@ -75,9 +75,9 @@ impl Run for Arguments {
                 return session.judge(judgment(Acceptance::Rejected, reason));
             }
         }
-        let remarks: String = answer.remarks.iter().map(|remark| format!("; {remark}")).collect();
-        let claim = format!("{} ({} = {}){remarks}", text::claim(&answer), property.name, property.formula);
-        session.add_result(Checked { answer, explanation: None })?;
+        let remarks: String = result.remarks.iter().map(|remark| format!("; {remark}")).collect();
+        let claim = format!("{} ({} = {}){remarks}", text::claim(&result), property.name, property.formula);
+        session.add_result(Checked { result, explanation: None })?;
         session.judge(judgment(Acceptance::Accepted, claim))
     }
 }

@@ -9,12 +9,11 @@ use paramcheck_driver::text;
 use paramcheck_files::Mode;
 use paramcheck_interface::cluster::Cluster;
 use paramcheck_interface::{
-    Advice, Answer, Explanation, Failure, Inclusion, Kind, Options, Selection, Verdict,
+    Advice, CheckResult, Explanation, Failure, Inclusion, Kind, Options, Selection, Verdict,
 };
 use paramcheck_text::limits::Budget;
 use paramcheck_text::{columns, printable};
 
-use super::answers::Task;
 use super::cluster::ClusterOptions;
 use super::command::{Command, Run};
 use super::error::Error;
@@ -25,6 +24,7 @@ use super::options::{
     SearchOptions, TraceFile,
 };
 use super::outputs::Format;
+use super::results::Task;
 use super::session::Session;
 use super::{files, trace, watch};
 use crate::shell;
@@ -163,23 +163,23 @@ impl Arguments {
             // Each later model counts as one property.
             share: properties.len() as f64 / (properties.len() + later_inputs).max(1) as f64,
         };
-        task.run(session, &mut |session, mut answer, budget| {
-            session.raise(answer.verdict().into());
-            answer.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
-            let written = self.write_certificate(session, &subject, &answer);
+        task.run(session, &mut |session, mut result, budget| {
+            session.raise(result.verdict().into());
+            result.warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&subject.source)));
+            let written = self.write_certificate(session, &subject, &result);
             session.recover(written)?;
-            if answer.verdict() == Verdict::Violated
+            if result.verdict() == Verdict::Violated
                 && let Some(path) = trace_path.take()
             {
-                let written = write_trace(path, &mut answer);
+                let written = write_trace(path, &mut result);
                 session.recover(written)?;
             }
-            let explanation = self.explain(session, &subject, &answer, budget)?;
+            let explanation = self.explain(session, &subject, &result, budget)?;
             let mut lines =
-                text::answer(&answer, &session.style(self.full.full), &|command| input.spell(command));
+                text::result(&result, &session.style(self.full.full), &|command| input.spell(command));
             lines
                 .extend(explanation.iter().map(|explanation| text::explanation(explanation, self.full.full)));
-            session.report(&lines, answer, explanation)
+            session.report(&lines, result, explanation)
         })
     }
 
@@ -187,13 +187,13 @@ impl Arguments {
         &self,
         session: &mut Session,
         subject: &Subject,
-        answer: &Answer,
+        result: &CheckResult,
         budget: &Budget,
     ) -> Result<Option<Explanation>, Error> {
-        if !self.why || answer.verdict() == Verdict::Violated {
+        if !self.why || result.verdict() == Verdict::Violated {
             return Ok(None);
         }
-        match subject.family("--why")?.explain(answer, &Selection::Typical, false, budget) {
+        match subject.family("--why")?.explain(result, &Selection::Typical, false, budget) {
             Ok(explanation) => Ok(Some(explanation)),
             // The verdict stands without its explanation.
             Err(Failure::Stopped(stop)) => Ok(Some(Explanation {
@@ -204,11 +204,16 @@ impl Arguments {
         }
     }
 
-    fn write_certificate(&self, session: &Session, subject: &Subject, answer: &Answer) -> Result<(), Error> {
+    fn write_certificate(
+        &self,
+        session: &Session,
+        subject: &Subject,
+        result: &CheckResult,
+    ) -> Result<(), Error> {
         let Some(path) = &self.certificate else { return Ok(()) };
         let name = files::name(path);
-        let Some(text) = subject.family("--certificate")?.certificate(answer) else {
-            if answer.verdict() == Verdict::Proved {
+        let Some(text) = subject.family("--certificate")?.certificate(result) else {
+            if result.verdict() == Verdict::Proved {
                 let message = format!("no certificate written to {name}: this engine gives none");
                 return Err(Failure::unsupported(message, "use the default engine").into());
             }
@@ -220,11 +225,11 @@ impl Arguments {
 }
 
 /// Writes the counterexample, and makes stepping through it the first suggestion.
-fn write_trace(path: &Path, answer: &mut Arc<Answer>) -> Result<(), Error> {
-    answer.trace().map(|found| trace::write(path, found)).transpose()?;
+fn write_trace(path: &Path, result: &mut Arc<CheckResult>) -> Result<(), Error> {
+    result.trace().map(|found| trace::write(path, found)).transpose()?;
     let option = shell::argument(&path.to_string_lossy());
     let text = format!("the trace was written to {}; to step through it:", files::name(path));
-    Arc::make_mut(answer)
+    Arc::make_mut(result)
         .advice
         .insert(0, Advice { text, command: vec!["step".into(), "--trace".into(), option] });
     Ok(())

@@ -5,10 +5,9 @@ use std::sync::Arc;
 use clap::Args;
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Answer, Bug, Crosscheck, Reason, Status, Verdict};
+use paramcheck_interface::{Bug, CheckResult, Crosscheck, Reason, Status, Verdict};
 use paramcheck_text::printable;
 
-use super::answers::Task;
 use super::command::{Command, Run};
 use super::error::Error;
 use super::exit::Exit;
@@ -17,6 +16,7 @@ use super::model::{Input, Subject};
 use super::options::{
     EngineOptions, Limits, MaxSize, ModelOptions, Presentation, PropertyOptions, SearchOptions,
 };
+use super::results::Task;
 use super::session::Session;
 use super::supervisor;
 
@@ -79,13 +79,13 @@ impl Arguments {
             with_advice: false,
             share: 0.5,
         };
-        let mut answers = Vec::new();
-        task.run(session, &mut |_, answer, _| {
-            answers.push(Answer::clone(&answer));
+        let mut results = Vec::new();
+        task.run(session, &mut |_, result, _| {
+            results.push(CheckResult::clone(&result));
             Ok(())
         })?;
-        let found = session.search(|_, budget| family.crosscheck(&answers, max_size, &options, budget));
-        if found.incomplete.is_some() || answers.iter().any(is_cut_short) {
+        let found = session.search(|_, budget| family.crosscheck(&results, max_size, &options, budget));
+        if found.incomplete.is_some() || results.iter().any(is_cut_short) {
             session.raise(Exit::Unknown);
         }
         if !self.presentation.quiet {
@@ -94,13 +94,13 @@ impl Arguments {
         if let Some(unknown) = &found.incomplete {
             session.print_result(&format!("incomplete  {}\n", printable::escape(&unknown.text)))?;
         }
-        if answers.len() != found.comparisons.len() {
+        if results.len() != found.comparisons.len() {
             return Err(Bug::new("crosscheck has not compared every result").into());
         }
-        for (answer, comparison) in answers.into_iter().zip(&found.comparisons) {
+        for (result, comparison) in results.into_iter().zip(&found.comparisons) {
             let word = if comparison.agrees { "agrees    " } else { "DISAGREES " };
             let line = format!("{word}  {}: {}", comparison.property, comparison.text);
-            session.report(&(printable::escape(&line) + "\n"), Arc::new(answer), None)?;
+            session.report(&(printable::escape(&line) + "\n"), Arc::new(result), None)?;
             if !comparison.agrees {
                 let message = format!(
                     "the results for `{}` contradict each other: {}",
@@ -115,9 +115,9 @@ impl Arguments {
 }
 
 /// Whether a limit or a failure has left nothing to compare.
-fn is_cut_short(answer: &Answer) -> bool {
-    answer.stop().is_some()
-        || matches!(&answer.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
+fn is_cut_short(result: &CheckResult) -> bool {
+    result.stop().is_some()
+        || matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
 }
 
 /// The table of the explored sizes, with a column for each property.

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, BufWriter, Write};
 
-use paramcheck_interface::{Answer, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
+use paramcheck_interface::{CheckResult, Crosscheck, Explanation, Instances, Property, StateSpace, Unknown};
 use paramcheck_text::printable;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
@@ -105,9 +105,9 @@ impl Document {
 impl InFile<Checked> {
     /// The entry of `results`. After an overrun it is a single line, which is faster to print.
     pub(super) fn to_json(&self) -> io::Result<String> {
-        let answer = &self.entry.answer;
-        let is_short = answer.trace().is_none()
-            && answer.property.name.len() + answer.property.formula.len() <= MAX_LATE_BYTES;
+        let result = &self.entry.result;
+        let is_short = result.trace().is_none()
+            && result.property.name.len() + result.property.formula.len() <= MAX_LATE_BYTES;
         let mut text = Escaping { output: Vec::new(), skip: 0 };
         match supervisor::overrun() {
             None => serde_json::to_writer_pretty(&mut text, self)?,
@@ -214,7 +214,7 @@ pub struct InFile<T> {
 pub struct Checked {
     /// The result.
     #[serde(flatten)]
-    pub answer: Answer,
+    pub result: CheckResult,
     /// Its explanation, with `--why`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Explanation>,

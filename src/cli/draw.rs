@@ -129,11 +129,11 @@ impl Arguments {
             return Err(Error::usage(format!("the picture `{name}` needs --trace PATH")));
         }
         let unused = [
-            ("--trace", has_trace && matches!(needs, Needs::Nothing | Needs::Answer)),
+            ("--trace", has_trace && matches!(needs, Needs::Nothing | Needs::CheckResult)),
             ("--step", about.step.is_some() && needs != Needs::Instance),
-            ("--set", about.set.is_some() && needs != Needs::Answer),
+            ("--set", about.set.is_some() && needs != Needs::CheckResult),
             ("--as dot", about.as_dot && needs == Needs::Trace),
-            ("--marking", self.scope.marking.is_some() && needs == Needs::Answer),
+            ("--marking", self.scope.marking.is_some() && needs == Needs::CheckResult),
             ("an instance", self.scope.is_given() && needs == Needs::Nothing),
             ("a property", self.properties.is_given() && needs == Needs::Nothing),
         ];
@@ -184,20 +184,20 @@ impl Arguments {
         }
         let properties =
             if self.properties.is_given() { subject.select(session, &self.properties)? } else { Vec::new() };
-        if properties.len() > 1 || (properties.is_empty() && picture.needs == Needs::Answer) {
+        if properties.len() > 1 || (properties.is_empty() && picture.needs == Needs::CheckResult) {
             return Err(Error::usage(format!(
                 "the picture `{}` is about one property: give one --property",
                 picture.name
             )));
         }
-        let mut answer = None;
-        if let (Needs::Answer, &[id]) = (picture.needs, &properties[..]) {
+        let mut result = None;
+        if let (Needs::CheckResult, &[id]) = (picture.needs, &properties[..]) {
             // The result is about all sizes. The selected instance only illustrates it.
-            answer = Some(driver::answer(&*subject.model, id, &Options::default(), &budget)?);
+            result = Some(driver::result(&*subject.model, id, &Options::default(), &budget)?);
             budget.check()?;
             subject = subject.narrow(&self.scope)?;
         }
-        let about = About { properties: &properties, answer: answer.as_ref(), ..about };
+        let about = About { properties: &properties, result: result.as_ref(), ..about };
         Ok(subject.model.draw(picture.name, &about, &budget)?)
     }
 }

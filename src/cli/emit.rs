@@ -101,15 +101,17 @@ impl Run for Arguments {
         let options = self.random.added_to(self.search.options(Some(&self.engines)));
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
-        let answer = match (needs, &properties[..]) {
-            (Needs::Answer, &[id]) => Some(driver::answer(&*subject.model, id, &options, &budget)?),
-            (Needs::Answer, _) => return Err(Error::usage(format!("`--as {name}` needs one --property"))),
+        let result = match (needs, &properties[..]) {
+            (Needs::CheckResult, &[id]) => Some(driver::result(&*subject.model, id, &options, &budget)?),
+            (Needs::CheckResult, _) => {
+                return Err(Error::usage(format!("`--as {name}` needs one --property")));
+            }
             _ => None,
         };
         let about = About {
             properties: &properties,
             trace: trace.as_ref(),
-            answer: answer.as_ref(),
+            result: result.as_ref(),
             engine: engine.map(String::as_str),
             options,
             ..About::default()

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Answer, Extent, Fairness, Schedule, Settings, Status, Verdict};
+use paramcheck_interface::{CheckResult, Extent, Fairness, Schedule, Settings, Status, Verdict};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::BAD_EXPECTATIONS;
 use paramcheck_text::nearest::nearest;
@@ -106,16 +106,16 @@ impl Outcome {
     }
 
     /// All parts of a result.
-    pub fn of(answer: &Answer) -> Self {
-        let mut outcome = Outcome::new(answer.verdict());
-        match &answer.status {
+    pub fn of(result: &CheckResult) -> Self {
+        let mut outcome = Outcome::new(result.verdict());
+        match &result.status {
             Status::Proved { proof } => {
                 outcome.kinds = Some(proof.invariants.iter().cloned().sorted().collect());
-                outcome.fairness = Some(answer.scope.settings.fairness.unwrap_or_default());
+                outcome.fairness = Some(result.scope.settings.fairness.unwrap_or_default());
             }
             Status::Violated { trace } => {
                 outcome.steps = Some(trace.steps.len());
-                if let Extent::Instance { size, .. } = answer.scope.extent {
+                if let Extent::Instance { size, .. } = result.scope.extent {
                     outcome.size = Some(size);
                 }
             }

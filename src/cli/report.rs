@@ -239,7 +239,7 @@ impl Verdicts {
             AskEvent::Model { model } => {
                 model.properties.iter().for_each(|it| set(&it.name, Verdict::Unknown))
             }
-            AskEvent::Verdict { outcome } => set(&outcome.answer.property.name, outcome.answer.verdict()),
+            AskEvent::Verdict { outcome } => set(&outcome.result.property.name, outcome.result.verdict()),
             _ => {}
         }
     }

@@ -7,7 +7,7 @@ use std::io::{self, BufWriter, IsTerminal, Write};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use paramcheck_driver::text::{self, Style, plural};
-use paramcheck_interface::{Answer, Failure};
+use paramcheck_interface::{CheckResult, Failure};
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::diagnostic::{Code, Diagnostic, Severity};
 use paramcheck_text::limits::{Budget, Stop};
@@ -220,8 +220,8 @@ impl Session {
     }
 
     /// Keeps a result that cannot be reported yet, in case the supervisor ends the process.
-    pub(super) fn hold(&self, answer: &Arc<Answer>) {
-        self.record().announce(&answer.property).answer = Some(Arc::clone(answer));
+    pub(super) fn hold(&self, result: &Arc<CheckResult>) {
+        self.record().announce(&result.property).result = Some(Arc::clone(result));
     }
 
     /// Withdraws the announcement of a property.
@@ -233,14 +233,14 @@ impl Session {
     pub(super) fn report(
         &self,
         text: &str,
-        answer: Arc<Answer>,
+        result: Arc<CheckResult>,
         explanation: Option<paramcheck_interface::Explanation>,
     ) -> Result<(), Error> {
         if self.is_json() {
-            return self.add_result(Checked { answer: Arc::unwrap_or_clone(answer), explanation });
+            return self.add_result(Checked { result: Arc::unwrap_or_clone(result), explanation });
         }
         let _atomically = io::stdout().lock();
-        self.withdraw(&answer.property.name);
+        self.withdraw(&result.property.name);
         self.print_result(text)
     }
 
@@ -252,7 +252,7 @@ impl Session {
             // A long trace takes its time, during which the supervisor must be able to print.
             let json = result.to_json()?;
             let mut output = BufWriter::new(io::stdout().lock());
-            self.withdraw(&result.entry.answer.property.name);
+            self.withdraw(&result.entry.result.property.name);
             self.record().document.print_result(&mut output, &json)?;
             output.flush()?;
         }

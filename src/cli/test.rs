@@ -13,7 +13,7 @@ use paramcheck_driver::text::{self, plural};
 use paramcheck_driver::{self as driver, Request};
 use paramcheck_files::Mode;
 use paramcheck_interface::{
-    Answer, Bug, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
+    Bug, CheckResult, Failure, Inclusion, Info, Model, Options, Property, PropertyId, StateSpace,
 };
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNREADABLE;
@@ -147,7 +147,7 @@ impl Tester<'_> {
         session.describe(|file| file.parameters = case.configuration.settings.parameters.clone());
         let model = Arc::new(files::read(path, files::MODEL_BYTES)?);
         session.source = Some(Arc::clone(&model));
-        let Findings { diagnostics, answers, facts } =
+        let Findings { diagnostics, results, facts } =
             session.search(|session, budget| run(session.languages, case, Arc::clone(&model), budget))?;
         let is_unexpected = case.configuration.facts.get(DIAGNOSTICS) != facts.get(DIAGNOSTICS);
         if is_unexpected {
@@ -171,20 +171,27 @@ impl Tester<'_> {
         if is_unexpected && diagnostics.iter().any(Diagnostic::is_error) {
             return Ok(());
         }
-        self.compare(session, &name, case, &answers)?;
-        for answer in answers {
-            session.add_result(Checked { answer, explanation: None })?;
+        self.compare(session, &name, case, &results)?;
+        for result in results {
+            session.add_result(Checked { result, explanation: None })?;
         }
         Ok(())
     }
 
-    fn compare(&mut self, session: &Session, name: &str, case: &Case, all: &[Answer]) -> Result<(), Error> {
+    fn compare(
+        &mut self,
+        session: &Session,
+        name: &str,
+        case: &Case,
+        all: &[CheckResult],
+    ) -> Result<(), Error> {
         let listed: BTreeMap<_, &Expectation> = case.results.iter().map(|it| (&it.property, it)).collect();
-        let found: BTreeMap<_, &Answer> = all.iter().map(|answer| (&answer.property.name, answer)).collect();
-        for property in all.iter().map(|answer| &answer.property.name).chain(listed.keys().copied()).unique()
+        let found: BTreeMap<_, &CheckResult> =
+            all.iter().map(|result| (&result.property.name, result)).collect();
+        for property in all.iter().map(|result| &result.property.name).chain(listed.keys().copied()).unique()
         {
-            let (expectation, answer) = (listed.get(property).copied(), found.get(property).copied());
-            let (expected, outcome) = (expectation.map(|result| &result.outcome), answer.map(Outcome::of));
+            let (expectation, result) = (listed.get(property).copied(), found.get(property).copied());
+            let (expected, outcome) = (expectation.map(|result| &result.outcome), result.map(Outcome::of));
             if expected.zip(outcome.as_ref()).is_some_and(|(expected, outcome)| expected.admits(outcome)) {
                 self.tally.matches += 1;
                 continue;
@@ -196,7 +203,7 @@ impl Tester<'_> {
                 line: expectation.map(|result| self.source.line_column(result.span.start).0),
                 found: outcome.as_ref().map(ToString::to_string),
             };
-            let stop = answer.and_then(Answer::stop).filter(|stop| *stop != Stop::Work);
+            let stop = result.and_then(CheckResult::stop).filter(|stop| *stop != Stop::Work);
             self.report(session, name, difference, &stop.map(|it| format!(" ({it})")).unwrap_or_default())?;
             match (self.is_update, stop) {
                 (false, _) => session.raise(Exit::Violated),
@@ -233,7 +240,7 @@ pub struct Findings {
     /// The model's errors and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The results for the listed properties, and for those that should be listed.
-    pub answers: Vec<Answer>,
+    pub results: Vec<CheckResult>,
     /// The actual values for [`expected::Configuration::facts`].
     pub facts: BTreeMap<String, String>,
 }
@@ -286,13 +293,13 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
         memory: supervisor::memory_left(),
         ..Options::default()
     };
-    let (answers, mut spaces) = (driver::answers(model, &properties, &options, budget)?, Vec::new());
+    let (results, mut spaces) = (driver::results(model, &properties, &options, budget)?, Vec::new());
     if has_counts {
         model.explore(&options, budget, &mut |space| spaces.push(space))?;
     }
     // The counts of an incomplete search are only lower bounds.
     let facts = spaces.iter().filter(|space| space.incomplete.is_none()).flat_map(counts).collect();
-    Ok(Findings { diagnostics: Vec::new(), answers, facts })
+    Ok(Findings { diagnostics: Vec::new(), results, facts })
 }
 
 /// The values that `paramcheck explore` prints, by name.

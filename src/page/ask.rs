@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use paramcheck_driver::{self as driver, CheckEvent, Order, Plan, text};
 use paramcheck_interface::{
-    Answer, CheckedBy, Explanation, Failure, Options, PropertyId, Selection, Settings, Status, Verdict,
+    CheckResult, CheckedBy, Explanation, Failure, Options, PropertyId, Selection, Settings, Status, Verdict,
 };
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
@@ -89,7 +89,7 @@ pub enum AskEvent {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Outcome {
     /// The result, as in `--json`.
-    pub answer: Box<Answer>,
+    pub result: Box<CheckResult>,
     /// The claim and the method, in one line.
     pub summary: String,
     /// The output of the command line.
@@ -110,18 +110,18 @@ pub struct Suggestion {
 
 impl Outcome {
     /// Describes a result about the model in `file`.
-    pub fn new(answer: Answer, file: &str, settings: &Settings) -> Self {
+    pub fn new(result: CheckResult, file: &str, settings: &Settings) -> Self {
         let spelled = |command: &[String]| spell(file, None, settings, command);
-        let advice = answer.advice.iter().map(|advice| Suggestion {
+        let advice = result.advice.iter().map(|advice| Suggestion {
             text: advice.text.clone(),
             command: (!advice.command.is_empty()).then(|| spelled(&advice.command)),
         });
-        let summary = match &answer.status {
-            Status::Proved { proof } => format!("{} ({})", text::claim(&answer), proof.method),
-            _ => text::claim(&answer),
+        let summary = match &result.status {
+            Status::Proved { proof } => format!("{} ({})", text::claim(&result), proof.method),
+            _ => text::claim(&result),
         };
-        let text = text::answer(&answer, &text::Style::default(), &spelled);
-        Outcome { summary, text, advice: advice.collect(), answer: Box::new(answer) }
+        let text = text::result(&result, &text::Style::default(), &spelled);
+        Outcome { summary, text, advice: advice.collect(), result: Box::new(result) }
     }
 }
 
@@ -193,8 +193,8 @@ impl Inquiry<'_> {
                 workers.push(worker.map_err(|_| Stop::Memory)?);
             }
             let checked = self.check(properties, decided, started);
-            workers.into_iter().fold(checked, |result, worker| {
-                result.and(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+            workers.into_iter().fold(checked, |others, worker| {
+                others.and(worker.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
             })
         })
     }
@@ -203,22 +203,22 @@ impl Inquiry<'_> {
     fn check(
         &self,
         properties: &[PropertyId],
-        decided: mpsc::Sender<Answer>,
+        decided: mpsc::Sender<CheckResult>,
         started: mpsc::Sender<Option<PropertyId>>,
     ) -> Result<(), Failure> {
         let Subject { model, source, settings, .. } = self.subject;
-        let outcome = |answer| Outcome::new(answer, &source.name, settings);
+        let outcome = |result| Outcome::new(result, &source.name, settings);
         let plan = Plan { order: Order::FastestFirst, with_advice: self.with_evidence, ..Plan::default() };
         let count = u32::try_from(properties.len()).unwrap_or(u32::MAX);
         let budget = self.budget.within(self.time.saturating_mul(count));
         let (mut reported, mut bug) = (BTreeSet::new(), None);
-        let mut report = |answer: &Answer| {
+        let mut report = |result: &CheckResult| {
             // Each search that meets a runtime error reports it.
-            if reported.insert(answer.property.name.clone()) {
+            if reported.insert(result.property.name.clone()) {
                 _ = started.send(None);
-                (self.emit)(AskEvent::Verdict { outcome: outcome(answer.clone()) });
+                (self.emit)(AskEvent::Verdict { outcome: outcome(result.clone()) });
                 if self.with_evidence {
-                    _ = decided.send(answer.clone());
+                    _ = decided.send(result.clone());
                 }
             }
         };
@@ -226,10 +226,10 @@ impl Inquiry<'_> {
         let has_advice = plan.with_advice && model.family().is_some();
         driver::check(&**model, &open, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
-            CheckEvent::Verdict(_, answer) => report(answer),
-            CheckEvent::Complete(_, result) => match *result {
-                Ok(answer) if has_advice && answer.verdict() != Verdict::Proved => {
-                    (self.emit)(AskEvent::Advice { outcome: outcome(answer) });
+            CheckEvent::Verdict(_, result) => report(result),
+            CheckEvent::Complete(_, checked) => match *checked {
+                Ok(result) if has_advice && result.verdict() != Verdict::Proved => {
+                    (self.emit)(AskEvent::Advice { outcome: outcome(result) });
                 }
                 Ok(_) => {}
                 Err(found) => bug = Some(found),
@@ -244,7 +244,7 @@ impl Inquiry<'_> {
         &self,
         properties: &[PropertyId],
         budget: &Budget,
-        report: &mut dyn FnMut(&Answer),
+        report: &mut dyn FnMut(&CheckResult),
     ) -> Result<Vec<PropertyId>, Failure> {
         let (model, mut open) = (&*self.subject.model, properties.to_vec());
         if model.family().is_some() || properties.len() < 2 {
@@ -254,16 +254,16 @@ impl Inquiry<'_> {
             if open.is_empty() || budget.check().is_err() {
                 break;
             }
-            let results = driver::check_all(
+            let attempts = driver::check_all(
                 model,
                 group,
                 &Plan::default(),
                 &Options::default(),
                 &budget.within(ATTEMPT),
             )?;
-            let answers = results.into_iter().collect::<Result<Vec<_>, _>>()?;
-            if answers.iter().all(|answer| answer.stop().is_none()) {
-                answers.iter().for_each(&mut *report);
+            let results = attempts.into_iter().collect::<Result<Vec<_>, _>>()?;
+            if results.iter().all(|result| result.stop().is_none()) {
+                results.iter().for_each(&mut *report);
                 open.retain(|id| !group.contains(id));
             }
         }
@@ -284,12 +284,12 @@ impl Inquiry<'_> {
         }
     }
 
-    fn prepare_evidence(&self, waiting: &Mutex<Receiver<Answer>>) -> Result<(), Failure> {
+    fn prepare_evidence(&self, waiting: &Mutex<Receiver<CheckResult>>) -> Result<(), Failure> {
         let next = || waiting.lock().unwrap_or_else(PoisonError::into_inner).recv().ok();
-        while let Some(answer) = next() {
+        while let Some(result) = next() {
             let budget = Budget { progress: Progress::default(), ..self.budget.within(self.time) };
-            let evidence = self.subject.evidence(&answer, &budget)?;
-            (self.emit)(AskEvent::Evidence { property: answer.property.name, evidence });
+            let evidence = self.subject.evidence(&result, &budget)?;
+            (self.emit)(AskEvent::Evidence { property: result.property.name, evidence });
         }
         Ok(())
     }
@@ -306,19 +306,19 @@ impl Subject {
     }
 
     /// Fails only with a bug. Evidence that is too large, or that reaches a limit, is replaced by a remark.
-    fn evidence(&self, answer: &Answer, budget: &Budget) -> Result<Evidence, Failure> {
+    fn evidence(&self, result: &CheckResult, budget: &Budget) -> Result<Evidence, Failure> {
         let mut evidence = Evidence::default();
-        evidence.remarks.extend(answer.warnings.iter().map(|warning| warning.message.clone()));
-        if let Status::Proved { proof } = &answer.status {
+        evidence.remarks.extend(result.warnings.iter().map(|warning| warning.message.clone()));
+        if let Status::Proved { proof } = &result.status {
             evidence.remarks.push(describe(proof.checked_by).to_owned());
         }
-        let shown = match (answer.trace(), self.model.family()) {
+        let shown = match (result.trace(), self.model.family()) {
             (Some(trace), _) => {
                 self.counterexample(trace, budget).map(|run| evidence.run = run.map(Box::new))
             }
             (None, Some(family)) => {
-                evidence.certificate = family.certificate(answer);
-                let explanation = family.explain(answer, &Selection::Typical, true, budget);
+                evidence.certificate = family.certificate(result);
+                let explanation = family.explain(result, &Selection::Typical, true, budget);
                 explanation
                     .map(|it| evidence.explanation = Some(it).filter(|it| *it != Explanation::default()))
             }

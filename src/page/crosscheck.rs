@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use paramcheck_driver::{self as driver, ReplayError};
-use paramcheck_interface::{Answer, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
+use paramcheck_interface::{CheckResult, CheckedBy, Comparison, Crosscheck, Failure, Options, Status, Truth};
 use paramcheck_picture::MAX_COMPONENTS;
 use paramcheck_text::limits::Budget;
 
@@ -40,34 +40,34 @@ pub fn crosscheck(
     let subject = Subject::read(languages, &request.model, budget)?;
     // A hard property must leave time for the comparison.
     let (model, half) = (&*subject.model, driver::share(budget, 2));
-    let answers = driver::answers(model, &driver::defaults(model), &Options::default(), &half)?;
-    subject.compare(&answers, request.max_size, budget)
+    let results = driver::results(model, &driver::defaults(model), &Options::default(), &half)?;
+    subject.compare(&results, request.max_size, budget)
 }
 
 impl Subject {
     pub(super) fn compare(
         &self,
-        answers: &[Answer],
+        results: &[CheckResult],
         max_size: Option<usize>,
         budget: &Budget,
     ) -> Result<Crosscheck, Failure> {
         let Some(family) = self.model.family() else {
-            let comparisons = answers.iter().map(|answer| self.compare_with_reference(answer, budget));
+            let comparisons = results.iter().map(|result| self.compare_with_reference(result, budget));
             return Ok(Crosscheck { comparisons: comparisons.collect(), ..Crosscheck::default() });
         };
         let smallest = self.sizes(budget)?.first().copied().unwrap_or(usize::MAX);
         at_most(MAX_COMPONENTS, smallest, "components")?;
         Ok(family.crosscheck(
-            answers,
+            results,
             max_size.unwrap_or(DEFAULT_MAX_SIZE).max(smallest),
             &Options::default(),
             budget,
         ))
     }
 
-    fn compare_with_reference(&self, answer: &Answer, budget: &Budget) -> Comparison {
+    fn compare_with_reference(&self, result: &CheckResult, budget: &Budget) -> Comparison {
         let consistent = |text: &str| Ok(text.to_owned());
-        let outcome = match &answer.status {
+        let outcome = match &result.status {
             Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
                 consistent("the reference semantics confirms the proof")
             }
@@ -88,8 +88,8 @@ impl Subject {
             }
         };
         Comparison {
-            property: answer.property.name.clone(),
-            verdict: answer.verdict(),
+            property: result.property.name.clone(),
+            verdict: result.verdict(),
             by_size: Vec::new(),
             agrees: outcome.is_ok(),
             text: outcome.unwrap_or_else(|disagreement| disagreement),

@@ -42,10 +42,10 @@ pub fn explain(
     subject.with_system(&shown, budget, |system| {
         at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")
     })?;
-    let answer = driver::answer(&*subject.model, id, &Options::default(), budget)?;
+    let result = driver::result(&*subject.model, id, &Options::default(), budget)?;
     // An interrupted search may have found other invariants than those that the page shows.
     budget.check()?;
-    family.explain(&answer, &shown, true, budget)
+    family.explain(&result, &shown, true, budget)
 }
 
 /// The request of the call `certify`.
@@ -80,8 +80,8 @@ pub fn certify(
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
         // The page shows only the model's own properties, so the formula of another would be hidden.
-        Ok(Certified::Accepted(answer)) => match subject.find(&answer.property.name) {
-            Ok(_) => Ok(Certification { accepted: true, text: text::claim(&answer) }),
+        Ok(Certified::Accepted(result)) => match subject.find(&result.property.name) {
+            Ok(_) => Ok(Certification { accepted: true, text: text::claim(&result) }),
             Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
         },
         Ok(Certified::Rejected(text)) => Ok(Certification { accepted: false, text }),
@@ -103,7 +103,7 @@ pub struct GrowRequest {
 /// A partial rewriting tree, and pictures of its smallest completion.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
-pub struct GrowAnswer {
+pub struct GrowResponse {
     /// The tree.
     #[serde(flatten)]
     pub grown: Grown,
@@ -115,11 +115,15 @@ pub struct GrowAnswer {
 ///
 /// # Errors
 /// The tree does not fit the model or is too large, or a limit is reached.
-pub fn grow(languages: Languages<'_>, request: &GrowRequest, budget: &Budget) -> Result<GrowAnswer, Failure> {
+pub fn grow(
+    languages: Languages<'_>,
+    request: &GrowRequest,
+    budget: &Budget,
+) -> Result<GrowResponse, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     let grown = subject.family()?.grow(&request.tree, budget)?;
     let mut pictures = subject.draw(&Selection::Tree(grown.instance.clone()), budget)?.pictures;
     let outputs = subject.info.pictures.iter().filter(|output| output.needs == Needs::Instance);
     pictures.retain(|picture| outputs.clone().any(|output| output.name == picture.kind));
-    Ok(GrowAnswer { grown, pictures })
+    Ok(GrowResponse { grown, pictures })
 }

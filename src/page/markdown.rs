@@ -25,7 +25,7 @@ fn section(model: &Reported) -> Vec<String> {
     })));
     if !model.results.is_empty() {
         let mut rows = model.results.iter().map(|ReportedResult { outcome, .. }| {
-            let (name, verdict) = (plain(&outcome.answer.property.name), outcome.answer.verdict().name());
+            let (name, verdict) = (plain(&outcome.result.property.name), outcome.result.verdict().name());
             format!("| {name} | **{verdict}** | {} |", prose(&outcome.summary))
         });
         blocks.push(format!("| property | verdict | claim |\n| --- | --- | --- |\n{}", rows.join("\n")));
@@ -36,7 +36,7 @@ fn section(model: &Reported) -> Vec<String> {
 }
 
 fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<String> {
-    let (answer, property) = (&outcome.answer, &outcome.answer.property);
+    let (result, property) = (&outcome.result, &outcome.result.property);
     let kind = match property.kind {
         Kind::Error => "Error condition",
         Kind::Invariant => "Invariant",
@@ -44,7 +44,7 @@ fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<Stri
         Kind::Ltl => "LTL property",
     };
     let mut blocks = vec![
-        format!("### {}: {}", plain(&property.name), answer.verdict().name()),
+        format!("### {}: {}", plain(&property.name), result.verdict().name()),
         prose(&format!("{kind}: `{}`", property.formula)),
     ];
     blocks.extend(evidence.run.iter().flat_map(|run| counterexample(&run.trace)));
@@ -52,8 +52,8 @@ fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<Stri
         let statements = [&invariant.summary].into_iter().chain(&invariant.alike).join("; likewise, ");
         format!("{}: {statements}", invariant.kind)
     });
-    let remarks = evidence.explanation.iter().flat_map(|it| &it.remarks).chain(&answer.remarks);
-    let advice = answer.advice.iter().filter(|advice| advice.command.is_empty()).map(|advice| &advice.text);
+    let remarks = evidence.explanation.iter().flat_map(|it| &it.remarks).chain(&result.remarks);
+    let advice = result.advice.iter().filter(|advice| advice.command.is_empty()).map(|advice| &advice.text);
     blocks.push(list(invariants.chain(remarks.chain(&evidence.remarks).chain(advice).cloned())));
     blocks
 }

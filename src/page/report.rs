@@ -144,7 +144,7 @@ impl Reported {
         for event in events.try_iter() {
             match event {
                 AskEvent::Verdict { outcome } | AskEvent::Advice { outcome } => {
-                    outcomes.insert(outcome.answer.property.name.clone(), outcome);
+                    outcomes.insert(outcome.result.property.name.clone(), outcome);
                 }
                 AskEvent::Evidence { property, evidence } => _ = found.insert(property, evidence),
                 _ => {}
@@ -171,11 +171,11 @@ impl Reported {
             let sizes = self.about.sizes.iter().copied().filter(|size| Some(*size) > shown.size).enumerate();
             let sizes = sizes.take_while(|&(count, size)| count < MIN_LARGER || size <= MAX_SIZE);
             let explain =
-                |size| family.explain(&outcome.answer, &Selection::Sizes(size..=size), true, &budget);
+                |size| family.explain(&outcome.result, &Selection::Sizes(size..=size), true, &budget);
             larger.extend(sizes.map_while(|(_, size)| explain(size).ok()));
         }
-        let answers = self.results.iter().map(|result| (*result.outcome.answer).clone()).collect_vec();
-        self.crosscheck = subject.compare(&answers, None, &budget()).ok();
+        let results = self.results.iter().map(|result| (*result.outcome.result).clone()).collect_vec();
+        self.crosscheck = subject.compare(&results, None, &budget()).ok();
         Ok(())
     }
 
@@ -183,9 +183,9 @@ impl Reported {
     pub fn card(&self, href: String) -> Card {
         let Example { path, topic, description, .. } = self.example.clone();
         let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
-        let answers = self.results.iter().map(|result| &result.outcome.answer);
+        let results = self.results.iter().map(|result| &result.outcome.result);
         let verdicts =
-            answers.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
+            results.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
         Card { path, topic, description, href, picture, verdicts: verdicts.collect() }
     }
 }

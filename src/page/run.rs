@@ -63,7 +63,7 @@ pub struct RandomSteps {
 
 /// A run and its possible continuations.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
-pub struct StepAnswer {
+pub struct StepResponse {
     /// The run; absent while an initial value is open.
     pub run: Option<Run>,
     /// The choices that were taken after the request's trace, including the random ones.
@@ -132,7 +132,11 @@ pub struct Frame {
 ///
 /// # Errors
 /// The model has errors, a step is not enabled, the run is too large, or a limit is reached.
-pub fn step(languages: Languages<'_>, request: &StepRequest, budget: &Budget) -> Result<StepAnswer, Failure> {
+pub fn step(
+    languages: Languages<'_>,
+    request: &StepRequest,
+    budget: &Budget,
+) -> Result<StepResponse, Failure> {
     let StepRequest { trace, choices, .. } = request;
     let (mut text, random) = (request.model.clone(), request.random.unwrap_or_default());
     let given = trace.as_ref().map_or(0, |trace| trace.steps.len()) + choices.len();
@@ -250,7 +254,7 @@ impl Player<'_> {
         Ok(())
     }
 
-    fn finish(&mut self, loaded: Option<&Trace>) -> Result<StepAnswer, Failure> {
+    fn finish(&mut self, loaded: Option<&Trace>) -> Result<StepResponse, Failure> {
         let mut chosen = Vec::new();
         for position in 1..=self.simulator.choices() {
             self.simulator.go_to(position)?;
@@ -272,7 +276,7 @@ impl Player<'_> {
             let (keys, handles) = (event.keys.clone(), event.handles.clone());
             enabled.push(Move { step: Step { event, changes }, keys, handles });
         }
-        Ok(StepAnswer { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
+        Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
     }
 
     /// The whole run, at whose end the simulator must be. `loaded` is the trace that it repeats, if there is one.

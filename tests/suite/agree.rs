@@ -10,7 +10,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoScout, naive, random};
+use super::support::{self, NoExplorer, naive, random};
 
 fn choices() -> Vec<Vec<InvariantKind>> {
     use InvariantKind as Kind;
@@ -20,22 +20,23 @@ fn choices() -> Vec<Vec<InvariantKind>> {
 
 /// Same verdict, and where it is open a candidate of the same size. The kinds of invariants take turns.
 #[test]
-fn engine_agrees_with_its_naive_twin() {
+fn engine_agrees_with_its_naive_reference() {
     let (choices, mut compared) = (choices(), 0);
     for seed in support::seeds(30, 400) {
         let Some((text, system)) = random::system(seed) else { continue };
         let (errors, kinds) = (support::errors(&system), &choices[seed as usize % choices.len()]);
         let formulas = errors.iter().map(|error| &error.formula);
-        let twin = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
-        for (error, naive) in errors.iter().zip(twin) {
-            if naive == naive::NaiveAnswer::TooBig {
+        let reference = naive::decide_all(&system, formulas, kinds, &naive::DeadSet::new());
+        for (error, naive) in errors.iter().zip(reference) {
+            if naive == naive::NaiveResult::TooBig {
                 continue;
             }
             let invariants = InvariantChoice::only(kinds.iter().copied());
-            let direct = Direct::new(&system).decide(error, &invariants, &mut NoScout, &Budget::unlimited());
+            let direct =
+                Direct::new(&system).decide(error, &invariants, &mut NoExplorer, &Budget::unlimited());
             let direct = match direct {
-                Outcome::Proved { .. } => naive::NaiveAnswer::Proved,
-                Outcome::Candidate { tree, .. } => naive::NaiveAnswer::Fails { size: tree.size() },
+                Outcome::Proved { .. } => naive::NaiveResult::Proved,
+                Outcome::Candidate { tree, .. } => naive::NaiveResult::Fails { size: tree.size() },
                 other => panic!("seed {seed}: {other:?}\n{text}"),
             };
             assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);
@@ -47,7 +48,7 @@ fn engine_agrees_with_its_naive_twin() {
 
 /// With dead interactions dropped the engine proves just what its twin proves.
 #[test]
-fn dead_interactions_agree_with_the_naive_twin() {
+fn dead_interactions_agree_with_the_naive_reference() {
     let mut compared = 0;
     for seed in support::seeds(40, 300) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -62,12 +63,13 @@ fn dead_interactions_agree_with_the_naive_twin() {
         let Some(dead) = naive::dead_interactions(&system, &kinds) else { continue };
         for error in support::errors(&system) {
             let naive = naive::decide(&system, &error.formula, &kinds, &dead);
-            let direct = Direct::new(&system).decide(&error, &invariants, &mut NoScout, &Budget::unlimited());
+            let direct =
+                Direct::new(&system).decide(&error, &invariants, &mut NoExplorer, &Budget::unlimited());
             let proved = matches!(direct, Outcome::Proved { .. });
-            if naive != naive::NaiveAnswer::TooBig {
+            if naive != naive::NaiveResult::TooBig {
                 assert_eq!(
                     proved,
-                    naive == naive::NaiveAnswer::Proved,
+                    naive == naive::NaiveResult::Proved,
                     "seed {seed}, {}\n{text}",
                     error.name
                 );

@@ -2,9 +2,9 @@
 //! unchecked.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Answer, Backend};
+use paramcheck_emulation::backend::{Backend, CheckResult};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::Question;
+use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::replay;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
@@ -22,17 +22,17 @@ fn holds(
     backend: &dyn Backend,
     name: &str,
     structure: &Structure,
-    question: &Question,
+    query: &Query,
     schedule: Schedule,
 ) -> bool {
-    let program = Program { model: name, structure, question, schedule };
+    let program = Program { model: name, structure, query, schedule };
     match ask(backend, &program) {
-        Answer::Proved => true,
-        Answer::Violated(Some(run)) => {
+        CheckResult::Proved => true,
+        CheckResult::Violated(Some(run)) => {
             let replayed = replay(&program, &run, &Budget::unlimited());
-            assert!(replayed.is_ok(), "{backend:?} on {name}, {question:?}: {replayed:?}\n{run:?}");
+            assert!(replayed.is_ok(), "{backend:?} on {name}, {query:?}: {replayed:?}\n{run:?}");
             false
         }
-        other => panic!("{backend:?} on {name}, {question:?}, {schedule:?}: {other:?}"),
+        other => panic!("{backend:?} on {name}, {query:?}, {schedule:?}: {other:?}"),
     }
 }

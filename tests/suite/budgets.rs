@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use paramcheck_driver::{Plan, check_all, language_of, select, with_simulator};
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_explore::system::{Halt, State as _, TransitionSystem as _};
 use paramcheck_interface::{End, Model, Options, Settings};
 use paramcheck_labs::Parameters;
@@ -162,8 +162,8 @@ fn preparing_a_thousand_agents_stops() {
         // What comes before the compiler needs this many checks.
         let before = (0..).map(|log| 1 << log).find(|checks| {
             let budget = work(*checks);
-            let analyse = |triples| packed::analysis::analyse(&system, &triples, Default::default(), &budget);
-            encode(&system, &budget).is_ok_and(|triples| analyse(triples).is_ok())
+            let analyze = |triples| packed::analysis::analyze(&system, &triples, Default::default(), &budget);
+            encode(&system, &budget).is_ok_and(|triples| analyze(triples).is_ok())
         });
         let engine = packed::Engine::new(&system, Rules::default(), &work(before.unwrap()));
         let simulator = |engine: packed::Engine<'_>| {

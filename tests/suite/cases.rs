@@ -5,7 +5,7 @@ use itertools::Itertools;
 use paramcheck_certificate::check::{Rejection, check};
 use paramcheck_certificate::data::Certificate;
 use paramcheck_invariants::direct::{Direct, Outcome};
-use paramcheck_invariants::outcome::NoScout;
+use paramcheck_invariants::outcome::NoExplorer;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::error::{ErrorFormula, NamedError, print::print_formula};
 use paramcheck_model::system::System;
@@ -33,7 +33,7 @@ fn with_error(text: &str, formula: &str) -> (System, NamedError) {
 
 fn decide(system: &System, error: &NamedError, joins: u64) -> Outcome {
     let engine = Direct::new(system).with_effort(joins);
-    engine.decide(error, &InvariantChoice::default(), &mut NoScout, &Budget::unlimited())
+    engine.decide(error, &InvariantChoice::default(), &mut NoExplorer, &Budget::unlimited())
 }
 
 fn verify(system: &System, error: &NamedError, certificate: &Certificate) -> Result<(), Rejection> {

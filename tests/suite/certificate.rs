@@ -157,7 +157,7 @@ fn ring_exclusion() -> Certificate {
 }
 
 /// One leaf at a time: `free` and all `inside` places are a mutex.
-fn star_crowd() -> Certificate {
+fn star_symmetric_group() -> Certificate {
     let parts = vec![
         part("Star.1", "h", "mutex", "Hub", &["free"]),
         part("Leaves.1", "x", "mutex", "Leaf", &["inside"]),
@@ -230,7 +230,7 @@ fn dead_moved() -> Certificate {
 
 /// The same by a sum: a leaf inside weighs 1 more than outside, a hub taken 1 less than free. Whether the hub
 /// is free is not known at the root, where the lower bound is for either case.
-fn star_crowd_by_sum() -> Certificate {
+fn star_symmetric_group_by_sum() -> Certificate {
     let weigh = |mut part: Part| {
         part.weights = Some(vec![1]);
         part
@@ -277,11 +277,15 @@ fn proofs_by_hand() -> Vec<(&'static str, String, Certificate)> {
     vec![
         (RING, RING.replace("(Node(x1), Node[busy](x2))", "(Node(x1), Node(x2))"), ring_deadlock()),
         (RING, RING.replace("(Node(x1), Node[busy](x2))", "(Node[*](x1), Node[busy](x2))"), ring_exclusion()),
-        (STAR, STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"), star_crowd()),
         (
             STAR,
             STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"),
-            star_crowd_by_sum(),
+            star_symmetric_group(),
+        ),
+        (
+            STAR,
+            STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"),
+            star_symmetric_group_by_sum(),
         ),
         (DEAD, DEAD.replace("init u", "init w"), dead_moved()),
     ]
@@ -348,7 +352,7 @@ fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
 }
 
 #[test]
-fn spoilt_proofs_are_refused() {
+fn spoilt_proofs_are_rejected() {
     for (model, _, certificate) in proofs_by_hand() {
         let system = support::system(model);
         for edit in forge::edits(&system, &certificate) {
@@ -360,9 +364,9 @@ fn spoilt_proofs_are_refused() {
 }
 
 #[test]
-fn refusals_say_what_is_wrong() {
+fn rejections_say_what_is_wrong() {
     let system = support::system(RING);
-    let refuse = |edit: Edit| {
+    let reject = |edit: Edit| {
         let spoilt = edit.apply(&system, &ring_deadlock());
         verdict(&system, &spoilt).expect_err("the proof is spoilt").to_string()
     };
@@ -393,7 +397,7 @@ fn refusals_say_what_is_wrong() {
         ),
     ];
     for (edit, text) in texts {
-        assert_eq!(refuse(edit), text);
+        assert_eq!(reject(edit), text);
     }
 }
 

@@ -6,9 +6,9 @@ use std::collections::{BTreeSet, HashMap};
 use itertools::Itertools;
 
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
-use paramcheck_model::collective::{Region, Side};
+use paramcheck_explore::result::Limits;
+use paramcheck_model::quantified_interaction::{Region, Side};
 use paramcheck_model::rule::Atom;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -23,12 +23,12 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use super::support::scale::assert_enough;
-use super::support::{case, plain, seeds, system, with_collectives};
+use super::support::{case, plain, seeds, system, with_quantified_interactions};
 
 /// Calls `each` with small instances of the cases and of random systems.
 fn each_instance(mut each: impl FnMut(&str, &System, &RewritingTree, &Net)) {
     let mut count = 0;
-    for (name, system) in with_collectives(seeds(30, 300)) {
+    for (name, system) in with_quantified_interactions(seeds(30, 300)) {
         let smallest = smallest_size(&system) as usize;
         for tree in (smallest..smallest + 4).filter_map(|size| trees(&system, size).take(7).last()) {
             each(&name, &system, &tree, &unfold(&system, &tree));
@@ -86,8 +86,8 @@ fn regions_are_what_addresses_say() {
     each_instance(|name, system, tree, net| {
         let [nodes, components] = addresses(system, tree, net);
         assert!(net.document_order().is_sorted_by_key(|id| &components[id.index()]), "{name}");
-        for collective in net.collectives() {
-            let here = &nodes[collective.node];
+        for quantified_interaction in net.quantified_interactions() {
+            let here = &nodes[quantified_interaction.node];
             let atom = |position: usize| [&here[..], &[position]].concat();
             let is_in = |region: &Region, address: &Vec<usize>| match region {
                 Region::In(atoms) => atoms.iter().any(|&one| address.starts_with(&atom(one))),
@@ -102,13 +102,15 @@ fn regions_are_what_addresses_say() {
                     }
                 }
             };
-            let terms = &system.rules[collective.rule].interactions[collective.interaction].quantified;
-            for (term, covered) in terms.iter().zip_eq(&collective.quantified) {
+            let terms = &system.rules[quantified_interaction.rule].interactions
+                [quantified_interaction.interaction]
+                .quantified;
+            for (term, covered) in terms.iter().zip_eq(&quantified_interaction.quantified) {
                 let expected = net.components().indices().filter(|&id| {
                     let own = &system.types[net.components()[id].component_type];
                     is_in(&term.region, &components[id.index()])
                         && own.transitions_on(term.port).count() > 0
-                        && collective.named.iter().all(|menu| menu.component != id)
+                        && quantified_interaction.named.iter().all(|menu| menu.component != id)
                 });
                 assert!(expected.eq(covered.members.iter().map(|menu| menu.component)), "{name}");
             }
@@ -118,30 +120,30 @@ fn regions_are_what_addresses_say() {
 
 #[test]
 fn numbered_choices_are_those_of_the_definition() {
-    let mut refused = 0;
+    let mut rejected = 0;
     each_instance(|name, _, _, net| {
-        for collective in net.collectives() {
-            let all: HashMap<Vec<Move>, usize> = collective.choices().take(200).counts();
+        for quantified_interaction in net.quantified_interactions() {
+            let all: HashMap<Vec<Move>, usize> = quantified_interaction.choices().take(200).counts();
             if all.len() == 200 {
                 continue;
             }
-            let own = net
-                .roles()
-                .iter()
-                .filter(|one| (one.node, one.interaction) == (collective.node, collective.interaction));
+            let own = net.roles().iter().filter(|one| {
+                (one.node, one.interaction)
+                    == (quantified_interaction.node, quantified_interaction.interaction)
+            });
             let numbered = own.flat_map(|roles| roles.transitions(roles.all()));
             assert_eq!(numbered.map(|step| step.moves).counts(), all, "{name}");
             // The beginning of one choice with the end of another is a choice only if it is listed.
-            for (one, other) in collective.choices().take(6).tuple_windows() {
+            for (one, other) in quantified_interaction.choices().take(6).tuple_windows() {
                 for (end, start) in (0..=one.len()).cartesian_product(0..=other.len()) {
                     let mixed = [&one[..end], &other[start..]].concat();
-                    assert_eq!(collective.has_choice(&mixed), all.contains_key(&mixed), "{name}");
-                    refused += usize::from(!all.contains_key(&mixed));
+                    assert_eq!(quantified_interaction.has_choice(&mixed), all.contains_key(&mixed), "{name}");
+                    rejected += usize::from(!all.contains_key(&mixed));
                 }
             }
         }
     });
-    assert_enough!(refused > 1_000, "{refused}");
+    assert_enough!(rejected > 1_000, "{rejected}");
 }
 
 #[test]
@@ -226,7 +228,7 @@ fn a_round_through_the_predicate_of_a_within_is_not_idle() {
          T() <- Fence() | new y . <go(y) all free within Fence> A(y);
          Fence() <- T() | new x . (A(x), T());",
     );
-    let covered =
-        trees(&system, 2).map(|tree| unfold(&system, &tree).collectives()[0].quantified[0].members.len());
+    let covered = trees(&system, 2)
+        .map(|tree| unfold(&system, &tree).quantified_interactions()[0].quantified[0].members.len());
     assert_eq!(covered.sorted().dedup().collect_vec(), [0, 1]);
 }

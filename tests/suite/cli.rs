@@ -4,7 +4,6 @@
 //! except that a child that should end is waited for generously.
 
 mod advice;
-mod answers;
 #[cfg(unix)]
 mod backends;
 mod classic;
@@ -32,6 +31,7 @@ mod rcheck;
 mod rcheck_dialect;
 #[cfg(target_os = "linux")]
 mod report;
+mod results;
 mod serve;
 #[cfg(target_os = "linux")]
 mod signals;

@@ -20,7 +20,7 @@ pub(super) mod random;
 use super::support::scale::{assert_enough, seeds};
 use brute::{Components, truth};
 
-/// Three types; `s` and `t` are states of two of them, `one` is a type and a state's neighbour.
+/// Three types; `s` and `t` are states of two of them, `one` is a type and a state's neighbor.
 pub(super) const SYSTEM: &str = "
 component A { states s, t, u; init s; s -p-> t; t -p-> u; u -p-> s; }
 component B { states s, t, w; init *; s -p-> t; t -p-> w; w -p-> s; }
@@ -48,10 +48,10 @@ fn components(error: &NamedError) -> &ComponentFormula {
     formula
 }
 
-/// How many components are of each colour.
-fn colours(formula: &ComponentFormula, components: &Components) -> Vec<u64> {
-    let colours = formula.colours().iter();
-    colours.map(|places| components.iter().filter(|place| places.contains(*place)).count() as u64).collect()
+/// How many components are of each color.
+fn colors(formula: &ComponentFormula, components: &Components) -> Vec<u64> {
+    let colors = formula.colors().iter();
+    colors.map(|places| components.iter().filter(|place| places.contains(*place)).count() as u64).collect()
 }
 
 /// The truth of a combination of counts.
@@ -94,7 +94,7 @@ fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
     let mut held = 0;
     for components in all {
         let expected = truth(system, &wsks.formula, components);
-        let counts = colours(formula, components);
+        let counts = colors(formula, components);
         assert_eq!(formula.holds(&counts, 50_000_000), Ok(expected), "{text}\n{components:?}");
         if let Ok(reduced) = &reduced {
             assert_eq!(
@@ -144,25 +144,25 @@ fn counts_above_the_threshold_make_no_difference() {
         let formula = components(&error);
         let Ok(reduced) = error.formula.counting() else { continue };
         let threshold = formula.threshold();
-        let mut answers = BTreeSet::new();
+        let mut results = BTreeSet::new();
         for _ in 0..12 {
             let counts: Vec<u64> =
-                formula.colours().iter().map(|_| rng.random_range(0..=threshold + 3)).collect();
+                formula.colors().iter().map(|_| rng.random_range(0..=threshold + 3)).collect();
             let Ok(expected) = formula.holds(&counts, 400_000) else { continue };
             let capped: Vec<u64> = counts.iter().map(|&count| count.min(threshold)).collect();
             assert_eq!(formula.holds(&capped, 400_000), Ok(expected), "{text}: {counts:?}");
-            // One component of each colour's first place, as often as the colour counts.
+            // One component of each color's first place, as often as the color counts.
             let components: Components = formula
-                .colours()
+                .colors()
                 .iter()
                 .zip(&counts)
                 .flat_map(|(places, &count)| (0..count).map(move |_| places[0]))
                 .collect();
             assert_eq!(counted(&reduced, &components), expected, "{text}: {counts:?}");
-            answers.insert(expected);
+            results.insert(expected);
             checked += 1;
         }
-        changing += usize::from(answers.len() == 2);
+        changing += usize::from(results.len() == 2);
     }
     assert_enough!(checked > 200 && changing > 3, "{checked} {changing}");
 }
@@ -180,8 +180,8 @@ fn what_is_printed_is_read_back() {
         for _ in 0..4 {
             let mut rng = SmallRng::seed_from_u64(seed);
             let components_there = some_components(&system, 5, &mut rng);
-            let before = components(&error).holds(&colours(components(&error), &components_there), 5_000_000);
-            let after = components(&again).holds(&colours(components(&again), &components_there), 5_000_000);
+            let before = components(&error).holds(&colors(components(&error), &components_there), 5_000_000);
+            let after = components(&again).holds(&colors(components(&again), &components_there), 5_000_000);
             assert_eq!(before, after, "{text}\n{printed}");
         }
     }
@@ -283,7 +283,7 @@ fn types_without_components_make_no_cases() {
 }
 
 #[test]
-fn too_many_cases_are_refused_not_guessed() {
+fn too_many_cases_are_rejected_not_guessed() {
     let system = system();
     let sets = "ex2 P, Q, R: all1 x: x in P | x in Q | x in R | x in A.s | x in A.t | x in B.w | x in One";
     let (_, error) = read(&system, sets);
@@ -301,25 +301,23 @@ fn too_many_cases_are_refused_not_guessed() {
     let (_, error) = read(&system, &format!("ex2 {}: ex1 x: {all}", names.join(", ")));
     assert_eq!(components(&error).threshold(), 1 << 63);
     assert!(error.formula.counting().is_err());
-    assert!(
-        components(&error).holds(&[100, 100], 10_000).is_err() || components(&error).colours().len() == 1
-    );
+    assert!(components(&error).holds(&[100, 100], 10_000).is_err() || components(&error).colors().len() == 1);
 }
 
 #[test]
-fn colours_are_the_places_that_a_formula_cannot_tell_apart() {
+fn colors_are_the_places_that_a_formula_cannot_tell_apart() {
     let system = system();
-    let colours = |text: &str| {
+    let colors = |text: &str| {
         let (_, error) = read(&system, text);
         let names = |places: &Vec<_>| -> Vec<String> {
             places.iter().map(|&(component, state)| system.state_name(component, state)).collect()
         };
-        components(&error).colours().iter().map(names).collect::<Vec<_>>()
+        components(&error).colors().iter().map(names).collect::<Vec<_>>()
     };
     assert_eq!(
-        colours("ex1 x: x in s & x notin A"),
+        colors("ex1 x: x in s & x notin A"),
         [vec!["A.s"], vec!["A.t", "A.u"], vec!["B.s"], vec!["B.t", "B.w", "One.only"]]
     );
-    assert_eq!(colours("ex1 x: x = x").len(), 1);
+    assert_eq!(colors("ex1 x: x = x").len(), 1);
     assert_eq!(system.types.indices().map(Idx::index).sum::<usize>(), 3);
 }

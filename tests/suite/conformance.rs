@@ -13,7 +13,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 use paramcheck::cli::expected::{Expectation, Outcome};
 use paramcheck::cli::test::{self, Findings};
-use paramcheck::{Answer, Budget, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
+use paramcheck::{Budget, CheckResult, Diagnostic, Fairness, Model, Property, Settings, SourceFile};
 use paramcheck_languages::ALL;
 use serde_json::Value;
 
@@ -55,42 +55,42 @@ fn compare_diagnostics(entry: &Entry, diagnostics: &[Diagnostic]) {
 }
 
 /// Compares a result with its expectation, and with the notes `shortest`, `granted` and `violated-at`.
-fn compare_result(name: &str, answer: &Answer, Expectation { outcome, notes, .. }: &Expectation) {
-    let found = Outcome::of(answer);
+fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes, .. }: &Expectation) {
+    let found = Outcome::of(result);
     assert!(outcome.admits(&found), "{name}: expected {outcome}, found {found}");
     if let Some(shortest) = notes["shortest"].as_u64() {
         let steps = found.steps.unwrap() as u64;
-        let may_be_longer = answer.remarks.iter().any(|remark| remark.contains("shorter counterexample"));
+        let may_be_longer = result.remarks.iter().any(|remark| remark.contains("shorter counterexample"));
         assert!(steps == shortest || steps > shortest && may_be_longer, "{name}: {steps} steps");
     }
     let is_liveness = !notes["truth-up-to"].is_null();
     if is_liveness && outcome.or.is_none() {
         let fairness = outcome.fairness.map(Fairness::name).or(notes["granted"].as_str());
-        assert_eq!(answer.scope.settings.fairness.map(Fairness::name), fairness, "{name}");
-        let sizes = answer.details.iter().find(|detail| detail.key == "violated");
+        assert_eq!(result.scope.settings.fairness.map(Fairness::name), fairness, "{name}");
+        let sizes = result.details.iter().find(|detail| detail.key == "violated");
         assert_eq!(sizes.map_or(&Value::Null, |detail| &detail.value), &notes["violated-at"], "{name}");
     }
 }
 
 fn conforms(entry: &Entry) {
     let (name, case) = (entry.name(), &entry.case);
-    let Findings { diagnostics, answers, facts } = run(entry);
+    let Findings { diagnostics, results, facts } = run(entry);
     for (key, expected) in &case.configuration.facts {
         assert_eq!(facts.get(key), Some(expected), "{name}: {key}");
     }
     assert_eq!(diagnostics.iter().any(Diagnostic::is_error), entry.is_rejected(), "{name}: {diagnostics:?}");
     compare_diagnostics(entry, &diagnostics);
     let listed = case.results.iter().sorted_by_key(|result| &result.property).collect_vec();
-    let found = answers.iter().sorted_by_key(|answer| &answer.property.name).collect_vec();
-    let names = found.iter().map(|answer| &answer.property.name).collect_vec();
+    let found = results.iter().sorted_by_key(|result| &result.property.name).collect_vec();
+    let names = found.iter().map(|result| &result.property.name).collect_vec();
     assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
-    for (answer, expectation) in found.into_iter().zip(listed) {
-        compare_result(&format!("{name}: {}", expectation.property), answer, expectation);
-        answer.trace().into_iter().for_each(|trace| traces::examine(entry, trace));
+    for (result, expectation) in found.into_iter().zip(listed) {
+        compare_result(&format!("{name}: {}", expectation.property), result, expectation);
+        result.trace().into_iter().for_each(|trace| traces::examine(entry, trace));
     }
     if scale::is_long() && case.position == 0 && !entry.is_slow() {
-        let one_per_verdict = answers.iter().unique_by(|answer| answer.verdict().name());
-        one_per_verdict.for_each(|answer| outputs::try_all(entry, answer));
+        let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());
+        one_per_verdict.for_each(|result| outputs::try_all(entry, result));
     }
 }
 
@@ -116,14 +116,14 @@ macro_rules! groups {
 }
 
 groups! {
-    example_tutorials: "examples", ["", "/modelling", "/unknown"];
+    example_tutorials: "examples", ["", "/modeling", "/unknown"];
     example_topologies: "examples/", ["chains", "hierarchies", "philosophers", "rings", "stars", "trees"];
     example_protocols: "examples/", ["classic", "structure"];
     example_processes: "examples/", ["ccs", "chor"];
     example_labs: "examples/", ["labs"];
     example_rcheck: "examples/", ["rcheck"];
     topologies: "tests/cases/", ["table1", "more", "classic"];
-    collectives: "tests/cases/", ["collectives"];
+    quantified_interactions: "tests/cases/", ["collectives"];
     structure: "tests/cases/", ["structure"];
     liveness: "tests/cases/", ["liveness"];
     far: "tests/cases/", ["far"];

@@ -137,8 +137,8 @@ fn hierarchies() {
 }
 
 #[test]
-fn modelling() {
-    examples("examples/modelling", 3);
+fn modeling() {
+    examples("examples/modeling", 3);
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn classic() {
 
 /// Their expected results go beyond [`STATES`].
 #[test]
-fn collectives() {
+fn quantified_interactions() {
     examples("tests/cases/collectives", 13);
 }
 
@@ -215,8 +215,8 @@ fn every_cross_of_table_1_is_resolved() {
         let verdict = decide(&system, &system.error_named(&name).unwrap(), &Tuning::default()).unwrap();
         match &verdict.status {
             Status::Violated(found) => {
-                let answer = check(&mut *model(&text, &Settings::default()), &name);
-                assert!(is_counterexample(&text, answer.trace().unwrap()), "{file} {name}");
+                let result = check(&mut *model(&text, &Settings::default()), &name);
+                assert!(is_counterexample(&text, result.trace().unwrap()), "{file} {name}");
                 assert_eq!(Some(found.tree.size()), entry.outcome.size, "{file} {name}");
                 violated += 1;
             }
@@ -290,7 +290,7 @@ fn no_folder_of_examples_is_left_out() {
         "chains",
         "classic",
         "hierarchies",
-        "modelling",
+        "modeling",
         "philosophers",
         "rings",
         "stars",

@@ -1,7 +1,7 @@
 //! The two engines and the stand-alone program `mona` on the same questions: models of every family and
 //! random ones, every error, every kind of invariant alone and several sets of kinds.
 //!
-//! Where MONA finds a marking, that is decoded (κ-normalisation undone) and looked at with the net's own
+//! Where MONA finds a marking, that is decoded (κ-normalization undone) and looked at with the net's own
 //! definitions: it must be in the error, and all subsets of the places of its net are tried for one that
 //! refutes it. It is never smaller than the direct engine's, which is the smallest there is. What one of
 //! the engines does not get done with is counted, and must stay rare.
@@ -27,8 +27,8 @@ use paramcheck_nets::instance::unfold::{check_tree, unfold};
 use paramcheck_text::limits::Budget;
 use paramcheck_wsks::emit;
 use paramcheck_wsks::engine::Wsks;
-use paramcheck_wsks::mona::{self, Answer, Means, Worker};
-use paramcheck_wsks::question::{Goal, Question, question};
+use paramcheck_wsks::mona::{self, CheckResult, Means, Worker};
+use paramcheck_wsks::query::{Goal, Query, query};
 use paramcheck_wsks::tracks::Witness;
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
@@ -38,7 +38,7 @@ use super::support::scale::{assert_enough, every, is_long};
 use super::support::standalone;
 use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::tools::Limits;
-use super::support::{self, NoScout, random};
+use super::support::{self, NoExplorer, random};
 
 /// The limits for one question. Memory is what stops MONA, so the open questions do not depend on the machine.
 #[derive(Clone, Copy)]
@@ -94,7 +94,9 @@ fn corpus() -> Vec<(String, System)> {
         }
     }
     // Collectives and structure have tests of their own.
-    models.retain(|(name, system)| !system.has_collectives() && !name.starts_with("examples/structure"));
+    models.retain(|(name, system)| {
+        !system.has_quantified_interactions() && !name.starts_with("examples/structure")
+    });
     // Those of the paper are among the examples once more, with comments.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
@@ -148,13 +150,12 @@ fn means(allowance: Allowance) -> Means {
 }
 
 /// MONA's answer: `None` where nothing satisfies the question.
-fn ask_mona(question: &Question, allowance: Allowance) -> Result<Option<Witness>, String> {
-    let asked =
-        mona::Question { store: &question.store, formula: question.formula, successors: question.kappa };
+fn ask_mona(query: &Query, allowance: Allowance) -> Result<Option<Witness>, String> {
+    let asked = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
     let decision = mona::decide(&asked, &means(allowance)).map_err(|failed| failed.to_string())?;
-    Ok(match decision.answer {
-        Answer::Satisfiable(witness) => Some(witness.sets()),
-        Answer::Unsatisfiable => None,
+    Ok(match decision.result {
+        CheckResult::Satisfiable(witness) => Some(witness.sets()),
+        CheckResult::Unsatisfiable => None,
     })
 }
 
@@ -162,7 +163,7 @@ fn ask_mona(question: &Question, allowance: Allowance) -> Result<Option<Witness>
 fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, String> {
     let invariants = InvariantChoice::only(case.kinds.iter().copied());
     let budget = Budget::for_duration(allowance.time);
-    match Direct::new(case.system).decide(&case.error, &invariants, &mut NoScout, &budget) {
+    match Direct::new(case.system).decide(&case.error, &invariants, &mut NoExplorer, &budget) {
         Outcome::Proved { .. } => Ok(None),
         Outcome::Candidate { tree, .. } => Ok(Some(tree.size())),
         Outcome::Stopped { reason, .. } => Err(format!("{reason:?}")),
@@ -171,9 +172,9 @@ fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, St
 }
 
 /// Looks at what satisfies a question; the number of components of its instance.
-fn check_witness(case: &Case<'_>, question: &Question, witness: &Witness, tally: &mut Tally) -> usize {
+fn check_witness(case: &Case<'_>, query: &Query, witness: &Witness, tally: &mut Tally) -> usize {
     let about = case.about();
-    let (tree, marking) = question.decode(witness).unwrap_or_else(|error| panic!("{about}: {error}"));
+    let (tree, marking) = query.decode(witness).unwrap_or_else(|error| panic!("{about}: {error}"));
     assert_eq!(check_tree(case.system, &tree), Ok(()), "{about}");
     let net = unfold(case.system, &tree);
     let marking = from_tree(&net, &marking).unwrap();
@@ -189,26 +190,26 @@ fn check_witness(case: &Case<'_>, question: &Question, witness: &Witness, tally:
 /// Compares the engines, and the stand-alone program too where that is wanted.
 fn compare(case: &Case<'_>, alone_too: bool, allowance: Allowance, tally: &mut Tally) {
     let about = case.about();
-    let question = question(case.system, Goal::Error(&case.error.formula), &case.kinds, &[]).unwrap();
+    let query = query(case.system, Goal::Error(&case.error.formula), &case.kinds, &[]).unwrap();
     let direct = ask_direct(case, allowance);
-    let mona = ask_mona(&question, allowance);
+    let mona = ask_mona(&query, allowance);
     let alone = alone_too.then(|| {
         let limits = Limits { time: allowance.time, memory: FOR_MODELS.memory };
-        let output = standalone::run_within(&emit::mona(&question, &about).unwrap(), limits)?;
-        Ok::<_, String>(standalone::is_satisfiable(&output).then(|| standalone::witness(&question, &output)))
+        let output = standalone::run_within(&emit::mona(&query, &about).unwrap(), limits)?;
+        Ok::<_, String>(standalone::is_satisfiable(&output).then(|| standalone::witness(&query, &output)))
     });
     match &direct {
         Ok(None) => tally.unsatisfiable += 1,
         Ok(Some(_)) => tally.satisfiable += 1,
         Err(how) => tally.open.push(format!("{about}, directly: {how}")),
     }
-    for (who, answer) in
-        [Some(("MONA", mona)), alone.map(|answer| ("mona alone", answer))].into_iter().flatten()
+    for (who, result) in
+        [Some(("MONA", mona)), alone.map(|result| ("mona alone", result))].into_iter().flatten()
     {
-        match answer {
+        match result {
             Err(how) => tally.open.push(format!("{about}, {who}: {how}")),
             Ok(witness) => {
-                let size = witness.map(|witness| check_witness(case, &question, &witness, tally));
+                let size = witness.map(|witness| check_witness(case, &query, &witness, tally));
                 if let Ok(direct) = direct {
                     assert_eq!(
                         direct.is_some(),
@@ -262,28 +263,28 @@ fn engines_agree_on_random_systems() {
     let systems = random_systems(8, 100);
     let choices = choices();
     // One choice of kinds per question; over all systems each has its turn with each of the errors.
-    let mut questions = Vec::new();
+    let mut queries = Vec::new();
     for (turn, (name, system)) in systems.iter().enumerate() {
         for (position, error) in support::errors(system).into_iter().enumerate() {
             let kinds = choices[(turn + 3 * position) % choices.len()].clone();
-            questions.push((questions.len(), Case { name, system, error, kinds }));
+            queries.push((queries.len(), Case { name, system, error, kinds }));
         }
     }
-    let tally = for_each(&questions, |(number, case), tally| {
+    let tally = for_each(&queries, |(number, case), tally| {
         compare(case, is_long() && number % 7 == 0, FOR_RANDOM, tally)
     });
-    check_open(&tally, questions.len() / 5);
+    check_open(&tally, queries.len() / 5);
     assert_enough!(
-        tally.unsatisfiable > questions.len() / 8 && tally.satisfiable > questions.len() / 8,
+        tally.unsatisfiable > queries.len() / 8 && tally.satisfiable > queries.len() / 8,
         "{tally:?}"
     );
     assert_enough!(tally.refutations_tried > tally.satisfiable / 2, "{tally:?}");
 }
 
 #[test]
-fn engines_agree_on_collectives() {
+fn engines_agree_on_quantified_interactions() {
     let mut systems = every(13, 3, super::formulas::models(&["collectives"])).collect::<Vec<_>>();
-    systems.extend(random_collectives(2, 20));
+    systems.extend(random_quantified_interactions(2, 20));
     compare_small(systems, support::errors);
 }
 
@@ -301,20 +302,20 @@ fn engines_agree_on_structure() {
 fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<NamedError>) {
     systems.retain(|(_, system)| support::is_small(system));
     let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
-    let mut questions = Vec::new();
+    let mut queries = Vec::new();
     for (name, system) in &systems {
         for (error, kind) in errors(system).into_iter().zip(&mut kinds) {
-            questions.push(Case { name, system, error, kinds: vec![kind] });
+            queries.push(Case { name, system, error, kinds: vec![kind] });
         }
     }
-    let tally = for_each(&questions, |case, tally| compare(case, false, FOR_RANDOM, tally));
-    check_open(&tally, questions.len() / 3);
-    assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > questions.len() / 20, "{tally:?}");
+    let tally = for_each(&queries, |case, tally| compare(case, false, FOR_RANDOM, tally));
+    check_open(&tally, queries.len() / 3);
+    assert_enough!(tally.unsatisfiable.min(tally.satisfiable) > queries.len() / 20, "{tally:?}");
 }
 
 #[test]
-fn engines_agree_on_what_never_fires_in_collectives() {
-    let mut jobs = random_collectives(10, 50);
+fn engines_agree_on_what_never_fires_in_quantified_interactions() {
+    let mut jobs = random_quantified_interactions(10, 50);
     // A formula per combination and choice: on words they are cheap.
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
@@ -324,8 +325,9 @@ fn engines_agree_on_what_never_fires_in_collectives() {
 }
 
 /// Random systems with collectives, with their texts in their names.
-fn random_collectives(short: u64, long: u64) -> Vec<(String, System)> {
-    let systems = support::seeds(short, long).map(|seed| (seed, random::collective::system(seed)));
+fn random_quantified_interactions(short: u64, long: u64) -> Vec<(String, System)> {
+    let systems =
+        support::seeds(short, long).map(|seed| (seed, random::quantified_interaction::system(seed)));
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
@@ -334,20 +336,20 @@ fn random_collectives(short: u64, long: u64) -> Vec<(String, System)> {
 fn engines_agree_on_random_formulas_over_components() {
     let system = components::system();
     let kinds = [vec![InvariantKind::TRAP, InvariantKind::MUTEX], vec![InvariantKind::TRAP]];
-    let mut questions = Vec::new();
+    let mut queries = Vec::new();
     for seed in support::seeds(25, 200) {
         let (text, sets) = components::random::formula(&mut SmallRng::seed_from_u64(3_000_000 + seed));
         let (_, error) = components::read(&system, &text);
         if sets <= 2 && error.formula.counting().is_ok() {
-            questions.push((questions.len(), text, error));
+            queries.push((queries.len(), text, error));
         }
     }
-    let tally = for_each(&questions, |(number, text, error), tally| {
+    let tally = for_each(&queries, |(number, text, error), tally| {
         let kinds = kinds[number % 2].clone();
         let case = Case { name: text, system: &system, error: error.clone(), kinds };
         compare(&case, is_long() && number % 5 == 0, FOR_RANDOM, tally);
     });
-    check_open(&tally, questions.len() / 10);
+    check_open(&tally, queries.len() / 10);
     assert_enough!(tally.unsatisfiable > 5 && tally.satisfiable > 5, "{tally:?}");
 }
 
@@ -372,7 +374,7 @@ fn compare_dead(
         let only = InvariantChoice::only(case.kinds.iter().copied());
         let invariants = InvariantChoice { dead_interactions: true, ..only };
         let budget = Budget::for_duration(allowance.time);
-        let direct = Direct::new(system).decide(&case.error, &invariants, &mut NoScout, &budget);
+        let direct = Direct::new(system).decide(&case.error, &invariants, &mut NoExplorer, &budget);
         match &direct {
             // Nothing was dropped: nothing new.
             Outcome::Proved { dropped: 0, .. } => continue,
@@ -382,7 +384,7 @@ fn compare_dead(
             _ => {}
         }
         let mona =
-            Wsks::new(system, &means(allowance)).decide(&case.error, &invariants, &mut NoScout).unwrap();
+            Wsks::new(system, &means(allowance)).decide(&case.error, &invariants, &mut NoExplorer).unwrap();
         match (direct, mona) {
             // An engine stops dropping once it has a proof, and they need not drop in the same order.
             (Outcome::Proved { .. }, Outcome::Proved { .. }) => {

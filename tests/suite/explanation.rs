@@ -3,9 +3,9 @@
 //! Each set is evaluated from its pattern, by names, and in all reachable markings it holds what its kind says.
 //! In the instance that is spelled out, every marking that is an error contradicts something that is said.
 
-mod collectives;
 mod first_set;
 mod instances;
+mod quantified_interactions;
 mod words;
 
 use std::collections::BTreeSet;

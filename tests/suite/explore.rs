@@ -3,9 +3,9 @@
 use paramcheck_nets::system::petri::MarkingLayout;
 use std::collections::BTreeSet;
 
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::{End, explore};
 use paramcheck_explore::pack::Layout;
+use paramcheck_explore::result::Limits;
 use paramcheck_explore::system::TransitionSystem;
 use paramcheck_explore::system::{Goal, Wide};
 use paramcheck_model::component::StateId;
@@ -30,7 +30,7 @@ use paramcheck_text::limits::Budget;
 
 use super::support::plain::{self, Plain, numbers};
 use super::support::scale::assert_enough;
-use super::support::{case, errors, expected, random, seeds, with_collectives};
+use super::support::{case, errors, expected, random, seeds, with_quantified_interactions};
 
 /// Sizes explored of systems without the error.
 const SIZES: usize = 6;
@@ -89,10 +89,10 @@ fn expected_reach(
     let mut markings = Vec::new();
     let plain = plain::explore(net, most, |marking| markings.push(marking.clone()))?;
     let reach = checks.iter().map(|check| {
-        let answers = markings.iter().map(|marking| (check.holds(net, marking), marking));
+        let results = markings.iter().map(|marking| (check.holds(net, marking), marking));
         let (mut holds, mut undecided, mut nearest) = (0, 0, None);
-        for (answer, marking) in answers {
-            match answer {
+        for (result, marking) in results {
+            match result {
                 Some(true) => {
                     holds += 1;
                     let distance = plain.distances[&numbers(marking)];
@@ -261,7 +261,7 @@ fn compare_sizes(system: &System, sizes: usize, some: usize, name: &str) -> usiz
 }
 
 #[test]
-fn engine_is_what_its_naive_twin_says_on_the_corpus() {
+fn engine_is_what_its_naive_reference_says_on_the_corpus() {
     let mut models: Vec<String> =
         ["table1", "more", "classic"].into_iter().flat_map(expected).map(|entry| entry.0).collect();
     models.dedup();
@@ -271,7 +271,7 @@ fn engine_is_what_its_naive_twin_says_on_the_corpus() {
 }
 
 #[test]
-fn engine_is_what_its_naive_twin_says_on_random_systems() {
+fn engine_is_what_its_naive_reference_says_on_random_systems() {
     let mut compared = 0;
     for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -415,7 +415,7 @@ fn compare_reduced_sizes(system: &System, sizes: usize, some: usize, name: &str)
 }
 
 #[test]
-fn reductions_keep_the_answers_on_the_corpus() {
+fn reductions_keep_the_results_on_the_corpus() {
     let mut models: Vec<String> =
         ["table1", "more", "classic"].into_iter().flat_map(expected).map(|entry| entry.0).collect();
     models.dedup();
@@ -429,7 +429,7 @@ fn reductions_keep_the_answers_on_the_corpus() {
 }
 
 #[test]
-fn reductions_keep_the_answers_on_random_systems() {
+fn reductions_keep_the_results_on_random_systems() {
     let (mut compared, mut symmetric) = (0, 0);
     for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -448,15 +448,15 @@ const CHAINS: &str = "
         (T[s1](a), T(b), T(c), T(d), T(e), T[s1](f), T(g), T(h), T[s1](i));";
 
 #[test]
-fn reductions_keep_the_answers_where_interchangeable_groups_cross() {
+fn reductions_keep_the_results_where_interchangeable_groups_cross() {
     let system = load(CHAINS).system.unwrap();
     assert_eq!(compare_reduced_sizes(&system, 1, 1, "chains"), (1, 1));
 }
 
 #[test]
-fn collectives_are_explored_as_by_the_naive_twin() {
+fn quantified_interactions_are_explored_as_by_the_naive_reference() {
     let (mut compared, mut symmetric) = (0, 0);
-    for (name, system) in with_collectives(seeds(60, 400)) {
+    for (name, system) in with_quantified_interactions(seeds(60, 400)) {
         for tree in (1..=5).filter_map(|size| trees(&system, size).take(5).last()) {
             let (net, name) = (unfold(&system, &tree), format!("{name}, size {}", tree.size()));
             if plain::explore(&net, 100, |_| {}).is_some_and(|plain| plain.transitions < 1_000) {

@@ -2,20 +2,20 @@
 //! lassos that are none; false verdicts, which `crosscheck` must see.
 
 mod nusmv;
-mod twin;
+mod reference;
 
-use paramcheck_explore::answer::Incomplete;
-use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
+use paramcheck_explore::result::Incomplete;
+use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold;
-use paramcheck_nets::system::fair::{Lasso, Outcome, Refusal, StateSpace, check, search};
+use paramcheck_nets::system::fair::{Lasso, Outcome, Rejection, StateSpace, check, search};
 use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::{Budget, Stop};
 
 use paramcheck_verdict::crosscheck::{Plan, Seen, compare_liveness};
-use paramcheck_verdict::live::{LiveVerdict, decide};
+use paramcheck_verdict::live::{LivenessVerdict, decide};
 use paramcheck_verdict::{Status, Tuning};
 
 use super::support::random::{self, Random};
@@ -30,20 +30,20 @@ struct Case {
     /// The same with the choices of collectives listed.
     listed: Net,
     fairness: Fairness,
-    lives: Vec<NamedLive>,
+    lives: Vec<NamedLiveness>,
 }
 
 impl Case {
     /// Every fifth has collectives.
     fn new(seed: u64) -> Option<Case> {
         let (text, system) = if seed.is_multiple_of(5) {
-            random::collective::system(seed)
+            random::quantified_interaction::system(seed)
         } else {
             random::live::system(seed)
         };
         let net = unfold(&system, &(1..=4).rev().find_map(|size| trees(&system, size).next())?);
         let listed = net.expanded(60).ok()?.into_owned();
-        let (fairness, lives) = random::live::questions(&system, seed);
+        let (fairness, lives) = random::live::queries(&system, seed);
         Some(Case {
             text: format!("seed {seed}, {fairness:?}\n{text}"),
             system,
@@ -54,12 +54,12 @@ impl Case {
         })
     }
 
-    fn check(&self, live: &Live, fairness: &Fairness, lasso: &Lasso) -> Result<(), Refusal> {
+    fn check(&self, live: &Liveness, fairness: &Fairness, lasso: &Lasso) -> Result<(), Rejection> {
         check(&self.system, &self.net, live, fairness, lasso, usize::MAX, &Budget::unlimited())
     }
 
     /// What the search says; a lasso must be accepted.
-    fn search(&self, live: &Live, fairness: &Fairness, max_states: usize) -> Outcome {
+    fn search(&self, live: &Liveness, fairness: &Fairness, max_states: usize) -> Outcome {
         let outcome = search(&self.net, live, fairness, max_states, &Budget::unlimited());
         if let Outcome::Violated(lasso) = &outcome {
             assert_eq!(self.check(live, fairness, lasso), Ok(()), "{live:?}, {}", self.text);
@@ -67,21 +67,21 @@ impl Case {
         outcome
     }
 
-    fn holds(&self, live: &Live, fairness: &Fairness) -> bool {
+    fn holds(&self, live: &Liveness, fairness: &Fairness) -> bool {
         self.search(live, fairness, usize::MAX) == Outcome::Holds
     }
 }
 
 #[test]
-fn search_and_twin_agree() {
+fn search_and_reference_agree() {
     // By how many of the three rungs a property holds.
     let mut counts = [0; 4];
     for case in seeds(120, 1_500).filter_map(Case::new) {
-        for NamedLive { form, .. } in &case.lives {
-            let rungs = [Strength::Progress, Strength::Weak, Strength::Strong]
+        for NamedLiveness { form, .. } in &case.lives {
+            let fairness_levels = [Strength::Progress, Strength::Weak, Strength::Strong]
                 .map(|most| case.fairness.at_most(most));
-            let holding = rungs.iter().filter(|fairness| {
-                let holds = twin::holds(&case.listed, form, fairness);
+            let holding = fairness_levels.iter().filter(|fairness| {
+                let holds = reference::holds(&case.listed, form, fairness);
                 assert_eq!(case.holds(form, fairness), holds, "{form:?} under {fairness:?}, {}", case.text);
                 let cut = case.search(form, fairness, 4);
                 assert!(
@@ -119,23 +119,23 @@ fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
 
 #[test]
 fn search_and_check_agree_on_random_walks() {
-    let (mut accepted, mut refusals) = (0, std::collections::HashSet::new());
+    let (mut accepted, mut rejections) = (0, std::collections::HashSet::new());
     let mut random = Random::new(1);
     for case in seeds(300, 2000).filter_map(Case::new) {
         let lassos: Vec<Lasso> = (0..40).map(|_| random_lasso(&case.net, &mut random)).collect();
-        for NamedLive { form, .. } in &case.lives {
+        for NamedLiveness { form, .. } in &case.lives {
             let holds = case.holds(form, &case.fairness);
             for lasso in &lassos {
                 match case.check(form, &case.fairness, lasso) {
                     Ok(()) if holds => panic!("{lasso:?} is accepted against {form:?}, {}", case.text),
                     Ok(()) => accepted += 1,
-                    Err(refusal) => refusals.extend([std::mem::discriminant(&refusal)]),
+                    Err(rejection) => rejections.extend([std::mem::discriminant(&rejection)]),
                 }
             }
         }
     }
     // All but wrong steps, an open loop and the two limits.
-    assert_enough!(accepted > 100 && refusals.len() == 8, "{accepted}, {refusals:?}");
+    assert_enough!(accepted > 100 && rejections.len() == 8, "{accepted}, {rejections:?}");
 }
 
 #[test]
@@ -148,11 +148,11 @@ fn large_instances_are_searched_as_far_as_needed() {
     let net = unfold(&system, &trees(&system, 13).next().unwrap());
     let (lit, fairness, budget) = (&system.lives[0].form, &system.fairness, Budget::unlimited());
     let mut space = StateSpace::new(&net, 1 << 13);
-    let near = space.search(&Live::Terminates, fairness, &budget);
+    let near = space.search(&Liveness::Terminates, fairness, &budget);
     assert!(matches!(near, Outcome::Violated(_)) && space.states() < 1 << 13);
     assert_eq!(space.search(lit, fairness, &budget.with_work(3)), Outcome::Unknown(Stop::Work.into()));
     assert_eq!((space.search(lit, fairness, &budget), space.states()), (Outcome::Holds, 1 << 13));
-    assert_eq!(space.search(&Live::Terminates, fairness, &budget), near);
+    assert_eq!(space.search(&Liveness::Terminates, fairness, &budget), near);
     assert_eq!(search(&net, lit, fairness, 100, &budget), Outcome::Unknown(Incomplete::States));
 }
 
@@ -162,7 +162,8 @@ fn false_verdicts_are_contradicted() {
     let live = system.live_named("settles").unwrap();
     let verdict = |choice| decide(&system, &live, choice, &Tuning::default()).unwrap();
     let plan = Plan { max_size: 3, max_states: 10_000, threads: 1 };
-    let compared = |verdict: &LiveVerdict| compare_liveness(&system, verdict, &plan, &Budget::unlimited());
+    let compared =
+        |verdict: &LivenessVerdict| compare_liveness(&system, verdict, &plan, &Budget::unlimited());
 
     let mut proved = verdict(None);
     assert_eq!(compared(&proved), Ok(Seen { holds_up_to: 3, smallest: None }));
@@ -173,6 +174,6 @@ fn false_verdicts_are_contradicted() {
 
     let violated = verdict(Some(paramcheck::Fairness::None));
     assert!(matches!(compared(&violated), Ok(Seen { smallest: Some((3, _)), .. })));
-    let forged = LiveVerdict { choice: Some(paramcheck::Fairness::Strong), ..violated };
+    let forged = LivenessVerdict { choice: Some(paramcheck::Fairness::Strong), ..violated };
     assert!(compared(&forged).unwrap_err().message.ends_with("finds no such counterexample"));
 }

@@ -6,14 +6,14 @@ use serde_json::{Value, json};
 use paramcheck_certificate::check::Rejection;
 use paramcheck_certificate::check::live::check;
 use paramcheck_certificate::data::live::{
-    Claim, Configuration, LiveCertificate, Motion, Precision, RulePart, Set, Slot, Word,
+    Claim, Configuration, LivenessCertificate, Motion, Precision, RulePart, Set, Slot, Word,
 };
 use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::direct::live::LiveOutcome;
+use paramcheck_invariants::direct::live::LivenessOutcome;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::Transition;
-use paramcheck_model::live::{NamedLive, Strength};
+use paramcheck_model::live::{NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold;
@@ -44,17 +44,17 @@ const LAMPS: &str = "
 #[derive(Clone)]
 struct Offer {
     system: System,
-    live: NamedLive,
-    proof: LiveCertificate,
+    live: NamedLiveness,
+    proof: LivenessCertificate,
 }
 
 impl Offer {
-    fn by_engine(system: &System, live: &NamedLive, effort: u64) -> Option<Offer> {
+    fn by_engine(system: &System, live: &NamedLiveness, effort: u64) -> Option<Offer> {
         let kinds = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
         let engine = Direct::new(system).with_effort(effort);
         let outcome =
             engine.decide_live(live, &system.fairness, &kinds, &mut |_| false, &Budget::unlimited());
-        let LiveOutcome::Proved(proof) = outcome else { return None };
+        let LivenessOutcome::Proved(proof) = outcome else { return None };
         let offer = Offer { system: system.clone(), live: live.clone(), proof: *proof };
         assert_eq!(offer.check(), Ok(()), "{live:?}\n{system:?}");
         Some(offer)
@@ -77,13 +77,13 @@ impl Offer {
     }
 
     #[track_caller]
-    fn is_refused(&self, why: &str, edit: impl FnOnce(&mut Offer)) {
+    fn is_rejected(&self, why: &str, edit: impl FnOnce(&mut Offer)) {
         let reason = self.with(edit).check().expect_err(why).to_string();
         assert!(reason.contains(why), "{reason}");
     }
 
     /// Asks for another property, and says so in the header.
-    fn ask(&mut self, live: NamedLive) {
+    fn ask(&mut self, live: NamedLiveness) {
         (self.proof.live, self.proof.property) = (live.name.clone(), live.text.clone());
         self.live = live;
     }
@@ -185,10 +185,10 @@ fn no_configuration_that_is_needed_can_say_more() {
             let mut forged = offer.clone();
             let (own, mut all) = (&mut forged.proof.configurations[at], offer.proof.configurations.iter());
             if all.any(|other| other.predicate == own.predicate && forge(own, other).is_some()) {
-                let (answer, one) = (forged.check(), &forged.proof.configurations[at]);
+                let (result, one) = (forged.check(), &forged.proof.configurations[at]);
                 assert!(
-                    matches!(answer, Err(Rejection::LimitNotCovered { .. })),
-                    "{name}: {answer:?}, {one:?}"
+                    matches!(result, Err(Rejection::LimitNotCovered { .. })),
+                    "{name}: {result:?}, {one:?}"
                 );
                 tried.push(name);
             }
@@ -206,13 +206,13 @@ fn rankings_are_checked() {
         weights.for_each(|one| *one *= factor);
     };
     assert_eq!(toll.with(|it| it.proof.sets.iter_mut().for_each(|set| scale(set, 2))).check(), Ok(()));
-    toll.is_refused("not closed", |it| it.proof.sets.iter_mut().for_each(|set| scale(set, -1)));
+    toll.is_rejected("not closed", |it| it.proof.sets.iter_mut().for_each(|set| scale(set, -1)));
     for at in 0..toll.proof.sets.len() {
-        toll.is_refused("not closed", |it| scale(&mut it.proof.sets[at], 2));
+        toll.is_rejected("not closed", |it| scale(&mut it.proof.sets[at], 2));
     }
     // The same edges, but now a step raises the ranking.
-    toll.is_refused("not closed", |it| it.system = system(&TOLL.replace("init *;", "init *; one -> two;")));
-    toll.is_refused("not closed", |it| it.proof.sets.iter_mut().for_each(|set| set.slots.fill(None)));
+    toll.is_rejected("not closed", |it| it.system = system(&TOLL.replace("init *;", "init *; one -> two;")));
+    toll.is_rejected("not closed", |it| it.proof.sets.iter_mut().for_each(|set| set.slots.fill(None)));
 }
 
 #[test]
@@ -233,16 +233,16 @@ fn no_more_fairness_is_assumed_than_is_granted() {
         ("fair strong p;", "fair strong q;", true),
         ("unfair p; fair strong q;", "", true),
     ] {
-        let answer =
+        let result =
             Offer::of(&model(assumed), "ends").with(|it| it.system = system(&model(granted))).check();
-        assert_eq!(answer.is_ok(), is_accepted, "{assumed} for {granted}");
-        assert!(matches!(answer, Ok(()) | Err(Rejection::Fairness { .. })), "{answer:?}");
+        assert_eq!(result.is_ok(), is_accepted, "{assumed} for {granted}");
+        assert!(matches!(result, Ok(()) | Err(Rejection::Fairness { .. })), "{result:?}");
     }
     // Nor does it help to keep quiet about it.
-    Offer::of(LAMPS, "ends").is_refused("not closed", |it| it.demote(Strength::Weak, Word::Weak));
+    Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.demote(Strength::Weak, Word::Weak));
     let ring = Offer::of("token-ring-work.rs", "served");
-    ring.is_refused("not closed", |it| it.demote(Strength::Progress, Word::None));
-    ring.is_refused("fairness", |it| it.proof.fairness = None);
+    ring.is_rejected("not closed", |it| it.demote(Strength::Progress, Word::None));
+    ring.is_rejected("fairness", |it| it.proof.fairness = None);
 }
 
 #[test]
@@ -253,36 +253,39 @@ fn a_proof_is_of_one_property() {
         "once",
     );
     let again = once.system.live_named("again").unwrap();
-    once.is_refused("live property is `once`", |it| it.live = again.clone());
-    once.is_refused("definition is", |it| it.live = NamedLive { name: "once".to_owned(), ..again.clone() });
-    once.is_refused("ending: the proof", |it| it.ask(again));
-    once.is_refused("ending: the proof", |it| it.demote(Strength::Unfair, Word::Unfair));
-    once.is_refused("ending: it is missing", |it| it.proof.ending = None);
-    let collective = "component A { states a, b; init a; a -p-> b; } S() <- new x . <all p> (A(x));";
-    once.is_refused("`all` or `some`", |it| it.system = system(collective));
+    once.is_rejected("live property is `once`", |it| it.live = again.clone());
+    once.is_rejected("definition is", |it| {
+        it.live = NamedLiveness { name: "once".to_owned(), ..again.clone() }
+    });
+    once.is_rejected("ending: the proof", |it| it.ask(again));
+    once.is_rejected("ending: the proof", |it| it.demote(Strength::Unfair, Word::Unfair));
+    once.is_rejected("ending: it is missing", |it| it.proof.ending = None);
+    let quantified_interaction =
+        "component A { states a, b; init a; a -p-> b; } S() <- new x . <all p> (A(x));";
+    once.is_rejected("`all` or `some`", |it| it.system = system(quantified_interaction));
 }
 
 #[test]
 fn what_a_proof_rests_on_is_checked() {
     let lock = Offer::of("root-lock.rs", "each");
-    lock.is_refused("never_proof: the proof", |it| it.proof.never.extend(it.proof.preferred.clone()));
-    lock.is_refused("never_proof: it is missing", |it| it.proof.never_proof = None);
-    lock.is_refused("never_proof: the certificate's error", |it| {
+    lock.is_rejected("never_proof: the proof", |it| it.proof.never.extend(it.proof.preferred.clone()));
+    lock.is_rejected("never_proof: it is missing", |it| it.proof.never_proof = None);
+    lock.is_rejected("never_proof: the certificate's error", |it| {
         it.proof.never_proof = it.proof.ending.clone()
     });
-    lock.is_refused("no places", |it| it.proof.never[0].places.clear());
-    lock.is_refused("not closed", |it| it.proof.preferred.clear());
-    lock.is_refused("not closed", |it| it.proof.precision = Precision::Moves);
-    lock.is_refused("needs exactly one", |it| drop(it.proof.cuts.pop()));
-    lock.is_refused("must be there once", |it| it.proof.cuts[0].order.truncate(1));
-    lock.is_refused("must be there once", |it| it.proof.cuts[0].order.push(RulePart::Atom(0)));
-    lock.is_refused("a limit at the root", |it| {
+    lock.is_rejected("no places", |it| it.proof.never[0].places.clear());
+    lock.is_rejected("not closed", |it| it.proof.preferred.clear());
+    lock.is_rejected("not closed", |it| it.proof.precision = Precision::Moves);
+    lock.is_rejected("needs exactly one", |it| drop(it.proof.cuts.pop()));
+    lock.is_rejected("must be there once", |it| it.proof.cuts[0].order.truncate(1));
+    lock.is_rejected("must be there once", |it| it.proof.cuts[0].order.push(RulePart::Atom(0)));
+    lock.is_rejected("a limit at the root", |it| {
         it.proof.configurations.iter_mut().for_each(|one| one.claims.clear())
     });
-    Offer::of(LAMPS, "ends").is_refused("not closed", |it| it.proof.precision = Precision::Marking);
+    Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.proof.precision = Precision::Marking);
     // More may wait than one; but then the root has a limit.
     let ring = Offer::of("token-ring-work.rs", "served");
-    ring.is_refused("a limit at the root", |it| {
+    ring.is_rejected("a limit at the root", |it| {
         it.proof.configurations.iter_mut().for_each(|one| one.waits = true)
     });
 }
@@ -300,8 +303,8 @@ fn a_cut_that_keeps_everything_in_sight_ends_with_the_budget() {
     let Offer { system, live, mut proof } = Offer::of(&text, "ends");
     proof.cuts[0].order = (0..60).sorted_by_key(|atom| atom % 2).map(RulePart::Atom).collect();
     let budget = Budget::for_duration(std::time::Duration::from_millis(50));
-    let answer = check(&system, &live, &system.fairness, &proof, &budget);
-    assert!(matches!(answer, Err(Rejection::Stopped(Stop::Time | Stop::Work))), "{answer:?}");
+    let result = check(&system, &live, &system.fairness, &proof, &budget);
+    assert!(matches!(result, Err(Rejection::Stopped(Stop::Time | Stop::Work))), "{result:?}");
 }
 
 /// Pointers to all that is in `value`; the proofs of safety, which have tests of their own, count as one thing.
@@ -316,7 +319,7 @@ fn pointers(value: &Value, at: &str) -> Vec<String> {
 }
 
 /// Documents that differ from `proof` in one place, without end.
-fn mutations(proof: &LiveCertificate, mut random: Random) -> impl Iterator<Item = LiveCertificate> {
+fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<Item = LivenessCertificate> {
     let document = serde_json::to_value(proof).unwrap();
     let all = pointers(&document, "");
     let field = |at: &String| at.replace(char::is_numeric, "");
@@ -353,25 +356,25 @@ fn a_thousand_mutations_prove_nothing_false() {
                 .for_each(|rule| rule.interactions = rule.interactions.iter().skip(1).cloned().collect())
         },
     ];
-    let mut refused = 0;
+    let mut rejected = 0;
     for (seed, offer, spoil) in itertools::izip!(1.., offers(), spoilers) {
         assert!(!offer.with(spoil).violations().is_empty(), "{seed}");
         for proof in mutations(&offer.proof, Random::new(seed)).take(200) {
             let mutated = offer.with(|it| it.proof = proof);
-            refused += usize::from(mutated.check().is_err());
+            rejected += usize::from(mutated.check().is_err());
             assert!(mutated.with(spoil).check().is_err(), "{:?}", mutated.proof);
         }
     }
-    assert!((800..1_000).contains(&refused), "{refused}");
+    assert!((800..1_000).contains(&rejected), "{rejected}");
 }
 
 /// Questions near the one that was proved: less fairness, other properties, one more transition.
-fn neighbours(offer: &Offer, seed: u64) -> Vec<Offer> {
-    let rungs =
+fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
+    let fairness_levels =
         [(Strength::Weak, Word::Weak), (Strength::Progress, Word::None), (Strength::Unfair, Word::Unfair)];
-    let mut all = rungs.map(|(strength, word)| offer.with(|it| it.demote(strength, word))).to_vec();
+    let mut all = fairness_levels.map(|(strength, word)| offer.with(|it| it.demote(strength, word))).to_vec();
     all.extend(
-        random::questions(&offer.system, seed + 1).1.into_iter().map(|live| offer.with(|it| it.ask(live))),
+        random::queries(&offer.system, seed + 1).1.into_iter().map(|live| offer.with(|it| it.ask(live))),
     );
     for (id, component) in offer.system.types.enumerate() {
         for (one, to) in
@@ -387,24 +390,24 @@ fn neighbours(offer: &Offer, seed: u64) -> Vec<Offer> {
 }
 
 #[test]
-fn checker_and_fair_cycles_agree_on_proofs_of_other_questions() {
-    let (mut accepted, mut refused) = (0, 0);
+fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
+    let (mut accepted, mut rejected) = (0, 0);
     for seed in seeds(20, 160) {
         let (text, mut system) = random::system(seed);
-        let (fairness, lives) = random::questions(&system, seed);
+        let (fairness, lives) = random::queries(&system, seed);
         system.fairness = fairness;
         let Some(offer) = Offer::by_engine(&system, &lives[seed as usize / 6 % 6], 10_000) else { continue };
-        for (at, near) in neighbours(&offer, seed).iter().enumerate() {
-            let answer = near.check();
-            let is_right = match answer {
+        for (at, near) in neighbors(&offer, seed).iter().enumerate() {
+            let result = near.check();
+            let is_right = match result {
                 Ok(()) => near.violations().is_empty(),
                 // That is checked last: the proof about infinite runs has passed.
                 Err(Rejection::Safety { field: "ending", .. }) => !near.violations().contains(&true),
                 Err(_) => true,
             };
-            assert!(is_right, "seed {seed}, neighbour {at}: {answer:?}\n{text}");
-            *if answer.is_ok() { &mut accepted } else { &mut refused } += 1;
+            assert!(is_right, "seed {seed}, neighbor {at}: {result:?}\n{text}");
+            *if result.is_ok() { &mut accepted } else { &mut rejected } += 1;
         }
     }
-    assert_enough!(accepted > 40 && refused > 40, "{accepted}, {refused}");
+    assert_enough!(accepted > 40 && rejected > 40, "{accepted}, {rejected}");
 }

@@ -8,8 +8,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::backend::{esbmc, z3};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -22,7 +22,7 @@ use paramcheck_text::limits::Budget;
 
 use super::backends::instances as triples;
 use super::support::scale::{every, fixed_and_fresh_seeds, is_sampled};
-use super::support::{case, errors, random, seeds, system, with_collectives};
+use super::support::{case, errors, random, seeds, system, with_quantified_interactions};
 
 mod hostile;
 mod nusmv;
@@ -212,14 +212,14 @@ fn tables_of_thousands_of_cases_are_read() {
 }
 
 /// The cases that are tried unless `PARAMCHECK_SYSTEMS` is set: outcomes, picks with a broadcast, regions.
-const COLLECTIVES: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
+const QUANTIFIED_INTERACTIONS: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
 
 #[test]
 #[ignore = "runs Spin, NuSMV, Z3 and ESBMC"]
-fn all_agree_on_collectives() {
+fn all_agree_on_quantified_interactions() {
     let (seeds, mut count) = (seeds(0, 0), 0);
-    for (name, system) in with_collectives(seeds.clone()) {
-        if seeds.is_empty() && !COLLECTIVES.iter().any(|case| name.ends_with(case)) {
+    for (name, system) in with_quantified_interactions(seeds.clone()) {
+        if seeds.is_empty() && !QUANTIFIED_INTERACTIONS.iter().any(|case| name.ends_with(case)) {
             continue;
         }
         let Some(tree) = (3..=5).find_map(|size| trees(&system, size).take(size).last()) else { continue };
@@ -227,5 +227,5 @@ fn all_agree_on_collectives() {
         check_with_solvers(&explored);
         count += 1;
     }
-    assert!(count >= COLLECTIVES.len());
+    assert!(count >= QUANTIFIED_INTERACTIONS.len());
 }

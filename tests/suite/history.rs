@@ -1,8 +1,8 @@
-//! Components that remember, on random systems: the same behaviour, whatever they remember.
+//! Components that remember, on random systems: the same behavior, whatever they remember.
 
 use std::collections::BTreeMap;
 
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::history::{History, with_history};
 use paramcheck_model::system::System;

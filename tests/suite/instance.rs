@@ -22,7 +22,7 @@ fn token_rings() {
     let ring = case("table1/token-ring.rs");
     assert_eq!(shapes(&ring, 1), []);
     for size in 2..8 {
-        // One transition per neighbourhood.
+        // One transition per neighborhood.
         assert_eq!(shapes(&ring, size), [(size, size)]);
     }
 }

@@ -84,12 +84,12 @@ fn initial_values_are_numbers_of_the_run() {
         check { Positive = always e > 0  Large = always forall A a, x of a > 0
                 Smallest = always forall A a, x of a >= -32768 }";
     let system = small(text);
-    let answers = |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
+    let results = |width| decide(&system, Rules { width, ..Rules::default() }, &Options::default());
     let width = |bits| Width::new(bits).unwrap();
-    assert_eq!(answers(width(16)).unwrap_err(), NoStart::OutOfRange(0, 40_000));
+    assert_eq!(results(width(16)).unwrap_err(), NoStart::OutOfRange(0, 40_000));
     let proved = |width| -> Vec<bool> {
-        let answers = answers(width).unwrap().results;
-        answers.iter().map(|one| matches!(checked(one), Status::Proved(_))).collect()
+        let results = results(width).unwrap().results;
+        results.iter().map(|one| matches!(checked(one), Status::Proved(_))).collect()
     };
     assert_eq!(proved(width(32)), [true; 3]);
     // 40000 wraps around to -25536, 32768 to -32768.
@@ -138,8 +138,8 @@ fn found(text: &str, max_states: usize, max_steps: Option<usize>) -> Found {
     let system = small(text);
     let options = Options { max_states: Some(max_states), max_steps, ..Options::default() };
     let decision = decide(&system, Rules::default(), &options).unwrap();
-    let [answer] = decision.results.as_slice() else { panic!("one property") };
-    match checked(answer) {
+    let [result] = decision.results.as_slice() else { panic!("one property") };
+    match checked(result) {
         Status::Proved(_) => Found::Holds,
         Status::Unknown(reason) => Found::Open(reason.reason),
         Status::Violated(one) => {
@@ -175,7 +175,7 @@ fn violations_come_with_runs() {
     assert_eq!(of(TURNS, "fairly_inf forall A a, x of a = 2"), Found::Holds);
 }
 
-/// An agent that counts `x` up to 400, and `y` whenever that is over, for ever.
+/// An agent that counts `x` up to 400, and `y` whenever that is over, forever.
 const LONG: &str = "(x < 400 -> x <- x + 1; Behavior) ++ (x = 400 -> (x, y <- 0, (y + 1) % 300; Behavior))";
 
 fn status(behavior: &str, property: &str) -> Status<Proof, Violation, Unknown> {
@@ -287,7 +287,7 @@ fn bounded_runs_show_what_they_come_to() {
 
 #[test]
 fn fair_runs_leave_no_agent_out() {
-    let answer = |worker: &str, property: &str, fairness| {
+    let result = |worker: &str, property: &str, fairness| {
         let text = format!(
             "system {{ environment = door: 1; done: 0  spawn = Clock: 1, Worker: 1 }}
             agent Clock {{ Behavior = door <-- 1 - door; Behavior }}
@@ -296,8 +296,8 @@ fn fair_runs_leave_no_agent_out() {
         let system = small(&text);
         let rules = Rules { fairness, ..Rules::default() };
         let decision = decide(&system, rules, &Options::default()).unwrap();
-        let answer = &decision.results[0];
-        match checked(answer) {
+        let result = &decision.results[0];
+        match checked(result) {
             Status::Proved(_) => true,
             Status::Violated(violation) => {
                 assert!(matches!(violation.run.ending, Ending::BackTo(_)), "{text}");
@@ -310,13 +310,13 @@ fn fair_runs_leave_no_agent_out() {
     for property in ["finally done = 1", "eventually done = 1", scope] {
         // The clock alone, the door always open, open again and again, never open.
         let of = |worker| {
-            [Fairness::None, Fairness::Weak, Fairness::Strong].map(|fair| answer(worker, property, fair))
+            [Fairness::None, Fairness::Weak, Fairness::Strong].map(|fair| result(worker, property, fair))
         };
         assert_eq!(of("door >= 0"), [false, true, true], "{property}");
         assert_eq!(of("door = 1"), [false, false, true], "{property}");
         assert_eq!(of("door = 2"), [false, false, false], "{property}");
     }
-    assert!(answer("door = 1", "fairly done = 1", Fairness::None));
+    assert!(result("door = 1", "fairly done = 1", Fairness::None));
 }
 
 #[test]
@@ -366,7 +366,7 @@ fn a_step_with_very_many_choices_ends_at_the_limit_of_time() {
 }
 
 #[test]
-fn a_hard_question_leaves_time_to_the_others() {
+fn a_hard_query_leaves_time_to_the_others() {
     let step = format!("x <- 0 * ({}); Nil", ["[0..30000]"; 8].join(" - "));
     let system = small(&format!(
         "system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {step} }}
@@ -385,7 +385,7 @@ fn a_hard_question_leaves_time_to_the_others() {
 }
 
 #[test]
-fn a_system_that_does_not_fit_has_no_answer() {
+fn a_system_that_does_not_fit_has_no_result() {
     let sum = "x of 0 + ".repeat(5);
     let all = (0..12).fold(format!("{sum}1 > 0"), |inner, agent| format!("forall A a{agent}, {inner}"));
     let text = format!(

@@ -15,7 +15,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoScout, naive::product, random, reaches};
+use super::support::{self, NoExplorer, naive::product, random, reaches};
 
 /// More weightings of a net are not tried.
 const MAX_WEIGHTINGS: usize = 20_000;
@@ -68,7 +68,8 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
         {
             let place = || format!("seed {seed}, {} by {kind}\n{text}", error.name);
             let only = InvariantChoice::only([kind]);
-            let outcome = Direct::new(&system).decide(&error, &only, &mut NoScout, &support::small_budget());
+            let outcome =
+                Direct::new(&system).decide(&error, &only, &mut NoExplorer, &support::small_budget());
             match outcome {
                 Outcome::Proved { .. } => {
                     for net in
@@ -192,13 +193,13 @@ fn what_no_single_set_says() {
     // Sender and receiver disagree: that this never happens can't be seen from this pair alone.
     pairs.exclusive.retain(|view| view.places.iter().map(|place| &place.state).eq(["s1", "r0"]));
     assert!(!pairs.exclusive.is_empty());
-    let refused = check::check(
+    let rejected = check::check(
         &system,
         &error,
         &Certificate { pairs: Some(pairs), ..certificate },
         &Budget::unlimited(),
     );
-    assert!(matches!(refused, Err(check::Rejection::View { .. })), "{refused:?}");
+    assert!(matches!(rejected, Err(check::Rejection::View { .. })), "{rejected:?}");
 }
 
 /// States that exclude each other, selected by name: what they add to a proof no small instance reaches, they

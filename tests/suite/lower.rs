@@ -14,9 +14,9 @@ use proptest::test_runner::FileFailurePersistence;
 
 use super::support::scale::count;
 
-mod collectives;
 mod invariants;
 mod live;
+mod quantified_interactions;
 mod structure;
 
 /// The model files of a folder of the corpus, by name.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use paramcheck_invariants::outcome::MonaFailure;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId, Variable};
-use paramcheck_wsks::mona::{Answer, Decision, Means, Question, Undecided, Value, Witness, Worker, decide};
+use paramcheck_wsks::mona::{CheckResult, Decision, Means, Query, Undecided, Value, Witness, Worker, decide};
 
 use super::support::scale::fixed_and_fresh_seeds;
 use super::support::standalone;
@@ -22,13 +22,13 @@ fn means() -> Means {
 }
 
 fn ask(store: &Store, formula: FormulaId, successors: u8) -> Result<Decision, Undecided> {
-    decide(&Question { store, formula, successors }, &means())
+    decide(&Query { store, formula, successors }, &means())
 }
 
 fn witness(store: &Store, formula: FormulaId, successors: u8) -> Option<Witness> {
-    match ask(store, formula, successors).unwrap().answer {
-        Answer::Unsatisfiable => None,
-        Answer::Satisfiable(witness) => Some(witness),
+    match ask(store, formula, successors).unwrap().result {
+        CheckResult::Unsatisfiable => None,
+        CheckResult::Satisfiable(witness) => Some(witness),
     }
 }
 
@@ -57,7 +57,7 @@ fn closed(store: &mut Store, set: SetVariable, successors: u8) -> FormulaId {
 }
 
 #[test]
-fn finite_sets_do_not_go_on_for_ever() {
+fn finite_sets_do_not_go_on_forever() {
     for successors in [1, 2] {
         let mut store = Store::new();
         let set = store.new_set("X");
@@ -151,9 +151,9 @@ fn constants_need_no_child() {
     let mut store = Store::new();
     let (truth, falsity) = (store.truth(), store.falsity());
     let nowhere = Means { worker: Worker { program: "/nonexistent".into() }, ..means() };
-    let ask = |formula| decide(&Question { store: &store, formula, successors: 1 }, &nowhere).unwrap().answer;
-    assert_eq!(ask(falsity), Answer::Unsatisfiable);
-    assert_eq!(ask(truth), Answer::Satisfiable(Witness { nodes: vec![None], values: vec![] }));
+    let ask = |formula| decide(&Query { store: &store, formula, successors: 1 }, &nowhere).unwrap().result;
+    assert_eq!(ask(falsity), CheckResult::Unsatisfiable);
+    assert_eq!(ask(truth), CheckResult::Satisfiable(Witness { nodes: vec![None], values: vec![] }));
 }
 
 // ---- random formulas against the stand-alone program ----
@@ -414,9 +414,9 @@ fn wide(store: &mut Store, n: usize) -> FormulaId {
 }
 
 fn failure(store: &Store, formula: FormulaId, successors: u8, means: &Means) -> Undecided {
-    match decide(&Question { store, formula, successors }, means) {
+    match decide(&Query { store, formula, successors }, means) {
         Err(failed) => failed,
-        Ok(decision) => panic!("an answer: {:?}", decision.answer),
+        Ok(decision) => panic!("an answer: {:?}", decision.result),
     }
 }
 
@@ -532,7 +532,7 @@ fn other_numbers_of_successors_are_a_reason() {
     }
 }
 
-/// A request that keeps a child busy for ever, as it is sent.
+/// A request that keeps a child busy forever, as it is sent.
 fn endless_request() -> String {
     let mut store = Store::new();
     let formula = endless(&mut store, 60);
@@ -556,7 +556,7 @@ fn a_child_ends_when_its_input_closes() {
     std::io::Read::read_exact(child.stdout.as_mut().unwrap(), &mut heard).unwrap();
     assert!(child.try_wait().unwrap().is_none());
     drop(input);
-    // Would wait for ever otherwise.
+    // Would wait forever otherwise.
     assert!(child.wait().unwrap().success());
 }
 
@@ -588,7 +588,7 @@ fn a_child_dies_with_its_parent() {
     parent.kill().unwrap();
     parent.wait().unwrap();
     let is_dead = || std::fs::read_to_string(child.join("stat")).map_or(true, |stat| stat.contains(") Z "));
-    // Would go on for ever otherwise: `input` is still open.
+    // Would go on forever otherwise: `input` is still open.
     while !is_dead() {
         std::thread::sleep(Duration::from_millis(10));
     }
@@ -596,7 +596,7 @@ fn a_child_dies_with_its_parent() {
 }
 
 #[test]
-fn nonsense_is_refused_by_a_child() {
+fn nonsense_is_rejected_by_a_child() {
     for request in [
         "",
         "nonsense",

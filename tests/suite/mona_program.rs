@@ -15,7 +15,7 @@ use paramcheck_wsks::encoding::{EncodeError, Encoder};
 use paramcheck_wsks::formula::FormulaId;
 use paramcheck_wsks::normalize::normalize;
 use paramcheck_wsks::print;
-use paramcheck_wsks::question::{Goal, question};
+use paramcheck_wsks::query::{Goal, query};
 
 use super::support::ALONE;
 use super::support::flow::Flow;
@@ -23,7 +23,7 @@ use super::support::scale::{count, every, is_long, is_sampled};
 use super::support::standalone::{is_satisfiable, run, witness};
 use super::support::tools::{Scratch, output, program};
 
-mod collectives;
+mod quantified_interactions;
 mod structure;
 
 /// Decides the file that `paramcheck emit` writes for an error, with default options. Uses no record.
@@ -43,12 +43,12 @@ fn decide_emitted(model: &str, error: &str) -> bool {
 /// Decides a question, and checks the example where there is one.
 fn decide(name: &str, system: &System, error: &str, kinds: &[InvariantKind]) -> bool {
     let error = system.error_named(error).unwrap();
-    let question = question(system, Goal::Error(&error.formula), kinds, &[]).unwrap();
-    let output = run(&emit::mona(&question, name).unwrap());
+    let query = query(system, Goal::Error(&error.formula), kinds, &[]).unwrap();
+    let output = run(&emit::mona(&query, name).unwrap());
     if !is_satisfiable(&output) {
         return false;
     }
-    let (tree, marking) = question.decode(&witness(&question, &output)).unwrap();
+    let (tree, marking) = query.decode(&witness(&query, &output)).unwrap();
     assert_eq!(check_tree(system, &tree), Ok(()), "{name}");
     let net = unfold(system, &tree);
     let marking = from_tree(&net, &marking).unwrap();
@@ -76,7 +76,7 @@ fn kinds(text: &str) -> Vec<InvariantKind> {
 
 #[test]
 #[ignore = "runs the program mona"]
-fn the_published_questions_get_their_answers() {
+fn the_published_queries_get_their_results() {
     let all = InvariantKind::all_up_to(2);
     let mut decided = 0;
     for (file, system, error, expected) in

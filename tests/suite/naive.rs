@@ -12,7 +12,7 @@ use paramcheck_nets::sweep::Sweep;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::support::naive::{DeadSet, NaiveAnswer, dead_interactions, decide, decide_all, product};
+use super::support::naive::{DeadSet, NaiveResult, dead_interactions, decide, decide_all, product};
 use super::support::random::Random;
 use super::support::scale::{assert_enough, every};
 use super::support::subsets::{all_invariants, in_all, in_all_invariants};
@@ -74,7 +74,7 @@ fn some_kinds(random: &mut Random) -> Vec<InvariantKind> {
 }
 
 #[test]
-fn answers_of_the_corpus() {
+fn results_of_the_corpus() {
     let mut decided = 0;
     for folder in ["table1", "more", "classic"] {
         for (model, error, entry) in every(7, 1, expected(folder)) {
@@ -82,27 +82,27 @@ fn answers_of_the_corpus() {
             let formula = system.error_named(&error).expect("a known error").formula;
             let about = format!("{model} {error}");
             let mut ask = |kinds: &[InvariantKind]| {
-                let answer = decide(&system, &formula, kinds, &DeadSet::new());
-                decided += usize::from(answer != NaiveAnswer::TooBig);
-                answer
+                let result = decide(&system, &formula, kinds, &DeadSet::new());
+                decided += usize::from(result != NaiveResult::TooBig);
+                result
             };
             let by_both = ask(&PAPER);
             match (by_both, entry.outcome.size) {
-                (NaiveAnswer::Fails { size }, Some(smallest)) => {
+                (NaiveResult::Fails { size }, Some(smallest)) => {
                     assert!(size <= smallest, "{about}")
                 }
-                (NaiveAnswer::Proved, smallest) => assert_eq!(smallest, None, "{about}"),
+                (NaiveResult::Proved, smallest) => assert_eq!(smallest, None, "{about}"),
                 _ => {}
             }
             // Our mutexes prove more than those that "alone" speaks of; traps are the same.
             let alone = &entry.notes["alone"];
             if alone["trap+mutex"] == true {
-                assert!(!matches!(by_both, NaiveAnswer::Fails { .. }), "{about}: {by_both:?}");
+                assert!(!matches!(by_both, NaiveResult::Fails { .. }), "{about}: {by_both:?}");
             }
             if let Some(suffices) = alone["trap"].as_bool() {
                 match ask(&[InvariantKind::TRAP]) {
-                    NaiveAnswer::TooBig => {}
-                    by_traps => assert_eq!(by_traps == NaiveAnswer::Proved, suffices, "{about} by traps"),
+                    NaiveResult::TooBig => {}
+                    by_traps => assert_eq!(by_traps == NaiveResult::Proved, suffices, "{about} by traps"),
                 }
             }
         }
@@ -147,20 +147,20 @@ fn agrees_with_all_subsets_of_places() {
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
         let formulas = errors.iter().map(|error| &error.formula);
-        let answers = decide_all(&system, formulas, &kinds, &DeadSet::new());
+        let results = decide_all(&system, formulas, &kinds, &DeadSet::new());
         let instances = Instances::new(&system, &kinds, &DeadSet::new(), 4);
-        for (error, answer) in errors.iter().zip(answers) {
+        for (error, result) in errors.iter().zip(results) {
             let smallest = instances.smallest(&system, &error.formula);
             let about = format!("seed {seed}, {} by {kinds:?}:\n{text}", error.name);
-            match (answer, smallest) {
-                (NaiveAnswer::TooBig, _) => continue,
-                (NaiveAnswer::Proved, found) => assert_eq!(found, None, "{about}"),
-                (NaiveAnswer::Fails { size }, Some(found)) => assert_eq!(size, found, "{about}"),
-                (NaiveAnswer::Fails { size }, None) => {
+            match (result, smallest) {
+                (NaiveResult::TooBig, _) => continue,
+                (NaiveResult::Proved, found) => assert_eq!(found, None, "{about}"),
+                (NaiveResult::Fails { size }, Some(found)) => assert_eq!(size, found, "{about}"),
+                (NaiveResult::Fails { size }, None) => {
                     assert!(size > instances.sizes.len(), "fails at {size}; {about}")
                 }
             }
-            decided[usize::from(answer == NaiveAnswer::Proved)] += 1;
+            decided[usize::from(result == NaiveResult::Proved)] += 1;
         }
     }
     assert_enough!(decided.iter().all(|&count| count > 5), "failing and proved: {decided:?}");
@@ -174,9 +174,9 @@ fn what_is_proved_is_not_reached() {
         let kinds = some_kinds(&mut Random::new(seed));
         let errors = errors(&system);
         let formulas = errors.iter().map(|error| &error.formula);
-        let answers = decide_all(&system, formulas, &kinds, &DeadSet::new());
-        for (error, answer) in errors.iter().zip(answers) {
-            if answer == NaiveAnswer::Proved {
+        let results = decide_all(&system, formulas, &kinds, &DeadSet::new());
+        for (error, result) in errors.iter().zip(results) {
+            if result == NaiveResult::Proved {
                 let found = Sweep::search(&system, &error.formula, 1..=5, 2_000).find(&Budget::unlimited());
                 assert!(found.is_none(), "seed {seed}, {}:\n{text}", error.name);
                 proved += 1;
@@ -200,10 +200,10 @@ fn dead_interactions_are_found_and_help() {
     );
     let lost = model.error_named("lost").unwrap().formula;
     let kinds = [InvariantKind::TRAP, InvariantKind::SIPHON];
-    assert_eq!(decide(&model, &lost, &kinds, &DeadSet::new()), NaiveAnswer::Fails { size: 3 });
+    assert_eq!(decide(&model, &lost, &kinds, &DeadSet::new()), NaiveResult::Fails { size: 3 });
     let dead = dead_interactions(&model, &kinds).expect("small enough");
     assert_eq!(dead.len(), 1);
-    assert_eq!(decide(&model, &lost, &kinds, &dead), NaiveAnswer::Proved);
+    assert_eq!(decide(&model, &lost, &kinds, &dead), NaiveResult::Proved);
     assert_eq!(Instances::new(&model, &kinds, &dead, 4).smallest(&model, &lost), None);
     assert_eq!(Instances::new(&model, &kinds, &DeadSet::new(), 4).smallest(&model, &lost), Some(3));
 }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_model::collective::print::print_quantified;
 use paramcheck_model::lower::load;
+use paramcheck_model::quantified_interaction::print::print_quantified;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::net::Net;
@@ -32,7 +32,7 @@ fn warned(text: &str) -> (Named, Named) {
             let named = (component.to_owned(), text[label.span.start..label.span.end].to_owned());
             match (diagnostic.code.id, label.text.as_str()) {
                 ("W0215", _) => states.insert(named),
-                ("W0216", "waits for ever" | "so does this one") => ports.insert(named),
+                ("W0216", "waits forever" | "so does this one") => ports.insert(named),
                 _ => continue,
             };
         }
@@ -89,7 +89,7 @@ fn what_is_warned_of_happens_in_no_instance() {
 fn what_is_said_to_cover_nobody_does_so_in_every_instance() {
     let mut checked = 0;
     for seed in seeds(100, 500) {
-        let (text, system) = random::collective::system(seed);
+        let (text, system) = random::quantified_interaction::system(seed);
         // Each rule is a line, in which equal participants may differ in whom their interactions name.
         let first_rule = system.types.len();
         let diagnostics = load(&text).diagnostics;
@@ -103,11 +103,13 @@ fn what_is_said_to_cover_nobody_does_so_in_every_instance() {
             }
             let (id, rule) = system.rules.enumerate().nth(line - first_rule).unwrap();
             for tree in (1..=2 * SIZES).flat_map(|size| trees(&system, size).take(INSTANCES)) {
-                for collective in unfold(&system, &tree).collectives().iter().filter(|one| one.rule == id) {
-                    let all = rule.interactions[collective.interaction]
+                for quantified_interaction in
+                    unfold(&system, &tree).quantified_interactions().iter().filter(|one| one.rule == id)
+                {
+                    let all = rule.interactions[quantified_interaction.interaction]
                         .quantified
                         .iter()
-                        .zip(&collective.quantified);
+                        .zip(&quantified_interaction.quantified);
                     for (_, covered) in all.filter(|(one, _)| print_quantified(&system, rule, one) == written)
                     {
                         assert!(covered.members.is_empty(), "seed {seed}: {written}\n{text}");

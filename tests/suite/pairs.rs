@@ -25,7 +25,7 @@ use paramcheck_verdict::InvariantChoice;
 use itertools::Itertools;
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoScout, random, reaches};
+use super::support::{self, NoExplorer, random, reaches};
 
 fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<View>> {
     pairs::exclusive(system, precision, effort, &Budget::unlimited()).expect("no limit")
@@ -34,7 +34,7 @@ fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<V
 /// Random systems without collectives and with them, each with what a failure should say.
 fn random_systems(short: u64, long: u64) -> impl Iterator<Item = (String, System)> {
     support::seeds(short, long).flat_map(|seed| {
-        let both = random::system(seed).into_iter().chain([random::collective::system(seed)]);
+        let both = random::system(seed).into_iter().chain([random::quantified_interaction::system(seed)]);
         both.map(move |(text, system)| (format!("seed {seed}\n{text}"), system))
     })
 }
@@ -69,7 +69,7 @@ fn prove_within(
     budget: &Budget,
 ) -> Option<Certificate> {
     let choice = InvariantChoice { exclusive: true, ..InvariantChoice::only(kinds.iter().copied()) };
-    let outcome = Direct::new(system).with_effort(300_000).decide(error, &choice, &mut NoScout, budget);
+    let outcome = Direct::new(system).with_effort(300_000).decide(error, &choice, &mut NoExplorer, budget);
     let Outcome::Proved { evidence, .. } = outcome else { return None };
     assert_eq!(check(system, error, &evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
     Some(*evidence)
@@ -95,7 +95,7 @@ fn is_met(system: &System, views: &[View]) -> bool {
 }
 
 /// The views that differ from `view` in one state.
-fn neighbours(system: &System, view: &View) -> Vec<View> {
+fn neighbors(system: &System, view: &View) -> Vec<View> {
     let places = view.places.iter().enumerate();
     let changes = places.flat_map(|(at, (class, _))| {
         system.types[class.component].states.indices().map(move |state| (at, state))
@@ -117,7 +117,7 @@ fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
             .map(|(places, relation)| View { relation, places })
             .any(|part| views.binary_search(&part).is_ok())
     };
-    let more = views.iter().flat_map(|view| neighbours(system, view)).filter(|view| !follows(view));
+    let more = views.iter().flat_map(|view| neighbors(system, view)).filter(|view| !follows(view));
     let more = more.collect_vec();
     more.iter().step_by(more.len() / 4 + 1).cloned().collect()
 }
@@ -126,7 +126,7 @@ fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
 /// least that is closed, so a step that either side overlooks shows.
 #[test]
 fn table_checker_and_exploration_agree() {
-    let (mut tables, mut refused) = (0, 0);
+    let (mut tables, mut rejected) = (0, 0);
     for (name, system) in random_systems(6, 50) {
         for precision in Precision::ALL {
             let Some(views) = exclusive(&system, precision, 1_000_000) else { continue };
@@ -136,11 +136,11 @@ fn table_checker_and_exploration_agree() {
             for view in &one_too_many(&system, &views) {
                 let verdict = judge_views(&system, &[&views, std::slice::from_ref(view)].concat(), precision);
                 assert!(matches!(verdict, Err(Rejection::View { .. })), "{view:?}, {precision:?}, {name}");
-                refused += 1;
+                rejected += 1;
             }
         }
     }
-    assert_enough!(tables > 20 && refused > 50, "{tables} and {refused}");
+    assert_enough!(tables > 20 && rejected > 50, "{tables} and {rejected}");
 }
 
 #[test]
@@ -181,22 +181,22 @@ fn what_the_corpus_says_pairs_prove() {
 }
 
 #[test]
-fn spoilt_proofs_by_pairs_are_refused() {
+fn spoilt_proofs_by_pairs_are_rejected() {
     let system = support::case("collectives/szymanski.rs");
     let error = system.error_named("critical").expect("the error is defined");
     let certificate = prove(&system, &error, &[]).expect("a proof");
-    let refusal = |spoil: &dyn Fn(&mut Certificate)| {
+    let rejection = |spoil: &dyn Fn(&mut Certificate)| {
         let mut spoilt = certificate.clone();
         spoil(&mut spoilt);
         check(&system, &error, &spoilt, &Budget::unlimited()).expect_err("it is spoilt").to_string()
     };
-    let of_views = |spoil: fn(&mut Pairs)| refusal(&|it| it.pairs.iter_mut().for_each(spoil));
+    let of_views = |spoil: fn(&mut Pairs)| rejection(&|it| it.pairs.iter_mut().for_each(spoil));
     let of_seen = |spoil: &dyn Fn(&mut Vec<Piece>)| {
-        refusal(&|it| it.proof.configurations.iter_mut().for_each(|one| spoil(&mut one.seen)))
+        rejection(&|it| it.proof.configurations.iter_mut().for_each(|one| spoil(&mut one.seen)))
     };
     let all = certificate.proof.configurations.iter().flat_map(|one| one.seen.clone()).collect_vec();
     for (said, wanted) in [
-        (refusal(&|it| it.pairs = None), "no piece of a used view"),
+        (rejection(&|it| it.pairs = None), "no piece of a used view"),
         (of_views(|it| it.exclusive.retain(|view| view.used)), "leads there"),
         (of_views(|it| it.exclusive.iter_mut().for_each(|view| view.places.reverse())), "leads there"),
         (

@@ -60,10 +60,10 @@ fn compare(case: &Case, system: &System, decide: impl Fn(&Check, Schedule) -> (&
 
 #[test]
 fn the_corpus_has_the_right_sizes() {
-    for (name, answers) in models() {
+    for (name, results) in models() {
         let space = explore(&system(&name), 1_000_000, &Budget::unlimited());
         let lts = &space.lts;
-        assert_eq!(answers["agents"], lts.agents.len(), "{name}");
+        assert_eq!(results["agents"], lts.agents.len(), "{name}");
         assert_eq!(lts.incomplete, None);
         let classes = classes(lts, &Budget::unlimited()).unwrap();
         let found = [
@@ -73,7 +73,7 @@ fn the_corpus_has_the_right_sizes() {
             class_transitions(lts, &classes),
         ];
         let right = ["states", "transitions", "classes", "class-transitions"]
-            .map(|key| answers[key].as_u64().unwrap() as usize);
+            .map(|key| results[key].as_u64().unwrap() as usize);
         assert_eq!(found, right, "{name}: states, transitions, classes, transitions between classes");
     }
 }
@@ -115,7 +115,7 @@ fn verdict(system: &System, check: &Check, schedule: Schedule) -> (&'static str,
 }
 
 #[test]
-fn the_corpus_has_the_right_answers() {
+fn the_corpus_has_the_right_results() {
     let cases = cases();
     assert!(cases.iter().map(|case| case.results.len()).sum::<usize>() >= 198);
     for case in &cases {

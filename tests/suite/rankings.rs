@@ -1,18 +1,18 @@
 //! Proofs of liveness for every size: the engine against the search for fair cycles, against its naive twin, and
 //! against wrong readings of its rule; and what is said of its proofs.
 
-mod twin;
+mod reference;
 
 use itertools::Itertools;
 
 use paramcheck_certificate::check::live::check;
-use paramcheck_certificate::data::live::{LiveCertificate, Precision, RANK};
+use paramcheck_certificate::data::live::{LivenessCertificate, Precision, RANK};
 use paramcheck_explanation::live::explain;
 use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::direct::live::LiveOutcome;
+use paramcheck_invariants::direct::live::LivenessOutcome;
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::live::{Fairness, NamedLiveness};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::net::Net;
@@ -20,27 +20,32 @@ use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_nets::system::fair::{Outcome, search};
 use paramcheck_text::limits::Budget;
 
-use super::support::random::live::{self as random, questions};
+use super::support::random::live::{self as random, queries};
 use super::support::scale::assert_enough;
 use super::support::{seeds, small_budget};
-use twin::{Reading, Twin};
+use reference::{Reading, Reference};
 
 /// A proof that the checker has accepted. No violation is looked for, so the engine tries all it has.
-fn prove(system: &System, live: &NamedLive, fairness: &Fairness, name: &str) -> Option<LiveCertificate> {
+fn prove(
+    system: &System,
+    live: &NamedLiveness,
+    fairness: &Fairness,
+    name: &str,
+) -> Option<LivenessCertificate> {
     prove_within(system, live, fairness, name, &Budget::unlimited())
 }
 
 fn prove_within(
     system: &System,
-    live: &NamedLive,
+    live: &NamedLiveness,
     fairness: &Fairness,
     name: &str,
     budget: &Budget,
-) -> Option<LiveCertificate> {
+) -> Option<LivenessCertificate> {
     let kinds = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
     let outcome =
         Direct::new(system).with_effort(10_000).decide_live(live, fairness, &kinds, &mut |_| false, budget);
-    let LiveOutcome::Proved(certificate) = outcome else { return None };
+    let LivenessOutcome::Proved(certificate) = outcome else { return None };
     assert_eq!(check(system, live, fairness, &certificate, &Budget::unlimited()), Ok(()), "{name}");
     Some(*certificate)
 }
@@ -49,7 +54,7 @@ fn small_nets(system: &System) -> Vec<Net> {
     (1..=5).flat_map(|size| trees(system, size).take(8)).map(|tree| unfold(system, &tree)).collect()
 }
 
-fn is_violated(net: &Net, live: &NamedLive, fairness: &Fairness) -> bool {
+fn is_violated(net: &Net, live: &NamedLiveness, fairness: &Fairness) -> bool {
     matches!(search(net, &live.form, fairness, usize::MAX, &Budget::unlimited()), Outcome::Violated(_))
 }
 
@@ -68,7 +73,7 @@ fn proofs_and_fair_cycles_agree() {
     // Seed 41 needs both a ranking and markings, which is rare.
     for seed in seeds(40, 400).chain([41]) {
         let (text, system) = random::system(seed);
-        let ((fairness, lives), nets) = (questions(&system, seed), small_nets(&system));
+        let ((fairness, lives), nets) = (queries(&system, seed), small_nets(&system));
         // Two forms per system, in turn.
         for live in lives.iter().skip(seed as usize / 6 % 3).step_by(3) {
             let name = format!("seed {seed}, {}, {fairness:?}\n{text}", live.text);
@@ -92,35 +97,36 @@ fn proofs_and_fair_cycles_agree() {
 }
 
 /// Which of the properties the rule proves, if it is read so.
-fn by_twin(
+fn by_reference(
     system: &System,
     net: &Net,
-    (fairness, lives): &(Fairness, Vec<NamedLive>),
+    (fairness, lives): &(Fairness, Vec<NamedLiveness>),
     reading: Reading,
 ) -> Vec<bool> {
-    let twin = Twin::new(system, net, fairness, reading);
-    let (limits, lives) = (twin.limits(), lives.iter().take_while(|live| !live.form.is_possibility()));
-    lives.map(|live| !limits.iter().any(|limit| twin.may_violate(&live.form, limit))).collect()
+    let reference = Reference::new(system, net, fairness, reading);
+    let (limits, lives) = (reference.limits(), lives.iter().take_while(|live| !live.form.is_possibility()));
+    lives.map(|live| !limits.iter().any(|limit| reference.may_violate(&live.form, limit))).collect()
 }
 
 #[test]
-fn engine_and_naive_twin_agree() {
+fn engine_and_naive_reference_agree() {
     let mut seen = Vec::new();
     for seed in seeds(60, 500) {
         let (text, system) = random::net(seed);
-        let (asked, net) = (questions(&system, seed), small_nets(&system).remove(0));
-        let [coarse, exact] = [Reading::Coarse, Reading::Exact].map(|it| by_twin(&system, &net, &asked, it));
+        let (asked, net) = (queries(&system, seed), small_nets(&system).remove(0));
+        let [coarse, exact] =
+            [Reading::Coarse, Reading::Exact].map(|it| by_reference(&system, &net, &asked, it));
         for (live, coarse, exact) in itertools::izip!(&asked.1, coarse, exact) {
             let name = format!("seed {seed}, {}, {:?}\n{text}", live.text, asked.0);
             // Each implies the next.
-            let answers = [
+            let results = [
                 coarse,
                 prove(&system, live, &asked.0, &name).is_some(),
                 exact,
                 !is_violated(&net, live, &asked.0),
             ];
-            assert!(answers.is_sorted(), "{answers:?}, {name}");
-            seen.push(answers);
+            assert!(results.is_sorted(), "{results:?}, {name}");
+            seen.push(results);
         }
     }
     let patterns = seen.iter().counts();
@@ -143,9 +149,9 @@ fn wrong_readings_of_the_rule_are_caught() {
     for reading in readings {
         let is_caught = (1..20_000).any(|seed| {
             let (text, system) = random::net(seed);
-            let (asked, net) = (questions(&system, seed), small_nets(&system).remove(0));
-            let mut answers = asked.1.iter().zip(by_twin(&system, &net, &asked, reading));
-            let wrong = answers.find(|(live, is_proved)| *is_proved && is_violated(&net, live, &asked.0));
+            let (asked, net) = (queries(&system, seed), small_nets(&system).remove(0));
+            let mut results = asked.1.iter().zip(by_reference(&system, &net, &asked, reading));
+            let wrong = results.find(|(live, is_proved)| *is_proved && is_violated(&net, live, &asked.0));
             wrong
                 .inspect(|(live, _)| {
                     assert!(prove(&system, live, &asked.0, &text).is_none(), "{reading:?}: {text}")
@@ -159,10 +165,10 @@ fn wrong_readings_of_the_rule_are_caught() {
 /// The argument in words comes to its end for what is proved, and never for an instance with a fair cycle.
 #[test]
 fn arguments_and_fair_cycles_agree() {
-    let (mut whole, mut broken, mut refused, budget) = (0, 0, 0, Budget::unlimited());
+    let (mut whole, mut broken, mut rejected, budget) = (0, 0, 0, Budget::unlimited());
     for seed in seeds(40, 400) {
         let (text, system) = random::net(seed);
-        let ((fairness, lives), net) = (questions(&system, seed), small_nets(&system).remove(0));
+        let ((fairness, lives), net) = (queries(&system, seed), small_nets(&system).remove(0));
         let proofs = lives.iter().map(|live| prove(&system, live, &fairness, &text)).collect_vec();
         let Some(any) = proofs.iter().flatten().next() else { continue };
         for (live, proof) in lives.iter().zip(&proofs) {
@@ -173,9 +179,9 @@ fn arguments_and_fair_cycles_agree() {
                 && lasso.loop_from.is_some()
             {
                 assert!(!said.is_whole, "seed {seed}, {}\n{text}\n{said:#?}", live.text);
-                refused += 1;
+                rejected += 1;
             }
         }
     }
-    assert_enough!(whole > 20 * broken && refused > 20, "{whole}, {broken}, {refused}");
+    assert_enough!(whole > 20 * broken && rejected > 20, "{whole}, {broken}, {rejected}");
 }

@@ -1,8 +1,8 @@
 //! Errors that speak of structure, in single instances: the ways to evaluate them, reductions, enumeration.
 
 use itertools::Itertools;
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::history::{History, with_history};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use paramcheck_driver::{Plan, Request, check_all, prepare, replay_on, select};
 use paramcheck_interface::{
-    Answer, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
+    CheckResult, End, Fairness, Model, Options, Selection, Settings, Trace, Truth, Verdict,
 };
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
@@ -35,7 +35,7 @@ pub(super) fn instances(model: &dyn Model, size: usize) -> Option<Box<dyn Model>
 }
 
 /// The result for a property, given by name or by declaration.
-pub(super) fn check(model: &mut dyn Model, property: &str) -> Answer {
+pub(super) fn check(model: &mut dyn Model, property: &str) -> CheckResult {
     let selected = select(model, &[Request { text: property.to_owned(), kind: None }]);
     let results =
         check_all(model, &selected.properties, &Plan::default(), &Options::default(), &Budget::unlimited());
@@ -129,8 +129,8 @@ fn every_alteration_is_rejected_or_leaves_a_counterexample() {
         (case_text("collectives/coin-toss.rs"), "differ"),
         (internal.to_owned(), "late"),
     ] {
-        let (system, answer) = (system(&text), check(&mut *model(&text, &Settings::default()), error));
-        let trace = answer.trace().unwrap();
+        let (system, result) = (system(&text), check(&mut *model(&text, &Settings::default()), error));
+        let trace = result.trace().unwrap();
         assert!(reaches_error(&system, trace) && is_counterexample(&text, trace), "{text}");
         let document = serde_json::to_value(trace).unwrap();
         let pointers = pointers(&document, "");
@@ -167,15 +167,15 @@ fn lassos_are_judged_under_the_fairness_of_the_trace() {
     for (file, property, _) in expected("liveness") {
         let text = case_text(&file);
         for size in 2..=4 {
-            let answers = Fairness::ALL.map(|fairness| {
+            let results = Fairness::ALL.map(|fairness| {
                 let settings = Settings { fairness: Some(fairness), ..Settings::default() };
                 let mut selected = instances(&*model(&text, &settings), size)?;
                 Some((settings, check(&mut *selected, &property)))
             });
-            for trace in answers.iter().flatten().filter_map(|(_, answer)| answer.trace()) {
+            for trace in results.iter().flatten().filter_map(|(_, result)| result.trace()) {
                 assert!(is_counterexample(&text, trace), "{file}: {property}, size {size}");
                 for (settings, _) in
-                    answers.iter().flatten().filter(|(_, answer)| answer.verdict() == Verdict::Proved)
+                    results.iter().flatten().filter(|(_, result)| result.verdict() == Verdict::Proved)
                 {
                     let truth = replayed(&text, &Trace { settings: settings.clone(), ..trace.clone() });
                     assert!(
@@ -201,8 +201,8 @@ fn lassos_of_every_form_replay_and_need_their_cycle() {
         ("liveness/root-lock.rs", "it = F G Worker#1.queue"),
     ] {
         let text = case_text(file);
-        let answer = check(&mut *instances(&*model(&text, &Settings::default()), 4).unwrap(), property);
-        let trace = answer.trace().unwrap();
+        let result = check(&mut *instances(&*model(&text, &Settings::default()), 4).unwrap(), property);
+        let trace = result.trace().unwrap();
         assert!(is_counterexample(&text, trace), "{property}");
         if let End::Loop { from } = trace.end {
             for end in

@@ -102,7 +102,7 @@ fn properties_of_random_instances_are_those_of_their_moments() {
                 for (atom, holds) in atoms {
                     let context = format!("seed {seed}, size {size}: {atom}");
                     let all = !holds.contains(&false);
-                    // Moments without it from which a run can go on without it for ever, or to an end.
+                    // Moments without it from which a run can go on without it forever, or to an end.
                     let mut avoiding: BTreeSet<usize> = (0..moments.len()).filter(|at| !holds[*at]).collect();
                     loop {
                         let goes_on = |at: &usize| {
@@ -172,7 +172,7 @@ fn the_token_goes_round() {
 }
 
 #[test]
-fn a_forged_run_is_refused() {
+fn a_forged_run_is_rejected() {
     let (system, net) = ring();
     let wanted = property(&system, "it = F two");
     let run = violation(&system, &net, &wanted, Fairness::None).unwrap();
@@ -197,8 +197,8 @@ fn a_forged_run_is_refused() {
         judged(&wanted, &|run| run.loop_start = Some(3)),
         not_violated("does not return to the state after step 3")
     );
-    let refused = judged(&wanted, &|run| run.trace.steps.reverse());
-    assert!(matches!(&refused, Truth::NotViolated(why) if why.contains("does not replay:")), "{refused:?}");
+    let rejected = judged(&wanted, &|run| run.trace.steps.reverse());
+    assert!(matches!(&rejected, Truth::NotViolated(why) if why.contains("does not replay:")), "{rejected:?}");
 }
 
 #[test]

@@ -8,14 +8,14 @@ mod rcheck;
 mod toy;
 
 use itertools::Itertools;
-use paramcheck_explore::answer::{Answer, Limits};
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::closed::closed_set;
 use paramcheck_explore::cluster::{Job, simulate};
-use paramcheck_explore::labelled::{Labelled, Strength};
+use paramcheck_explore::labeled::{Labeled, Strength};
 use paramcheck_explore::ltl::ltl;
 use paramcheck_explore::monitor::Avoids;
 use paramcheck_explore::product::Product;
+use paramcheck_explore::result::{CheckResult, Limits};
 use paramcheck_explore::system::{Goal, Packed};
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_reference::graph::Graph;
@@ -29,13 +29,13 @@ use paramcheck_text::limits::Budget;
 /// A system's state space for the textbook checker. A label has the letter and the units of a step.
 type Stored<U> = Graph<Packed, (Letter, Vec<U>)>;
 
-fn letter<T: Labelled>(system: &T, state: &T::State) -> Letter {
+fn letter<T: Labeled>(system: &T, state: &T::State) -> Letter {
     let mut letter = vec![0; words(system.atoms().len())];
     system.state_atoms(state, &mut T::Scratch::default(), &mut letter).unwrap();
     letter
 }
 
-fn store<T: Labelled<State = Packed>>(system: &T) -> Stored<T::Unit> {
+fn store<T: Labeled<State = Packed>>(system: &T) -> Stored<T::Unit> {
     Graph::of(system.initial(), |state| {
         let mut steps = Vec::new();
         system.steps(state, &mut T::Scratch::default(), &mut |step| {
@@ -46,7 +46,7 @@ fn store<T: Labelled<State = Packed>>(system: &T) -> Stored<T::Unit> {
     })
 }
 
-fn kripke<T: Labelled<State = Packed>>(system: &T, graph: &Stored<T::Unit>) -> Kripke {
+fn kripke<T: Labeled<State = Packed>>(system: &T, graph: &Stored<T::Unit>) -> Kripke {
     let units = graph.transitions.iter().flatten().flat_map(|((_, units), _)| units).unique().collect_vec();
     let strengths = units.iter().map(|unit| match system.strength(unit) {
         Strength::Unfair => Fairness::None,
@@ -67,7 +67,7 @@ fn kripke<T: Labelled<State = Packed>>(system: &T, graph: &Stored<T::Unit>) -> K
 }
 
 /// Runs every search on a system whose atom 0 holds in some state. Returns whether `G F` of that atom holds.
-fn exercise<T: Labelled<State = Packed>>(system: &T) -> bool {
+fn exercise<T: Labeled<State = Packed>>(system: &T) -> bool {
     let (graph, budget) = (store(system), Budget::unlimited());
     let limits = Limits::new(&budget);
     let is_goal = |state: &Packed| holds(&letter(system, state), Atom(0));
@@ -92,13 +92,13 @@ fn exercise<T: Labelled<State = Packed>>(system: &T) -> bool {
 
     let has_hope = graph.can_reach(&graph.states.iter().map(is_goal).collect_vec());
     let closed = closed_set(&Product::new(system, &Avoids(None)), Atom(0), &limits);
-    assert_eq!(closed.report.answer == Answer::Holds, !has_hope.contains(&false));
+    assert_eq!(closed.report.result == CheckResult::Holds, !has_hope.contains(&false));
 
     let (kripke, goal) = (kripke(system, &graph), || Formula::Atom(Atom(0)));
     let formulas = [goal().finally().globally(), goal().globally().finally(), goal().negated().globally()];
     let verdicts = formulas.map(|formula| {
         let expected = lasso(&kripke, &formula, &budget).unwrap().counterexample.is_none();
-        assert_eq!(ltl(system, &formula, &limits).answer == Answer::Holds, expected, "{formula:?}");
+        assert_eq!(ltl(system, &formula, &limits).result == CheckResult::Holds, expected, "{formula:?}");
         expected
     });
     verdicts[0]

@@ -5,9 +5,9 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::instance::unfold::check_tree;
 use paramcheck_text::limits::Budget;
 use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, TermId};
-use paramcheck_wsks::mona::{Answer, Means, Question, Worker, decide};
+use paramcheck_wsks::mona::{CheckResult, Means, Query, Worker, decide};
 use paramcheck_wsks::print::mathematics;
-use paramcheck_wsks::question::{Goal, question};
+use paramcheck_wsks::query::{Goal, query};
 use paramcheck_wsks::simplify::rules::Rule;
 use paramcheck_wsks::simplify::{Effort, simplify};
 use rand::rngs::SmallRng;
@@ -16,13 +16,13 @@ use rand::{RngExt, SeedableRng};
 use super::support::scale::{assert_enough, count, is_long};
 use super::support::{case, expected};
 
-fn answer(store: &Store, formula: FormulaId, successors: u8) -> Answer {
+fn result(store: &Store, formula: FormulaId, successors: u8) -> CheckResult {
     let means = Means {
         worker: Worker { program: env!("CARGO_BIN_EXE_paramcheck").into() },
         budget: Budget::unlimited(),
         memory: None,
     };
-    decide(&Question { store, formula, successors }, &means).unwrap().answer
+    decide(&Query { store, formula, successors }, &means).unwrap().result
 }
 
 struct Pool {
@@ -117,10 +117,10 @@ fn simplified_formulas_mean_the_same() {
                 continue;
             }
             let text = |formula| mathematics(&store, formula, &[]);
-            let witness = answer(&store, differ, successors);
+            let witness = result(&store, differ, successors);
             assert_eq!(
                 witness,
-                Answer::Unsatisfiable,
+                CheckResult::Unsatisfiable,
                 "{rules:?}, seed {seed}:\n{}\n{}",
                 text(before),
                 text(after)
@@ -135,7 +135,7 @@ fn simplified_formulas_mean_the_same() {
 }
 
 #[test]
-fn questions_keep_their_answers() {
+fn queries_keep_their_results() {
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
     let (mut simplified, mut counts) = (0, [0, 0]);
     // One is satisfiable, and the other large enough to be simplified by default.
@@ -145,18 +145,18 @@ fn questions_keep_their_answers() {
         let system = case(&file);
         let error = system.error_named(&error).unwrap();
         for kinds in [pair.clone(), InvariantKind::all_up_to(2)] {
-            let plain = question(&system, Goal::Error(&error.formula), &kinds, &[]).unwrap();
+            let plain = query(&system, Goal::Error(&error.formula), &kinds, &[]).unwrap();
             let usual = plain.clone().simplified();
             // Everything, where the usual effort leaves most alone.
             let mut most = plain.clone();
             let effort = Effort { least: 0, ..Effort::default() };
             most.formula = simplify(&mut most.store, most.formula, &effort).formula;
-            let answers = [&plain, &usual, &most].map(|q| answer(&q.store, q.formula, q.kappa));
-            let is_satisfiable = answers[0] != Answer::Unsatisfiable;
-            for (answer, question) in answers.iter().zip([&plain, &usual, &most]) {
-                assert_eq!(answer != &Answer::Unsatisfiable, is_satisfiable, "{file}, {}", error.name);
-                if let Answer::Satisfiable(witness) = answer {
-                    let (tree, _) = question.decode(&witness.sets()).unwrap();
+            let results = [&plain, &usual, &most].map(|q| result(&q.store, q.formula, q.kappa));
+            let is_satisfiable = results[0] != CheckResult::Unsatisfiable;
+            for (result, query) in results.iter().zip([&plain, &usual, &most]) {
+                assert_eq!(result != &CheckResult::Unsatisfiable, is_satisfiable, "{file}, {}", error.name);
+                if let CheckResult::Satisfiable(witness) = result {
+                    let (tree, _) = query.decode(&witness.sets()).unwrap();
                     assert_eq!(check_tree(&system, &tree), Ok(()), "{file}");
                 }
             }
@@ -172,11 +172,11 @@ fn questions_keep_their_answers() {
 fn names_stay_with_what_they_name() {
     let system = case("table1/tree-linked-leaves.rs");
     let error = system.error_named("deadlock").unwrap();
-    let plain = question(&system, Goal::Error(&error.formula), &InvariantKind::all_up_to(1), &[]).unwrap();
+    let plain = query(&system, Goal::Error(&error.formula), &InvariantKind::all_up_to(1), &[]).unwrap();
     let simplified = plain.clone().simplified();
-    let names = |question: &paramcheck_wsks::question::Question| -> Vec<String> {
-        let parts = question.store.parts_of(question.formula);
-        let used = question.definitions.iter().filter(|definition| parts.contains(&definition.formula));
+    let names = |query: &paramcheck_wsks::query::Query| -> Vec<String> {
+        let parts = query.store.parts_of(query.formula);
+        let used = query.definitions.iter().filter(|definition| parts.contains(&definition.formula));
         used.map(|definition| definition.name.clone()).collect()
     };
     let after = names(&simplified);

@@ -2,7 +2,7 @@
 //! certificates. See [`support::scale`] for how many random systems.
 
 mod forged;
-mod twin;
+mod reference;
 
 use paramcheck_certificate::check::check;
 use paramcheck_certificate::data::Certificate;
@@ -16,11 +16,11 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoScout, random};
+use super::support::{self, NoExplorer, random};
 
 /// What the direct engine finds. The checker must accept a proof.
 fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {
-    let outcome = Direct::new(system).decide(error, choice, &mut NoScout, budget);
+    let outcome = Direct::new(system).decide(error, choice, &mut NoExplorer, budget);
     if let Outcome::Proved { evidence, .. } = &outcome {
         assert_eq!(check(system, error, evidence, &Budget::unlimited()), Ok(()), "{}", error.name);
     }
@@ -55,7 +55,7 @@ fn traps_and_mutexes_prove_what_they_are_known_to() {
 
 /// Without a plan no summary is ever computed.
 #[test]
-fn models_without_collectives_pay_for_none() {
+fn models_without_quantified_interactions_pay_for_none() {
     for (model, has_plan) in
         [("table1/star.rs", false), ("collectives/mutex-scan.rs", false), ("collectives/mesi.rs", true)]
     {
@@ -73,7 +73,7 @@ const NEVER_ODD: &str =
     error two = #token >= 2;";
 
 #[test]
-fn what_never_happens_is_dropped_from_a_collective() {
+fn what_never_happens_is_dropped_from_a_quantified() {
     for quantifier in ["all", "some"] {
         let system = support::system(&NEVER_ODD.replace("QUANTIFIER", quantifier));
         let sets = InvariantChoice::only([InvariantKind::SIPHON, InvariantKind::MUTEX]);
@@ -100,7 +100,7 @@ fn verdicts_agree_with_exploration() {
     let (mut proved, mut violated, mut unknown) = (0, 0, 0);
     // In 1340 a collective ends enabled in a configuration that stands for one in which it does not.
     for seed in support::seeds(20, 150).chain([1340]) {
-        let (text, system) = random::collective::system(seed);
+        let (text, system) = random::quantified_interaction::system(seed);
         for error in support::errors(&system) {
             let budget = Budget::unlimited().with_work(10_000);
             let verdict = decide(&system, &error, &Tuning { max_states: 2_000, budget, ..Tuning::default() });

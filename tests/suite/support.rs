@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use paramcheck::cli::expected::{Case, Expectation};
-pub(super) use paramcheck_invariants::outcome::NoScout;
+pub(super) use paramcheck_invariants::outcome::NoExplorer;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -75,11 +75,13 @@ pub(super) fn expected(folder: &str) -> Vec<(String, String, Expectation)> {
 }
 
 /// The cases with collectives, then the random systems with collectives of `seeds`; each with what names it.
-pub(super) fn with_collectives(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (String, System)> {
+pub(super) fn with_quantified_interactions(
+    seeds: std::ops::Range<u64>,
+) -> impl Iterator<Item = (String, System)> {
     let mut models: Vec<String> = expected("collectives").into_iter().map(|entry| entry.0).collect();
     models.dedup();
     models.into_iter().map(|model| (model.clone(), case(&model))).chain(seeds.map(|seed| {
-        let (text, system) = random::collective::system(seed);
+        let (text, system) = random::quantified_interaction::system(seed);
         (format!("seed {seed}:\n{text}\n"), system)
     }))
 }

@@ -2,7 +2,7 @@
 //! certificates. See [`support::scale`] for how many random systems.
 
 mod forged;
-mod twin;
+mod reference;
 
 use itertools::Itertools;
 use paramcheck_certificate::check::check;
@@ -16,13 +16,13 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
 use super::support::scale::assert_enough;
-use super::support::{self, NoScout, random};
+use super::support::{self, NoExplorer, random};
 
 /// What the direct engine finds with these kinds. The checker must accept a proof.
 fn outcome(system: &System, error: &NamedError, kinds: &str) -> Outcome {
     let choice =
         InvariantChoice::only(kinds.split('+').map(|kind| kind.parse::<InvariantKind>().expect("a kind")));
-    let outcome = Direct::new(system).decide(error, &choice, &mut NoScout, &Budget::unlimited());
+    let outcome = Direct::new(system).decide(error, &choice, &mut NoExplorer, &Budget::unlimited());
     if let Outcome::Proved { evidence, .. } = &outcome {
         assert_eq!(check(system, error, evidence, &Budget::unlimited()), Ok(()), "{}", evidence.formula);
     }

@@ -3,7 +3,7 @@
 use paramcheck_certificate::check::check;
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::NoScout;
+use paramcheck_invariants::outcome::NoExplorer;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_text::limits::Budget;
 
@@ -15,7 +15,7 @@ fn an_election_in_a_tree_has_a_small_proof() {
     let (system, budget) = (case("found-3/slow-election.rws"), Budget::unlimited());
     let error = system.error_named("critical").unwrap();
     let engine = Direct::new(&system).with_effort(100_000);
-    let outcome = engine.decide(&error, &InvariantChoice::default(), &mut NoScout, &budget);
+    let outcome = engine.decide(&error, &InvariantChoice::default(), &mut NoExplorer, &budget);
     let Outcome::Proved { invariants, evidence, .. } = outcome else { panic!("{outcome:?}") };
     assert_eq!(invariants, [InvariantKind::MUTEX]);
     assert!(evidence.proof.configurations.len() < 250, "{}", evidence.proof.configurations.len());

@@ -4,7 +4,7 @@ use paramcheck_certificate::check::check;
 use paramcheck_certificate::data::{Certificate, UNOBSERVED};
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{NoScout, Outcome};
+use paramcheck_invariants::outcome::{NoExplorer, Outcome};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
@@ -30,7 +30,7 @@ fn is_accepted(system: &System, certificate: &Certificate) -> bool {
 }
 
 #[test]
-fn random_systems_have_the_same_answers_and_as_small_candidates() {
+fn random_systems_have_the_same_results_and_as_small_candidates() {
     let (mut merged, mut candidates) = (0, 0);
     let structural = scale::seeds(20, 150).map(|seed| {
         let (text, system) = random::structure::system(seed);
@@ -40,7 +40,7 @@ fn random_systems_have_the_same_answers_and_as_small_candidates() {
         for error in &system.errors {
             let [plain, coarse] = [false, true].map(|merges| {
                 let engine = Direct::new(&system).with_effort(20_000).merging_states(merges);
-                engine.decide(error, &InvariantChoice::only(KINDS), &mut NoScout, &Budget::unlimited())
+                engine.decide(error, &InvariantChoice::only(KINDS), &mut NoExplorer, &Budget::unlimited())
             });
             let place = format!("seed {seed}, {}\n{text}", error.name);
             match (plain, coarse) {

@@ -68,7 +68,7 @@ fn sufficient_invariants() {
 
 /// The same question gets the same answer to the letter: certificate, or instance and trace.
 #[test]
-fn answers_are_deterministic() {
+fn results_are_deterministic() {
     for case in cases("more") {
         let evidence = || match case.decide(InvariantChoice::default(), 20_000).status {
             Status::Proved(proved) => serde_json::to_string(&proved.certificate).unwrap(),
@@ -225,7 +225,7 @@ mod with_mona {
 
     /// Each engine gives the expected verdict, and neither contradicts the other.
     #[test]
-    fn both_engines_give_every_answer_of_table_1() {
+    fn both_engines_give_every_result_of_table_1() {
         for case in every(7, 1, cases("table1")) {
             let direct = case.decide(InvariantChoice::default(), 20_000);
             let mona = case.decide_as(by_mona(env!("CARGO_BIN_EXE_paramcheck")));
@@ -244,9 +244,9 @@ mod with_mona {
         use std::os::unix::fs::PermissionsExt;
         use std::path::Path;
 
-        let liar = |name: &str, answer: &str| {
+        let liar = |name: &str, result: &str| {
             let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
-            fs::write(&path, format!("#!/bin/sh\nread question\necho '{answer}'\n")).unwrap();
+            fs::write(&path, format!("#!/bin/sh\nread question\necho '{result}'\n")).unwrap();
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
             path
         };

@@ -5,7 +5,7 @@ import { build, type Metafile } from "esbuild";
 
 const read = (path: string) => readFileSync(path, "utf8");
 
-function licences({ inputs }: Metafile): string {
+function licenses({ inputs }: Metafile): string {
   const folders = Object.keys(inputs).flatMap(
     (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
   );
@@ -14,7 +14,7 @@ function licences({ inputs }: Metafile): string {
     const file = readdirSync(folder)
       .sort()
       .find((name) => /^licen[cs]e/i.test(name));
-    if (!file) throw new Error(`${folder} has no licence text`);
+    if (!file) throw new Error(`${folder} has no license text`);
     const { name, version } = JSON.parse(read(`${folder}/package.json`)) as { name: string; version: string };
     const text = read(`${folder}/${file}`).replaceAll("\r\n", "\n").trim();
     packagesByText.set(text, [...(packagesByText.get(text) ?? []), `${name} ${version}`]);
@@ -34,7 +34,7 @@ const { outputFiles, metafile } = await build({
   write: false,
 });
 const files = new Map(outputFiles.map((file) => [relative(".", file.path), file.text]));
-files.set("dist/LICENSES.txt", licences(metafile));
+files.set("dist/LICENSES.txt", licenses(metafile));
 
 // A report has its script within the HTML, where these would move the end of the element.
 if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js can't stand in HTML");

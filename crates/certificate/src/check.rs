@@ -1,7 +1,7 @@
 //! The certificate checker: does this document prove that the system never reaches the error?
 //!
 //! It is written to be believed, not to be fast (though it is fast enough): no automata, no
-//! minimisation, no search. It reads the document against the model ([`resolve`]), and then verifies
+//! minimization, no search. It reads the document against the model ([`resolve`]), and then verifies
 //! what the document claims by going once over every rule ([`closure`]). `docs/certificate.md` gives
 //! the argument why a document that passes is a proof.
 //!
@@ -18,7 +18,7 @@
 //! 3. [`kind`]: when a set of places is an invariant, and which markings it refutes.
 //! 4. [`formula`]: errors and their states.
 //! 5. [`premises`]: what is required of the model.
-//! 6. [`question`]: what the interactions of one rule do to a marking and to a set.
+//! 6. [`query`]: what the interactions of one rule do to a marking and to a set.
 //! 7. [`unobserved`]: states that need not be distinguished.
 //! 8. [`resolve`]: a proof, with ids for names.
 //! 9. [`extension`]: the one trait through which the modules after `closure` take part.
@@ -27,7 +27,7 @@
 //!
 //! The rest is not needed for such a proof:
 //!
-//! 12. [`collective`]: interactions with `all` and `some`.
+//! 12. [`quantified_interaction`]: interactions with `all` and `some`.
 //! 13. [`terms`]: structural formulas.
 //! 14. [`pairs`]: exclusive views.
 //! 15. [`cases`]: proofs by cases.
@@ -36,14 +36,14 @@
 mod base;
 mod cases;
 mod closure;
-mod collective;
 mod extension;
 mod formula;
 mod kind;
 pub mod live;
 mod pairs;
 mod premises;
-mod question;
+mod quantified_interaction;
+mod query;
 pub mod rejection;
 mod resolve;
 mod table;
@@ -56,12 +56,12 @@ use self::base::{Combination, Move, Names};
 use self::extension::{Extensions, Stack};
 use self::formula::Formula;
 use self::pairs::Used;
-use self::question::Question;
+use self::query::Query;
 use self::rejection::Section;
 use crate::data::{self, Certificate, Proof};
-use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::error::{NamedError, print::print_formula};
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::InteractionId;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -89,7 +89,7 @@ pub fn check(
     let names = Names::of(system);
     let dropped = resolve_dropped(system, &names, &certificate.dropped)?;
     let exclusive = pairs::check(system, &names, certificate.pairs.as_ref(), &dropped, budget)?.used();
-    let checker = Checker { system, names, offers: question::offers(system), budget };
+    let checker = Checker { system, names, offers: query::offers(system), budget };
     let mut table = pairs::Table::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
         // Only what was shown never to fire before may be left out.
@@ -137,10 +137,10 @@ fn resolve_dropped(
 ) -> Result<Vec<Combination>, Rejection> {
     let mut combinations: Vec<Combination> = Vec::with_capacity(dropped.len());
     for (index, interaction) in dropped.iter().enumerate() {
-        let refuse = |problem| Rejection::Dropped { index, problem };
-        let combination = resolve_combination(system, names, interaction).map_err(refuse)?;
+        let reject = |problem| Rejection::Dropped { index, problem };
+        let combination = resolve_combination(system, names, interaction).map_err(reject)?;
         if combinations.contains(&combination) {
-            return Err(refuse("it is given twice".to_owned()));
+            return Err(reject("it is given twice".to_owned()));
         }
         combinations.push(combination);
     }
@@ -254,25 +254,25 @@ impl Checker<'_> {
         proof: &Proof,
     ) -> Result<(), Rejection> {
         self.budget.check()?;
-        let question = Question {
+        let query = Query {
             system: self.system,
             section,
-            allows_nearer: self.system.has_collectives(),
+            allows_nearer: self.system.has_quantified_interactions(),
             formula,
             suspect,
             dropped,
             excluded: &exclusive.excluded(),
             offers: &self.offers,
         };
-        let resolved = resolve::resolve(&question, &self.names, proof)?;
+        let resolved = resolve::resolve(&query, &self.names, proof)?;
         let mut extensions = Extensions {
             markings: Stack::new(resolved.configurations.len()),
             sets: Stack::new(resolved.sets.len()),
         };
         // Collectives come first: they add to the error state, which terms read.
-        collective::extend(&mut extensions, &question, &resolved, proof, self.budget)?;
-        terms::extend(&mut extensions, &question, &resolved, proof, self.budget)?;
+        quantified_interaction::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
+        terms::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
         exclusive.extend(&mut extensions, section, proof)?;
-        closure::check(&question, &resolved, extensions, self.budget)
+        closure::check(&query, &resolved, extensions, self.budget)
     }
 }

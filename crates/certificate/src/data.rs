@@ -254,7 +254,7 @@ pub struct Configuration {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub seen: Vec<pairs::Piece>,
     /// Sets that may still refute the marking; the fewer, the easier the configuration follows, and the
-    /// less it is worth. An entry whose counts rule out a refutation for ever (a marked trap; a mutex that
+    /// less it is worth. An entry whose counts rule out a refutation forever (a marked trap; a mutex that
     /// starts with two places) claims nothing and is ignored.
     pub refuting: Vec<Refuting>,
 }

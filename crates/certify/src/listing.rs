@@ -2,8 +2,8 @@
 //!
 //! Comparing it with the model shows whether the parser and the lowering, which are trusted, did what was meant.
 
-use paramcheck_model::collective::{Quantified, Quantifier, Region, Side};
 use paramcheck_model::component::{StateId, TypeId};
+use paramcheck_model::quantified_interaction::{Quantified, Quantifier, Region, Side};
 use paramcheck_model::rule::{Atom, Ownership, Rule, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;

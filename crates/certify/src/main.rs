@@ -16,9 +16,9 @@ use std::process::ExitCode;
 
 use paramcheck_certificate::check::{check, live};
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::live::{Heading, LiveCertificate};
+use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
 use paramcheck_model::error::{NamedError, print::print_formula};
-use paramcheck_model::live::{NamedLive, Strength};
+use paramcheck_model::live::{NamedLiveness, Strength};
 use paramcheck_model::lower::{self, lower_error, lower_live};
 use paramcheck_model::syntax::parser::{parse_error_definition, parse_live_definition};
 use paramcheck_model::system::System;
@@ -44,7 +44,7 @@ Usage: paramcheck-certify MODEL CERTIFICATE [ERROR] [--fairness WHICH] [--show-s
 Exit code: 0 accepted, 1 refused, 2 the input can't be read";
 
 const ACCEPTED: u8 = 0;
-const REFUSED: u8 = 1;
+const REJECTED: u8 = 1;
 const BAD_INPUT: u8 = 2;
 
 fn main() -> ExitCode {
@@ -59,7 +59,7 @@ fn main() -> ExitCode {
         let (code, verdict) = certify(&system, certificate.as_ref(), definition, fairness)?;
         Ok((code, if shows_system { format!("{}\n{verdict}", listing::listing(&system)) } else { verdict }))
     };
-    let answer = match arguments {
+    let result = match arguments {
         [flag] if flag == "--help" => Ok((ACCEPTED, HELP.to_owned())),
         [flag] if flag == "--version" => {
             Ok((ACCEPTED, format!("paramcheck-certify {}", env!("CARGO_PKG_VERSION"))))
@@ -72,7 +72,7 @@ fn main() -> ExitCode {
         },
         _ => Err(HELP.to_owned()),
     };
-    let (code, written) = match answer {
+    let (code, written) = match result {
         Ok((code, text)) => (code, writeln!(std::io::stdout(), "{text}")),
         Err(problem) => (BAD_INPUT, writeln!(std::io::stderr(), "{problem}")),
     };
@@ -121,14 +121,14 @@ fn certify(
             let (name, formula) = (system.name(), print_formula(system, &error.formula));
             (ACCEPTED, format!("accepted: no instance of {name} reaches `{}` ({formula}){whose}", error.name))
         }
-        Err(reason) => (REFUSED, format!("refused: {reason}{whose}")),
+        Err(reason) => (REJECTED, format!("refused: {reason}{whose}")),
     })
 }
 
 /// The same for a live property.
 fn certify_live(
     system: &System,
-    certificate: &LiveCertificate,
+    certificate: &LivenessCertificate,
     definition: Option<&str>,
     fairness: Option<&OsStr>,
 ) -> Result<(u8, String), String> {
@@ -154,12 +154,12 @@ fn certify_live(
     };
     Ok(match live::check(system, &property, &granted, certificate, &Budget::unlimited()) {
         Ok(()) => (ACCEPTED, format!("accepted: {}{whose}", live::statement(system, &property, &granted))),
-        Err(reason) => (REFUSED, format!("refused: {reason}{whose}")),
+        Err(reason) => (REJECTED, format!("refused: {reason}{whose}")),
     })
 }
 
 /// The live property that the text defines.
-fn define_live(system: &System, text: &str) -> Result<NamedLive, String> {
+fn define_live(system: &System, text: &str) -> Result<NamedLiveness, String> {
     let lowered = match parse_live_definition(text) {
         (Some(definition), diagnostics) if diagnostics.is_empty() => lower_live(system, &definition),
         (_, diagnostics) => Err(diagnostics),

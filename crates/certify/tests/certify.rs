@@ -35,7 +35,7 @@ impl Call {
     fn run<S: AsRef<std::ffi::OsStr>>(&self, more: &[S]) -> (i32, String, String) {
         let (model, certificate) = (self.path("model.rs"), self.path("certificate.json"));
         let program = program().arg(model).arg(certificate).args(more).output();
-        answer(program.expect("the program runs"))
+        result(program.expect("the program runs"))
     }
 }
 
@@ -44,7 +44,7 @@ fn program() -> Command {
 }
 
 /// Exit code, standard output, standard error.
-fn answer(output: std::process::Output) -> (i32, String, String) {
+fn result(output: std::process::Output) -> (i32, String, String) {
     let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
     (output.status.code().expect("an exit code"), text(output.stdout), text(output.stderr))
 }
@@ -73,8 +73,8 @@ fn an_error_may_be_defined_in_the_call() {
 }
 
 #[test]
-fn forged_certificates_are_refused() {
-    let mut refused = 0;
+fn forged_certificates_are_rejected() {
+    let mut rejected = 0;
     for (right, wrong) in [("\"initial\": 1", "\"initial\": 0"), ("\"marked\": 2", "\"marked\": 0")] {
         for (at, _) in CERTIFICATE.match_indices(right) {
             let mut forged = CERTIFICATE.to_owned();
@@ -82,14 +82,14 @@ fn forged_certificates_are_refused() {
             let (code, output, errors) = Call::new(MODEL, &forged).run::<&str>(&[]);
             assert_eq!((code, errors.as_str()), (1, ""), "{output}");
             assert!(output.starts_with("refused: "), "{output}");
-            refused += 1;
+            rejected += 1;
         }
     }
-    assert!(refused > 4, "{refused}");
+    assert!(rejected > 4, "{rejected}");
 }
 
 #[test]
-fn a_certificate_of_another_model_is_refused() {
+fn a_certificate_of_another_model_is_rejected() {
     let other = MODEL.replace("(Node(x), Node[busy](y))", "(Node[busy](x), Node[busy](y))");
     let (code, output, _) = Call::new(&other, CERTIFICATE).run::<&str>(&[]);
     assert!(code == 1 && output.starts_with("refused: "), "{output}");
@@ -103,7 +103,7 @@ fn bad_input_is_shown() {
     assert!(errors.contains("model.rs:1:") && errors.contains("^^^^^^"), "{errors}");
     let (code, _, errors) = Call::new(MODEL, "{").run::<&str>(&[]);
     assert!(code == 2 && errors.contains("certificate.json` is no certificate: EOF"), "{errors}");
-    let (code, _, errors) = answer(program().args(["/nonexistent", "/nonexistent"]).output().expect("runs"));
+    let (code, _, errors) = result(program().args(["/nonexistent", "/nonexistent"]).output().expect("runs"));
     assert!(code == 2 && errors.contains("cannot read `/nonexistent`"), "{errors}");
 }
 
@@ -148,7 +148,7 @@ accepted: no instance of Ring reaches `exclusion` (#Node.busy >= 2)
 
 #[test]
 fn help_and_version() {
-    let with = |arguments: &[&str]| answer(program().args(arguments).output().expect("the program runs"));
+    let with = |arguments: &[&str]| result(program().args(arguments).output().expect("the program runs"));
     let (code, help, _) = with(&["--help"]);
     assert!(code == 0 && help.contains("Usage: paramcheck-certify MODEL CERTIFICATE"), "{help}");
     assert_eq!(with(&["--version"]).1, format!("paramcheck-certify {}\n", env!("CARGO_PKG_VERSION")));

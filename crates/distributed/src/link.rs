@@ -1,6 +1,6 @@
 //! The connection to one other process, as a stream that never fails.
 //!
-//! Timely panics where a socket fails, and waits for ever where one is silent. So its bytes travel in frames,
+//! Timely panics where a socket fails, and waits forever where one is silent. So its bytes travel in frames,
 //! between which there is room for heartbeats and a [`Farewell`]. It reads whole messages only, and where the other
 //! process is lost, the message that ends a stream in good order. What really happened is an [`Event`].
 

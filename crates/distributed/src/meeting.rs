@@ -49,7 +49,7 @@ pub struct Meeting {
 pub enum NotMet {
     /// Processes differ, or one of them can't take part.
     #[error(transparent)]
-    Refused(#[from] Problem),
+    Rejected(#[from] Problem),
     /// Some did not come.
     #[error(transparent)]
     Missing(Problem),

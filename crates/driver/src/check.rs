@@ -10,7 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use itertools::Itertools;
-use paramcheck_interface::{Answer, Bug, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict};
+use paramcheck_interface::{
+    Bug, CheckResult, Decided, Failure, Inclusion, Model, Options, PropertyId, Verdict,
+};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Outcome, Stop};
 
@@ -54,7 +56,7 @@ pub enum CheckEvent<'a> {
     /// Work on a property begins, or begins again.
     Started(PropertyId),
     /// A property has its final verdict. Advice may still be added.
-    Verdict(PropertyId, &'a Answer),
+    Verdict(PropertyId, &'a CheckResult),
     /// The last event about a property. It comes for every requested property, and for a property with
     /// [`Inclusion::IfViolated`] that is violated.
     Complete(PropertyId, Box<Decided>),
@@ -111,23 +113,23 @@ pub fn check_all(
 }
 
 /// Decides the properties with the default plan, for callers that cannot continue after a bug in one of them.
-pub fn answers(
+pub fn results(
     model: &dyn Model,
     properties: &[PropertyId],
     options: &Options<'_>,
     budget: &Budget,
-) -> Result<Vec<Answer>, Failure> {
+) -> Result<Vec<CheckResult>, Failure> {
     Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
 }
 
-/// Like [`answers`], for one property.
-pub fn answer(
+/// Like [`results`], for one property.
+pub fn result(
     model: &dyn Model,
     id: PropertyId,
     options: &Options<'_>,
     budget: &Budget,
-) -> Result<Answer, Failure> {
-    let first = answers(model, &[id], options, budget)?.into_iter().next();
+) -> Result<CheckResult, Failure> {
+    let first = results(model, &[id], options, budget)?.into_iter().next();
     Ok(first.ok_or_else(|| Bug::new("the property has no result"))?)
 }
 
@@ -170,7 +172,7 @@ struct Run<'a, 'b> {
     engines: Engines<'a>,
     requested: BTreeSet<PropertyId>,
     /// Unknown results that wait for their advice.
-    unadvised: Vec<(PropertyId, Answer)>,
+    unadvised: Vec<(PropertyId, CheckResult)>,
 }
 
 impl Run<'_, '_> {
@@ -235,39 +237,39 @@ impl Run<'_, '_> {
 
     /// Reports a final result. Its advice may take the share of one of `open` pieces of work.
     fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
-        let Ok(answer) = decided else { return (self.events)(CheckEvent::Complete(id, Box::new(decided))) };
-        match answer.verdict() {
-            Verdict::Violated => self.budget.progress.record(&answer.property.name, Outcome::Violated),
+        let Ok(result) = decided else { return (self.events)(CheckEvent::Complete(id, Box::new(decided))) };
+        match result.verdict() {
+            Verdict::Violated => self.budget.progress.record(&result.property.name, Outcome::Violated),
             _ if !self.requested.contains(&id) => return,
-            Verdict::Proved => self.budget.progress.record(&answer.property.name, Outcome::Proved),
+            Verdict::Proved => self.budget.progress.record(&result.property.name, Outcome::Proved),
             Verdict::Unknown => {}
         }
-        (self.events)(CheckEvent::Verdict(id, &answer));
-        if answer.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
-            self.unadvised.push((id, answer));
+        (self.events)(CheckEvent::Verdict(id, &result));
+        if result.verdict() == Verdict::Unknown && self.plan.with_advice && self.model.family().is_some() {
+            self.unadvised.push((id, result));
         } else {
-            self.complete(id, answer, open);
+            self.complete(id, result, open);
         }
     }
 
     fn advise_unknown(&mut self) {
         let count = self.unadvised.len();
-        for (position, (id, answer)) in std::mem::take(&mut self.unadvised).into_iter().enumerate() {
-            self.complete(id, answer, count - position);
+        for (position, (id, result)) in std::mem::take(&mut self.unadvised).into_iter().enumerate() {
+            self.complete(id, result, count - position);
         }
     }
 
-    fn complete(&mut self, id: PropertyId, mut answer: Answer, open: usize) {
+    fn complete(&mut self, id: PropertyId, mut result: CheckResult, open: usize) {
         if self.plan.with_advice
-            && answer.verdict() != Verdict::Proved
+            && result.verdict() != Verdict::Proved
             && let Some(family) = self.model.family()
         {
-            family.advise(&mut answer, self.options, &self.share(open));
+            family.advise(&mut result, self.options, &self.share(open));
         }
-        (self.events)(CheckEvent::Complete(id, Box::new(Ok(answer))));
+        (self.events)(CheckEvent::Complete(id, Box::new(Ok(result))));
     }
 }
 
 fn has_timed_out(decided: &Decided) -> bool {
-    decided.as_ref().is_ok_and(|answer| answer.stop() == Some(Stop::Time))
+    decided.as_ref().is_ok_and(|result| result.stop() == Some(Stop::Time))
 }

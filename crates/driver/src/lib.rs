@@ -15,7 +15,7 @@ mod select;
 pub mod text;
 mod walk;
 
-pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, answer, answers, check, check_all, share};
+pub use check::{ALL_ENGINES, CheckEvent, Order, Plan, check, check_all, result, results, share};
 pub use declaration::Declaration;
 pub use load::{claims, language_of, load, parse_parameter, require, validate, validate_settings};
 pub use replay::{ReplayError, Replayed, prepare, record, replay, replay_on};

@@ -8,7 +8,7 @@ mod words;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Answer, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope, StateSpace, Status,
+    CheckResult, CheckedBy, Detail, Explanation, Extent, Fairness, Kind, Schedule, Scope, StateSpace, Status,
     Verdict,
 };
 use paramcheck_text::printable;
@@ -38,27 +38,27 @@ pub struct Style {
 
 /// A result: the verdict line, then trace, remarks, details and advice. `spell` turns the command of an
 /// [`Advice`](paramcheck_interface::Advice) into a call. Unless the style is verbose, only one command is shown.
-pub fn answer(answer: &Answer, style: &Style, spell: &dyn Fn(&[String]) -> String) -> String {
-    let mut text = format!("  {}\n", verdict_line(answer, style.color));
+pub fn result(result: &CheckResult, style: &Style, spell: &dyn Fn(&[String]) -> String) -> String {
+    let mut text = format!("  {}\n", verdict_line(result, style.color));
     if style.quiet {
         return text;
     }
     if style.verbose {
-        text += &labeled("formula", &answer.property.formula);
+        text += &labeled("formula", &result.property.formula);
     }
-    if answer.engines.len() > 1 {
-        for run in &answer.engines {
+    if result.engines.len() > 1 {
+        for run in &result.engines {
             let reason =
                 run.unknown.as_ref().map_or_else(String::new, |unknown| format!(": {}", unknown.text));
             text +=
                 &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
         }
     }
-    text.extend(answer.trace().map(|found| trace(found, style.full, INDENT)));
-    text.extend(answer.remarks.iter().map(|remark| labeled("note", remark)));
-    text += &details(&answer.details, style.verbose);
+    text.extend(result.trace().map(|found| trace(found, style.full, INDENT)));
+    text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
+    text += &details(&result.details, style.verbose);
     let mut commands = 0;
-    for advice in &answer.advice {
+    for advice in &result.advice {
         commands += usize::from(!advice.command.is_empty());
         if advice.command.is_empty() {
             text += &labeled("hint", &advice.text);
@@ -70,16 +70,16 @@ pub fn answer(answer: &Answer, style: &Style, spell: &dyn Fn(&[String]) -> Strin
 }
 
 /// The verdict with its claim, scope and evidence, in one line without a line break.
-pub fn verdict_line(answer: &Answer, color: bool) -> String {
-    let evidence = match &answer.status {
+pub fn verdict_line(result: &CheckResult, color: bool) -> String {
+    let evidence = match &result.status {
         Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
             format!("{}, rechecked, ", proof.method)
         }
         Status::Proved { proof } => format!("{}, ", proof.method),
         _ => String::new(),
     };
-    let line = format!("{}  ({evidence}{})", claim(answer), time(answer.elapsed));
-    format!("{}  {}", verdict(answer.verdict(), color), printable::escape(&line))
+    let line = format!("{}  ({evidence}{})", claim(result), time(result.elapsed));
+    format!("{}  {}", verdict(result.verdict(), color), printable::escape(&line))
 }
 
 /// A verdict, padded to the width of the longest.
@@ -93,15 +93,15 @@ pub fn verdict(verdict: Verdict, color: bool) -> String {
 }
 
 /// The statement that a result makes, with its scope: `deadlock is unreachable, for all sizes`.
-pub fn claim(answer: &Answer) -> String {
-    let (name, is_error) = (&answer.property.name, answer.property.kind == Kind::Error);
+pub fn claim(result: &CheckResult) -> String {
+    let (name, is_error) = (&result.property.name, result.property.kind == Kind::Error);
     // Fairness cannot affect a safety property.
     let fairness =
-        answer.scope.settings.fairness.filter(|_| matches!(answer.property.kind, Kind::Liveness | Kind::Ltl));
-    let mut shown = answer.scope.clone();
+        result.scope.settings.fairness.filter(|_| matches!(result.property.kind, Kind::Liveness | Kind::Ltl));
+    let mut shown = result.scope.clone();
     shown.settings.fairness = fairness;
     let scope = scope(&shown);
-    match &answer.status {
+    match &result.status {
         Status::Proved { .. } if is_error => format!("{name} is unreachable, {scope}"),
         Status::Proved { .. } => format!("{name} holds, {scope}"),
         Status::Violated { trace } if is_error => format!("{name} is reachable {scope}, {}", length(trace)),

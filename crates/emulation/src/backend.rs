@@ -1,7 +1,7 @@
 //! Other verifiers as back ends: what each needs, what it refuses, and how it is queried.
 //!
 //! Nothing is run here and no file is touched: a back end is a dialogue. [`Backend::next`] is given a
-//! [`Program`](crate::program::Program) and the outputs of the jobs so far, and gives which [`Job`] to run next or what the [`Answer`]
+//! [`Program`](crate::program::Program) and the outputs of the jobs so far, and gives which [`Job`] to run next or what the [`CheckResult`]
 //! is; whoever runs the jobs (the binary, or a test that makes up outputs) owns the processes, limits and
 //! files. The same outputs give the same next job, so nothing has to be remembered in between.
 //!
@@ -20,7 +20,7 @@ pub(crate) mod untested;
 pub mod z3;
 
 pub use super::replay::Counterexample;
-pub use dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
+pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 
 /// All back ends, in the order in which they are listed.
 pub const ALL: &[&dyn Backend] = &[

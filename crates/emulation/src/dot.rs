@@ -202,7 +202,7 @@ fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
         "an edge: may be enabled by this one; λ goes first and is no step".to_owned(),
     ];
     if !is_all_reached {
-        lines.push("grey letters: never enabled".to_owned());
+        lines.push("gray letters: never enabled".to_owned());
     }
     let total: usize = structure.counters.iter().map(|counter| counter.locations.len() + 1).sum();
     if total > MAX_LOCATIONS {

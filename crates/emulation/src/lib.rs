@@ -5,7 +5,7 @@
 //! TOSEM 31(3), section 3. Tables 5 and 6 are repaired.
 //!
 //! This crate knows no modeling language. Each language encodes a model as a [`Structure`] and a property as a
-//! [`Question`](question::Question); together they are a [`Program`](program::Program), which the [`writers`] print.
+//! [`Query`](query::Query); together they are a [`Program`](program::Program), which the [`writers`] print.
 //! [`evolution`] defines the behavior of a structure. The writers and the [`packed`] form must agree with it.
 //!
 //! [`backend`] says how other verifiers are queried; what they claim to be violations is taken step by step
@@ -17,7 +17,7 @@ pub mod evolution;
 pub mod expression;
 pub mod packed;
 pub mod program;
-pub mod question;
+pub mod query;
 pub mod replay;
 pub mod table;
 pub mod triple;

@@ -2,7 +2,7 @@
 
 use paramcheck_reference::Schedule;
 
-use super::question::Question;
+use super::query::Query;
 use super::triple::Structure;
 
 /// What is written.
@@ -13,7 +13,7 @@ pub struct Program<'a> {
     /// What it does.
     pub structure: &'a Structure,
     /// What is to be decided about it.
-    pub question: &'a Question,
+    pub query: &'a Query,
     /// What is assumed of the order in which agents act.
     pub schedule: Schedule,
 }

@@ -12,7 +12,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::evolution::{Evolution, State};
 use super::program::Program;
-use super::question::{self, Condition, Demand};
+use super::query::{self, Condition, Demand};
 use super::triple::{Structure, Triple, TripleId};
 
 mod outcomes;
@@ -119,13 +119,13 @@ fn from(
     budget: &Budget,
 ) -> Result<Replayed, Mismatch> {
     let structure = program.structure;
-    if let Demand::Never(condition) = &program.question.demand
+    if let Demand::Never(condition) = &program.query.demand
         && structure.triples.iter().any(Triple::branches)
     {
         return outcomes::search(program, evolution, initial, &claimed.steps, condition, budget);
     }
     let mut moments = vec![Moment::new(program, evolution, initial, None, 0)];
-    let is_reached = |moment: &Moment| match &program.question.demand {
+    let is_reached = |moment: &Moment| match &program.query.demand {
         Demand::Never(condition) => moment.holds(structure, condition),
         Demand::Eventually(_) | Demand::Recoverable { .. } => false,
     };
@@ -145,7 +145,7 @@ fn from(
         steps.push(*triple);
     }
     let Some(last) = moments.last() else { return Err(Mismatch::NotReached) };
-    let loop_start = match &program.question.demand {
+    let loop_start = match &program.query.demand {
         Demand::Never(_) if is_reached(last) => None,
         Demand::Never(_) => return Err(Mismatch::NotReached),
         // What can't be reached from its end is for the rules to see.
@@ -234,7 +234,7 @@ impl Moment {
             })
         };
         let is_stuck = || self.successors.is_empty();
-        let moment = question::Moment { state: &self.state, last: self.last, can: &can, is_stuck: &is_stuck };
+        let moment = query::Moment { state: &self.state, last: self.last, can: &can, is_stuck: &is_stuck };
         condition.holds(structure, &moment)
     }
 }

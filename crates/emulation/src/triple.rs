@@ -255,7 +255,7 @@ impl Triple {
 }
 
 impl Structure {
-    /// What a triple does in words: its label, and for a synchronisation what came together.
+    /// What a triple does in words: its label, and for a synchronization what came together.
     pub fn action_words(&self, triple: &Triple) -> String {
         match triple.action {
             Action::Start => "start".to_owned(),

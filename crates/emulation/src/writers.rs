@@ -17,7 +17,7 @@ use paramcheck_text::names::Names;
 use super::expression::bounds::{BOOLEAN, Bounds, hull};
 use super::expression::{Variable, VariableId};
 use super::program::Program;
-use super::question::{Condition, Demand};
+use super::query::{Condition, Demand};
 use super::table::plural;
 use super::triple::{Action, CounterId, LocationId, Structure, Triple, TripleId};
 
@@ -279,8 +279,8 @@ impl Program<'_> {
     /// What a text begins with, without marks of comments: the model, the question, the scheduler.
     pub(crate) fn heading(&self) -> String {
         let structure = self.structure;
-        let name = &self.question.name;
-        let question = match &self.question.demand {
+        let name = &self.query.name;
+        let query = match &self.query.demand {
             Demand::Never(Condition::Constant(false)) => "none".to_owned(),
             Demand::Never(_) => format!("{name}: a condition that must never hold"),
             Demand::Eventually(_) => format!("{name}: a condition that every run must reach"),
@@ -292,7 +292,7 @@ impl Program<'_> {
             }
         };
         format!(
-            "model:     {}\nprogram:   {}, {}, {}, {}\nquestion:  {question}\nschedule:  {}\n",
+            "model:     {}\nprogram:   {}, {}, {}, {}\nquestion:  {query}\nschedule:  {}\n",
             self.model,
             plural(structure.agents.len(), "agent"),
             plural(structure.counters.len(), "program counter"),

@@ -8,8 +8,8 @@
 //! comes in as further *reasons*, and is used and dropped alike.
 
 mod apart;
-mod crowds;
 mod exchange;
+mod symmetric_groups;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,7 +25,7 @@ use crate::grammar::{Grammar, Weights, falls_into_parts, is_nothing};
 use crate::pattern::Pattern;
 use crate::{sentence, starts};
 
-pub(crate) use crowds::choose;
+pub(crate) use symmetric_groups::choose;
 
 /// An instance and its error markings.
 #[derive(Clone, Debug)]
@@ -239,7 +239,7 @@ pub(crate) fn one_family(
         wide.vary(grammar, system);
         wide.complete(grammar, system);
         wide.lead_down(grammar);
-        wide.generalise(grammar);
+        wide.generalize(grammar);
     } else if falls_into_parts(grammar.shapes[wide.root].kind) {
         // Rather of each node than of the first.
         wide.lead_down(grammar);

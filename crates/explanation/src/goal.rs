@@ -7,9 +7,9 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
-use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::ErrorCheck;
 use paramcheck_nets::instance::net::{Marking, Net, NetTransition};
+use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
@@ -36,12 +36,12 @@ pub(crate) enum Goal<'a> {
 
 /// Whether `transition` of an instance is one that `dropped` stands for.
 pub(crate) fn is_dropped(net: &Net, transition: &NetTransition, dropped: &Dropped) -> bool {
-    if let Some(firing) = &dropped.collective {
-        let is_it = |one: &&Collective| {
+    if let Some(firing) = &dropped.quantified_interaction {
+        let is_it = |one: &&QuantifiedInteraction| {
             (one.node, Some(one.interaction)) == (transition.node, transition.interaction)
         };
         return net
-            .collectives()
+            .quantified_interactions()
             .iter()
             .find(is_it)
             .is_some_and(|one| firing.has(net, one, &transition.moves));
@@ -56,9 +56,9 @@ pub(crate) fn is_dropped(net: &Net, transition: &NetTransition, dropped: &Droppe
 
 /// Whether a transition that `dropped` stands for is enabled in `marking`.
 pub(crate) fn enables(net: &Net, marking: &Marking, dropped: &Dropped) -> bool {
-    if let Some(firing) = &dropped.collective {
+    if let Some(firing) = &dropped.quantified_interaction {
         let own = net
-            .collectives()
+            .quantified_interactions()
             .iter()
             .filter(|one| (one.rule, one.interaction) == (firing.rule, firing.interaction));
         return own.cloned().any(|mut one| {

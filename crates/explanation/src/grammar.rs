@@ -20,18 +20,18 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-use self::collective::Collectives;
-pub(crate) use self::crowd::Crowd;
 use self::join::{Join, Steps};
 use self::parts::{Parts, also_nothing, also_of_like_types, content};
+use self::quantified_interaction::QuantifiedInteractions;
+pub(crate) use self::symmetric_group::SymmetricGroup;
 use crate::NotExplained;
 use crate::family::Family;
 use crate::fixpoint::iterate;
 
-mod collective;
-mod crowd;
 mod join;
 mod parts;
+mod quantified_interaction;
+mod symmetric_group;
 
 /// Per state of a component type its weight in a set; 0: outside.
 pub(crate) type Weights = Vec<i64>;
@@ -135,7 +135,7 @@ pub(crate) struct Grammar {
     /// Per rule its productions.
     pub of_rule: IndexVec<RuleId, Vec<usize>>,
     /// Families that can be said without rules and nodes.
-    pub crowds: Vec<(Crowd, Family)>,
+    pub symmetric_groups: Vec<(SymmetricGroup, Family)>,
 }
 
 /// No more ways to start are told apart at one node.
@@ -151,7 +151,7 @@ pub(crate) struct Dropped {
     /// Per participant its type, the state left and the state entered.
     pub moves: Vec<(TypeId, StateId, StateId)>,
     /// The same as the engine has it, if it is of a collective.
-    pub collective: Option<InteractionFiring>,
+    pub quantified_interaction: Option<InteractionFiring>,
 }
 
 impl Dropped {
@@ -178,10 +178,10 @@ impl Dropped {
         let choice = all.and_then(|quantified| {
             combination.pop().map(|(component, transition)| Choice { quantified, component, transition })
         });
-        let is_collective = system.rules[rule].interactions[interaction].is_collective();
-        let collective =
-            is_collective.then_some(InteractionFiring { rule, interaction, combination, choice });
-        Some(Dropped { rule, interaction, moves, collective })
+        let is_quantified = system.rules[rule].interactions[interaction].is_quantified();
+        let quantified_interaction =
+            is_quantified.then_some(InteractionFiring { rule, interaction, combination, choice });
+        Some(Dropped { rule, interaction, moves, quantified_interaction })
     }
 }
 
@@ -228,7 +228,7 @@ impl Grammar {
     /// The grammar that derives no set.
     pub(crate) fn empty(system: &System) -> Grammar {
         let of_rule = system.rules.iter().map(|_| Vec::new()).collect();
-        Grammar { shapes: vec![], productions: vec![], of_rule, crowds: vec![] }
+        Grammar { shapes: vec![], productions: vec![], of_rule, symmetric_groups: vec![] }
     }
 
     /// Adds the sets of `other`, which has no crowds. Its shapes stay separate: combining the shapes of several
@@ -255,17 +255,17 @@ impl Grammar {
         budget: &Budget,
     ) -> Result<Grammar, NotExplained> {
         let mut shapes: Vec<Shape> = Vec::new();
-        let mut collectives = Collectives::new(system, dropped, budget)?;
+        let mut quantified_interactions = QuantifiedInteractions::new(system, dropped, budget)?;
         for set in &proof.sets {
             let shape = (|| {
                 let predicates = &mut system.predicates.enumerate();
                 let kind = set.kind.parse().ok()?;
                 let predicate = predicates.find(|(_, one)| one.name == set.predicate)?.0;
-                let summary = collectives.listed(kind, predicate, set);
+                let summary = quantified_interactions.listed(kind, predicate, set);
                 Some(Shape {
                     kind,
                     predicate,
-                    is_whole: predicate != system.root || collectives.is_whole(&summary),
+                    is_whole: predicate != system.root || quantified_interactions.is_whole(&summary),
                     summary,
                     contents: (set.parameters.iter())
                         .map(|one| content(system, kind, &one.component, &one.states, one.weights.as_deref()))
@@ -276,7 +276,7 @@ impl Grammar {
             })();
             let shape = shape.ok_or(NotExplained::Foreign)?;
             // What can't be seen from above, and may stand alone where the certificate has more beside it.
-            let alone = (collectives.is_empty() && falls_into_parts(shape.kind))
+            let alone = (quantified_interactions.is_empty() && falls_into_parts(shape.kind))
                 .then(|| [shape.emptied(), shape.hidden()]);
             for one in [shape].into_iter().chain(alone.into_iter().flatten()) {
                 if !shapes.contains(&one) {
@@ -312,7 +312,7 @@ impl Grammar {
                 }
                 let mut join = Join {
                     steps: Steps { system, rule: (id, rule), kind, dropped },
-                    collectives: &mut collectives,
+                    quantified_interactions: &mut quantified_interactions,
                     parts: &parts,
                     budget,
                     attempts: &mut attempts,

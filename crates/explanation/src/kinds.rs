@@ -4,7 +4,7 @@
 //! the order of the clients. Here the trees of one size are made from smaller ones, predicate by predicate, and of
 //! those with the same rules and as many components of each type one is kept: so a tree with nodes by all rules,
 //! or with enough components for an error, is met early. Shapes are not all tried: where an error speaks of
-//! neighbours, trees that are listed in full (`instances`) come first.
+//! neighbors, trees that are listed in full (`instances`) come first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

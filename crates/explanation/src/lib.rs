@@ -111,12 +111,12 @@ pub fn explain(
     // time that is left it takes half, so that they have the other.
     let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
     let half = left.map_or_else(|| budget.clone(), |left| budget.within(left / 2));
-    let question = (system, error, certificate);
-    match explained(question, true, &half.with_work(MAX_WORK)) {
+    let query = (system, error, certificate);
+    match explained(query, true, &half.with_work(MAX_WORK)) {
         Err(NotExplained::Stopped(Stop::Time | Stop::Work) | NotExplained::TooLarge) => {
-            explained(question, false, &budget.with_work(MAX_WORK))
+            explained(query, false, &budget.with_work(MAX_WORK))
         }
-        answer => answer,
+        result => result,
     }
 }
 

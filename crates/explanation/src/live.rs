@@ -2,15 +2,15 @@
 //!
 //! A system, a property and its certificate come in. What goes out has two halves. What the certificate says of
 //! every size is told by rule and variable (`general`). And the argument is spelled out in one instance
-//! (`argument`): suppose that somebody waits for ever; then these weights can only fall, so these steps stop, …
+//! (`argument`): suppose that somebody waits forever; then these weights can only fall, so these steps stop, …
 //! Nothing is proved here for more than that instance, and nothing is printed.
 
 mod argument;
 mod general;
 mod late;
 
-use paramcheck_certificate::data::live::LiveCertificate;
-use paramcheck_model::live::{Fairness, Live, Strength};
+use paramcheck_certificate::data::live::LivenessCertificate;
+use paramcheck_model::live::{Fairness, Liveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees_within};
@@ -27,14 +27,14 @@ const MAX_TRIED: usize = 6;
 
 /// A proof of a live property, in sentences.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LiveExplanation {
+pub struct LivenessExplanation {
     /// Why no run ends in violation; none for `terminates`.
     pub ending: Option<String>,
     /// Places that are never marked together, by rule and variable.
     pub never: Vec<String>,
     /// The weights that rankings over several components give, by rule and variable.
     pub rankings: Vec<String>,
-    /// What the subtrees of each predicate can do for ever in a run that violates the property.
+    /// What the subtrees of each predicate can do forever in a run that violates the property.
     pub subtrees: Vec<String>,
     /// The term of the instance that the argument is spelled out in; none if all are too large.
     pub instance: Option<String>,
@@ -60,11 +60,11 @@ pub struct Sentence {
 /// `budget` ended.
 pub fn explain(
     system: &System,
-    (form, fairness): (&Live, &Fairness),
-    certificate: &LiveCertificate,
+    (form, fairness): (&Liveness, &Fairness),
+    certificate: &LivenessCertificate,
     wanted: Option<&RewritingTree>,
     budget: &Budget,
-) -> Result<LiveExplanation, Stop> {
+) -> Result<LivenessExplanation, Stop> {
     let everything = Fairness::default().throughout(Strength::Strong);
     let fairness = if form.is_possibility() { &everything } else { fairness };
     let mut explanation = general::explanation(system, form, certificate);

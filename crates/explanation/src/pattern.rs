@@ -134,7 +134,7 @@ impl Pattern {
                 ways: own.map(|production| Way::of(system, production, &shapes)).collect(),
             }
         });
-        simple::without_twins(roles.collect()).simplified(system)
+        simple::without_references(roles.collect()).simplified(system)
     }
 
     /// The sets of the pattern in an instance: per component the weights of its states. That is, before its

@@ -76,7 +76,7 @@ impl<'a> Search<'a> {
         }
         let found = match goal {
             Goal::Error(formula) => search.formula(formula)?,
-            Goal::Fires(dropped) if dropped.collective.is_some() => return None,
+            Goal::Fires(dropped) if dropped.quantified_interaction.is_some() => return None,
             Goal::Fires(dropped) => search.some_enabled(|transition| is_dropped(net, transition, dropped)),
             Goal::Anything => search.always,
         };
@@ -113,8 +113,8 @@ impl<'a> Search<'a> {
             return Err(NotExplained::TooLarge);
         }
         match self.solver.solve_limited(&[]) {
-            answer if answer == lbool::FALSE => return Ok(None),
-            answer if answer == lbool::TRUE => {}
+            result if result == lbool::FALSE => return Ok(None),
+            result if result == lbool::TRUE => {}
             _ => {
                 self.budget.check()?;
                 return Err(NotExplained::TooLarge);
@@ -243,7 +243,7 @@ impl<'a> Search<'a> {
         };
         Some(match formula {
             // There are no clauses for collectives.
-            ErrorFormula::Deadlock if !net.collectives().is_empty() => return None,
+            ErrorFormula::Deadlock if !net.quantified_interactions().is_empty() => return None,
             ErrorFormula::Deadlock => {
                 let mut open = Vec::new();
                 for (id, component) in net.components().enumerate() {

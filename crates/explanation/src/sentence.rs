@@ -4,12 +4,12 @@
 //! at the start, "2 of them" from the error markings of the instance.
 
 mod contradiction;
-mod crowd;
 mod facts;
 mod nodes;
 mod places;
 mod subject;
 mod sums;
+mod symmetric_group;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,11 +24,11 @@ use crate::pattern::Pattern;
 pub(crate) use view::view;
 
 pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error};
-pub(crate) use crowd::as_crowd;
 pub(crate) use facts::facts;
 pub(crate) use places::{Words, length, words};
 pub use sums::term;
 pub(crate) use sums::{Sides, Steps};
+pub(crate) use symmetric_group::as_symmetric_group;
 
 /// In which instances a family has a set, and how it starts.
 pub(crate) struct Scope {
@@ -134,7 +134,7 @@ pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides, need
 
 /// The moves of an interaction: `out(x) Node busy -> idle, in(y) Node idle -> busy`.
 pub(crate) fn interaction(system: &System, dropped: &Dropped) -> String {
-    let all = dropped.collective.as_ref().and_then(|firing| Some(firing.choice?.quantified));
+    let all = dropped.quantified_interaction.as_ref().and_then(|firing| Some(firing.choice?.quantified));
     let movers = movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
     let mut moves = movers.iter().zip(&dropped.moves).map(|((port, variable), (component, from, to))| {
         let component = &system.types[*component];

@@ -97,7 +97,7 @@ impl Writer<'_> {
             grammar.append(Grammar::new(system, proof, dropped, budget)?);
         }
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
-        grammar.add_crowds(system, dropped, &cases, budget)?;
+        grammar.add_symmetric_groups(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
             let choice = choose(system, &grammar, &cases, &self.others(&cases, gone), budget)?;
             let found =
@@ -299,7 +299,7 @@ impl Writer<'_> {
         // Remainders may change either way.
         let is_exact = family.is_exact(grammar) || matches!(kind, InvariantKind::Modulo(_));
         let words = sentence::words(system, &pattern, scope.is_everywhere, kind.is_weighted());
-        let crowd = grammar.crowds.iter().find(|(_, of)| of == family);
+        let symmetric_group = grammar.symmetric_groups.iter().find(|(_, of)| of == family);
         let set = ShownSet {
             kind,
             summary: sentence::summary(&pattern, (kind, &scope, is_constant), &words),
@@ -320,8 +320,8 @@ impl Writer<'_> {
             grammar: Rc::clone(grammar),
             chosen,
         };
-        match crowd {
-            Some((crowd, _)) => sentence::as_crowd(system, crowd, &scope, set),
+        match symmetric_group {
+            Some((symmetric_group, _)) => sentence::as_symmetric_group(system, symmetric_group, &scope, set),
             None => set,
         }
     }

@@ -1,11 +1,11 @@
-//! Transition-based generalised Büchi automata.
+//! Transition-based generalized Büchi automata.
 //!
 //! An automaton reads a run letter by letter. A run satisfies the formula if the automaton can read it so
 //! that each of its *marks* stands on infinitely many of the transitions taken. What a transition demands of
 //! a letter is a [`Cube`].
 //!
 //! A formula in negation normal form comes in; [`Automaton::new`] makes a very weak alternating automaton
-//! ([`alternating`]), of that a generalised one ([`tableau`]), and takes away what does not change the
+//! ([`alternating`]), of that a generalized one ([`tableau`]), and takes away what does not change the
 //! language ([`reduce`], [`simulation`]).
 
 mod alternating;
@@ -55,16 +55,16 @@ pub struct Automaton {
 
 /// Why there is no automaton.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Refused {
+pub enum Rejected {
     /// It would have too many marks, states or transitions.
     TooLarge,
     /// The run must end.
     Stopped(Stop),
 }
 
-impl From<Stop> for Refused {
+impl From<Stop> for Rejected {
     fn from(stop: Stop) -> Self {
-        Refused::Stopped(stop)
+        Rejected::Stopped(stop)
     }
 }
 
@@ -73,7 +73,7 @@ impl Automaton {
     ///
     /// # Errors
     /// It would be too large, or the budget is used up.
-    pub fn new(arena: &Arena, formula: NormalId, budget: &Budget) -> Result<Automaton, Refused> {
+    pub fn new(arena: &Arena, formula: NormalId, budget: &Budget) -> Result<Automaton, Rejected> {
         let mut automaton = tableau::build(arena, formula, budget)?;
         automaton.merge_equal();
         automaton.trim();

@@ -10,8 +10,8 @@ use std::ops::ControlFlow;
 
 use paramcheck_text::index::Idx;
 
-use crate::answer::{Incomplete, Limits};
 use crate::breadth_first::Step;
+use crate::result::{Incomplete, Limits};
 use crate::state::hash;
 use crate::system::{Goal, Halt, State, TransitionSystem};
 use crate::table::{MAX_STATES, RowId, Table};

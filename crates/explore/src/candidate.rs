@@ -9,11 +9,11 @@ use paramcheck_temporal::letter::{self, Letter};
 use paramcheck_temporal::system::{End, Run};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::labelled::{AtomKind, Labelled, Strength};
+use crate::labeled::{AtomKind, Labeled, Strength};
 use crate::system::Action;
 
 /// The atoms that a step makes true; `None` if there is no such step.
-pub fn step_letter<T: Labelled>(system: &T, from: &T::State, action: Action) -> Option<Letter> {
+pub fn step_letter<T: Labeled>(system: &T, from: &T::State, action: Action) -> Option<Letter> {
     let mut letter = None;
     system.steps(from, &mut T::Scratch::default(), &mut |step| {
         if step.action == action && step.target.is_some() {
@@ -24,7 +24,7 @@ pub fn step_letter<T: Labelled>(system: &T, from: &T::State, action: Action) -> 
 }
 
 /// Whether a run is known to be fair. One without a cycle is.
-pub fn is_fair<T: Labelled>(system: &T, run: &Run<T::State, Action>) -> bool {
+pub fn is_fair<T: Labeled>(system: &T, run: &Run<T::State, Action>) -> bool {
     let End::Loop(begin) = run.end else { return true };
     let (cycle, mut scratch) = (&run.positions[begin..], T::Scratch::default());
     let (mut times_enabled, mut taken) = (FxHashMap::<T::Unit, usize>::default(), FxHashSet::default());
@@ -51,7 +51,7 @@ pub fn is_fair<T: Labelled>(system: &T, run: &Run<T::State, Action>) -> bool {
 }
 
 /// Whether a lasso, or a run to a dead state, satisfies a formula; `None` if an atom has no value on it.
-pub fn satisfies<T: Labelled>(
+pub fn satisfies<T: Labeled>(
     system: &T,
     formula: &Formula<Atom>,
     run: &Run<T::State, Action>,

@@ -10,10 +10,10 @@ use paramcheck_temporal::system::End;
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
-use crate::answer::{Limits, Order, Report, Run};
 use crate::components::{CHOSEN, Component, DONE, Visitor, visit};
 use crate::graph::{Graph, decide};
 use crate::product::Product;
+use crate::result::{Limits, Order, Report, Run};
 use crate::table::RowId;
 use crate::units::Units;
 

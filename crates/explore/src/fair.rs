@@ -8,13 +8,13 @@
 use paramcheck_text::limits::Stop;
 use rustc_hash::FxHashSet;
 
-use crate::answer::{Limits, Order, Report, Run};
 use crate::components::{Component, NEW, Visitor, visit};
 use crate::graph::{Graph, decide};
-use crate::labelled::Strength;
+use crate::labeled::Strength;
 use crate::lasso::{Part, lasso};
 use crate::monitor::Marks;
 use crate::product::Product;
+use crate::result::{Limits, Order, Report, Run};
 use crate::units::{Account, Summary, Units};
 
 /// The number of pairs near the initial ones among which a shorter lasso is sought, once there is one.

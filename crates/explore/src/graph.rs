@@ -9,8 +9,8 @@ use paramcheck_temporal::system::End;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use crate::answer::{Answer, Fault, Incomplete, Limits, Order, Report, Run};
 use crate::product::{Cursor, Product};
+use crate::result::{CheckResult, Fault, Incomplete, Limits, Order, Report, Run};
 use crate::state::hash;
 use crate::system::{Halt, Packed, State};
 use crate::table::{MAX_STATES, RowId, Table};
@@ -239,14 +239,14 @@ impl<'a> Graph<'a> {
     }
 
     /// The verdict of a search that has found no violation.
-    fn without_violation(&mut self) -> Result<Answer, Stop> {
+    fn without_violation(&mut self) -> Result<CheckResult, Stop> {
         let is_preferred =
             self.has_fault && self.prefers_faults && self.incomplete == Some(Incomplete::States);
         if let Some(incomplete) = self.incomplete.filter(|_| !is_preferred) {
-            return Ok(Answer::Unknown(incomplete));
+            return Ok(CheckResult::Unknown(incomplete));
         }
         if !self.has_fault {
-            return Ok(Answer::Holds);
+            return Ok(CheckResult::Holds);
         }
         self.begin_evidence();
         let path = self.prefix(&|graph, _| graph.cursor.edges.halt.is_some())?;
@@ -254,7 +254,7 @@ impl<'a> Graph<'a> {
         let Some(Halt::Fault(action, id)) = self.cursor.edges.halt else {
             unreachable!("all halts are faults")
         };
-        Ok(Answer::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
+        Ok(CheckResult::Fault(Fault { id, action, run: Run { end: End::Open, ..self.run(&path, &[])? } }))
     }
 
     /// The number of the system's states in the pairs and in the frontier.
@@ -290,20 +290,26 @@ pub(crate) fn decide(
         let mut graph = match graph {
             Ok(graph) => graph,
             Err(stop) => {
-                return Report { answer: Answer::Unknown(stop.into()), states: 0, pairs: 0, depth: None };
+                return Report {
+                    result: CheckResult::Unknown(stop.into()),
+                    states: 0,
+                    pairs: 0,
+                    depth: None,
+                };
             }
         };
         let found = search(&mut graph);
         let pairs = graph.table.len();
-        let answer = found
-            .and_then(|run| run.map_or_else(|| graph.without_violation(), |run| Ok(Answer::Violated(run))));
-        let answer = answer.unwrap_or_else(|stop| Answer::Unknown(stop.into()));
-        if !matches!(answer, Answer::Unknown(Incomplete::States | Incomplete::Steps))
+        let result = found.and_then(|run| {
+            run.map_or_else(|| graph.without_violation(), |run| Ok(CheckResult::Violated(run)))
+        });
+        let result = result.unwrap_or_else(|stop| CheckResult::Unknown(stop.into()));
+        if !matches!(result, CheckResult::Unknown(Incomplete::States | Incomplete::Steps))
             || pairs < max_states
             || max_states == limits.max_states
         {
-            let states = if answer == Answer::Holds { graph.states() } else { pairs };
-            return Report { answer, states, pairs, depth: None };
+            let states = if result == CheckResult::Holds { graph.states() } else { pairs };
+            return Report { result, states, pairs, depth: None };
         }
         max_states = max_states.saturating_mul(GROWTH);
     }

@@ -6,10 +6,10 @@
 
 use paramcheck_text::limits::Stop;
 
-use crate::answer::Run;
 use crate::components::CHOSEN;
 use crate::graph::{Graph, Leg};
-use crate::labelled::Strength;
+use crate::labeled::Strength;
+use crate::result::Run;
 use crate::table::RowId;
 use crate::units::{Account, Units};
 

@@ -1,8 +1,8 @@
 //! Explicit-state searches, each written once for all languages.
 //!
 //! A language implements two traits on packed states ([`pack`]): [`TransitionSystem`](system::TransitionSystem),
-//! which gives successors, and [`Labelled`](labelled::Labelled), which adds atoms and units of fairness. Each search
-//! takes [`Limits`](answer::Limits), and returns counts or an [`Answer`](answer::Answer) with a run.
+//! which gives successors, and [`Labeled`](labeled::Labeled), which adds atoms and units of fairness. Each search
+//! takes [`Limits`](result::Limits), and returns counts or an [`CheckResult`](result::CheckResult) with a run.
 //!
 //! | to find | call |
 //! | --- | --- |
@@ -18,7 +18,6 @@
 //! The searches see a language through trait objects, so they are compiled here and not once per language. Their
 //! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.
 
-pub mod answer;
 pub mod automaton;
 pub mod best_first;
 pub mod breadth_first;
@@ -29,7 +28,7 @@ mod components;
 pub mod distinct;
 pub mod fair;
 mod graph;
-pub mod labelled;
+pub mod labeled;
 mod lasso;
 pub mod lift;
 pub mod ltl;
@@ -37,6 +36,7 @@ pub mod monitor;
 pub mod pack;
 pub mod product;
 pub mod random;
+pub mod result;
 pub mod safety;
 pub mod state;
 pub mod stored;

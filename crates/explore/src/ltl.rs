@@ -5,22 +5,22 @@
 //! search, because each would multiply the size of the automaton.
 
 use crate::automaton::normal::Arena;
-use crate::automaton::{Automaton, Refused};
+use crate::automaton::{Automaton, Rejected};
 use paramcheck_temporal::evaluate::Prefix;
 use paramcheck_temporal::formula::{Atom, Formula, Unary};
 use paramcheck_temporal::system::End;
 
-use crate::answer::{Answer, Incomplete, Limits, Report, Run};
 use crate::fair::fair_cycle;
-use crate::labelled::{AnyLabelled, AtomKind, Labelled};
+use crate::labeled::{AnyLabeled, AtomKind, Labeled};
 use crate::monitor::Buchi;
 use crate::product::{Product, step_atoms};
+use crate::result::{CheckResult, Incomplete, Limits, Report, Run};
 use crate::safety::bad_prefix_of_pairs;
 use crate::system::State;
 use crate::units::{Assumption, IN_WORD};
 
 /// Decides whether all fair runs of `system` satisfy `formula`. [`Limits::depth`] must be `None`.
-pub fn ltl(system: &impl Labelled, formula: &Formula<Atom>, limits: &Limits<'_>) -> Report {
+pub fn ltl(system: &impl Labeled, formula: &Formula<Atom>, limits: &Limits<'_>) -> Report {
     // The product remembers every atom about the last step. Those of other properties would only multiply its states.
     let mut kinds = vec![AtomKind::State; system.atoms().len()];
     for atom in formula.atoms() {
@@ -37,7 +37,7 @@ pub fn is_safety(formula: &Formula<Atom>) -> bool {
 }
 
 fn check(
-    system: &dyn AnyLabelled,
+    system: &dyn AnyLabeled,
     kinds: &[AtomKind],
     keeps_last: bool,
     formula: &Formula<Atom>,
@@ -48,10 +48,10 @@ fn check(
     let negation = arena.add_negated(&rest);
     let automaton = match Automaton::new(&arena, negation, limits.budget) {
         Ok(automaton) => automaton,
-        Err(refused) => {
+        Err(rejected) => {
             let incomplete =
-                if let Refused::Stopped(stop) = refused { stop.into() } else { Incomplete::Formula };
-            return Report { answer: Answer::Unknown(incomplete), states: 0, pairs: 0, depth: None };
+                if let Rejected::Stopped(stop) = rejected { stop.into() } else { Incomplete::Formula };
+            return Report { result: CheckResult::Unknown(incomplete), states: 0, pairs: 0, depth: None };
         }
     };
     let monitor = Buchi::new(&automaton, step_atoms(kinds));
@@ -65,12 +65,12 @@ fn check(
     if assumptions.is_empty() && arena.classes(negation).is_guarantee {
         let limits = Limits { job: limits.job.map(|job| job.part(&automaton.states)), ..*limits };
         let report = bad_prefix_of_pairs(&product, &limits);
-        let Answer::Violated(pairs) = &report.answer else { return report };
+        let CheckResult::Violated(pairs) = &report.result else { return report };
         let run = product.project(pairs);
         // The automaton can see that parts of a formula contradict each other, but whoever checks the prefix cannot.
         // A whole run is then needed as evidence.
         if run.end == End::Stops || is_lost(&product, kinds, formula, pairs) {
-            return Report { answer: Answer::Violated(run), ..report };
+            return Report { result: CheckResult::Violated(run), ..report };
         }
     }
     fair_cycle(&product, limits)

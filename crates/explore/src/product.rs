@@ -1,4 +1,4 @@
-//! The synchronous product of a labelled system and a monitor.
+//! The synchronous product of a labeled system and a monitor.
 //!
 //! A state of the product, a *pair*, is a packed state with more fields: the monitor's state, and one bit for each
 //! atom about the last step. They use the state's spare bits if they fit, and further words otherwise. An edge is a
@@ -12,15 +12,15 @@ use paramcheck_temporal::letter::{self, Letter, holds};
 use paramcheck_temporal::system::End;
 use rustc_hash::FxHashSet;
 
-use crate::answer::Run;
-use crate::labelled::{AnyLabelled, AtomKind, FairUnit, Labelled, Stepper, Strength};
+use crate::labeled::{AnyLabeled, AtomKind, FairUnit, Labeled, Stepper, Strength};
 use crate::monitor::{Marks, Monitor};
+use crate::result::Run;
 use crate::system::{Action, Halt, Hints, Packed, State};
 use crate::units::{Assumption, IN_WORD, IS_EDGE, Label, Summary, value};
 
 /// The product of a system and a monitor.
 pub struct Product<'a> {
-    system: &'a dyn AnyLabelled,
+    system: &'a dyn AnyLabeled,
     pub(crate) monitor: &'a dyn Monitor,
     /// They are the first units; at most [`IN_WORD`].
     pub(crate) assumptions: &'a [Assumption],
@@ -57,12 +57,12 @@ fn low_bits(bits: usize) -> u64 {
 
 impl<'a> Product<'a> {
     /// The product of `system` and `monitor`, which reads the system's atoms.
-    pub fn new(system: &'a impl Labelled, monitor: &'a dyn Monitor) -> Self {
+    pub fn new(system: &'a impl Labeled, monitor: &'a dyn Monitor) -> Self {
         Product::of_any(system, system.atoms(), system.keeps_last(), monitor)
     }
 
     pub(crate) fn of_any(
-        system: &'a dyn AnyLabelled,
+        system: &'a dyn AnyLabeled,
         kinds: &[AtomKind],
         keeps_last: bool,
         monitor: &'a dyn Monitor,

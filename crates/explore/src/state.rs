@@ -48,7 +48,7 @@ pub trait State: Clone + Eq + Ord + Send + Sync {
 /// The [`State::hash`] of the state with these words.
 #[inline]
 pub(crate) fn hash(words: &[u64]) -> u64 {
-    // Successors differ in few bits; one step alone would send those of neighbours the same way.
+    // Successors differ in few bits; one step alone would send those of neighbors the same way.
     mix(words.iter().fold(0x243f_6a88_85a3_08d3, |hash, &word| mix(hash ^ word)))
 }
 

@@ -7,14 +7,14 @@ use indexmap::IndexSet;
 use paramcheck_temporal::letter::Letter;
 use rustc_hash::FxBuildHasher;
 
-use crate::labelled::{AtomKind, Labelled, Step, Strength};
+use crate::labeled::{AtomKind, Labeled, Step, Strength};
 use crate::state::hash;
 use crate::system::{Action, Expanded, Halt, Hints, State, TransitionSystem};
 use crate::table::{RowId, Table};
 
 /// A system that computes the steps and atoms of each state only once, as far as memory allows. Its atoms are those
 /// of all properties. Threads take turns, so a search in it gains nothing from more than one.
-pub struct Stored<'a, T: Labelled> {
+pub struct Stored<'a, T: Labeled> {
     system: &'a T,
     max_bytes: usize,
     cache: Mutex<Cache<T::Unit>>,
@@ -48,7 +48,7 @@ fn intern<V: Clone + Eq + std::hash::Hash>(set: &mut IndexSet<Vec<V>, FxBuildHas
     set.get_index_of(value).unwrap_or_else(|| set.insert_full(value.to_vec()).0) as u32
 }
 
-impl<'a, T: Labelled> Stored<'a, T> {
+impl<'a, T: Labeled> Stored<'a, T> {
     /// A cache for `system` that stops growing at about `max_bytes`.
     pub fn new(system: &'a T, max_bytes: usize) -> Self {
         let (entries, steps, letters, units) = Default::default();
@@ -77,7 +77,7 @@ impl<'a, T: Labelled> Stored<'a, T> {
     }
 }
 
-impl<T: Labelled> TransitionSystem for Stored<'_, T> {
+impl<T: Labeled> TransitionSystem for Stored<'_, T> {
     type State = T::State;
     type Scratch = T::Scratch;
 
@@ -105,7 +105,7 @@ impl<T: Labelled> TransitionSystem for Stored<'_, T> {
     }
 }
 
-impl<T: Labelled> Labelled for Stored<'_, T> {
+impl<T: Labeled> Labeled for Stored<'_, T> {
     type Unit = T::Unit;
 
     fn atoms(&self) -> &[AtomKind] {

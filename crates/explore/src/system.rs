@@ -1,7 +1,7 @@
 //! The next-state interface: what a language implements to get breadth-first search.
 //!
 //! A [`TransitionSystem`] has initial states and a successor function. The meaning of states and actions is the
-//! language's. For temporal properties, see [`Labelled`](crate::labelled::Labelled).
+//! language's. For temporal properties, see [`Labeled`](crate::labeled::Labeled).
 
 use std::ops::ControlFlow;
 

@@ -11,7 +11,7 @@ use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::holds;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::labelled::{FairUnit, Strength};
+use crate::labeled::{FairUnit, Strength};
 use crate::monitor::Marks;
 
 /// The number of units that are bits of a word.

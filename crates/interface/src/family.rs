@@ -7,9 +7,9 @@ use paramcheck_text::source::SourceFile;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{Answer, Detail, Failure, Model, Options, Picture, Unknown, Verdict};
+use crate::{CheckResult, Detail, Failure, Model, Options, Picture, Unknown, Verdict};
 
-/// A model of every size. The [`Answer`]s passed to these methods are results about this model.
+/// A model of every size. The [`CheckResult`]s passed to these methods are results about this model.
 ///
 /// Every method that returns a [`Failure`] fails if the request does not fit the model, or if a limit is reached.
 pub trait Family {
@@ -33,18 +33,18 @@ pub trait Family {
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure>;
 
     /// The certificate of a proof, as the text of a file.
-    fn certificate(&self, answer: &Answer) -> Option<String>;
+    fn certificate(&self, result: &CheckResult) -> Option<String>;
 
     /// Checks a certificate against the property of the model that it names.
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure>;
 
     /// Adds advice, and details that take long to compute, to a result that is not a proof.
-    fn advise(&self, answer: &mut Answer, options: &Options<'_>, budget: &Budget);
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget);
 
     /// Explains a proof, or the potential counterexample of an unknown result, in the instance `shown`.
     fn explain(
         &self,
-        answer: &Answer,
+        result: &CheckResult,
         shown: &Selection,
         with_pictures: bool,
         budget: &Budget,
@@ -53,7 +53,7 @@ pub trait Family {
     /// Compares results for all sizes with the exhaustive exploration of all instances up to `max_size`.
     fn crosscheck(
         &self,
-        answers: &[Answer],
+        results: &[CheckResult],
         max_size: usize,
         options: &Options<'_>,
         budget: &Budget,
@@ -171,7 +171,7 @@ pub struct OfferedRule {
 #[derive(Clone, Debug)]
 pub enum Certified {
     /// The certificate proves this result.
-    Accepted(Box<Answer>),
+    Accepted(Box<CheckResult>),
     /// It proves nothing, for this reason.
     Rejected(String),
 }

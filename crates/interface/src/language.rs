@@ -163,8 +163,8 @@ pub enum Needs {
     Instance,
     /// [`About::trace`](crate::About::trace).
     Trace,
-    /// [`About::answer`](crate::About::answer).
-    Answer,
+    /// [`About::result`](crate::About::result).
+    CheckResult,
 }
 
 /// A model to start from.

@@ -8,8 +8,8 @@ use paramcheck_text::source::{SourceFile, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::answer::milliseconds;
-use crate::{Answer, Bug, Detail, Failure, Family, Options, Scope, Simulator, Trace, Unknown};
+use crate::result::milliseconds;
+use crate::{Bug, CheckResult, Detail, Failure, Family, Options, Scope, Simulator, Trace, Unknown};
 
 paramcheck_text::define_index! {
     /// A position in [`Model::properties`].
@@ -77,7 +77,7 @@ pub trait Checker {
 }
 
 /// The result for one property.
-pub type Decided = Result<Answer, Bug>;
+pub type Decided = Result<CheckResult, Bug>;
 
 /// The callback to which [`Model::simulate`] lends its simulator.
 pub type WithSimulator<'a> = &'a mut (dyn FnMut(&mut dyn Simulator) + Send);
@@ -196,7 +196,7 @@ pub struct About<'a> {
     /// Show the state after this many steps of the trace, instead of the last one.
     pub step: Option<usize>,
     /// The result for the selected property.
-    pub answer: Option<&'a Answer>,
+    pub result: Option<&'a CheckResult>,
     /// The invariant of a proof to show, as in `2`, `2.3` or `all`.
     pub set: Option<&'a str>,
     /// The verifier that will read the output.

@@ -1,19 +1,19 @@
 //! The direct engine: tree automata over rewriting trees, computed from the leaves up.
 //!
 //! It reads downwards as counterexample-guided inductive synthesis (CEGIS): [`Learner::settle`] computes a
-//! fixpoint, [`Learner::learn`] refutes the markings at which it fails, and what refutes them is learnt for
+//! fixpoint, [`Learner::learn`] refutes the markings at which it fails, and what refutes them is learned for
 //! the next fixpoint.
 //!
 //! The question "is there an instance and a marking of it that is in every invariant and in the error
-//! set" is answered by [`fixpoint`] over a binary [`grammar`], with the [`sets`] learnt so far. A
+//! set" is answered by [`fixpoint`] over a binary [`grammar`], with the [`sets`] learned so far. A
 //! failing configuration gives an instance and a marking ([`derivation`]); [`refute`] looks for a set
 //! that excludes that marking in that instance. If there is one, what it shows at every node is
-//! learnt, and the fixpoint starts again; if not, the marking is a genuine candidate: in every
+//! learned, and the fixpoint starts again; if not, the marking is a genuine candidate: in every
 //! invariant there is. Every round learns something, and there are finitely many things to learn, so
 //! the loop ends; it ends early because what one instance teaches holds in all.
 //!
 //! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
-//! learnt for one question serves all later ones. An error with many disjuncts is split into [`cases`].
+//! learned for one question serves all later ones. An error with many disjuncts is split into [`cases`].
 //!
 //! For the paper's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`], [`derivation`],
 //! [`refute`] and [`certify`]. Collectives, exclusive views and structural formulas follow markings through the one
@@ -56,9 +56,9 @@ use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
-use crate::outcome::{self, Halt, Scout};
+use crate::outcome::{self, BoundedExplorer, Halt};
 use crate::pairs::{Precision, view::View};
-use crate::strategy::{Answer, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
+use crate::strategy::{CheckResult, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
 use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -99,21 +99,21 @@ impl Direct<'_> {
         &self,
         error: &NamedError,
         invariants: &InvariantChoice,
-        scout: &mut dyn Scout,
+        bounded_exploration: &mut dyn BoundedExplorer,
         budget: &Budget,
     ) -> Outcome {
         let mut session = match Session::new(self, &error.formula, budget) {
             Ok(session) => session,
-            Err(error::Unsupported(what)) => return unsupported(what, scout),
+            Err(error::Unsupported(what)) => return unsupported(what, bounded_exploration),
         };
         budget.progress.enter(Phase::Proving);
         let attempts = invariants.attempts(
-            self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_collective()),
+            self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_quantified()),
         );
-        let (proved, findings) = run(&mut session, self.system, &attempts, scout);
-        let failure = session.open.iter().find_map(|case| case.question.frame.extension.failure());
+        let (proved, findings) = run(&mut session, self.system, &attempts, bounded_exploration);
+        let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
         if let Some(limit) = failure.filter(|failure| proved.is_err() && failure.stop().is_none()) {
-            return unsupported(limit.to_string(), scout);
+            return unsupported(limit.to_string(), bounded_exploration);
         }
         match proved {
             Ok(Some((_, proof))) => {
@@ -139,7 +139,7 @@ impl Direct<'_> {
         budget: &Budget,
     ) -> Option<Box<Certificate>> {
         let mut session = Session::new(self, &error.formula, budget).ok()?;
-        let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
+        let Ok(CheckResult::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
         Some(session.certificate(error, proof))
     }
 
@@ -156,10 +156,12 @@ impl Direct<'_> {
         let mut session = Session::new(self, &error.formula, budget).ok()?;
         for firing in firings {
             let subject = Subject::Enabled(firing.clone());
-            let Ok(Answer::Proved(proof)) = session.ask(&subject, kinds, u64::MAX) else { return None };
+            let Ok(CheckResult::Proved(proof)) = session.ask(&subject, kinds, u64::MAX) else { return None };
             session.drop_dead(firing, proof);
         }
-        let Ok(Answer::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else { return None };
+        let Ok(CheckResult::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else {
+            return None;
+        };
         let certificate = session.certificate(&error, proof);
         Some((error, certificate))
     }
@@ -189,15 +191,15 @@ impl<'e, 'a> Session<'e, 'a> {
             engine,
             budget,
             interned: Interned::default(),
-            learnt: vec![],
+            learned: vec![],
             known: Lemmas::default(),
             spent: 0,
             prefers_uniform: false,
         };
         let mut open = Vec::new();
         for (position, formula) in cases::split(engine.system, error).into_iter().enumerate() {
-            let question = learner.question(None, ErrorAutomaton::new(&formula)?);
-            open.push(Case::new(position, formula, question));
+            let query = learner.query(None, ErrorAutomaton::new(&formula)?);
+            open.push(Case::new(position, formula, query));
         }
         Ok(Session {
             learner,
@@ -231,22 +233,26 @@ impl Prover for Session<'_, '_> {
         subject: &Subject,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<CheckResult<Proof>, Stop> {
         let learner = &mut self.learner;
         let effort = effort.saturating_mul(learner.engine.scale.effort).min(learner.engine.max_effort);
         if let Subject::Enabled(firing) = subject {
-            let mut question = learner.question(Some(firing), ErrorAutomaton::suspect());
-            return learner.settle(&mut question, kinds, effort);
+            let mut query = learner.query(Some(firing), ErrorAutomaton::suspect());
+            return learner.settle(&mut query, kinds, effort);
         }
-        self.for_each_case(|learner, Case { question, is_stale, .. }| {
+        self.for_each_case(|learner, Case { query, is_stale, .. }| {
             if std::mem::take(is_stale) {
-                *question = learner.question(None, question.frame.take_error());
+                *query = learner.query(None, query.frame.take_error());
             }
-            Ok(match learner.settle(question, kinds, effort)? {
-                Answer::Proved(proof) => Answer::Proved(learner.minimise_kinds(question, kinds, proof)),
-                Answer::Exhausted if effort >= RESTART_EFFORT.saturating_mul(learner.engine.scale.effort) => {
+            Ok(match learner.settle(query, kinds, effort)? {
+                CheckResult::Proved(proof) => {
+                    CheckResult::Proved(learner.minimize_kinds(query, kinds, proof))
+                }
+                CheckResult::Exhausted
+                    if effort >= RESTART_EFFORT.saturating_mul(learner.engine.scale.effort) =>
+                {
                     learner.restart(kinds);
-                    Answer::Exhausted
+                    CheckResult::Exhausted
                 }
                 open => open,
             })
@@ -255,9 +261,9 @@ impl Prover for Session<'_, '_> {
 
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
         self.learner.known.dead.insert(&firing);
-        if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_collective() {
+        if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_quantified() {
             // Summaries are about other choices from now on.
-            self.learner.learnt.clear();
+            self.learner.learned.clear();
             for case in &mut self.open {
                 case.learned.clear();
             }
@@ -275,7 +281,7 @@ impl Prover for Session<'_, '_> {
         kinds: &[InvariantKind],
         effort: u64,
         known: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<CheckResult<Proof>, Stop> {
         self.by_pairs(precision, kinds, effort, known)
     }
 
@@ -284,13 +290,13 @@ impl Prover for Session<'_, '_> {
         suspects: Vec<InteractionFiring>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<CheckResult<Proof>, Stop> {
         self.in_rounds(suspects, kinds, effort)
     }
 }
 
-/// A question with what doesn't depend on the sets learnt.
-struct Question<'a> {
+/// A question with what doesn't depend on the sets learned.
+struct Query<'a> {
     frame: Frame<'a, Extensions<'a>>,
     without_sets: WithoutSets,
 }
@@ -303,15 +309,15 @@ enum WithoutSets {
     Failing(Vec<Derivation>),
 }
 
-/// One learnt state, independent of the run it was learnt in.
-type Learnt = (SymbolId, SetState);
+/// One learned state, independent of the run it was learned in.
+type Learned = (SymbolId, SetState);
 
-/// Everything learnt so far, and what later questions may leave out.
+/// Everything learned so far, and what later questions may leave out.
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
     budget: &'e Budget,
     interned: Interned<'e>,
-    learnt: Vec<Learnt>,
+    learned: Vec<Learned>,
     known: Lemmas,
     /// The joins of all questions so far.
     spent: u64,
@@ -321,7 +327,7 @@ struct Learner<'e, 'a> {
 
 impl<'e> Learner<'e, '_> {
     /// A question with what is known by now: about a firing, or about the error.
-    fn question<'q>(&self, firing: Option<&'q InteractionFiring>, error: ErrorAutomaton) -> Question<'q>
+    fn query<'q>(&self, firing: Option<&'q InteractionFiring>, error: ErrorAutomaton) -> Query<'q>
     where
         'e: 'q,
     {
@@ -330,48 +336,48 @@ impl<'e> Learner<'e, '_> {
         // Planning collectives may exhaust the budget, so `settle` does it.
         let extensions = Extensions { views, readiness: None, structure };
         let frame = Frame::new(self.engine, self.known.clone(), firing, error, extensions);
-        Question { frame, without_sets: WithoutSets::Beyond(0) }
+        Query { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
     /// Learns until the question is settled for these kinds, or `effort` joins were tried. What has been
-    /// learnt stays.
+    /// learned stays.
     fn settle<'q>(
         &mut self,
-        question: &mut Question<'q>,
+        query: &mut Query<'q>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop>
+    ) -> Result<CheckResult<Proof>, Stop>
     where
         'e: 'q,
     {
         // A question may be too small for a look at the budget on the way, and there may be many.
         self.budget.check()?;
-        let Frame { extension, error, suspect, known, .. } = &mut question.frame;
+        let Frame { extension, error, suspect, known, .. } = &mut query.frame;
         if extension.readiness.is_none() {
             extension.readiness = Readiness::new(self.engine, error, *suspect, &known.dead, self.budget)?;
         }
         let mut sets = self.sets(kinds)?;
         let mut left = effort;
-        let answer = loop {
+        let result = loop {
             let is_first = sets.is_empty();
             let checked;
-            let failing = match &question.without_sets {
+            let failing = match &query.without_sets {
                 WithoutSets::Failing(known) if is_first => known,
-                WithoutSets::Beyond(tried) if is_first && effort <= *tried => break Answer::Exhausted,
+                WithoutSets::Beyond(tried) if is_first && effort <= *tried => break CheckResult::Exhausted,
                 _ => {
-                    let found = match self.check(&mut question.frame, &sets, &mut left) {
-                        Ok(Ok(proof)) => break Answer::Proved(proof),
+                    let found = match self.check(&mut query.frame, &sets, &mut left) {
+                        Ok(Ok(proof)) => break CheckResult::Proved(proof),
                         Ok(Err(failing)) => failing,
                         Err(Halt::Effort) => {
                             if is_first {
-                                question.without_sets = WithoutSets::Beyond(effort);
+                                query.without_sets = WithoutSets::Beyond(effort);
                             }
-                            break Answer::Exhausted;
+                            break CheckResult::Exhausted;
                         }
                         Err(Halt::Stopped(stop)) => return Err(stop),
                     };
                     if is_first {
-                        question.without_sets = WithoutSets::Failing(found);
+                        query.without_sets = WithoutSets::Failing(found);
                         continue;
                     }
                     checked = found;
@@ -380,12 +386,12 @@ impl<'e> Learner<'e, '_> {
             };
             let candidate = self.learn(&mut sets, kinds, failing)?;
             if let Some(Derivation { tree, marking, .. }) = candidate {
-                break Answer::Candidate(tree, marking);
+                break CheckResult::Candidate(tree, marking);
             }
         };
         self.interned = sets.into_interned();
         self.spent += effort - left;
-        Ok(answer)
+        Ok(result)
     }
 
     /// Forgets the sets of these kinds and prefers uniform sets from now on. Happens at most once.
@@ -394,10 +400,10 @@ impl<'e> Learner<'e, '_> {
     /// states that combine with all others, so the number of configurations can grow exponentially before the general
     /// invariant is found. A uniform set cannot depend on the shape of the instance.
     fn restart(&mut self, kinds: &[InvariantKind]) {
-        let is_forgotten = |(_, state): &Learnt| kinds.contains(&state.kind);
-        if !self.prefers_uniform && self.learnt.iter().any(is_forgotten) {
+        let is_forgotten = |(_, state): &Learned| kinds.contains(&state.kind);
+        if !self.prefers_uniform && self.learned.iter().any(is_forgotten) {
             self.prefers_uniform = true;
-            self.learnt.retain(|learnt| !is_forgotten(learnt));
+            self.learned.retain(|learned| !is_forgotten(learned));
         }
     }
 
@@ -410,12 +416,12 @@ impl<'e> Learner<'e, '_> {
         failing: &[Derivation],
     ) -> Result<Option<Derivation>, Stop> {
         let system = self.engine.system;
-        let before = self.learnt.len();
+        let before = self.learned.len();
         let smallest = failing[0].tree.size();
         let mut last = None;
         for derivation in failing {
             self.budget.check()?;
-            // What was learnt from another marking may refute this one too.
+            // What was learned from another marking may refute this one too.
             if derivation.is_refuted(system, sets, self.budget)? {
                 last = Some(derivation);
                 continue;
@@ -457,18 +463,18 @@ impl<'e> Learner<'e, '_> {
             for (symbol, state) in states {
                 self.budget.check()?;
                 if sets.learn(symbol, state.clone()) {
-                    self.learnt.push((symbol, state));
+                    self.learned.push((symbol, state));
                 }
             }
             last = Some(derivation);
         }
         // As long as something fails there is something to learn. Were that ever wrong, an open question is a
         // better end than an endless loop.
-        debug_assert!(self.learnt.len() > before);
-        Ok(if self.learnt.len() > before { None } else { last.cloned() })
+        debug_assert!(self.learned.len() > before);
+        Ok(if self.learned.len() > before { None } else { last.cloned() })
     }
 
-    /// One fixpoint with what has been learnt: a proof, or markings that nothing learnt refutes.
+    /// One fixpoint with what has been learned: a proof, or markings that nothing learned refutes.
     fn check(
         &self,
         frame: &mut Frame<'_, Extensions<'_>>,
@@ -490,12 +496,7 @@ impl<'e> Learner<'e, '_> {
 
     /// Tries to do without kinds of invariants, the most expensive first, so that a proof names what it
     /// needs. If the run is stopped meanwhile, the proof at hand is as good.
-    fn minimise_kinds(
-        &mut self,
-        question: &mut Question<'_>,
-        kinds: &[InvariantKind],
-        proof: Proof,
-    ) -> Proof {
+    fn minimize_kinds(&mut self, query: &mut Query<'_>, kinds: &[InvariantKind], proof: Proof) -> Proof {
         let mut best = proof;
         let mut used: Vec<InvariantKind> = kinds.to_vec();
         if used.len() < 2 {
@@ -510,9 +511,9 @@ impl<'e> Learner<'e, '_> {
                 continue;
             }
             let Ok(sets) = self.sets(&fewer) else { return best };
-            let answer = self.check(&mut question.frame, &sets, &mut u64::MAX.clone());
+            let result = self.check(&mut query.frame, &sets, &mut u64::MAX.clone());
             self.interned = sets.into_interned();
-            match answer {
+            match result {
                 Ok(Ok(proof)) => {
                     best = proof;
                     used = fewer;
@@ -524,7 +525,7 @@ impl<'e> Learner<'e, '_> {
         best
     }
 
-    /// What has been learnt of these kinds.
+    /// What has been learned of these kinds.
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
         if self.interned.summaries.is_none() {
@@ -533,7 +534,7 @@ impl<'e> Learner<'e, '_> {
         }
         let mut sets =
             Sets::new(system, grammar, self.known.dead.clone(), std::mem::take(&mut self.interned));
-        for (symbol, state) in &self.learnt {
+        for (symbol, state) in &self.learned {
             self.budget.check()?;
             if kinds.contains(&state.kind) {
                 sets.learn(*symbol, state.clone());
@@ -544,8 +545,8 @@ impl<'e> Learner<'e, '_> {
 }
 
 /// There is no proof; an error may be found all the same.
-fn unsupported(why: String, scout: &mut dyn Scout) -> Outcome {
-    let _found = scout.finds(QUICK_STATES) || scout.finds(THOROUGH_STATES);
+fn unsupported(why: String, bounded_exploration: &mut dyn BoundedExplorer) -> Outcome {
+    let _found = bounded_exploration.finds(QUICK_STATES) || bounded_exploration.finds(THOROUGH_STATES);
     Outcome::Unsupported(why)
 }
 

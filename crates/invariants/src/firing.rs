@@ -7,12 +7,12 @@
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
 
-use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, TransitionId, TypeId};
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{Combination, Interaction, InteractionId, Rule, RuleId};
 use paramcheck_model::system::System;
-use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 
 /// An interaction of a rule in one combination.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -28,16 +28,17 @@ pub struct InteractionFiring {
 }
 
 impl InteractionFiring {
-    /// Whether it stands for a choice of `collective`, given as by [`Collective::choices`].
-    pub fn has(&self, net: &Net, collective: &Collective, moves: &[Move]) -> bool {
+    /// Whether it stands for a choice of `collective`, given as by [`QuantifiedInteraction::choices`].
+    pub fn has(&self, net: &Net, quantified_interaction: &QuantifiedInteraction, moves: &[Move]) -> bool {
         let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
-        let picked = collective.quantified.iter().filter(|one| one.quantifier == Quantifier::Some).count();
-        let (single, others) = moves.split_at(collective.named.len() + picked);
-        (self.rule, self.interaction) == (collective.rule, collective.interaction)
+        let picked =
+            quantified_interaction.quantified.iter().filter(|one| one.quantifier == Quantifier::Some).count();
+        let (single, others) = moves.split_at(quantified_interaction.named.len() + picked);
+        (self.rule, self.interaction) == (quantified_interaction.rule, quantified_interaction.interaction)
             && match self.choice {
                 None => single.iter().map(name).eq(self.combination.iter().copied()),
                 Some(Choice { quantified, component, transition }) => others.iter().any(|one| {
-                    let mut covered = collective.quantified[quantified].members.iter();
+                    let mut covered = quantified_interaction.quantified[quantified].members.iter();
                     name(one) == (component, transition)
                         && covered.any(|menu| menu.component == one.component)
                 }),

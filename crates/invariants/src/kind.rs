@@ -3,7 +3,7 @@
 //! A set of places θ of a marked net is an invariant of a kind if a condition on the number of its
 //! places that are initially marked holds, and one on the numbers `pre` = |θ ∩ •t|,
 //! `post` = |θ ∩ t•| for every transition t. Then the number of marked places of θ stays in a known
-//! relation for ever, in every 1-safe net; a marking that breaks the relation is *refuted* by θ: it is
+//! relation forever, in every 1-safe net; a marking that breaks the relation is *refuted* by θ: it is
 //! not reachable. Trap and mutex are Def. 2 of the paper; mutex in the weaker form that lets a
 //! transition take more of θ than θ ever holds.
 //!

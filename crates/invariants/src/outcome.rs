@@ -93,7 +93,7 @@ pub enum MonaFailure {
     NoChild(String),
     /// The child did not understand the request: a bug.
     #[error("the process that runs MONA refused the request (a bug): {0}")]
-    Refused(String),
+    Rejected(String),
 }
 
 impl MonaFailure {
@@ -145,7 +145,7 @@ impl From<Stop> for Halt {
 
 /// Explores concrete instances while an engine works on all of them. What it sees saves time and never makes
 /// a proof. Unless a method is implemented otherwise, it sees nothing.
-pub trait Scout {
+pub trait BoundedExplorer {
     /// Whether the error is really reached in the instance of `tree`, as far as about that many states show:
     /// then there is nothing to prove. By the invariants so far it may be reached in `marking`.
     fn confirms(&mut self, _tree: &RewritingTree, _marking: &TreeMarking, _states: usize) -> bool {
@@ -164,6 +164,6 @@ pub trait Scout {
 }
 
 /// A scout that sees nothing.
-pub struct NoScout;
+pub struct NoExplorer;
 
-impl Scout for NoScout {}
+impl BoundedExplorer for NoExplorer {}

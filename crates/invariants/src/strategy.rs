@@ -12,7 +12,7 @@
 
 mod run;
 
-pub use run::{Answer, Findings, Prover, Subject, run};
+pub use run::{CheckResult, Findings, Prover, Subject, run};
 
 use crate::kind::InvariantKind;
 use crate::pairs::Precision;
@@ -99,14 +99,17 @@ impl InvariantChoice {
     }
 
     /// The table for an engine whose effort can be bounded, and which knows all kinds.
-    pub(crate) fn attempts(&self, has_collectives: bool) -> Vec<Attempt> {
+    pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let mut table = Vec::new();
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
             table.push(Attempt::Explore { states: QUICK_STATES });
             table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
-            if self.exclusive && has_collectives && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX] {
+            if self.exclusive
+                && has_quantified_interactions
+                && kinds == [InvariantKind::TRAP, InvariantKind::MUTEX]
+            {
                 table.extend(pairs(&[Precision::Order, Precision::Relations], &kinds, MAX_FIRST));
             }
         }
@@ -121,7 +124,7 @@ impl InvariantChoice {
         if self.dead_interactions {
             table.push(Attempt::Confirm { states: THOROUGH_STATES });
             // Components with many states have hundreds of choices to suspect: even a large table is cheaper.
-            if self.exclusive && has_collectives {
+            if self.exclusive && has_quantified_interactions {
                 table.extend(pairs(&Precision::ALL, &with_weights, MAX_PAIRS));
             }
             table.push(Attempt::DropDead { kinds: all.clone(), effort: MAX_FIRST });

@@ -8,7 +8,7 @@
 use std::error::Error;
 use std::time::Instant;
 
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_labs::Parameters;
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs_engine::engine::{Engine, Outcome};

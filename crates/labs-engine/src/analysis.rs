@@ -30,7 +30,7 @@ const AGAIN: usize = 4;
 ///
 /// # Errors
 /// A limit was reached.
-pub fn analyse(
+pub fn analyze(
     system: &System,
     triples: &IndexVec<KindId, Structure>,
     width: Width,

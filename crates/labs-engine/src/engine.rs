@@ -4,8 +4,8 @@
 //! the reductions, and [`search`] chooses the search of `paramcheck_explore`. A violation comes with a counterexample
 //! ([`Evidence`]). A search that reaches a limit proves nothing.
 
-use paramcheck_explore::answer::{Answer, Incomplete, Limits};
-use paramcheck_explore::labelled::Labelled;
+use paramcheck_explore::labeled::Labeled;
+use paramcheck_explore::result::{CheckResult, Incomplete, Limits};
 use paramcheck_explore::system::Packed;
 use paramcheck_labs::model::{Expr, KindId, Modality, Property, System};
 use paramcheck_labs::number::Fault;
@@ -66,7 +66,7 @@ impl<'a> Engine<'a> {
     /// It cannot be explored.
     pub fn new(system: &'a System, rules: Rules, budget: &Budget) -> Result<Engine<'a>, Unsupported> {
         let triples = encode(system, budget)?;
-        let values = analysis::analyse(system, &triples, rules.width, budget)?;
+        let values = analysis::analyze(system, &triples, rules.width, budget)?;
         let machine = Machine::new(system, rules, &triples, &values, None, budget)?;
         Ok(Engine { triples, values, machine, budget: budget.clone() })
     }
@@ -117,7 +117,7 @@ impl<'a> Engine<'a> {
     ///
     /// # Errors
     /// There is no initial state, or the conditions are too large.
-    pub fn labelled(&self, property: &Property) -> Result<impl Labelled<State = Packed>, Unsupported> {
+    pub fn labeled(&self, property: &Property) -> Result<impl Labeled<State = Packed>, Unsupported> {
         space(&self.machine, self.atoms(property)?, &Limits::new(&self.budget))
     }
 
@@ -190,21 +190,21 @@ impl<'a> Engine<'a> {
     fn outcome(&self, space: &Space<'_>, found: Found, limits: &Limits<'_>) -> Result<Outcome, Unsupported> {
         let Found { report, closed } = found;
         let is_bounded = limits.depth.is_some_and(|bound| report.depth.is_none_or(|depth| depth >= bound));
-        Ok(match report.answer {
-            Answer::Holds if space.is_cut => Outcome::Unknown(Incomplete::States),
-            Answer::Holds if is_bounded => Outcome::Within(report.states as u64),
-            Answer::Holds => Outcome::Holds(report.states as u64),
-            Answer::Violated(run) => {
+        Ok(match report.result {
+            CheckResult::Holds if space.is_cut => Outcome::Unknown(Incomplete::States),
+            CheckResult::Holds if is_bounded => Outcome::Within(report.states as u64),
+            CheckResult::Holds => Outcome::Holds(report.states as u64),
+            CheckResult::Violated(run) => {
                 let searched = closed.map(|size| size as u64);
                 Outcome::Violated(Evidence { searched, ..unfold(space, &self.machine, &run, None)? })
             }
-            Answer::Fault(found) => {
+            CheckResult::Fault(found) => {
                 let fault = fault_of(found.id);
                 let step = found.action.map(|action| (action, fault));
                 Outcome::Fault(fault, unfold(space, &self.machine, &found.run, step)?)
             }
-            Answer::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
-            Answer::Unknown(incomplete) => Outcome::Unknown(incomplete),
+            CheckResult::Unknown(Incomplete::NoRoom) => return Err(Unsupported::NoRoom),
+            CheckResult::Unknown(incomplete) => Outcome::Unknown(incomplete),
         })
     }
 }

@@ -2,7 +2,7 @@
 //! verifiers.
 //!
 //! In: a system, the rules of a run, a property (or whether a fault is reached), and perhaps a bound on
-//! steps. Out: a [`Structure`] and a [`Question`](paramcheck_emulation::question::Question), as processes and instances have them, which every writer
+//! steps. Out: a [`Structure`] and a [`Query`](paramcheck_emulation::query::Query), as processes and instances have them, which every writer
 //! writes and every back end reads; and what leads back from its states and triples to runs of the system
 //! ([`AgentProgram::run`]).
 //!
@@ -38,15 +38,15 @@ mod cells;
 mod counter;
 mod decode;
 mod message;
-mod question;
+mod query;
 mod shared;
 mod value;
 
 use build::Builder;
 use cells::Cells;
 pub use decode::{AgentProgram, AgentRun};
-use question::Needed;
-pub use question::{FAULT, Goal};
+use query::Needed;
+pub use query::{FAULT, Goal};
 use shared::Shared;
 
 /// The program of a question; `text` is what the system was read from, for comments.

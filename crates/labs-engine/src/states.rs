@@ -1,4 +1,4 @@
-//! All states of a system of agents as a labelled transition system, by the rules on process terms.
+//! All states of a system of agents as a labeled transition system, by the rules on process terms.
 //!
 //! In: a system and the rules of a run. Out: an [`Lts`]. A label is what happens, with the values that change:
 //! `Node 0: leader = 0`. If there are several initial states, one more state comes first, and its steps choose
@@ -17,7 +17,7 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::Unsupported;
 
-/// A state of the labelled transition system.
+/// A state of the labeled transition system.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Node {
     /// Before the initial values are chosen.

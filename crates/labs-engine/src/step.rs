@@ -356,12 +356,12 @@ impl Machine<'_> {
         let copy = &tuple.copies[own];
         let mut ranks = tuple.ranks_in(&scratch.fields).to_vec();
         let rank = ranks[own.index()];
-        let answers = |known: i64| {
+        let results = |known: i64| {
             message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
         };
         let mut hearing = Vec::new();
         for at in
-            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || answers(ranks[*at])))
+            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || results(ranks[*at])))
         {
             let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;

@@ -4,7 +4,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_labs::model::{AgentId, TupleId};
 use paramcheck_labs::number::Fault;
@@ -317,7 +317,7 @@ impl TransitionSystem for Space<'_> {
     }
 }
 
-impl Labelled for Space<'_> {
+impl Labeled for Space<'_> {
     type Unit = AgentId;
 
     fn atoms(&self) -> &[AtomKind] {

@@ -1,7 +1,7 @@
 //! What the parts of the engine promise.
 
-use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::pack::{FieldId, Layout};
+use paramcheck_explore::result::{Incomplete, Limits};
 use paramcheck_explore::system::State;
 use paramcheck_labs::model::System;
 use paramcheck_labs::number::Width;
@@ -12,7 +12,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use pretty_assertions::assert_eq;
 
 use super::Unsupported;
-use super::analysis::analyse;
+use super::analysis::analyze;
 use super::code::{Choices, Code, Context};
 use super::compile::Compiler;
 use super::engine::{Engine, Outcome};
@@ -32,7 +32,7 @@ fn system(text: &str) -> System {
 fn values_of(text: &str) -> Vec<(Vec<(i64, i64)>, bool)> {
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyse(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
     values.iter().map(|one| (one.intervals().to_vec(), one.is_undefined)).collect()
 }
 
@@ -172,7 +172,7 @@ fn tables_have_the_words_of_their_expressions() {
         check { P = always forall A a, exists A b, x of a / y of b >= 1 or y of a = 3 }";
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
-    let values = analyse(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
+    let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
     let code = Compiler::new(&system, Width::default()).formula(&system.properties[0].formula);
     let tabulated = Tabulator::new(&values, Width::default()).tabulated(code.clone());
     assert!(matches!(tabulated, Code::Table(..)));
@@ -191,7 +191,7 @@ fn tables_have_the_words_of_their_expressions() {
 }
 
 #[test]
-fn limits_are_no_answers() {
+fn limits_are_no_results() {
     let text = "system { environment = e: 0  spawn = A: 2 }
         agent A { interface = x: 0  Behavior = e <-- (e + 1) % 20000; Behavior }
         check {
@@ -222,7 +222,7 @@ fn limits_are_no_answers() {
 }
 
 #[test]
-fn what_happens_for_ever_is_shown_by_a_shortest_way_round() {
+fn what_happens_forever_is_shown_by_a_shortest_way_round() {
     let text = "system { environment = e: 0  spawn = A: 1 }
         agent A { interface = x: 0  Behavior = e <-- if e < 5 then e + 1 else e - 2; Behavior }
         check { Nine = eventually e = 9  Zero = fairly_inf e = 0 }";

@@ -139,7 +139,7 @@ pub enum Initial {
 /// `NAME = process`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
-    /// Its name; `Behaviour` is read as `Behavior`.
+    /// Its name; `Behavior` is read as `Behavior`.
     pub name: Ident,
     /// What it does.
     pub body: Process,

@@ -79,7 +79,7 @@ impl Document {
             let text = &mut Arc::make_mut(&mut self.source).text;
             let span = change.range.map_or(Span::new(0, text.len()), |range| self.lines.span(text, range));
             text.replace_range(span.start..span.end, &change.text);
-            match refusal(text, &self.configuration) {
+            match rejection(text, &self.configuration) {
                 Some(reason) => self.drop_text(reason),
                 None => (self.lines, self.dropped) = (Lines::new(text, self.encoding), None),
             }
@@ -102,7 +102,7 @@ impl Document {
 
     /// Analyzes a text in the document's language, unless a trial in a child process exceeds a limit.
     pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
-        if let Some(reason) = self.dropped.clone().or_else(|| refusal(&source.text, &self.configuration)) {
+        if let Some(reason) = self.dropped.clone().or_else(|| rejection(&source.text, &self.configuration)) {
             return Analysis::skipped(format!("{reason}; it is ignored until it is opened again"));
         }
         match Job::new(self.language, source, None).trial(&self.configuration) {
@@ -149,7 +149,7 @@ impl Document {
 }
 
 /// The reason why the server does not keep a text, if it does not.
-fn refusal(text: &str, configuration: &Configuration) -> Option<String> {
+fn rejection(text: &str, configuration: &Configuration) -> Option<String> {
     if text.len() > MAX_DOCUMENT_BYTES {
         return Some(format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20));
     }

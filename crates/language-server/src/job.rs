@@ -17,8 +17,10 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_driver::{Request, answers, language_of, load, prepare, replay_on, select, text};
-use paramcheck_interface::{Answer, Bug, End, Failure, Language, Model, Options, Settings, Trace, Verdict};
+use paramcheck_driver::{Request, language_of, load, prepare, replay_on, results, select, text};
+use paramcheck_interface::{
+    Bug, CheckResult, End, Failure, Language, Model, Options, Settings, Trace, Verdict,
+};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::SourceFile;
 use serde::{Deserialize, Serialize};
@@ -139,18 +141,18 @@ impl Job {
             return Err(Bug::new("the model loads in the server, but not in its child").into());
         };
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
-        let mut answers = answers(model.as_ref(), &selected.properties, &Options::default(), budget)?;
+        let mut results = results(model.as_ref(), &selected.properties, &Options::default(), budget)?;
         // Advice suggests commands, which are for the command line.
-        answers.iter_mut().for_each(|answer| answer.advice.clear());
-        let answer = answers.iter().find(|answer| answer.property.name == property);
-        let answer = answer.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
+        results.iter_mut().for_each(|response| response.advice.clear());
+        let response = results.iter().find(|response| response.property.name == property);
+        let response = response.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
         // The other results are runtime errors that the search has found.
-        let trace = answer.trace().or_else(|| answers.iter().find_map(Answer::trace));
-        let print = |answer| text::answer(answer, &text::Style::default(), &|_| String::new());
+        let trace = response.trace().or_else(|| results.iter().find_map(CheckResult::trace));
+        let print = |response| text::result(response, &text::Style::default(), &|_| String::new());
         Ok(Reply::Checked(Report {
-            verdict: answer.verdict(),
-            title: text::verdict_line(answer, false).split_whitespace().join(" "),
-            text: answers.iter().map(print).collect(),
+            verdict: response.verdict(),
+            title: text::verdict_line(response, false).split_whitespace().join(" "),
+            text: results.iter().map(print).collect(),
             steps: trace.map(|trace| steps(model, trace, budget)).unwrap_or_default(),
         }))
     }

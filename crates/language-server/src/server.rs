@@ -146,7 +146,7 @@ impl Server {
                 Err((ErrorCode::InvalidRequest, "the server is already initialized".to_owned()))
             }
             // A bug in one feature must not disable the others.
-            (Phase::Running, _) => catch_unwind(AssertUnwindSafe(|| self.answer(&method, params)))
+            (Phase::Running, _) => catch_unwind(AssertUnwindSafe(|| self.respond(&method, params)))
                 .unwrap_or_else(|_| Err((ErrorCode::InternalError, "a bug: please report it".to_owned()))),
         };
         self.outgoing.respond(id, response);

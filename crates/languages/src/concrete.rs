@@ -2,7 +2,8 @@
 
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope, Trace,
+    Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Kind, Options, Proof, Property, Scope,
+    Trace,
 };
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
@@ -38,7 +39,7 @@ pub(crate) fn relevant(mut scope: Scope, property: &Property) -> Scope {
 
 /// The result for `property`, whose verdict is recorded in the progress of `budget`. `trace` converts a
 /// counterexample.
-pub(crate) fn answer<V>(
+pub(crate) fn result<V>(
     finding: Finding<V>,
     property: &Property,
     scope: Scope,
@@ -54,8 +55,8 @@ pub(crate) fn answer<V>(
         Status::Unknown(unknown) => unknown.into(),
     };
     details.extend(is_alone.then(Detail::not_distributed));
-    let (answer, warnings) = (Answer::new(property.clone(), scope, status), Vec::from_iter(warning));
-    Ok(Answer { remarks, details, elapsed, warnings, transcript, ..answer })
+    let (result, warnings) = (CheckResult::new(property.clone(), scope, status), Vec::from_iter(warning));
+    Ok(CheckResult { remarks, details, elapsed, warnings, transcript, ..result })
 }
 
 /// The remark that locates a runtime error. A trace has no line numbers, so that it survives edits.

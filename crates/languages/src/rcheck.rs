@@ -67,7 +67,7 @@ impl Language for Rcheck {
     fn format_warnings(&self, source: &SourceFile, settings: &Settings) -> Vec<Diagnostic> {
         let file = parser::parse(&source.text, parser_options(settings)).file;
         let is_current = settings.option("to").is_some() || file.syntax == Syntax::Today;
-        if is_current { published::refused(&file) } else { Vec::new() }
+        if is_current { published::rejected(&file) } else { Vec::new() }
     }
 
     fn index(&self, source: &SourceFile) -> Index {

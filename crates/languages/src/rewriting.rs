@@ -17,13 +17,13 @@ mod words;
 use std::sync::Arc;
 
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{Answer, Choice, Info, Language, Loaded, Model, Settings};
+use paramcheck_interface::{CheckResult, Choice, Info, Language, Loaded, Model, Settings};
 use paramcheck_model::syntax::print;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::Verdict;
-use paramcheck_verdict::live::LiveVerdict;
+use paramcheck_verdict::live::LivenessVerdict;
 use paramcheck_verdict::verifiers;
 
 use loaded::{Core, Goal};
@@ -32,17 +32,17 @@ use model::AllSizes;
 /// The language of rewriting systems.
 pub(crate) struct Rewriting;
 
-/// The engine's own result for all sizes, as stored in [`Answer::evidence`].
+/// The engine's own result for all sizes, as stored in [`CheckResult::evidence`].
 #[derive(Debug)]
 enum Evidence {
     Safety(Arc<Verdict>),
-    Liveness(Box<LiveVerdict>),
+    Liveness(Box<LivenessVerdict>),
 }
 
 impl Evidence {
     /// The evidence of a result for all sizes.
-    fn of(answer: &Answer) -> Option<&Evidence> {
-        answer.evidence.as_ref()?.downcast_ref()
+    fn of(result: &CheckResult) -> Option<&Evidence> {
+        result.evidence.as_ref()?.downcast_ref()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Systems whose components remember something of their past: the same behaviour with more states.
+//! Systems whose components remember something of their past: the same behavior with more states.
 //!
 //! [`with_history`] takes a system, an error and what the components of one type are to remember ([`History`]).
 //! States come in copies then, one per history, and a transition leads from each copy of its state to the copy

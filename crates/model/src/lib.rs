@@ -33,10 +33,9 @@
 //! assert_eq!(broken.diagnostics[0].code.id, "E0202");
 //! ```
 
-/// How the files of rewriting systems end. No editor takes the first for Rust; the second is read for ever.
+/// How the files of rewriting systems end. No editor takes the first for Rust; the second is read forever.
 pub const ENDINGS: [&str; 2] = ["rws", "rs"];
 
-pub mod collective;
 pub mod component;
 pub mod error;
 pub mod history;
@@ -44,6 +43,7 @@ pub mod live;
 pub mod lower;
 pub mod phases;
 pub mod property;
+pub mod quantified_interaction;
 pub mod rule;
 pub mod statistics;
 pub mod syntax;

@@ -15,18 +15,18 @@ pub type Places = Vec<(TypeId, StateId)>;
 
 /// A live property with its name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NamedLive {
+pub struct NamedLiveness {
     /// Its name.
     pub name: String,
     /// What stands behind `=`, printed. Read again, it means the same.
     pub text: String,
     /// What it demands.
-    pub form: Live,
+    pub form: Liveness,
 }
 
 /// What is to happen some day.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Live {
+pub enum Liveness {
     /// `terminates`: every fair run ends.
     Terminates,
     /// `from ~> to`: on every fair run, a component in one of `from` is, now or later, in one of `to`.
@@ -46,10 +46,10 @@ pub enum Live {
     PossibleEach(Places),
 }
 
-impl Live {
+impl Liveness {
     /// Whether it says what stays possible: then fairness plays no part.
     pub fn is_possibility(&self) -> bool {
-        matches!(self, Live::PossibleSome(_) | Live::PossibleEach(_))
+        matches!(self, Liveness::PossibleSome(_) | Liveness::PossibleEach(_))
     }
 }
 

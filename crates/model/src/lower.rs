@@ -17,7 +17,6 @@ use crate::syntax::{ast, parser};
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 
-mod collective;
 mod component;
 mod draft;
 mod duplicate;
@@ -32,6 +31,7 @@ mod never;
 mod ownership;
 mod productive;
 mod property;
+mod quantified_interaction;
 mod resolve;
 mod root;
 mod rule;
@@ -66,11 +66,11 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let mut draft = rule::draft_rules(model, components, groups, &links, &mut budget, &mut report);
     draft.note_created();
     root::find_root(model, &mut draft, &mut report);
-    let derivable = &productive::analyse(&draft, &mut report);
+    let derivable = &productive::analyze(&draft, &mut report);
     let owners = &ownership::infer(&draft, derivable, &mut report);
     let types = &types::infer(&draft, derivable, owners, &mut report);
     let conditions = &types::check(&draft, types, &mut report);
-    collective::check(&draft, &mut report);
+    quantified_interaction::check(&draft, &mut report);
     let errors = error::lower_errors(model, &draft, &mut report);
     let lives = live::lower_lives(model, &draft, &mut report);
     let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
@@ -80,7 +80,7 @@ pub fn lower(model: &ast::Model) -> Lowered {
     if let Some(system) = &system {
         structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);
-        collective::warn(&draft, derivable, &mut report);
+        quantified_interaction::warn(&draft, derivable, &mut report);
         live::warn(model, system, &mut report);
         fairness::warn(model, &mut report);
         never::warn(&draft, derivable, types, &mut report);

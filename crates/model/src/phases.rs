@@ -10,8 +10,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::collective::Quantified;
 use crate::component::{ComponentType, PortId, Transition, TransitionId, Transitions, TypeId};
+use crate::quantified_interaction::Quantified;
 use crate::rule::{Combination, Interaction, Rule};
 use crate::system::System;
 use paramcheck_text::index::IndexVec;
@@ -49,8 +49,8 @@ impl Phases {
             }
         }
         let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
-        for collective in interactions.filter(|one| one.is_collective()) {
-            let locals = transitions_of(system, collective);
+        for quantified_interaction in interactions.filter(|one| one.is_quantified()) {
+            let locals = transitions_of(system, quantified_interaction);
             for &local in locals.iter() {
                 groups.unite(locals[0], local);
             }

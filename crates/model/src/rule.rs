@@ -7,8 +7,8 @@
 //! atom at an owned position), except borrowed parameters, which have none; every participant can be
 //! of a type that has the port.
 
-use crate::collective::{Quantified, Quantifier};
 use crate::component::{PortId, StateId, TransitionId, TypeId};
+use crate::quantified_interaction::{Quantified, Quantifier};
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 
@@ -137,7 +137,7 @@ pub struct Interaction {
 
 impl Interaction {
     /// Whether it has quantified participants.
-    pub fn is_collective(&self) -> bool {
+    pub fn is_quantified(&self) -> bool {
         !self.quantified.is_empty()
     }
 

@@ -2,7 +2,7 @@
 
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
-use crate::live::{Fairness, NamedLive};
+use crate::live::{Fairness, NamedLiveness};
 use crate::rule::{Interaction, PatternGroupId, Predicate, PredicateId, Rule, RuleId};
 use paramcheck_text::index::IndexVec;
 
@@ -25,7 +25,7 @@ pub struct System {
     /// The errors of the file in source order: `error`s, `critical`, groups of patterns.
     pub errors: IndexVec<ErrorId, NamedError>,
     /// The live properties of the file in source order. None has the name of an error.
-    pub lives: Vec<NamedLive>,
+    pub lives: Vec<NamedLiveness>,
     /// What the file's `fair` and `unfair` say.
     pub fairness: Fairness,
     /// The label of a rule that was left out as a duplicate though its atoms stand in another order. Where
@@ -48,7 +48,7 @@ impl System {
     }
 
     /// The live property called `name`.
-    pub fn live_named(&self, name: &str) -> Option<NamedLive> {
+    pub fn live_named(&self, name: &str) -> Option<NamedLiveness> {
         self.lives.iter().find(|live| live.name == name).cloned()
     }
 
@@ -69,8 +69,8 @@ impl System {
     }
 
     /// Whether some interaction has quantified participants.
-    pub fn has_collectives(&self) -> bool {
-        self.rules.iter().flat_map(|rule| &rule.interactions).any(Interaction::is_collective)
+    pub fn has_quantified_interactions(&self) -> bool {
+        self.rules.iter().flat_map(|rule| &rule.interactions).any(Interaction::is_quantified)
     }
 
     /// A state's name with its type, as in `Node.busy`.

@@ -12,7 +12,7 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use paramcheck_emulation::question::Question;
+use paramcheck_emulation::query::Query;
 use paramcheck_emulation::table::plural;
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::{self, Legend};
@@ -25,9 +25,9 @@ use paramcheck_nets::instance::net::{Component, Net, NetTransitionId};
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::index::Idx;
 
-use crate::instance::collective::parties;
 use crate::instance::encode;
-use crate::question::{NoCondition, question_of_error};
+use crate::instance::quantified_interaction::parties;
+use crate::query::{NoCondition, query_of_error};
 
 mod dot;
 mod pnml;
@@ -60,9 +60,9 @@ pub enum NotEmitted {
 /// # Errors
 /// What Promela can't express.
 pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
-    let questions = instance.questions(|formula| *formula != ErrorFormula::Deadlock)?;
+    let queries = instance.queries(|formula| *formula != ErrorFormula::Deadlock)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
-    Ok(writers::promela::with_legend(&structure, &questions, &legend)?)
+    Ok(writers::promela::with_legend(&structure, &queries, &legend)?)
 }
 
 /// The instance for NuSMV.
@@ -70,9 +70,9 @@ pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
 /// # Errors
 /// What NuSMV can't express.
 pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
-    let questions = instance.questions(|_| true)?;
+    let queries = instance.queries(|_| true)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
-    Ok(writers::smv::with_legend(&structure, &questions, &legend)?)
+    Ok(writers::smv::with_legend(&structure, &queries, &legend)?)
 }
 
 /// What is written.
@@ -99,20 +99,20 @@ impl Instance<'_> {
     }
 
     /// The errors that are conditions of the text.
-    fn questions(&self, is_written: impl Fn(&ErrorFormula) -> bool) -> Result<Vec<Question>, NotEmitted> {
+    fn queries(&self, is_written: impl Fn(&ErrorFormula) -> bool) -> Result<Vec<Query>, NotEmitted> {
         let errors = self.errors.iter().enumerate().filter(|(_, error)| is_written(&error.formula));
-        let question = |(position, error): (usize, &NamedError)| {
-            let question = question_of_error(self.system, self.net, error);
-            question.map_err(|reason| NotEmitted::Error(position, reason))
+        let query = |(position, error): (usize, &NamedError)| {
+            let query = query_of_error(self.system, self.net, error);
+            query.map_err(|reason| NotEmitted::Error(position, reason))
         };
-        errors.map(question).collect()
+        errors.map(query).collect()
     }
 
     /// What describes the structure of the net.
     fn legend(&self) -> Legend {
         let Instance { system, net, .. } = *self;
         let preorder = self.preorder();
-        let collectives =
+        let quantified_interactions =
             parties(net).map(|(one, _)| self.origin_at(one.rule, preorder[one.node], Some(one.interaction)));
         Legend {
             heading: self.heading() + &self.error_lines(),
@@ -123,7 +123,7 @@ impl Instance<'_> {
                 .transitions()
                 .indices()
                 .map(|id| self.origin(id, &preorder))
-                .chain(collectives)
+                .chain(quantified_interactions)
                 .collect(),
         }
     }
@@ -132,8 +132,8 @@ impl Instance<'_> {
     fn heading(&self) -> String {
         let net = self.net;
         let mut transitions = plural(net.transitions().len(), "transition");
-        if !net.collectives().is_empty() {
-            transitions += &format!(", {}", plural(net.collectives().len(), "collective"));
+        if !net.quantified_interactions().is_empty() {
+            transitions += &format!(", {}", plural(net.quantified_interactions().len(), "collective"));
         }
         format!(
             "model:     {}, system {}\ninstance:  {}, {}, {}; {}\n",

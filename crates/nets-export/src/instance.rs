@@ -1,6 +1,6 @@
 //! Instances of rewriting systems as triples: each component is an agent whose program counter is its state,
-//! each net transition one n-party triple. (Synchronisation on named interactions, without partial
-//! synchronisations: the net has the tuples already.) A [`collective`] is one triple for each way to pick.
+//! each net transition one n-party triple. (Synchronization on named interactions, without partial
+//! synchronizations: the net has the tuples already.) A [`quantified_interaction`] is one triple for each way to pick.
 
 use paramcheck_emulation::expression::Expression;
 use paramcheck_emulation::replay::Replayed;
@@ -14,7 +14,7 @@ use paramcheck_nets::system::trace::Trace;
 use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
 
-pub(crate) mod collective;
+pub(crate) mod quantified_interaction;
 
 /// The triples of a net, an instance of `system`: triple n is net transition n, counter n component n,
 /// location n state n. Those of collectives follow. Linear in the size of a net without `some`.
@@ -59,7 +59,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
             ..step(label)
         });
     }
-    collective::add(system, net, &mut structure, OfferId(offers))?;
+    quantified_interaction::add(system, net, &mut structure, OfferId(offers))?;
     Ok(structure)
 }
 
@@ -87,7 +87,7 @@ pub fn decode(net: &Net, run: &Replayed) -> Option<Trace> {
         let Some(position) = id.index().checked_sub(net.transitions().len()) else {
             return Some(net.transitions()[NetTransitionId::new(id.index())].clone());
         };
-        let (taken, _) = collective::parties(net).nth(position)?;
+        let (taken, _) = quantified_interaction::parties(net).nth(position)?;
         let roles =
             net.roles().iter().find(|one| (one.node, one.interaction) == (taken.node, taken.interaction))?;
         roles.between(&pair[0], &pair[1])

@@ -1,14 +1,14 @@
 //! Agents, and what they do together: Definition 3.4.
 //!
 //! Agents are the operands of the outermost parallel compositions, from the left; on the way to them
-//! constants, restrictions and relabellings are looked through. The agents of a choreography are its peers.
+//! constants, restrictions and relabelings are looked through. The agents of a choreography are its peers.
 
 use super::joint::{Draft, Operators, of_agent};
 use super::position::{PositionId, Positions};
 use crate::work::Work;
 use paramcheck_emulation::triple::{Action, NotEncoded, OfferId};
 use paramcheck_process::model::{
-    RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term, TermId,
+    RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term, TermId,
 };
 
 /// What is made of a system: triples, and of each agent its term, where it begins and what starts it.
@@ -20,7 +20,7 @@ pub(crate) struct Drafts {
 /// An operator above the agents.
 enum Above {
     Restrict(RestrictionId),
-    Relabel(RelabellingId),
+    Relabel(RelabelingId),
 }
 
 enum Todo {
@@ -77,9 +77,9 @@ pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
         match next {
             Todo::Enter(term) => enter(system, term, &mut todo, work)?,
             Todo::Agent(term) => done.push(agent(term, work)?),
-            Todo::Leave(synchronisation, count, above) => {
+            Todo::Leave(synchronization, count, above) => {
                 let operands = done.split_off(done.len().saturating_sub(count));
-                let mut made = operators.parallel(synchronisation, operands, work)?;
+                let mut made = operators.parallel(synchronization, operands, work)?;
                 for operator in above.into_iter().rev() {
                     work.step()?;
                     match operator {
@@ -110,9 +110,9 @@ fn enter(system: &System, term: TermId, todo: &mut Vec<Todo>, work: &mut Work<'_
                 above.push(Above::Relabel(*map));
                 *inside
             }
-            Term::Parallel(synchronisation, parts) => {
-                todo.push(Todo::Leave(*synchronisation, parts.len(), above));
-                let is_peers = system.synchronisations[*synchronisation] == Synchronisation::Rendezvous;
+            Term::Parallel(synchronization, parts) => {
+                todo.push(Todo::Leave(*synchronization, parts.len(), above));
+                let is_peers = system.synchronizations[*synchronization] == Synchronization::Rendezvous;
                 let wrap = if is_peers { Todo::Agent } else { Todo::Enter };
                 work.conditions(parts.len())?;
                 todo.extend(parts.iter().rev().map(|part| wrap(*part)));

@@ -1,4 +1,4 @@
-//! Synchronisation algebras: which actions may be taken alone, which together, and as what.
+//! Synchronization algebras: which actions may be taken alone, which together, and as what.
 //!
 //! The paper's σ (Definition 2.3), completed for λ and for choreographies. An [`Algebra`] is a value:
 //! encoders are given one and query it, and know no parallel operator. In every algebra here an action has at
@@ -6,7 +6,7 @@
 //! labels, not by trying all pairs.
 
 use paramcheck_emulation::triple::Action;
-use paramcheck_process::model::{Label, LabelId, Synchronisation, System, tau};
+use paramcheck_process::model::{Label, LabelId, Synchronization, System, tau};
 use paramcheck_text::index::IndexVec;
 
 #[cfg(test)]
@@ -21,12 +21,12 @@ pub(crate) enum Arity {
     All,
 }
 
-/// A synchronisation algebra.
+/// A synchronization algebra.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Algebra<'a> {
     labels: &'a IndexVec<LabelId, Label>,
     complements: &'a IndexVec<LabelId, Option<LabelId>>,
-    kind: &'a Synchronisation,
+    kind: &'a Synchronization,
 }
 
 impl<'a> Algebra<'a> {
@@ -34,7 +34,7 @@ impl<'a> Algebra<'a> {
     pub(crate) fn new(
         system: &'a System,
         complements: &'a IndexVec<LabelId, Option<LabelId>>,
-        kind: &'a Synchronisation,
+        kind: &'a Synchronization,
     ) -> Self {
         Algebra { labels: &system.labels, complements, kind }
     }
@@ -42,8 +42,8 @@ impl<'a> Algebra<'a> {
     /// How many operands take a joint step.
     pub(crate) fn arity(&self) -> Arity {
         match self.kind {
-            Synchronisation::Ccs | Synchronisation::Rendezvous => Arity::Two,
-            Synchronisation::Hoare(_) => Arity::All,
+            Synchronization::Ccs | Synchronization::Rendezvous => Arity::Two,
+            Synchronization::Hoare(_) => Arity::All,
         }
     }
 
@@ -52,9 +52,9 @@ impl<'a> Algebra<'a> {
     pub(crate) fn alone(&self, action: Action) -> Option<Action> {
         let Action::Step(label) = action else { return Some(action) };
         let is_free = match self.kind {
-            Synchronisation::Ccs => true,
-            Synchronisation::Hoare(set) => set.binary_search(&label).is_err(),
-            Synchronisation::Rendezvous => !matches!(self.labels[label], Label::Communication { .. }),
+            Synchronization::Ccs => true,
+            Synchronization::Hoare(set) => set.binary_search(&label).is_err(),
+            Synchronization::Rendezvous => !matches!(self.labels[label], Label::Communication { .. }),
         };
         is_free.then_some(action)
     }
@@ -63,9 +63,9 @@ impl<'a> Algebra<'a> {
     /// throughout, as for `tau`.
     pub(crate) fn partner(&self, label: LabelId) -> Option<(LabelId, LabelId)> {
         match self.kind {
-            Synchronisation::Ccs => Some((self.complements[label]?, tau())),
-            Synchronisation::Hoare(set) => set.binary_search(&label).ok().map(|_| (label, label)),
-            Synchronisation::Rendezvous => {
+            Synchronization::Ccs => Some((self.complements[label]?, tau())),
+            Synchronization::Hoare(set) => set.binary_search(&label).ok().map(|_| (label, label)),
+            Synchronization::Rendezvous => {
                 matches!(self.labels[label], Label::Communication { .. }).then_some((label, label))
             }
         }

@@ -1,5 +1,5 @@
 //! Triples of an agent, scope by scope: those of its positions, what operands do together, restrictions,
-//! relabellings.
+//! relabelings.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -7,7 +7,7 @@ use super::position::{Kind, Operator, PositionId, Positions, ScopeId};
 use crate::algebra::{Algebra, Arity};
 use crate::work::Work;
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId};
-use paramcheck_process::model::{LabelId, RelabellingId, RestrictionId, SynchronisationId, System, tau};
+use paramcheck_process::model::{LabelId, RelabelingId, RestrictionId, SynchronisationId, System, tau};
 use paramcheck_text::index::{Idx, IndexVec};
 
 /// A triple whose exit condition is not yet one location per counter.
@@ -60,8 +60,8 @@ impl<'a> Operators<'a> {
     }
 
     /// `P[…]`, of the triples of P.
-    pub(crate) fn relabel<X>(&self, map: RelabellingId, triples: &mut [Draft<X>]) {
-        let names = &self.system.relabellings[map];
+    pub(crate) fn relabel<X>(&self, map: RelabelingId, triples: &mut [Draft<X>]) {
+        let names = &self.system.relabelings[map];
         for triple in triples {
             if let Some(new) = triple.label().and_then(|label| names.get(&label)) {
                 triple.action = Action::Step(*new);
@@ -73,11 +73,11 @@ impl<'a> Operators<'a> {
     /// (Algorithm 1 for `|[…]|`, and pairs for `|`. λ goes alone, so joins within operands stay.)
     pub(crate) fn parallel<X: Clone>(
         &self,
-        synchronisation: SynchronisationId,
+        synchronization: SynchronisationId,
         operands: Vec<Vec<Draft<X>>>,
         work: &mut Work<'_>,
     ) -> Result<Vec<Draft<X>>, NotEncoded> {
-        let kind = &self.system.synchronisations[synchronisation];
+        let kind = &self.system.synchronizations[synchronization];
         let algebra = Algebra::new(self.system, &self.complements, kind);
         let joint = match algebra.arity() {
             Arity::Two => pairs(&algebra, &operands, work)?,
@@ -167,14 +167,14 @@ fn both<X: Clone>(
         one.participants().chain(other.participants()).collect();
     participants.sort_unstable();
     participants.dedup_by_key(|(agent, _)| *agent);
-    let synchronised = if label == tau() { one.label().min(other.label()) } else { None };
+    let synchronized = if label == tau() { one.label().min(other.label()) } else { None };
     Ok(Draft {
         entry,
         action: Action::Step(label),
         exit: [one.exit.as_slice(), &other.exit].concat(),
         agents: participants.iter().map(|(agent, _)| *agent).collect(),
         parts: participants.iter().filter_map(|(_, label)| *label).collect(),
-        via: synchronised.or(one.via).or(other.via),
+        via: synchronized.or(one.via).or(other.via),
     })
 }
 
@@ -245,8 +245,8 @@ impl Builder<'_, '_, '_, '_> {
                     });
                 }
             }
-            Kind::Parallel { synchronisation, operands, next } => {
-                let (synchronisation, next) = (*synchronisation, *next);
+            Kind::Parallel { synchronization, operands, next } => {
+                let (synchronization, next) = (*synchronization, *next);
                 let mut entry: Vec<(CounterId, OfferId)> =
                     position.offers.iter().map(|offer| (counter, *offer)).collect();
                 let mut of_operands = Vec::with_capacity(operands.len());
@@ -258,9 +258,9 @@ impl Builder<'_, '_, '_, '_> {
                     entry.extend(end.offers.iter().map(|offer| (counter, *offer)));
                     begin.push(*start);
                 }
-                // Those that have terminated have no triples, and synchronise with none.
+                // Those that have terminated have no triples, and synchronize with none.
                 of_operands.resize(operands.len(), Vec::new());
-                let own = self.operators.parallel(synchronisation, of_operands, self.work)?;
+                let own = self.operators.parallel(synchronization, of_operands, self.work)?;
                 if self.positions.positions[id].is_alternative {
                     self.copies(id, begin, &own, triples)?;
                 }

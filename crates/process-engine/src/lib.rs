@@ -3,7 +3,7 @@
 //! `docs/emulation.md` explains how, where it differs from the paper, and why the result is strongly
 //! bisimilar to the process. In short: a *position* is what is left of an operand (`position` finds all of
 //! them, by term, scope and continuation); triples are made scope by scope, inner ones first, and put
-//! together by synchronisation algebras (`joint`), within agents as outside (`agents`); then exit conditions
+//! together by synchronization algebras (`joint`), within agents as outside (`agents`); then exit conditions
 //! become locations (`location`). Nothing of `semantics` is used: the interpreter there is the other way to
 //! the same states.
 //!
@@ -37,7 +37,7 @@ mod joint;
 mod location;
 pub mod paper;
 mod position;
-pub mod question;
+pub mod query;
 mod work;
 
 #[cfg(test)]
@@ -45,7 +45,7 @@ mod tests;
 
 /// The triples of a process or of the peers of a choreography. Labels are the system's; the agents are those
 /// of the interpreter, with the same names. One triple for each prefix (in each position that is not the same
-/// as another: equal rests share theirs), for each tuple that may synchronise, each copy of an initial triple
+/// as another: equal rests share theirs), for each tuple that may synchronize, each copy of an initial triple
 /// of a parallel composition that is an alternative, each join, and one start triple per agent.
 ///
 /// # Errors

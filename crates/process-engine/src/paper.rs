@@ -18,7 +18,7 @@ use paramcheck_emulation::table::{Row, Section, write};
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId, counter_name};
 use paramcheck_process::Language;
 use paramcheck_process::model::{
-    ConstantId, LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term,
+    ConstantId, LabelId, RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term,
     TermId,
 };
 use paramcheck_process::show;
@@ -98,7 +98,7 @@ enum Occurrence {
     Choice(Vec<OccurrenceId>),
     Parallel(SynchronisationId, OfferId, Vec<(OccurrenceId, CounterId)>),
     Restrict(OccurrenceId, RestrictionId),
-    Relabel(OccurrenceId, RelabellingId),
+    Relabel(OccurrenceId, RelabelingId),
 }
 
 /// The printed version as a table.
@@ -224,14 +224,14 @@ impl Encoder<'_> {
             Term::Relabel(inside, map) => {
                 Occurrence::Relabel(self.occurrence(*inside, counter, below, work)?, *map)
             }
-            Term::Parallel(synchronisation, parts) => {
+            Term::Parallel(synchronization, parts) => {
                 let id = self.id(counter, Some(at))?;
                 let mut operands = Vec::with_capacity(parts.len());
                 for part in parts {
                     let own = self.counters.push(Owner { agent: self.agent, is_operand: true });
                     operands.push((self.occurrence(*part, own, below, work)?, own));
                 }
-                Occurrence::Parallel(*synchronisation, id, operands)
+                Occurrence::Parallel(*synchronization, id, operands)
             }
         };
         let last = self.push(last);
@@ -350,10 +350,10 @@ impl Encoder<'_> {
                 self.operators.relabel(map, &mut own);
                 made.append(&mut own);
             }
-            Occurrence::Parallel(synchronisation, _, operands) => {
-                let (synchronisation, operands) = (*synchronisation, operands.clone());
+            Occurrence::Parallel(synchronization, _, operands) => {
+                let (synchronization, operands) = (*synchronization, operands.clone());
                 let is_hoare =
-                    matches!(self.system.synchronisations[synchronisation], Synchronisation::Hoare(_));
+                    matches!(self.system.synchronizations[synchronization], Synchronization::Hoare(_));
                 let mut of_operands = Vec::with_capacity(operands.len());
                 for (operand, own) in &operands {
                     let mut triples = Vec::new();
@@ -363,7 +363,7 @@ impl Encoder<'_> {
                     self.drops_joins |= triples.len() < count;
                     of_operands.push(triples);
                 }
-                made.extend(self.operators.parallel(synchronisation, of_operands, work)?);
+                made.extend(self.operators.parallel(synchronization, of_operands, work)?);
                 let entry = operands.iter().map(|(_, own)| (*own, TERMINATED)).collect();
                 let mut exit = exit.clone();
                 exit.remarks.insert(UNGUARDED);

@@ -1,7 +1,7 @@
 //! Control points (positions): what is left to do of an agent or operand, in every way that it can come
 //! about. (Not places: those are a Petri net's.)
 //!
-//! A position is a term (what comes next), the scope that it stands in (operand, restrictions, relabellings)
+//! A position is a term (what comes next), the scope that it stands in (operand, restrictions, relabelings)
 //! and a continuation (what comes after): equal ones are one, so recursion in tail position comes back to
 //! where it was. Walks have no recursion; constants, sequences and restrictions may be nested as deep as they
 //! like.
@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::work::Work;
 use paramcheck_emulation::triple::{CounterId, NotEncoded, OfferId};
 use paramcheck_process::model::{
-    LabelId, RelabellingId, RestrictionId, SynchronisationId, System, Term, TermId, tau,
+    LabelId, RelabelingId, RestrictionId, SynchronisationId, System, Term, TermId, tau,
 };
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -37,10 +37,10 @@ pub(crate) enum Operator {
     /// Some are taken away.
     Restrict(RestrictionId),
     /// Labels change.
-    Relabel(RelabellingId),
+    Relabel(RelabelingId),
 }
 
-/// An operand or agent, or a restriction or relabelling within one. A scope comes before those within it.
+/// An operand or agent, or a restriction or relabeling within one. A scope comes before those within it.
 #[derive(Debug)]
 pub(crate) struct Scope {
     /// The counter of its operand or agent.
@@ -49,7 +49,7 @@ pub(crate) struct Scope {
     pub(crate) operator: Operator,
     /// The positions whose triples belong here.
     pub(crate) positions: Vec<PositionId>,
-    /// Restrictions and relabellings within.
+    /// Restrictions and relabelings within.
     pub(crate) inner: Vec<ScopeId>,
 }
 
@@ -67,8 +67,8 @@ pub(crate) enum Kind {
     Choice(Vec<PositionId>),
     /// What operands do side by side, then, joined, what the position behind does.
     Parallel {
-        /// How they synchronise.
-        synchronisation: SynchronisationId,
+        /// How they synchronize.
+        synchronization: SynchronisationId,
         /// Where each operand begins; `None` if it has terminated.
         operands: Vec<Option<(ScopeId, PositionId)>>,
         /// Where the join goes.
@@ -342,7 +342,7 @@ impl<'a> Positions<'a> {
                 Kind::Act(vec![(tau(), leave), (tau(), self.resolve(*inside, scope, again, work)?)])
             }
             Term::Choice(_) => Kind::Choice(self.alternatives(term, scope, next, work)?),
-            Term::Parallel(synchronisation, parts) => {
+            Term::Parallel(synchronization, parts) => {
                 let after = self.continuations[next];
                 let next = match after {
                     None => self.counters[self.scopes[scope].counter].end,
@@ -358,7 +358,7 @@ impl<'a> Positions<'a> {
                         Some((operand, self.resolve(*part, operand, stop(), work)?))
                     });
                 }
-                Kind::Parallel { synchronisation: *synchronisation, operands, next }
+                Kind::Parallel { synchronization: *synchronization, operands, next }
             }
             // A position is of no other term.
             Term::Nil | Term::Constant(_) | Term::Sequence(..) | Term::Restrict(..) | Term::Relabel(..) => {

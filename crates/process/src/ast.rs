@@ -170,7 +170,7 @@ pub(crate) enum ProcessKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ParallelOperator {
     /// `|` (CCS)
-    Synchronise,
+    Synchronize,
     /// `|[a, 'b]|` (CSP)
     Hoare(Vec<Action>),
     /// `||` (choreographies)
@@ -197,7 +197,7 @@ pub(crate) enum PostfixKind {
     Power(u32),
 }
 
-/// `new/old` in a relabelling.
+/// `new/old` in a relabeling.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Renaming {
     /// The action that is shown.

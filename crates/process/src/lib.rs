@@ -4,7 +4,7 @@
 //! [`parser::parse`] reads a text, [`lower::lower`] gives the tree its meaning, [`load`] does both;
 //! [`print`](mod@print) and [`format`](mod@format) go the other way. Both languages end in the same terms: a
 //! choreography means its peers in parallel, each a term made by natural projection. [`semantics`] has the
-//! rules: labelled transition systems, bisimulation, checks under a scheduler.
+//! rules: labeled transition systems, bisimulation, checks under a scheduler.
 //!
 //! Triples and programs for other verifiers are not here (crate `emulation`), nor is the recheck of answers
 //! (`verdict`). Sources: the papers on *sequential emulation*, Table 1 (CCS), Table 2 (`|[…]|`), section 5

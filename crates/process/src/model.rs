@@ -26,8 +26,8 @@ paramcheck_text::define_index! {
     pub struct SynchronisationId;
     /// A set of restricted labels.
     pub struct RestrictionId;
-    /// A relabelling.
-    pub struct RelabellingId;
+    /// A relabeling.
+    pub struct RelabelingId;
     /// A peer of a choreography.
     pub struct PeerId;
 }
@@ -50,12 +50,12 @@ pub struct System {
     pub terms: IndexVec<TermId, Term>,
     /// All constants, in source order. None are left in the projections of a choreography.
     pub constants: IndexVec<ConstantId, Constant>,
-    /// All synchronisations.
-    pub synchronisations: IndexVec<SynchronisationId, Synchronisation>,
+    /// All synchronizations.
+    pub synchronizations: IndexVec<SynchronisationId, Synchronization>,
     /// All restrictions: their labels, actions and co-actions, ascending.
     pub restrictions: IndexVec<RestrictionId, Vec<LabelId>>,
-    /// All relabellings: what changes; actions and co-actions, never `tau`.
-    pub relabellings: IndexVec<RelabellingId, BTreeMap<LabelId, LabelId>>,
+    /// All relabelings: what changes; actions and co-actions, never `tau`.
+    pub relabelings: IndexVec<RelabelingId, BTreeMap<LabelId, LabelId>>,
     /// The system. For a choreography: its peers in parallel.
     pub root: TermId,
     /// Its checks, in source order.
@@ -132,7 +132,7 @@ pub enum Term {
     /// `P \ {…}`
     Restrict(TermId, RestrictionId),
     /// `P[…]`
-    Relabel(TermId, RelabellingId),
+    Relabel(TermId, RelabelingId),
 }
 
 impl Term {
@@ -152,9 +152,9 @@ impl Term {
     }
 }
 
-/// A synchronisation algebra: which steps of operands are taken together, and as what.
+/// A synchronization algebra: which steps of operands are taken together, and as what.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Synchronisation {
+pub enum Synchronization {
     /// `|`: every step of an operand alone; `a` of one and `'a` of another together as `tau`.
     Ccs,
     /// `|[L]|`: labels of L by all operands together, under the same label; others alone. Ascending.
@@ -184,7 +184,7 @@ pub enum Goal {
     Always(Formula),
     /// Every maximal run has a state, the first included, in which the formula holds.
     Eventually(Formula),
-    /// Every maximal run satisfies the formula; where it has ended, its last state repeats for ever.
+    /// Every maximal run satisfies the formula; where it has ended, its last state repeats forever.
     Ltl(Formula),
 }
 
@@ -227,7 +227,7 @@ impl System {
 }
 
 /// Which terms are terminated as they are written: `0`; sequences, choices and parallel compositions if all
-/// operands are; restrictions, relabellings and constants if their inside is. Linear: a term is looked at
+/// operands are; restrictions, relabelings and constants if their inside is. Linear: a term is looked at
 /// when the last of its parts turns out to be. (A constant that only comes back to itself is not.)
 pub fn terminated(
     terms: &IndexVec<TermId, Term>,

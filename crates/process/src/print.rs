@@ -152,7 +152,7 @@ impl Writer {
             ProcessKind::Choice(parts) => self.joined(parts, "+", Level::Sequence),
             ProcessKind::Parallel(parts, operator) => {
                 let operator = match operator {
-                    ParallelOperator::Synchronise => "|".to_owned(),
+                    ParallelOperator::Synchronize => "|".to_owned(),
                     ParallelOperator::Interleave => "||".to_owned(),
                     ParallelOperator::Hoare(set) => {
                         let actions: Vec<String> = set.iter().map(self::action).collect();

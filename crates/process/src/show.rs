@@ -9,7 +9,7 @@ use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use super::model::{
-    Atom, Formula, Goal, Label, LabelId, RelabellingId, RestrictionId, Synchronisation, System, Term, TermId,
+    Atom, Formula, Goal, Label, LabelId, RelabelingId, RestrictionId, Synchronization, System, Term, TermId,
 };
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
@@ -62,7 +62,7 @@ pub enum Level {
     Choice,
     /// `;`
     Sequence,
-    /// Restriction, relabelling.
+    /// Restriction, relabeling.
     Postfix,
     /// `a.`
     Prefix,
@@ -160,15 +160,15 @@ pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, 
             (Level::Choice, joined(parts.iter().copied().map(wrap), " + ", Level::Sequence))
         }
         Term::Loop(inside) => (Level::Atom, vec![text("*("), part(inside, Level::Parallel), text(")")]),
-        Term::Parallel(synchronisation, parts) => {
-            let operator = operator(system, &system.synchronisations[*synchronisation]);
+        Term::Parallel(synchronization, parts) => {
+            let operator = operator(system, &system.synchronizations[*synchronization]);
             (Level::Parallel, joined(parts.iter().copied().map(wrap), &operator, Level::Choice))
         }
         Term::Restrict(inside, set) => {
             (Level::Postfix, vec![part(inside, Level::Postfix), Todo::Text(restriction(system, *set))])
         }
         Term::Relabel(inside, map) => {
-            (Level::Postfix, vec![part(inside, Level::Postfix), Todo::Text(relabelling(system, *map))])
+            (Level::Postfix, vec![part(inside, Level::Postfix), Todo::Text(relabeling(system, *map))])
         }
     }
 }
@@ -186,12 +186,12 @@ pub fn joined<T>(parts: impl Iterator<Item = T>, operator: &str, least: Level) -
 }
 
 /// A parallel operator with blanks around it.
-pub(crate) fn operator(system: &System, synchronisation: &Synchronisation) -> String {
-    match synchronisation {
-        Synchronisation::Ccs => " | ".to_owned(),
-        Synchronisation::Rendezvous => " || ".to_owned(),
-        Synchronisation::Hoare(_) if system.language == super::Language::Chor => " || ".to_owned(),
-        Synchronisation::Hoare(set) => {
+pub(crate) fn operator(system: &System, synchronization: &Synchronization) -> String {
+    match synchronization {
+        Synchronization::Ccs => " | ".to_owned(),
+        Synchronization::Rendezvous => " || ".to_owned(),
+        Synchronization::Hoare(_) if system.language == super::Language::Chor => " || ".to_owned(),
+        Synchronization::Hoare(set) => {
             let names: Vec<String> = set.iter().map(|id| label(system, *id)).collect();
             format!(" |[{}]| ", names.join(", "))
         }
@@ -205,8 +205,8 @@ pub(crate) fn restriction(system: &System, id: RestrictionId) -> String {
 }
 
 /// `[b/a]`
-pub(crate) fn relabelling(system: &System, id: RelabellingId) -> String {
-    let pairs: Vec<String> = system.relabellings[id]
+pub(crate) fn relabeling(system: &System, id: RelabelingId) -> String {
+    let pairs: Vec<String> = system.relabelings[id]
         .iter()
         .filter_map(|(old, new)| Some(format!("{}/{}", plain(system, *new)?, plain(system, *old)?)))
         .collect();

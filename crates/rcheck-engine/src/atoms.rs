@@ -1,11 +1,11 @@
-//! A property as a formula over atoms, and the state space as a [`Labelled`] system with these atoms.
+//! A property as a formula over atoms, and the state space as a [`Labeled`] system with these atoms.
 //!
 //! Atoms are conditions on states, labels, observations, and whether a step is possible.
 
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
 
-use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_rcheck::model::{
@@ -257,7 +257,7 @@ impl TransitionSystem for Checked<'_> {
     }
 }
 
-impl Labelled for Checked<'_> {
+impl Labeled for Checked<'_> {
     type Unit = InstanceId;
 
     fn atoms(&self) -> &[AtomKind] {

@@ -5,7 +5,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_explore::answer::Run;
+use paramcheck_explore::result::Run;
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State as _, TransitionSystem};
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::semantics::initial::{NoStart, initial_states};

@@ -2,7 +2,7 @@
 //!
 //! An [`Engine`] is a compiled system, and its [`Space`] is a transition system. A [`Property`] is an LTOL formula
 //! whose atoms are conditions on states, labels and observations; with a space it forms a [`Checked`], which is a
-//! labelled system. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results against the
+//! labeled system. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results against the
 //! reference semantics in `paramcheck_rcheck::semantics`.
 //!
 //! For others: [`triples`] prints the structure automata, [`program`] makes the program of one question for all

@@ -10,8 +10,8 @@
 //! - In a state that shows an error of the model no step is taken.
 //! - Every question is one of reachability. The automaton of a property reads each step behind it ([`claim`]).
 
-use paramcheck_explore::answer::Run;
 use paramcheck_explore::pack::FieldId;
+use paramcheck_explore::result::Run;
 use paramcheck_explore::system::State as _;
 use paramcheck_rcheck::model::{InstanceId, Spec};
 use paramcheck_temporal::system::{End, Fairness};
@@ -24,7 +24,7 @@ use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, and, is, not, variable, within};
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple, TripleId};
 
@@ -119,7 +119,7 @@ pub struct Sequential {
     /// What it does.
     pub structure: Structure,
     /// The question about it.
-    pub question: Question,
+    pub query: Query,
     /// Whether an error of the model can be reached, as far as is known without search.
     pub may_fail: bool,
     meanings: IndexVec<TripleId, Meaning>,
@@ -322,7 +322,7 @@ impl<'e, 'a> Builder<'e, 'a> {
             None => within(&variable(id), own.bounds()),
         };
         structure.invariants = structure.variables.enumerate().map(invariant).collect();
-        let question = Question { name: goal.name(), demand: Demand::Never(Condition::Holds(bad)) };
-        Sequential { structure, question, may_fail, meanings: self.meanings, fields: self.fields }
+        let query = Query { name: goal.name(), demand: Demand::Never(Condition::Holds(bad)) };
+        Sequential { structure, query, may_fail, meanings: self.meanings, fields: self.fields }
     }
 }

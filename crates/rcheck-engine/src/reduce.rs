@@ -4,12 +4,12 @@
 //! are kept sorted ([`symmetry`](crate::symmetry)). A run of the quotient is lifted, so callers see only runs of the
 //! system. If that settles nothing (after a runtime error, or a run that is not fair), the system itself is searched.
 
-use paramcheck_explore::answer::{Answer, Incomplete, Limits, Run};
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::candidate::{is_fair, satisfies, step_letter};
 use paramcheck_explore::lift::lift;
 use paramcheck_explore::ltl::{is_safety, ltl};
 use paramcheck_explore::random::random_run;
+use paramcheck_explore::result::{CheckResult, Incomplete, Limits, Run};
 use paramcheck_explore::stored::Stored;
 use paramcheck_explore::system::{Action, Goal, Packed, State};
 use paramcheck_rcheck::model::{Formula, InstanceId, Observation};
@@ -115,7 +115,7 @@ impl<'a> Reducer<'a> {
         observations: &[Observation],
         fairness: Fairness,
         limits: &Limits<'_>,
-    ) -> Answer {
+    ) -> CheckResult {
         self.is_alone = false;
         self.by_parts(formula, observations, fairness, limits).unwrap_or_else(|| {
             let property = &Property::new(self.engine, formula, observations);
@@ -123,7 +123,7 @@ impl<'a> Reducer<'a> {
         })
     }
 
-    fn search(&mut self, checked: &Checked<'_>, limits: &Limits<'_>) -> Answer {
+    fn search(&mut self, checked: &Checked<'_>, limits: &Limits<'_>) -> CheckResult {
         let Checked { space, property, .. } = checked;
         // A search that is not shared may end differently in each process, so later ones are not shared either.
         let job = limits.job.filter(|_| !self.is_alone);
@@ -139,10 +139,10 @@ impl<'a> Reducer<'a> {
         };
         self.is_alone |= report.depth.is_none() && report.pairs > 0;
         self.most_states = self.most_states.max(report.states);
-        if report.answer == Answer::Holds {
+        if report.result == CheckResult::Holds {
             self.states = self.states.max(report.states);
         }
-        report.answer
+        report.result
     }
 
     /// Returns `None` if symmetry does not settle it.
@@ -152,30 +152,35 @@ impl<'a> Reducer<'a> {
         observations: &[Observation],
         fairness: Fairness,
         limits: &Limits<'_>,
-    ) -> Option<Answer> {
+    ) -> Option<CheckResult> {
         self.classes.members.first()?;
-        let (space, mut answer) = (self.engine.space(limits.budget), Answer::Holds);
+        let (space, mut result) = (self.engine.space(limits.budget), CheckResult::Holds);
         for part in parts::parts(formula, observations, &self.classes) {
             let property = &Property::new(self.engine, &part.formula, observations);
             match self.part(&Checked { space, property, fairness }, &part.named, limits)? {
-                Answer::Holds => {}
+                CheckResult::Holds => {}
                 // Another part may still be violated.
-                open @ Answer::Unknown(Incomplete::States | Incomplete::Formula) => answer = open,
-                Answer::Fault(_) | Answer::Unknown(Incomplete::Steps) => return None,
-                answer => return Some(answer),
+                open @ CheckResult::Unknown(Incomplete::States | Incomplete::Formula) => result = open,
+                CheckResult::Fault(_) | CheckResult::Unknown(Incomplete::Steps) => return None,
+                result => return Some(result),
             }
         }
-        Some(answer)
+        Some(result)
     }
 
     /// Decides a part that names these instances. Returns `None` if its counterexample is not fair.
-    fn part(&mut self, checked: &Checked<'_>, named: &[InstanceId], limits: &Limits<'_>) -> Option<Answer> {
+    fn part(
+        &mut self,
+        checked: &Checked<'_>,
+        named: &[InstanceId],
+        limits: &Limits<'_>,
+    ) -> Option<CheckResult> {
         for seed in (1..=RANDOM_RUNS).take_while(|_| named.len() > MAX_NAMED) {
             if let Some(run) = random_run(checked, self.engine.initial().next()?, seed, limits.budget)
                 && satisfies(checked, checked.property.formula(), &run) == Some(false)
                 && is_fair(checked, &run)
             {
-                return Some(Answer::Violated(run));
+                return Some(CheckResult::Violated(run));
             }
         }
         let quotient = &self.engine.quotient(self.classes.without(named), limits.budget).ok()?;
@@ -184,15 +189,15 @@ impl<'a> Reducer<'a> {
         let space = Space { quotient, ..checked.space };
         let reduced = Checked { space, fairness: Fairness::None, ..*checked };
         let run = match self.search(&reduced, limits) {
-            Answer::Violated(run) => run,
-            answer => return Some(answer),
+            CheckResult::Violated(run) => run,
+            result => return Some(result),
         };
         let has_same_letter = |position: usize, from: &Packed, action| {
             let (state, wanted) = &run.positions[position];
             let wanted = wanted.and_then(|wanted| step_letter(&reduced, state, wanted));
             wanted.is_some() && step_letter(checked, from, action) == wanted
         };
-        space.lift(&run, has_same_letter).filter(|run| is_fair(checked, run)).map(Answer::Violated)
+        space.lift(&run, has_same_letter).filter(|run| is_fair(checked, run)).map(CheckResult::Violated)
     }
 
     /// Like [`Space::explore`], but the counts may be those of a quotient.

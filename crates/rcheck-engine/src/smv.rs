@@ -175,16 +175,16 @@ impl Writer<'_> {
                 sent.unwrap_or_else(|| "0".to_owned())
             }
             Atom::Property(id) => {
-                let relabelled = view.addressed.and_then(|of| {
+                let relabeled = view.addressed.and_then(|of| {
                     let term = self.system.agent_of(of).relabels.get(id)?.as_ref()?;
                     Some(self.number(View::of(of), term))
                 });
-                relabelled.unwrap_or_else(|| "0".to_owned())
+                relabeled.unwrap_or_else(|| "0".to_owned())
             }
         }
     }
 
-    /// A local as a number: its value, where it has but one for ever.
+    /// A local as a number: its value, where it has but one forever.
     fn local(&self, id: InstanceId, local: LocalId) -> String {
         match self.constant(id, local) {
             Some(value) if value < 0 => format!("({value})"),
@@ -286,8 +286,8 @@ impl Writer<'_> {
     fn bits(&self, specs: &[(usize, &Spec)]) -> Vec<String> {
         let mut bits = Vec::new();
         for id in self.instances() {
-            let labelled = self.commands(id).filter(|(position, _)| self.labels.contains(&(id, *position)));
-            bits.extend(labelled.map(|(position, _)| self.names.label(id, position)));
+            let labeled = self.commands(id).filter(|(position, _)| self.labels.contains(&(id, *position)));
+            bits.extend(labeled.map(|(position, _)| self.names.label(id, position)));
         }
         for (position, spec) in specs {
             let observations = 0..spec.observations.len();

@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use paramcheck_explore::answer::{Answer, Limits, Run};
 use paramcheck_explore::candidate::{is_fair, satisfies};
 use paramcheck_explore::ltl::ltl;
 use paramcheck_explore::random::random_run;
+use paramcheck_explore::result::{CheckResult, Limits, Run};
 use paramcheck_explore::system::{Halt, State, TransitionSystem};
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
@@ -120,7 +120,7 @@ fn assert_violates(what: &str, checked: &Checked<'_>, run: &Run) {
 }
 
 /// Checks that all properties have the same answers, and counts them.
-fn assert_same_answers(
+fn assert_same_results(
     what: &str,
     system: &System,
     space: &Space,
@@ -135,18 +135,18 @@ fn assert_same_answers(
             let property = &Property::new(engine, &spec.formula, &spec.observations);
             let checked = Checked { space: engine.space(&budget), property, fairness };
             let report = ltl(&checked, property.formula(), &Limits::new(&budget));
-            let is_undefined = matches!(&report.answer, Answer::Fault(fault) if fault.id == NO_VALUE);
-            let kind = match (&wanted, &report.answer) {
-                (reference::Answer::Unknown(_), _) if is_undefined => "undefined",
+            let is_undefined = matches!(&report.result, CheckResult::Fault(fault) if fault.id == NO_VALUE);
+            let kind = match (&wanted, &report.result) {
+                (reference::CheckResult::Unknown(_), _) if is_undefined => "undefined",
                 _ if is_undefined => panic!("{what}: undefined, but {wanted:?}"),
-                (reference::Answer::Holds, Answer::Holds) => "holds",
-                (reference::Answer::Violated(_), Answer::Violated(run)) => {
+                (reference::CheckResult::Holds, CheckResult::Holds) => "holds",
+                (reference::CheckResult::Violated(_), CheckResult::Violated(run)) => {
                     assert_violates(&what, &checked, run);
                     "violated"
                 }
-                (reference::Answer::Fault, Answer::Holds | Answer::Fault(..)) => "fault",
+                (reference::CheckResult::Fault, CheckResult::Holds | CheckResult::Fault(..)) => "fault",
                 // What was lost before the error shows: for the reference no run goes there.
-                (reference::Answer::Fault, Answer::Violated(run)) if run.end == End::Open => "lost",
+                (reference::CheckResult::Fault, CheckResult::Violated(run)) if run.end == End::Open => "lost",
                 (wanted, found) => panic!("{what} ({fairness:?}): {found:?}, not {wanted:?}"),
             };
             *counts.entry(kind).or_default() += 1;
@@ -155,7 +155,7 @@ fn assert_same_answers(
 }
 
 #[test]
-fn models_with_known_answers_have_the_same_states_and_answers() {
+fn models_with_known_results_have_the_same_states_and_results() {
     let mut counts = BTreeMap::new();
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck");
     for name in ["models", "upstream"] {
@@ -178,7 +178,7 @@ fn models_with_known_answers_have_the_same_states_and_answers() {
                 };
                 let engine = Engine::new(&system, None, &Budget::unlimited()).unwrap();
                 assert_same_space(&what, &space, &engine);
-                assert_same_answers(&what, &system, &space, &engine, &mut counts);
+                assert_same_results(&what, &system, &space, &engine, &mut counts);
                 *counts.entry("systems").or_default() += 1;
             }
         }
@@ -210,7 +210,7 @@ fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
             Ok(space) => {
                 let engine = Engine::new(&system, None, &Budget::unlimited()).unwrap();
                 assert_same_space(&what, &space, &engine);
-                assert_same_answers(&what, &system, &space, &engine, &mut counts);
+                assert_same_results(&what, &system, &space, &engine, &mut counts);
             }
             Err(Incomplete::TooManyStates) => *counts.entry("large").or_default() += 1,
             Err(other) => panic!("{what}: {other:?}"),
@@ -275,8 +275,8 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
             let property = &Property::new(&engine, &spec.formula, &spec.observations);
             let checked = Checked { space: engine.space(&budget), property, fairness };
             match reducer.check(&spec.formula, &spec.observations, fairness, &limits) {
-                Answer::Violated(run) => assert_violates(&what, &checked, &run),
-                answer => assert_eq!(answer, ltl(&checked, property.formula(), &limits).answer, "{what}"),
+                CheckResult::Violated(run) => assert_violates(&what, &checked, &run),
+                result => assert_eq!(result, ltl(&checked, property.formula(), &limits).result, "{what}"),
             }
         }
     }

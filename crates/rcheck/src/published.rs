@@ -4,7 +4,7 @@
 //! grammar, with all its places. What the tool accepts but reads otherwise is found by `lower`.
 
 use paramcheck_text::diagnostic::Diagnostic;
-use paramcheck_text::diagnostic::codes::rcheck::meaning::TOOL_REFUSES;
+use paramcheck_text::diagnostic::codes::rcheck::meaning::TOOL_REJECTS;
 use paramcheck_text::source::Span;
 
 use crate::ast::{Expr, ExprKind, File, ItemKind, Level, Operator};
@@ -13,7 +13,7 @@ use crate::ast::{Expr, ExprKind, File, ItemKind, Level, Operator};
 type Found = Vec<(Span, &'static str)>;
 
 /// The warnings about a file, as it would be written in today's syntax.
-pub fn refused(file: &File) -> Vec<Diagnostic> {
+pub fn rejected(file: &File) -> Vec<Diagnostic> {
     let specs = file.items.iter().filter_map(|item| match &item.kind {
         ItemKind::Spec(expr) => Some(expr),
         _ => None,
@@ -26,7 +26,7 @@ pub fn refused(file: &File) -> Vec<Diagnostic> {
         formula(expr, &mut found);
         let (&(span, what), others) = found.split_first()?;
         let message = format!("the published tool would refuse SPEC {number}");
-        let warning = Diagnostic::new(&TOOL_REFUSES, message, span, what);
+        let warning = Diagnostic::new(&TOOL_REJECTS, message, span, what);
         Some(others.iter().fold(warning, |warning, (span, what)| warning.label(*span, *what)))
     });
     warnings.collect()
@@ -87,7 +87,7 @@ mod tests {
             let text = format!("SPEC {spec}");
             let parsed = parse(&text, Options::default());
             assert_eq!(parsed.diagnostics, []);
-            let labels = super::refused(&parsed.file).into_iter().flat_map(|one| one.labels);
+            let labels = super::rejected(&parsed.file).into_iter().flat_map(|one| one.labels);
             assert_eq!(
                 labels.map(|label| &text[label.span.start..label.span.end]).collect::<Vec<_>>(),
                 marked

@@ -143,7 +143,7 @@ define_spellings! {
         DoubleDot = "..",
         Dot = ".",
         At = "@",
-        Question = "?",
+        Query = "?",
         Plus = "+",
         Minus = "-",
         Star = "*",

@@ -1,4 +1,4 @@
-//! Labelled transition systems with termination.
+//! Labeled transition systems with termination.
 //!
 //! Plain data, whoever made it: states are numbers, the first is the initial one; each transition has a
 //! label and the set of agents that take part. Which states are terminated is part of what the system is:
@@ -19,7 +19,7 @@ paramcheck_text::define_index! {
     pub struct AgentSetId;
 }
 
-/// A labelled transition system.
+/// A labeled transition system.
 #[derive(Clone, Debug, Default)]
 pub struct Lts {
     /// The labels as they are written; the first is `tau`.

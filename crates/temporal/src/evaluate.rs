@@ -62,14 +62,14 @@ impl Word {
                 each(&|at| inner[self.next(at)])
             }
             Formula::Unary(Unary::Finally, inner) => self.until(&vec![true; count], &self.values(inner)),
-            Formula::Unary(Unary::Globally, inner) => self.for_ever(&self.values(inner)),
+            Formula::Unary(Unary::Globally, inner) => self.forever(&self.values(inner)),
             Formula::Binary(operator, left, right) => {
                 let (left, right) = (self.values(left), self.values(right));
                 let until = |left: &[bool], right: &[bool]| self.until(left, right);
                 match operator {
                     Binary::Until => until(&left, &right),
                     Binary::WeakUntil => {
-                        let (reached, kept) = (until(&left, &right), self.for_ever(&left));
+                        let (reached, kept) = (until(&left, &right), self.forever(&left));
                         each(&|at| reached[at] || kept[at])
                     }
                     Binary::Release => {
@@ -89,7 +89,7 @@ impl Word {
         }
     }
 
-    /// Where `right` is reached, through positions with `left`: those who reach it in k steps, for ever
+    /// Where `right` is reached, through positions with `left`: those who reach it in k steps, forever
     /// greater k.
     fn until(&self, left: &[bool], right: &[bool]) -> Vec<bool> {
         let mut values = right.to_vec();
@@ -102,7 +102,7 @@ impl Word {
         values
     }
 
-    fn for_ever(&self, inner: &[bool]) -> Vec<bool> {
+    fn forever(&self, inner: &[bool]) -> Vec<bool> {
         let fails: Vec<bool> = inner.iter().map(|value| !value).collect();
         self.until(&vec![true; inner.len()], &fails).into_iter().map(|fails| !fails).collect()
     }

@@ -1,7 +1,7 @@
 //! Formulas as they are written: linear temporal logic over the states and steps of a run.
 //!
 //! A run is a sequence of states and the steps between them; where nothing can happen, the last state repeats
-//! for ever. A formula is judged at a position of a run. What its atoms are is the language's: [`Formula`] is
+//! forever. A formula is judged at a position of a run. What its atoms are is the language's: [`Formula`] is
 //! generic over them, [`parser`] reads them by a hook, and [`Formula::try_map`] gives them their meaning, an
 //! [`Atom`].
 //!
@@ -10,8 +10,8 @@
 //! | `X φ` | φ holds at i + 1 |
 //! | `F φ`, `G φ` | φ holds at some position, at every position from i on |
 //! | `φ U ψ` | ψ holds at some position from i on, and φ at all before it |
-//! | `φ W ψ` | the same, or φ holds for ever: `(φ U ψ) \| G φ` |
-//! | `φ R ψ` | ψ holds up to and including the first position with φ, or for ever: `!(!φ U !ψ)` |
+//! | `φ W ψ` | the same, or φ holds forever: `(φ U ψ) \| G φ` |
+//! | `φ R ψ` | ψ holds up to and including the first position with φ, or forever: `!(!φ U !ψ)` |
 //! | `<<o>> φ` | a step is taken at i, it has o, and φ holds at i + 1 |
 //! | `[[o]] φ` | if a step is taken at i and it has o, φ holds at i + 1 |
 //!

@@ -20,9 +20,9 @@ pub enum Fairness {
     /// All.
     #[default]
     None,
-    /// Those in which no unit stops acting for ever while it can act in every state.
+    /// Those in which no unit stops acting forever while it can act in every state.
     Weak,
-    /// Those in which no unit stops acting for ever while it can act infinitely often.
+    /// Those in which no unit stops acting forever while it can act infinitely often.
     Strong,
 }
 
@@ -38,7 +38,7 @@ pub struct Run<S, M> {
 /// How a run goes on behind its last position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// The step of the last position leads to the state of this one, and so on for ever.
+    /// The step of the last position leads to the state of this one, and so on forever.
     Loop(usize),
     /// No step is possible in the last state.
     Stops,

@@ -19,10 +19,10 @@ mod vocabulary;
 
 pub use input::{Failure, Input, ParseResult, SyntaxError, items};
 pub use lexer::{Comment, Lexed, lex};
-pub use token::{Ident, Spelt, Token, TokenKind, shortened};
+pub use token::{Ident, Spelled, Token, TokenKind, shortened};
 pub use vocabulary::{Codes, Comments, MAX_DIAGNOSTICS, Vocabulary};
 
-/// Declares an enum that implements [`Spelt`], from lines such as `New = "new" | "ν",`. The lexer tries
+/// Declares an enum that implements [`Spelled`], from lines such as `New = "new" | "ν",`. The lexer tries
 /// the spellings of symbols in this order.
 #[macro_export]
 macro_rules! define_spellings {
@@ -44,7 +44,7 @@ macro_rules! define_spellings {
             }
         }
 
-        impl $crate::reading::Spelt for $name {
+        impl $crate::reading::Spelled for $name {
             const SPELLINGS: &'static [(&'static str, Self)] =
                 &[$(($canonical, Self::$variant), $(($other, Self::$variant),)*)*];
         }

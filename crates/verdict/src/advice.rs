@@ -86,22 +86,22 @@ pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options
         return advice;
     }
     advice.nearest = nearest(candidate, &options.budget);
-    let question = Question { system, error, unknown, options };
+    let query = Query { system, error, unknown, options };
     // Where the run must end, there is less advice.
-    let _ = question.suggest(candidate, &mut advice);
+    let _ = query.suggest(candidate, &mut advice);
     advice
 }
 
-struct Question<'a> {
+struct Query<'a> {
     system: &'a System,
     error: &'a NamedError,
     unknown: &'a Unresolved,
     options: &'a Tuning,
 }
 
-impl Question<'_> {
+impl Query<'_> {
     fn suggest(&self, candidate: &Candidate, advice: &mut Advice) -> Result<(), Stop> {
-        let Question { system, error, unknown, options } = *self;
+        let Query { system, error, unknown, options } = *self;
         let is_open = candidate.reach == Reach::Undecided;
         if is_open {
             advice.suggestions.extend(self.more_states(candidate));
@@ -157,7 +157,7 @@ impl Question<'_> {
     /// The invariants that could do more than those that were tried. If there are none, the flag is whether some
     /// potential counterexample is known to be excluded by no set of any kind.
     fn stronger(&self) -> Result<(Option<Suggestion>, bool), Stop> {
-        let Question { unknown, options, .. } = *self;
+        let Query { unknown, options, .. } = *self;
         let mut found = Vec::new();
         let mut is_beyond_sets = false;
         for candidate in unknown.candidate.iter().chain(&unknown.others) {

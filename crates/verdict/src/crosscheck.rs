@@ -4,8 +4,8 @@
 //! liveness property. Agreement proves nothing, but a contradiction is a bug. Exploration is not trusted either: a
 //! trace that would convict an engine is replayed first.
 
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_interface::Bug;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -18,7 +18,7 @@ use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_text::limits::Budget;
 
-use crate::live::{LiveVerdict, granted, search_instance};
+use crate::live::{LivenessVerdict, granted, search_instance};
 use crate::{Reach, Status, Verdict};
 
 #[cfg(test)]
@@ -139,7 +139,7 @@ pub fn compare(
 /// They contradict each other, or a lasso fails its recheck.
 pub fn compare_liveness(
     system: &System,
-    verdict: &LiveVerdict,
+    verdict: &LivenessVerdict,
     plan: &Plan,
     budget: &Budget,
 ) -> Result<Seen, Bug> {

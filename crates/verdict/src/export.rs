@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
@@ -60,7 +60,7 @@ pub fn is_lts(format: &str) -> bool {
 }
 
 /// The property of a program: the selected one, or else the only default one. It is absent for a standalone
-/// program if none is selected; see [`no_question`].
+/// program if none is selected; see [`no_query`].
 ///
 /// # Errors
 /// There are several, or there is none.
@@ -79,8 +79,8 @@ pub fn property(format: &str, about: &About<'_>, all: &[Property]) -> Result<Opt
 }
 
 /// The question of a program that checks nothing.
-pub fn no_question() -> Question {
-    Question { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
+pub fn no_query() -> Query {
+    Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
 }
 
 /// Writes a program in a format for which [`is_program`] holds. Only C has a `shape`, and a choice of `engine`.
@@ -94,7 +94,7 @@ pub fn program(
     engine: Option<&str>,
     budget: &Budget,
 ) -> Result<String, Failure> {
-    let is_eventually = matches!(program.question.demand, Demand::Eventually(_));
+    let is_eventually = matches!(program.query.demand, Demand::Eventually(_));
     let in_c = |target, liveness| c::c(program, c::Options { target, shape, liveness }, budget);
     if engine.is_some() && format != C.name && format != C_LASSO.name {
         return Err(Failure::invalid(format!("--engine has no effect on `--as {format}`"), "leave it out"));
@@ -107,7 +107,7 @@ pub fn program(
         }
         "c-standalone" => in_c(Target::Standalone, Liveness::Termination),
         "chc" => {
-            let encoding = chc::Encoding::quickest(&program.question.demand);
+            let encoding = chc::Encoding::quickest(&program.query.demand);
             chc::chc(program, chc::Options { encoding, with_proof: false }, budget)
         }
         "promela" => promela::promela(program, budget),

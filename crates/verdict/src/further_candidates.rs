@@ -13,21 +13,21 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
 use paramcheck_model::system::System;
 
-use super::rewriting::Question;
-use super::scout::Explorer;
+use super::bounded_exploration::Explorer;
+use super::rewriting::Query;
 use super::{Candidate, Reach, Unresolved};
 
 /// How many candidates are searched for beside the first.
 const MAX_CANDIDATES: usize = 4;
 /// How many queries they may take.
-const MAX_QUESTIONS: usize = 12;
+const MAX_QUERIES: usize = 12;
 /// How many joins of the engine each of these may take.
 const EFFORT: u64 = 100_000;
 
 /// Which states occur in a marking.
 type Kind = BTreeSet<(TypeId, StateId)>;
 
-impl Question<'_, '_> {
+impl Query<'_, '_> {
     /// Potential counterexamples of other kinds than `first`, under the invariants that `unknown` has tried. Each is
     /// explored. The search ends when one is reachable, or with the budget.
     pub(super) fn further_candidates(
@@ -36,7 +36,7 @@ impl Question<'_, '_> {
         unknown: &Unresolved,
         explorer: &mut Explorer<'_>,
     ) -> Vec<Candidate> {
-        let Question { system, error, options, .. } = *self;
+        let Query { system, error, options, .. } = *self;
         let (budget, max_states) = (&options.budget, options.sweep_states());
         let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
         let engine = engine.with_effort(EFFORT);
@@ -44,7 +44,7 @@ impl Question<'_, '_> {
         invariants.dead_interactions = !unknown.dropped.is_empty();
         let mut seen = BTreeSet::from([kind(first)]);
         let mut found = Vec::new();
-        for place in differences(system, first).take(MAX_QUESTIONS) {
+        for place in differences(system, first).take(MAX_QUERIES) {
             if found.len() == MAX_CANDIDATES || explorer.reached.is_some() || budget.check().is_err() {
                 break;
             }

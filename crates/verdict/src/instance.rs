@@ -3,7 +3,7 @@
 use rustc_hash::FxHashSet;
 
 use paramcheck_emulation::program::Program;
-use paramcheck_explore::answer::{Answer, Incomplete, Limits};
+use paramcheck_explore::result::{CheckResult, Incomplete, Limits};
 use paramcheck_interface::{Bug, Fairness, Options, Reason, Truth, Unknown};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::property::Property;
@@ -13,7 +13,7 @@ use paramcheck_nets::system::atoms::Atoms;
 use paramcheck_nets::system::runs::{self, MAX_STEPS, trace_of};
 use paramcheck_nets::system::trace::{Trace, replay};
 use paramcheck_nets_export::instance::{decode, encode};
-use paramcheck_nets_export::question::question_of_error;
+use paramcheck_nets_export::query::query_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_reference::alphabet::Alphabet;
 use paramcheck_temporal::system::{End, Run};
@@ -28,7 +28,7 @@ use crate::{Finding, Status, recheck, temporal_fairness};
 pub struct InstanceRun {
     /// The transitions, and the markings passed.
     pub trace: Trace,
-    /// For a run that goes on for ever, the number of steps before those that repeat: the last marking is where
+    /// For a run that goes on forever, the number of steps before those that repeat: the last marking is where
     /// they began.
     pub loop_start: Option<usize>,
 }
@@ -118,9 +118,9 @@ pub fn check_ltl(
         Ok(report) => report,
         Err(stop) => return Ok(Status::Unknown(stop.into())),
     };
-    Ok(Status::Unknown(match report.answer {
-        Answer::Holds => return Ok(Status::Proved(report.states)),
-        Answer::Violated(run) => {
+    Ok(Status::Unknown(match report.result {
+        CheckResult::Holds => return Ok(Status::Proved(report.states)),
+        CheckResult::Violated(run) => {
             let (trace, loop_start) = trace_of(net, &run);
             let run = InstanceRun { trace, loop_start };
             if let Truth::NotViolated(why) | Truth::Undecided(why) =
@@ -133,13 +133,13 @@ pub fn check_ltl(
             }
             return Ok(Status::Violated(run));
         }
-        Answer::Unknown(Incomplete::Stopped(Stop::Work)) if budget.check().is_ok() => {
+        CheckResult::Unknown(Incomplete::Stopped(Stop::Work)) if budget.check().is_ok() => {
             Unknown::new(Reason::Inconclusive, "an error condition is too hard to evaluate in some states")
         }
-        Answer::Unknown(Incomplete::Stopped(stop)) => stop.into(),
-        Answer::Unknown(Incomplete::States) => Unknown::state_limit(limits.max_states),
-        Answer::Unknown(reason) => Unknown::new(Reason::Unsupported, reason.to_string()),
-        Answer::Fault(_) => {
+        CheckResult::Unknown(Incomplete::Stopped(stop)) => stop.into(),
+        CheckResult::Unknown(Incomplete::States) => Unknown::state_limit(limits.max_states),
+        CheckResult::Unknown(reason) => Unknown::new(Reason::Unsupported, reason.to_string()),
+        CheckResult::Fault(_) => {
             let text = format!("in some state, quantified interactions have more than {MAX_STEPS} choices");
             Unknown::new(Reason::Unsupported, text)
         }
@@ -155,12 +155,12 @@ pub fn ask(
     error: &NamedError,
     budget: &Budget,
 ) -> Finding<Trace> {
-    let (structure, question) = &match (encode(system, net), question_of_error(system, net, error)) {
-        (Ok(structure), Ok(question)) => (structure, question),
+    let (structure, query) = &match (encode(system, net), query_of_error(system, net, error)) {
+        (Ok(structure), Ok(query)) => (structure, query),
         (Err(why), _) => return Finding::unknown(not_encoded(why)),
         (_, Err(why)) => return Finding::unsupported(why),
     };
-    verifier.decide(&Program { model: name, structure, question, schedule: Schedule::Any }, budget, |run| {
+    verifier.decide(&Program { model: name, structure, query, schedule: Schedule::Any }, budget, |run| {
         let trace = decode(net, run).ok_or_else(|| Bug::new("the instance has no such step"))?;
         recheck(system, net, error, &trace)?;
         Ok(trace)

@@ -33,6 +33,7 @@
 //! ```
 
 pub mod advice;
+mod bounded_exploration;
 pub mod crosscheck;
 pub mod export;
 mod finding;
@@ -45,7 +46,6 @@ pub mod rcheck;
 mod recheck;
 mod reconcile;
 mod rewriting;
-mod scout;
 mod shared;
 mod tuning;
 mod vacuity;

@@ -12,11 +12,11 @@ mod search;
 use std::time::Instant;
 
 use paramcheck_certificate::check::{self};
-use paramcheck_certificate::data::live::LiveCertificate;
+use paramcheck_certificate::data::live::LivenessCertificate;
 use paramcheck_interface::{Bug, Fairness as Level, Reason, Unknown};
 use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::direct::live::{Limit, LiveOutcome};
-use paramcheck_model::live::{Fairness, Live, NamedLive, Strength};
+use paramcheck_invariants::direct::live::{Limit, LivenessOutcome};
+use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::Net;
@@ -42,33 +42,33 @@ const MAX_VACUITY_WORK: u64 = 5_000;
 
 /// The answer about a live property, with its evidence.
 #[derive(Clone, Debug)]
-pub struct LiveVerdict {
+pub struct LivenessVerdict {
     /// The property in question.
-    pub live: NamedLive,
+    pub live: NamedLiveness,
     /// The fairness that it was asked under.
     pub choice: Option<Level>,
     /// The answer.
-    pub status: Status<LiveProved, LiveViolated, LiveUnknown>,
+    pub status: Status<LivenessProved, LivenessViolated, LivenessUnknown>,
     /// The rungs without a proof, the least first, each with the size of the smallest violation that was found.
-    pub rungs: Vec<(Strength, Option<usize>)>,
+    pub fairness_levels: Vec<(Strength, Option<usize>)>,
     /// The smallest instance of the system.
     pub smallest: RewritingTree,
 }
 
 /// Evidence of *proved*.
 #[derive(Clone, Debug)]
-pub struct LiveProved {
+pub struct LivenessProved {
     /// The least rung with a proof.
     pub fairness: Fairness,
     /// Accepted by the checker under that fairness.
-    pub certificate: Box<LiveCertificate>,
+    pub certificate: Box<LivenessCertificate>,
     /// Whether it is proved that nobody is ever in a state left of `~>`.
     pub is_vacuous: bool,
 }
 
 /// Evidence of *violated*.
 #[derive(Clone, Debug)]
-pub struct LiveViolated {
+pub struct LivenessViolated {
     /// The instance's rewriting tree.
     pub tree: RewritingTree,
     /// The instance.
@@ -90,7 +90,7 @@ pub enum MoreFairness {
 
 /// What is known where the answer is *unknown*.
 #[derive(Clone, Debug)]
-pub struct LiveUnknown {
+pub struct LivenessUnknown {
     /// Why there is no answer.
     pub why: Unknown,
     /// The last limit that nothing refuted.
@@ -105,78 +105,84 @@ pub struct LiveUnknown {
 /// A certificate or a lasso fails its recheck.
 pub fn decide(
     system: &System,
-    live: &NamedLive,
+    live: &NamedLiveness,
     choice: Option<Level>,
     options: &Tuning,
-) -> Result<LiveVerdict, Bug> {
+) -> Result<LivenessVerdict, Bug> {
     let smallest = smallest(system)?;
     let search = Search::new(system, live, options);
-    let mut question = Question { system, live, options, search, rungs: Vec::new() };
-    let status = question.climb(choice)?;
-    Ok(LiveVerdict { live: live.clone(), choice, status, rungs: question.rungs, smallest })
+    let mut query = Query { system, live, options, search, fairness_levels: Vec::new() };
+    let status = query.climb(choice)?;
+    Ok(LivenessVerdict {
+        live: live.clone(),
+        choice,
+        status,
+        fairness_levels: query.fairness_levels,
+        smallest,
+    })
 }
 
-type LiveStatus = Status<LiveProved, LiveViolated, LiveUnknown>;
+type LivenessStatus = Status<LivenessProved, LivenessViolated, LivenessUnknown>;
 
 /// A question in progress.
-struct Question<'a> {
+struct Query<'a> {
     system: &'a System,
-    live: &'a NamedLive,
+    live: &'a NamedLiveness,
     options: &'a Tuning,
     search: Search<'a>,
-    rungs: Vec<(Strength, Option<usize>)>,
+    fairness_levels: Vec<(Strength, Option<usize>)>,
 }
 
-impl Question<'_> {
-    fn climb(&mut self, choice: Option<Level>) -> Result<LiveStatus, Bug> {
+impl Query<'_> {
+    fn climb(&mut self, choice: Option<Level>) -> Result<LivenessStatus, Bug> {
         let granted = granted(choice, &self.system.fairness);
         if self.live.form.is_possibility() {
-            return self.rung(&granted, true);
+            return self.fairness_level(&granted, true);
         }
         for fairness in below(choice, &self.system.fairness) {
-            let size = match self.rung(&fairness, false)? {
+            let size = match self.fairness_level(&fairness, false)? {
                 proved @ Status::Proved(_) => return Ok(proved),
                 Status::Violated(violated) => Some(violated.tree.size()),
                 Status::Unknown(_) => None,
             };
-            self.rungs.push((strongest(&fairness), size));
+            self.fairness_levels.push((strongest(&fairness), size));
         }
-        let mut status = self.rung(&granted, true)?;
+        let mut status = self.fairness_level(&granted, true)?;
         match &mut status {
             Status::Proved(_) => {}
             Status::Violated(violated) => {
                 let size = violated.tree.size();
-                self.rungs.push((strongest(&granted), Some(size)));
+                self.fairness_levels.push((strongest(&granted), Some(size)));
                 // A run that is fair here is fair on the rungs below.
-                for (_, known) in &mut self.rungs {
+                for (_, known) in &mut self.fairness_levels {
                     *known = Some(known.map_or(size, |known| known.min(size)));
                 }
                 violated.more = self.more(&granted, &violated.tree)?;
             }
-            Status::Unknown(_) => self.rungs.push((strongest(&granted), None)),
+            Status::Unknown(_) => self.fairness_levels.push((strongest(&granted), None)),
         }
         Ok(status)
     }
 
     /// The answer under one fairness; with little effort unless it `is_last`.
-    fn rung(&mut self, fairness: &Fairness, is_last: bool) -> Result<LiveStatus, Bug> {
+    fn fairness_level(&mut self, fairness: &Fairness, is_last: bool) -> Result<LivenessStatus, Bug> {
         let options = self.options;
         self.search.raise(fairness);
         self.search.sweep(FIRST_STATES);
         // The reason is absent if the engine, or the checker, has met too many kinds of infinite runs.
         let (mut why, limit) = match self.prove(fairness, is_last) {
-            LiveOutcome::Proved(certificate) => {
+            LivenessOutcome::Proved(certificate) => {
                 options.budget.progress.enter(Phase::Certifying);
                 let checked =
                     check::live::check(self.system, self.live, fairness, &certificate, &options.budget);
                 let Err(stop) = accepted(&self.live.name, checked)? else {
                     let (fairness, is_vacuous) = (fairness.clone(), self.is_vacuous()?);
-                    return Ok(Status::Proved(LiveProved { fairness, certificate, is_vacuous }));
+                    return Ok(Status::Proved(LivenessProved { fairness, certificate, is_vacuous }));
                 };
                 ((stop != Stop::Work).then(|| stop.into()), None)
             }
-            LiveOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
-            LiveOutcome::Unsupported(what) => (Some(unsupported(&what)), None),
+            LivenessOutcome::Open { limit, stopped } => (stopped.map(Unknown::from), limit),
+            LivenessOutcome::Unsupported(what) => (Some(unsupported(&what)), None),
         };
         options.budget.progress.enter(Phase::Exploring);
         let states = if is_last { usize::MAX } else { SIDE_STATES };
@@ -191,19 +197,19 @@ impl Question<'_> {
         let why = why.unwrap_or_else(|| {
             Unknown::new(Reason::Inconclusive, "not proved (too many kinds of infinite runs)")
         });
-        Ok(Status::Unknown(LiveUnknown { why, limit, explored: self.search.explored }))
+        Ok(Status::Unknown(LivenessUnknown { why, limit, explored: self.search.explored }))
     }
 
     /// What the engine finds, unless a violation is known.
-    fn prove(&mut self, fairness: &Fairness, is_last: bool) -> LiveOutcome {
+    fn prove(&mut self, fairness: &Fairness, is_last: bool) -> LivenessOutcome {
         if self.search.is_violated() {
-            return LiveOutcome::Open { limit: None, stopped: None };
+            return LivenessOutcome::Open { limit: None, stopped: None };
         }
         let budget = self.engine_budget(is_last);
         let engine = match Direct::within(self.system, &budget) {
             Ok(engine) if is_last => engine,
             Ok(engine) => engine.with_effort(MAX_EFFORT_BELOW),
-            Err(stop) => return LiveOutcome::Open { limit: None, stopped: Some(stop) },
+            Err(stop) => return LivenessOutcome::Open { limit: None, stopped: Some(stop) },
         };
         // The longer the engine takes, the further the search goes.
         let mut is_real = |limit: &Limit| {
@@ -224,7 +230,7 @@ impl Question<'_> {
     }
 
     fn is_vacuous(&self) -> Result<bool, Bug> {
-        let Live::Response { from, .. } = &self.live.form else { return Ok(false) };
+        let Liveness::Response { from, .. } = &self.live.form else { return Ok(false) };
         let error = entered(from.iter().copied());
         let budget = self.options.budget.with_work(MAX_VACUITY_WORK);
         let options = Tuning { max_states: SIDE_STATES, budget, ..Tuning::default() };

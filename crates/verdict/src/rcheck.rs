@@ -6,9 +6,9 @@
 
 use std::time::Instant;
 
-use paramcheck_explore::answer::{Answer, Incomplete, Limits, Run as FoundRun};
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::ltl::is_safety;
+use paramcheck_explore::result::{CheckResult, Incomplete, Limits, Run as FoundRun};
 use paramcheck_explore::system::Halt;
 use paramcheck_interface::{Bug, Failure, Options, Reason, Unknown};
 use paramcheck_rcheck::model::{Spec, System};
@@ -305,11 +305,13 @@ impl<'a> Decider<'a> {
             Goal::Spec(position, fairness) => {
                 let spec = &self.system.specs[position];
                 match self.reducer.check(&spec.formula, &spec.observations, fairness, &self.limits) {
-                    Answer::Holds => return self.holds(spec, fairness),
-                    Answer::Violated(run) => Some(run),
-                    Answer::Fault(fault) if fault.id == NO_VALUE => return Ok(Status::Unknown(no_value())),
-                    Answer::Fault(_) => return Ok(Status::Unknown(runtime_error())),
-                    Answer::Unknown(incomplete) => {
+                    CheckResult::Holds => return self.holds(spec, fairness),
+                    CheckResult::Violated(run) => Some(run),
+                    CheckResult::Fault(fault) if fault.id == NO_VALUE => {
+                        return Ok(Status::Unknown(no_value()));
+                    }
+                    CheckResult::Fault(_) => return Ok(Status::Unknown(runtime_error())),
+                    CheckResult::Unknown(incomplete) => {
                         return Ok(Status::Unknown(unknown(incomplete, &self.limits)));
                     }
                 }
@@ -336,8 +338,8 @@ impl<'a> Decider<'a> {
         });
         let Some(space) = space else { return Ok(Status::Proved(Proof::Explored)) };
         match reference::check_within(system, space, spec, fairness, &budget.with_work(MAX_RECHECKING_WORK)) {
-            reference::Answer::Holds => Ok(Status::Proved(Proof::Rechecked)),
-            reference::Answer::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
+            reference::CheckResult::Holds => Ok(Status::Proved(Proof::Rechecked)),
+            reference::CheckResult::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
             other => Err(Bug::new(format!("on the reference semantics it does not hold: {other:?}"))),
         }
     }

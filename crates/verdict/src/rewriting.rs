@@ -17,8 +17,8 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::smallest_tree;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
+use super::bounded_exploration::Explorer;
 use super::recheck::{accepted, recheck};
-use super::scout::Explorer;
 use super::shared::Decider;
 use super::vacuity::vacuous;
 use super::{Candidate, EngineChoice, Proved, Reach, Status, Tuning, Unresolved, Verdict};
@@ -41,11 +41,11 @@ impl Decider<'_> {
     /// As [`decide`].
     pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, Bug> {
         let (system, smallest) = (self.system, smallest(self.system)?);
-        let question = Question { shared: self, system, error, options };
+        let query = Query { shared: self, system, error, options };
         let (mut status, queries) = match &options.engine {
-            EngineChoice::Direct => (question.direct()?, Vec::new()),
+            EngineChoice::Direct => (query.direct()?, Vec::new()),
             #[cfg(feature = "wsks")]
-            EngineChoice::Mona(setup) => question.mona(setup)?,
+            EngineChoice::Mona(setup) => query.mona(setup)?,
         };
         if let Status::Proved(proved) = &mut status {
             proved.vacuous = vacuous(self, error, smallest.size(), &options.budget)?;
@@ -74,16 +74,16 @@ pub fn proof_by(
 }
 
 /// A question for one engine or the other.
-pub(super) struct Question<'a, 's> {
+pub(super) struct Query<'a, 's> {
     shared: &'a Decider<'s>,
     pub(super) system: &'a System,
     pub(super) error: &'a NamedError,
     pub(super) options: &'a Tuning,
 }
 
-impl Question<'_, '_> {
+impl Query<'_, '_> {
     fn direct(&self) -> Result<Status, Bug> {
-        let Question { system, error, options, .. } = *self;
+        let Query { system, error, options, .. } = *self;
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
         let is_known_safe = |tree: &_| self.shared.is_known_safe(tree, error, &options.budget);
         explorer.is_known_safe = &is_known_safe;
@@ -106,7 +106,7 @@ impl Question<'_, '_> {
 
     #[cfg(feature = "wsks")]
     fn mona(&self, setup: &super::MonaSetup) -> Result<(Status, Vec<super::QueryRecord>), Bug> {
-        let Question { system, error, options, .. } = *self;
+        let Query { system, error, options, .. } = *self;
         let (worker, budget) = (setup.worker.clone(), options.budget.clone());
         let means = paramcheck_wsks::mona::Means { worker, budget, memory: setup.memory };
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
@@ -125,7 +125,7 @@ impl Question<'_, '_> {
         mut explorer: Explorer<'_>,
         certify: impl FnOnce(P) -> Result<Result<Option<Certificate>, Stop>, Bug>,
     ) -> Result<Status, Bug> {
-        let Question { system, error, options, .. } = *self;
+        let Query { system, error, options, .. } = *self;
         let candidate = |explorer: &Explorer<'_>, (tree, marking)| {
             let invalid =
                 || format!("the engine's potential counterexample to `{}` is no error state", error.name);

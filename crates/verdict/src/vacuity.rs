@@ -18,7 +18,7 @@ use paramcheck_interface::Bug;
 use paramcheck_invariants::direct::Direct;
 use paramcheck_invariants::firing::firings;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{NoScout, Outcome};
+use paramcheck_invariants::outcome::{NoExplorer, Outcome};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::{Comparison, Count, ErrorFormula, NamedError};
@@ -28,8 +28,8 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_reference::graph::depth_first;
 use paramcheck_text::limits::Budget;
 
+use super::bounded_exploration::each_net;
 use super::recheck::accepted;
-use super::scout::each_net;
 use super::shared::Decider;
 use spoken::{spoken_of, suffices};
 
@@ -52,7 +52,7 @@ const MAX_SMALLEST: usize = 200;
 const MAX_EFFORT: u64 = 10_000;
 
 /// How many states and how many interactions are put to the engine one by one.
-const MAX_QUESTIONS: usize = 16;
+const MAX_QUERIES: usize = 16;
 
 /// Up to what something was found never to happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -108,7 +108,7 @@ pub(super) fn vacuous(
     let never_entered = prover.never_entered(&states)?;
     let mut interactions = Vec::new();
     for (position, interaction) in open.interactions.into_iter().enumerate() {
-        let is_proved = position < MAX_QUESTIONS && prover.never_fires(interaction)?;
+        let is_proved = position < MAX_QUERIES && prover.never_fires(interaction)?;
         interactions.push((interaction, up_to(is_proved)));
     }
     Ok(Some(Vacuous {
@@ -219,7 +219,7 @@ impl Prover<'_> {
             return Ok(vec![true; states.len()]);
         }
         let alone = |(position, state): (usize, &LocalState)| {
-            Ok(states.len() > 1 && position < MAX_QUESTIONS && self.is_proved(std::slice::from_ref(state))?)
+            Ok(states.len() > 1 && position < MAX_QUERIES && self.is_proved(std::slice::from_ref(state))?)
         };
         states.iter().enumerate().map(alone).collect()
     }
@@ -228,7 +228,7 @@ impl Prover<'_> {
     fn is_proved(&self, states: &[LocalState]) -> Result<bool, Bug> {
         let error = entered(states.iter().copied());
         let invariants = simple_after(vec![InvariantKind::SIPHON]);
-        match self.engine.decide(&error, &invariants, &mut NoScout, self.budget) {
+        match self.engine.decide(&error, &invariants, &mut NoExplorer, self.budget) {
             Outcome::Proved { evidence, .. } => self.is_accepted(&error, &evidence),
             _ => Ok(false),
         }
@@ -238,7 +238,7 @@ impl Prover<'_> {
     fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, Bug> {
         let firings = firings(self.system, rule, interaction);
         // Each is a question.
-        if firings.len() > MAX_QUESTIONS {
+        if firings.len() > MAX_QUERIES {
             return Ok(false);
         }
         let found = self.engine.never_fire(firings, &simple_kinds(), self.budget);

@@ -103,11 +103,11 @@ impl<'a> Verifier<'a> {
         let (title, mut log) = (self.backend.about().title, Log::default());
         let failed = |text| Finding::unknown(Unknown::new(Reason::EngineFailed, text));
         let finding = match self.run_jobs(program, &limited, &mut log) {
-            Ok(backend::Answer::Proved) => self.proved(),
-            Ok(backend::Answer::Violated(None)) => {
+            Ok(backend::CheckResult::Proved) => self.proved(),
+            Ok(backend::CheckResult::Violated(None)) => {
                 failed(format!("{title} claims a violation, but gives no run that could be replayed"))
             }
-            Ok(backend::Answer::Violated(Some(run))) => {
+            Ok(backend::CheckResult::Violated(Some(run))) => {
                 let replayed =
                     replay(program, &run, &budget.for_evidence()).map_err(|mismatch| match mismatch {
                         Mismatch::Stopped(stop) => Failure::Stopped(stop),
@@ -123,7 +123,7 @@ impl<'a> Verifier<'a> {
                     }
                 }
             }
-            Ok(backend::Answer::Unknown(why)) => Finding::unknown(unknown(title, why, budget)),
+            Ok(backend::CheckResult::Unknown(why)) => Finding::unknown(unknown(title, why, budget)),
             Err(HostError::Stopped(stop)) => {
                 Finding::unknown(unknown(title, backend::Unknown::Stopped(stop), budget))
             }
@@ -147,15 +147,15 @@ impl<'a> Verifier<'a> {
         program: &Program<'_>,
         budget: &Budget,
         log: &mut Log,
-    ) -> Result<backend::Answer, HostError> {
+    ) -> Result<backend::CheckResult, HostError> {
         let folder = self.host.scratch()?;
         let mut done: Vec<Output> = Vec::new();
         loop {
             let job = match self.backend.next(program, &done, budget) {
-                Next::Answer(answer) => return Ok(answer),
+                Next::CheckResult(result) => return Ok(result),
                 Next::Run(_) if done.len() >= MAX_JOBS => {
                     let text = format!("no result after {MAX_JOBS} jobs");
-                    return Ok(backend::Answer::Unknown(backend::Unknown::Inconclusive(text)));
+                    return Ok(backend::CheckResult::Unknown(backend::Unknown::Inconclusive(text)));
                 }
                 Next::Run(job) => job,
             };
@@ -187,7 +187,7 @@ impl<'a> Verifier<'a> {
 
 fn unknown(title: &str, why: backend::Unknown, budget: &Budget) -> Unknown {
     match why {
-        backend::Unknown::Refused(why) => {
+        backend::Unknown::Rejected(why) => {
             Unknown::new(Reason::Unsupported, format!("{title} cannot decide this: {why}"))
         }
         backend::Unknown::Inconclusive(text) => Unknown::new(Reason::Inconclusive, text),

@@ -17,7 +17,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::Answerer;
 use crate::connections::{Connection, Stage};
-use crate::response::{self, JSON, refusal, refusal_line};
+use crate::response::{self, JSON, rejection, rejection_line};
 use crate::upload::Upload;
 
 /// What is said where a child ends without an answer or a refusal.
@@ -40,7 +40,7 @@ impl Drop for Running {
 }
 
 /// Answers a call, as soon as there is room for it among `calls`.
-pub(crate) async fn answer(
+pub(crate) async fn result(
     answerer: Answerer,
     request: Upload,
     connection: Connection,
@@ -52,7 +52,7 @@ pub(crate) async fn answer(
         Ok(running) => running.whole().await,
         Err(error) => {
             let message = format!("cannot start the work on this model: {error}");
-            refusal(StatusCode::INTERNAL_SERVER_ERROR, &message, "start `paramcheck serve` again")
+            rejection(StatusCode::INTERNAL_SERVER_ERROR, &message, "start `paramcheck serve` again")
         }
     }
 }
@@ -94,7 +94,7 @@ impl Running {
     async fn whole(mut self) -> Response {
         match self.line().await.zip(self.status().await) {
             Some((line, status)) => response::of(status, JSON, line),
-            None => refusal(StatusCode::INTERNAL_SERVER_ERROR, DIED, DIED_HELP),
+            None => rejection(StatusCode::INTERNAL_SERVER_ERROR, DIED, DIED_HELP),
         }
     }
 
@@ -104,7 +104,7 @@ impl Running {
             if let Some(line) = running.line().await {
                 return Some((Ok::<_, Infallible>(line), Some(running)));
             }
-            running.status().await.is_none().then(|| (Ok(refusal_line(DIED, DIED_HELP)), None))
+            running.status().await.is_none().then(|| (Ok(rejection_line(DIED, DIED_HELP)), None))
         });
         response::of(StatusCode::OK, "application/x-ndjson", Body::from_stream(lines))
     }

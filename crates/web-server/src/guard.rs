@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_nearly_right_is_refused() {
+    fn what_is_nearly_right_is_rejected() {
         for host in ["", "localhost", "localhost:82", "localhost.example:81", "localhost:81@example"] {
             assert!(!admits(host, None, "/abc/"), "{host}");
         }

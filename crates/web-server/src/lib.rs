@@ -31,7 +31,7 @@ use tokio::sync::Semaphore;
 
 use connections::{Connection, Stage};
 use guard::Guard;
-use response::refusal;
+use response::rejection;
 
 /// The largest body of a call, in bytes.
 pub const MAX_BODY: usize = 16 << 20;
@@ -126,7 +126,7 @@ impl Server {
 
 fn router(assets: &[Asset], shared: Arc<Shared>) -> Router {
     let home = shared.guard.home();
-    let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(answer));
+    let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(result));
     for &Asset { name, media_type, text } in assets {
         let file = move || async move { response::of(StatusCode::OK, media_type, text) };
         router = router.route(&format!("{home}{name}"), get(file));
@@ -135,7 +135,7 @@ fn router(assets: &[Asset], shared: Arc<Shared>) -> Router {
         .route(home.trim_end_matches('/'), get(axum::response::Redirect::temporary(&home)))
         .fallback(async || not_found())
         .method_not_allowed_fallback(async || {
-            refusal(StatusCode::METHOD_NOT_ALLOWED, "this method is not served here", "a call is a POST")
+            rejection(StatusCode::METHOD_NOT_ALLOWED, "this method is not served here", "a call is a POST")
         })
         .layer(middleware::from_fn_with_state(Arc::clone(&shared), guarded))
         .with_state(shared)
@@ -153,12 +153,12 @@ async fn guarded(
             next.run(request).await
         }
         Err(reason) => {
-            refusal(StatusCode::FORBIDDEN, reason, "open the address that `paramcheck serve` printed")
+            rejection(StatusCode::FORBIDDEN, reason, "open the address that `paramcheck serve` printed")
         }
     })
 }
 
-async fn answer(
+async fn result(
     State(shared): State<Arc<Shared>>,
     Path(call): Path<String>,
     Extension(connection): Extension<Connection>,
@@ -166,11 +166,11 @@ async fn answer(
 ) -> Response {
     let Some(answerer) = (shared.answerer)(&call) else { return not_found() };
     match upload::receive(body, Arc::clone(&shared.memory), shared.body_timeout).await {
-        Ok(request) => call::answer(answerer, request, connection, Arc::clone(&shared.calls)).await,
+        Ok(request) => call::result(answerer, request, connection, Arc::clone(&shared.calls)).await,
         Err(response) => *response,
     }
 }
 
 fn not_found() -> Response {
-    refusal(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/api.md lists the calls")
+    rejection(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/api.md lists the calls")
 }

@@ -26,12 +26,12 @@ pub(crate) fn of(status: StatusCode, media_type: &'static str, body: impl Into<B
     (status, [(CONTENT_TYPE, media_type)], body.into()).into_response()
 }
 
-pub(crate) fn refusal_line(message: &str, help: &str) -> String {
+pub(crate) fn rejection_line(message: &str, help: &str) -> String {
     format!("{}\n", json!({ "event": "refusal", "message": message, "help": help }))
 }
 
-pub(crate) fn refusal(status: StatusCode, message: &str, help: &str) -> Response {
-    of(status, JSON, refusal_line(message, help))
+pub(crate) fn rejection(status: StatusCode, message: &str, help: &str) -> Response {
+    of(status, JSON, rejection_line(message, help))
 }
 
 pub(crate) fn secured(mut response: Response) -> Response {

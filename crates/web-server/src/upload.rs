@@ -11,7 +11,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
 use crate::MAX_BODY;
-use crate::response::refusal;
+use crate::response::rejection;
 
 /// The maximum total size of the large bodies in memory, in bytes.
 pub(crate) const MAX_BUFFERED: usize = 4 * MAX_BODY;
@@ -41,13 +41,13 @@ pub(crate) async fn receive(
     if size > MAX_SMALL_BODY {
         let Ok(Ok(permits)) = timeout(patience, memory.acquire_many_owned(size as u32)).await else {
             let message = "the server is busy with other large requests";
-            return Err(refusal(StatusCode::SERVICE_UNAVAILABLE, message, "try again later").into());
+            return Err(rejection(StatusCode::SERVICE_UNAVAILABLE, message, "try again later").into());
         };
         reservation = Some(permits);
     }
     let Ok(bytes) = timeout(patience, read(body, size)).await else {
         let help = format!("send the whole request within {} seconds", patience.as_secs());
-        return Err(refusal(StatusCode::REQUEST_TIMEOUT, "the request timed out", &help).into());
+        return Err(rejection(StatusCode::REQUEST_TIMEOUT, "the request timed out", &help).into());
     };
     Ok(Upload { bytes: bytes?, _reservation: reservation })
 }
@@ -57,11 +57,13 @@ async fn read(body: Body, size: usize) -> Result<Vec<u8>, Box<Response>> {
     let (mut bytes, mut chunks) = (Vec::with_capacity(size), body.into_data_stream());
     while let Some(chunk) = chunks.next().await {
         let Ok(chunk) = chunk else {
-            return Err(refusal(StatusCode::BAD_REQUEST, "the request is incomplete", "send it again").into());
+            return Err(
+                rejection(StatusCode::BAD_REQUEST, "the request is incomplete", "send it again").into()
+            );
         };
         if bytes.len() + chunk.len() > size {
             let help = format!("a request may have at most {} MiB", MAX_BODY >> 20);
-            return Err(refusal(StatusCode::PAYLOAD_TOO_LARGE, "the request is too large", &help).into());
+            return Err(rejection(StatusCode::PAYLOAD_TOO_LARGE, "the request is too large", &help).into());
         }
         bytes.extend_from_slice(&chunk);
     }

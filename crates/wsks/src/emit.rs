@@ -1,19 +1,18 @@
 //! Questions as text: for the stand-alone program `mona`, and for people.
 
 use crate::print::{self, PrintError};
-use crate::question::Question;
+use crate::query::Query;
 use paramcheck_text::comment::lines;
 
 /// A program for `mona` that decides the question as this crate does: "unsatisfiable" means that no
 /// instance has such a marking. `heading` goes into comments at the top, and should end with the question.
 ///
 /// # Errors
-/// None for a question made by [`question`](super::question::question): its degree is 1 or 2.
-pub fn mona(question: &Question, heading: &str) -> Result<String, PrintError> {
-    let program =
-        print::mona(&question.store, question.formula, &question.definitions, question.kappa, |variable| {
-            question.describe(variable)
-        })?;
+/// None for a question made by [`query`](super::query::query): its degree is 1 or 2.
+pub fn mona(query: &Query, heading: &str) -> Result<String, PrintError> {
+    let program = print::mona(&query.store, query.formula, &query.definitions, query.kappa, |variable| {
+        query.describe(variable)
+    })?;
     let mut text = lines("# ", heading);
     text += "\
 # Unsatisfiable: no instance has such a marking, so none reaches one. Satisfiable: the example is an
@@ -26,17 +25,17 @@ pub fn mona(question: &Question, heading: &str) -> Result<String, PrintError> {
 }
 
 /// The question in mathematical notation, definitions first, then what its free variables mean.
-pub fn formula(question: &Question, heading: &str) -> String {
+pub fn formula(query: &Query, heading: &str) -> String {
     let mut text = lines("// ", heading);
     text += "\
 // Unsatisfiable: no instance has such a marking, so none reaches one. Satisfiable: some instance has one,
 // which it may or may not reach.
 
 ";
-    for &variable in question.store.free_variables(question.formula) {
-        let what = format!("{}: {}", question.store.name(variable), question.describe(variable));
+    for &variable in query.store.free_variables(query.formula) {
+        let what = format!("{}: {}", query.store.name(variable), query.describe(variable));
         text += &lines("// ", &what);
     }
-    text += &print::mathematics(&question.store, question.formula, &question.definitions);
+    text += &print::mathematics(&query.store, query.formula, &query.definitions);
     text
 }

@@ -1,7 +1,7 @@
 //! From a rewriting system to formulas: one function per definition of the paper's section 4, in the
 //! files below this one.
 //!
-//! An [`Encoder`] holds the system (κ-normalised), the formulas and their free variables
+//! An [`Encoder`] holds the system (κ-normalized), the formulas and their free variables
 //! ([`Tracks`]: the rewriting tree U, the marking X, initial choices I). Sets θ of
 //! places are quantified as tuples of the same form as X. Z of the paper (which node is an instance of
 //! which type) is a function of U and is left out, and so is the condition inst(Z, U) that Theorem 1
@@ -32,11 +32,11 @@ use paramcheck_text::index::Idx;
 
 mod binding;
 mod cast;
-mod collective;
 mod components;
 mod counting;
 mod error;
 mod invariant;
+mod quantified_interaction;
 mod structure;
 mod tree;
 
@@ -76,7 +76,7 @@ pub enum EncodeError {
 /// Makes formulas about one system. See the module's text.
 #[derive(Debug)]
 pub struct Encoder<'a> {
-    /// The system, κ-normalised.
+    /// The system, κ-normalized.
     pub system: &'a System,
     /// The same with its original.
     normalized: &'a Normalized,
@@ -150,7 +150,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// U_r(x), at the given node.
-    fn labelled(&mut self, node: TermId, rule: RuleId) -> FormulaId {
+    fn labeled(&mut self, node: TermId, rule: RuleId) -> FormulaId {
         match self.tracks.label(rule) {
             Some(set) => self.store.member(node, set),
             None => self.store.falsity(),
@@ -158,8 +158,8 @@ impl<'a> Encoder<'a> {
     }
 
     /// ⋁ U_r(τ) over the rules given.
-    fn labelled_any(&mut self, node: TermId, rules: impl IntoIterator<Item = RuleId>) -> FormulaId {
-        let parts: Vec<FormulaId> = rules.into_iter().map(|rule| self.labelled(node, rule)).collect();
+    fn labeled_any(&mut self, node: TermId, rules: impl IntoIterator<Item = RuleId>) -> FormulaId {
+        let parts: Vec<FormulaId> = rules.into_iter().map(|rule| self.labeled(node, rule)).collect();
         self.store.or(parts)
     }
 

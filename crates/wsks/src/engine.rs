@@ -3,10 +3,10 @@
 //! Each question to the invariants of some kinds is one formula (Theorem 1): unsatisfiable, and no instance
 //! has such a marking; satisfiable, and its model is an instance and a marking. Which question is next is
 //! decided by the [strategy](paramcheck_invariants::strategy) that the direct engine follows too. Nothing is
-//! learnt from one formula for the next. A proof is MONA's word: there is no certificate, only the record of
+//! learned from one formula for the next. A proof is MONA's word: there is no certificate, only the record of
 //! the queries ([`QueryRecord`]).
 //!
-//! What is not here: formulas ([`question`](crate::question)), automata ([`crate::mona`]), what becomes of a
+//! What is not here: formulas ([`query`](crate::query)), automata ([`crate::mona`]), what becomes of a
 //! candidate (crate `verdict`).
 
 use std::time::{Duration, Instant};
@@ -14,13 +14,13 @@ use std::time::{Duration, Instant};
 use crate::encoding::EncodeError;
 use crate::mona::{self, Means, Undecided};
 use crate::print::Summaries;
-use crate::question::{Goal, Question, question};
+use crate::query::{Goal, Query, query};
 use crate::tracks::DecodeError;
 use paramcheck_invariants::firing::InteractionFiring;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::{MonaFailure, Outcome, Scout, Unfinished};
+use paramcheck_invariants::outcome::{BoundedExplorer, MonaFailure, Outcome, Unfinished};
 use paramcheck_invariants::record::{Automaton, Finding, QueryRecord};
-use paramcheck_invariants::strategy::{Answer, InvariantChoice, Prover, Subject, run};
+use paramcheck_invariants::strategy::{CheckResult, InvariantChoice, Prover, Subject, run};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Phase;
@@ -67,12 +67,13 @@ impl<'a> Wsks<'a> {
         &mut self,
         error: &NamedError,
         invariants: &InvariantChoice,
-        scout: &mut dyn Scout,
+        bounded_exploration: &mut dyn BoundedExplorer,
     ) -> Result<Outcome<()>, DecodeError> {
         self.means.budget.progress.enter(Phase::Proving);
         let system = self.system;
         let mut session = Session { engine: self, error, dropped: Vec::new() };
-        let (proved, findings) = run(&mut session, system, &invariants.attempts_by_formulas(), scout);
+        let (proved, findings) =
+            run(&mut session, system, &invariants.attempts_by_formulas(), bounded_exploration);
         let dropped = session.dropped;
         Ok(match proved {
             Ok(Some((invariants, ()))) => {
@@ -103,27 +104,30 @@ impl Prover for Session<'_, '_> {
     type Proof = ();
     type Failure = Obstacle;
 
-    fn ask(&mut self, subject: &Subject, kinds: &[InvariantKind], _: u64) -> Result<Answer<()>, Obstacle> {
+    fn ask(
+        &mut self,
+        subject: &Subject,
+        kinds: &[InvariantKind],
+        _: u64,
+    ) -> Result<CheckResult<()>, Obstacle> {
         let begin = Instant::now();
         let goal = match subject {
             Subject::Error => Goal::Error(&self.error.formula),
             Subject::Enabled(firing) => Goal::Enabled(firing),
         };
         let Wsks { system, means, .. } = *self.engine;
-        let question =
-            question(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
-        let query =
-            mona::Question { store: &question.store, formula: question.formula, successors: question.kappa };
-        let decision = mona::decide(&query, means);
-        let mut summaries = Summaries::new(&question.store, question.formula, &question.definitions);
-        let (answer, finding, built) = match decision {
-            Ok(mona::Decision { answer: mona::Answer::Unsatisfiable, built }) => {
-                (Ok(Answer::Proved(())), Finding::Unsatisfiable, built)
+        let query = query(system, goal, kinds, &self.dropped).map_err(Obstacle::NoFormula)?.simplified();
+        let request = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
+        let decision = mona::decide(&request, means);
+        let mut summaries = Summaries::new(&query.store, query.formula, &query.definitions);
+        let (result, finding, built) = match decision {
+            Ok(mona::Decision { result: mona::CheckResult::Unsatisfiable, built }) => {
+                (Ok(CheckResult::Proved(())), Finding::Unsatisfiable, built)
             }
-            Ok(mona::Decision { answer: mona::Answer::Satisfiable(witness), built }) => {
-                let found = question.decode(&witness.sets());
-                let answer = found.map(|(tree, marking)| Answer::Candidate(tree, marking));
-                (answer.map_err(Obstacle::Model), Finding::Satisfiable, built)
+            Ok(mona::Decision { result: mona::CheckResult::Satisfiable(witness), built }) => {
+                let found = query.decode(&witness.sets());
+                let result = found.map(|(tree, marking)| CheckResult::Candidate(tree, marking));
+                (result.map_err(Obstacle::Model), Finding::Satisfiable, built)
             }
             Err(Undecided { what, at, built }) => {
                 let at = at.map(|at| summaries.of(at, SUMMARY_WIDTH));
@@ -134,12 +138,12 @@ impl Prover for Session<'_, '_> {
             subject: subject.clone(),
             kinds: kinds.to_vec(),
             dropped: self.dropped.len(),
-            subformulas: question.store.parts_of(question.formula).len(),
+            subformulas: query.store.parts_of(query.formula).len(),
             finding,
-            automata: automata(&question, &mut summaries, &built),
+            automata: automata(&query, &mut summaries, &built),
             time: begin.elapsed(),
         });
-        answer
+        result
     }
 
     fn drop_dead(&mut self, firing: InteractionFiring, (): ()) {
@@ -147,13 +151,13 @@ impl Prover for Session<'_, '_> {
     }
 }
 
-fn automata(question: &Question, summaries: &mut Summaries<'_>, built: &[mona::Built]) -> Vec<Automaton> {
+fn automata(query: &Query, summaries: &mut Summaries<'_>, built: &[mona::Built]) -> Vec<Automaton> {
     built
         .iter()
         .map(|built| Automaton {
             subformula: built
                 .formula
-                .filter(|&formula| formula != question.formula)
+                .filter(|&formula| formula != query.formula)
                 .map(|formula| summaries.of(formula, SUMMARY_WIDTH)),
             states: built.states,
             nodes: built.nodes,

@@ -14,9 +14,9 @@ use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 
-pub(crate) mod collective;
+pub(crate) mod quantified_interaction;
 
-use collective::CollectiveFiring;
+use quantified_interaction::QuantifiedFiring;
 
 /// What a firing does to a component of one type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -88,9 +88,9 @@ pub struct Firings {
     /// Those proved never to.
     pub(crate) dropped: Vec<Firing>,
     /// What can happen of collectives.
-    pub(crate) collectives: Vec<CollectiveFiring>,
+    pub(crate) quantified_interactions: Vec<QuantifiedFiring>,
     /// What of them is proved never to.
-    pub(crate) dropped_collectives: Vec<InteractionFiring>,
+    pub(crate) dropped_quantified_interactions: Vec<InteractionFiring>,
 }
 
 /// All firings of the reachable rules of `system`, the combinations in `dropped` apart; `None` where there
@@ -102,12 +102,15 @@ pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usi
             continue;
         }
         for (id, interaction) in rule.interactions.enumerate() {
-            if interaction.is_collective() {
+            if interaction.is_quantified() {
                 let own = dropped.iter().filter(|name| (name.rule, name.interaction) == (rule_id, id));
                 let own: Vec<InteractionFiring> = own.cloned().collect();
-                result.collectives.extend(CollectiveFiring::new(system, rule_id, id).without(system, &own));
-                result.dropped_collectives.extend(own);
-                if result.collectives.len() + result.dropped_collectives.len() > limit {
+                result
+                    .quantified_interactions
+                    .extend(QuantifiedFiring::new(system, rule_id, id).without(system, &own));
+                result.dropped_quantified_interactions.extend(own);
+                if result.quantified_interactions.len() + result.dropped_quantified_interactions.len() > limit
+                {
                     return None;
                 }
                 continue;

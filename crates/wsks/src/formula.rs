@@ -12,7 +12,7 @@
 //!   innermost binding counts. Parts that occur twice are thereby one part.
 //! - Ids of variables are in the order of creation; automata order their tracks so.
 //!
-//! Rejected: reference-counted trees. Memoising by identity needs an id anyway, and the drop of a deep
+//! Rejected: reference-counted trees. Memoizing by identity needs an id anyway, and the drop of a deep
 //! tree recurses.
 
 use std::hash::Hash;

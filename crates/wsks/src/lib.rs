@@ -5,7 +5,7 @@
 //! ([`engine`], [`mona`]), and a model of the formula comes back as an instance with a marking. [`formula`]
 //! holds formulas, [`mod@print`] writes them, [`simplify`] simplifies them by e-graphs. [`normalize`] makes
 //! rewriting trees words or binary trees, [`flow`] lists what can happen in them, [`encoding`] has one
-//! function per definition of the paper, [`question`](mod@question) puts them together, and [`tracks`] takes
+//! function per definition of the paper, [`query`](mod@question) puts them together, and [`tracks`] takes
 //! a model of the formula back to an instance.
 //!
 //! Not here: MONA itself (crate `mona-sys`; without the feature `mona`, queries are answered by "not built"),
@@ -41,7 +41,7 @@ pub mod formula;
 pub mod mona;
 pub mod normalize;
 pub mod print;
-pub mod question;
+pub mod query;
 pub mod simplify;
 pub mod tracks;
 

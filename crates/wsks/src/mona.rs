@@ -5,7 +5,7 @@
 //! in it is under the GPL). MONA ends its process where it fails: that, a limit reached or the child's death
 //! from outside becomes [`Undecided`], with the reason and the subformula.
 //!
-//! Nothing here knows models: formulas in, labelled trees out.
+//! Nothing here knows models: formulas in, labeled trees out.
 //!
 //! Rejected: MONA's program on a printed formula. It shares less (no memo across order of operands and
 //! polarity), starts by parsing, loses its last words, and its trees are not small.
@@ -47,7 +47,7 @@ pub struct Worker {
 
 /// What to decide.
 #[derive(Clone, Copy, Debug)]
-pub struct Question<'a> {
+pub struct Query<'a> {
     /// Holds the formula.
     pub store: &'a Store,
     /// The formula. Free variables are as good as quantified existentially in front.
@@ -120,7 +120,7 @@ impl Witness {
 
 /// The answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum CheckResult {
     /// Nothing satisfies the formula.
     Unsatisfiable,
     /// This does.
@@ -144,7 +144,7 @@ pub struct Built {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision {
     /// The answer.
-    pub answer: Answer,
+    pub result: CheckResult,
     /// The automata, in the order of building.
     pub built: Vec<Built>,
 }
@@ -168,7 +168,7 @@ pub struct Undecided {
 ///
 /// If no answer was found: see [`MonaFailure`].
 #[cfg(not(feature = "mona"))]
-pub fn decide(_: &Question<'_>, _: &Means) -> Result<Decision, Undecided> {
+pub fn decide(_: &Query<'_>, _: &Means) -> Result<Decision, Undecided> {
     Err(Undecided { what: MonaFailure::NotBuilt, at: None, built: Vec::new() })
 }
 

@@ -1,4 +1,4 @@
-//! κ-normalisation: rules with more than two predicate atoms are split, so that rewriting trees become
+//! κ-normalization: rules with more than two predicate atoms are split, so that rewriting trees become
 //! words (κ = 1) or binary trees (κ = 2), which is what MONA knows.
 //!
 //! `A <- <…> (B, P₁, P₂, P₃)` becomes `A <- <…> (B, P₁, R)` and `R <- (P₂, P₃)` with a fresh predicate
@@ -155,7 +155,7 @@ impl Normalized {
     }
 
     /// The tree of the original system that `tree` stands for, and `marking` with it. Both must fit the
-    /// normalised system.
+    /// normalized system.
     pub fn undo(&self, tree: &RewritingTree, marking: &TreeMarking) -> (RewritingTree, TreeMarking) {
         let is_kept = |node: &TreeNode| node.rule.index() < self.original.rules.len();
         let kept = tree.nodes.iter().positions(is_kept).collect_vec();

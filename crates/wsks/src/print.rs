@@ -4,7 +4,7 @@
 //! becomes a definition (a `pred` of MONA), written before its first use, and so does each subformula
 //! that the caller has named ([`Definition`]). Free variables of the whole formula are global; a
 //! definition takes as arguments only what is bound around it. MONA compiles the body of a `pred` for
-//! every call, but recognises calls that differ in variables only where these are in the same order,
+//! every call, but recognizes calls that differ in variables only where these are in the same order,
 //! and compiles such bodies once; so definitions cost it nothing, and save it parsing.
 
 use std::fmt::Write as _;

@@ -1,6 +1,6 @@
 //! The free set variables of a question, and what an assignment to them means.
 //!
-//! - U: per rule the nodes labelled with it;
+//! - U: per rule the nodes labeled with it;
 //! - X: a marking. A component *sits* on the node whose rule creates it, as the j-th of that node's
 //!   components; X\[j\]\[s\] are the nodes whose j-th component is in its state number s. Rules share
 //!   these tracks: a node's rule determines what its j-th component is. So two components of one type on one
@@ -87,7 +87,7 @@ impl Tracks {
         rules.len() + widths(system, rules).iter().sum::<usize>()
     }
 
-    /// The set of nodes labelled with `rule`, if it is reachable.
+    /// The set of nodes labeled with `rule`, if it is reachable.
     pub fn label(&self, rule: RuleId) -> Option<SetVariable> {
         self.labels.iter().find(|(id, _)| *id == rule).map(|&(_, set)| set)
     }

@@ -86,9 +86,9 @@ pub(super) fn run(
     }
     let dataflow = match join(options, session, &describe(inputs)?, hosts, shape) {
         Ok(dataflow) => dataflow.watching(REACHED.clone()),
-        Err(refusal) => {
-            let (problem, exit) = match refusal {
-                NotMet::Refused(problem) => (problem, Exit::InputError),
+        Err(rejection) => {
+            let (problem, exit) = match rejection {
+                NotMet::Rejected(problem) => (problem, Exit::InputError),
                 NotMet::Missing(problem) => (problem, Exit::Unknown),
             };
             session.fail(&problem.message, &problem.help, exit);

@@ -2,19 +2,19 @@ use std::path::Path;
 
 use super::{Diagnostic, Mode, Rejected, SourceFile, codes, decode, name, read, write};
 
-fn refusal(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
+fn rejection(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
     let Rejected { diagnostic, source } = *decode("m.rs".into(), bytes.to_vec()).unwrap_err();
     (diagnostic, source)
 }
 
 #[test]
 fn bytes_that_are_no_utf8_are_pointed_at() {
-    let (diagnostic, source) = refusal(b"system \xe9;\n");
+    let (diagnostic, source) = rejection(b"system \xe9;\n");
     assert_eq!(diagnostic.message, "`m.rs` is not UTF-8: invalid byte at offset 7");
     let (source, span) = (source.unwrap(), diagnostic.labels[0].span);
     assert_eq!(&source.text[span.start..span.end], "\u{fffd}");
     assert_eq!(source.line_column(span.start), (1, 8));
-    let (diagnostic, _) = refusal(b"\xff\xfes\0y\0");
+    let (diagnostic, _) = rejection(b"\xff\xfes\0y\0");
     assert!(diagnostic.help.unwrap().contains("UTF-16"));
 }
 

@@ -29,7 +29,7 @@ pub(in crate::cli) fn of(report: &Report) -> io::Result<String> {
             "style" => html += STYLE,
             "script" => html += SCRIPT,
             "data" => html += &data,
-            "licences" => html += &escape(LICENSES),
+            "licenses" => html += &escape(LICENSES),
             "summary" => html += &summary(report),
             _ => {}
         }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Answer, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown, Verdict};
+use paramcheck_interface::{CheckResult, CheckedBy, Proof, Property, Scope, Status, Trace, Unknown, Verdict};
 use paramcheck_text::diagnostic::Severity;
 use paramcheck_text::limits::{Outcome, Stop};
 use paramcheck_text::printable;
@@ -26,7 +26,7 @@ const MANY_PENDING: usize = 1_000;
 pub(super) struct Pending {
     property: Property,
     /// The result, if it only waits for its turn or its advice.
-    pub answer: Option<Arc<Answer>>,
+    pub result: Option<Arc<CheckResult>>,
 }
 
 /// The part of a session that the supervisor can read.
@@ -65,7 +65,7 @@ impl Record {
     pub(super) fn announce(&mut self, property: &Property) -> &mut Pending {
         self.announced += 1;
         let position = *self.positions.entry(property.name.clone()).or_insert(self.announced);
-        self.pending.entry(position).or_insert_with(|| Pending { property: property.clone(), answer: None })
+        self.pending.entry(position).or_insert_with(|| Pending { property: property.clone(), result: None })
     }
 
     /// Removes a pending property.
@@ -94,19 +94,19 @@ impl Record {
         let mut count = 0;
         for pending in self.printable() {
             count += 1;
-            let Some(answer) = self.result(pending, stop) else { continue };
-            let line = match (&pending.answer, &answer.status) {
+            let Some(result) = self.result(pending, stop) else { continue };
+            let line = match (&pending.result, &result.status) {
                 (Some(complete), _) => text::verdict_line(complete, color),
                 (None, Status::Unknown { .. }) => {
                     format!(
                         "{}  {}",
-                        text::verdict(answer.verdict(), color),
-                        printable::escape(&text::claim(&answer))
+                        text::verdict(result.verdict(), color),
+                        printable::escape(&text::claim(&result))
                     )
                 }
                 (None, _) => {
-                    let name = printable::escape(&answer.property.name);
-                    format!("{}  {name}  ({})", text::verdict(answer.verdict(), color), without_details(stop))
+                    let name = printable::escape(&result.property.name);
+                    format!("{}  {name}  ({})", text::verdict(result.verdict(), color), without_details(stop))
                 }
             };
             writeln!(output, "{}{line}", self.prefix)?;
@@ -129,10 +129,10 @@ impl Record {
         let mut document = std::mem::take(&mut self.document);
         let mut output = BufWriter::with_capacity(1 << 16, io::stdout().lock());
         let mut count = 0;
-        for answer in self.printable().filter_map(|pending| self.result(pending, stop)) {
+        for result in self.printable().filter_map(|pending| self.result(pending, stop)) {
             count += 1;
-            let result = InFile { file: file.clone(), entry: Checked { answer, explanation: None } };
-            document.print_result(&mut output, &result.to_json()?)?;
+            let listed = InFile { file: file.clone(), entry: Checked { result, explanation: None } };
+            document.print_result(&mut output, &listed.to_json()?)?;
         }
         output.flush()?;
         let stopped = DiagnosticReport::new(&supervisor::diagnostic(stop), Severity::Error, None);
@@ -156,7 +156,7 @@ impl Record {
     fn printable(&self) -> impl Iterator<Item = &Pending> {
         let comes_first = |pending: &&Pending| {
             self.pending.len() <= MANY_PENDING
-                || pending.answer.is_some()
+                || pending.result.is_some()
                 || PROGRESS.outcome(&pending.property.name).is_some()
         };
         let (first, rest): (Vec<_>, Vec<_>) = self.pending.values().partition(comes_first);
@@ -170,23 +170,25 @@ impl Record {
     }
 
     /// The best result that is known for a pending property.
-    fn result(&self, Pending { property, answer, .. }: &Pending, stop: Stop) -> Option<Answer> {
-        match answer.as_deref() {
-            Some(answer) if answer.trace().is_some_and(is_too_long) => {
-                return Some(without_trace(answer, stop));
+    fn result(&self, Pending { property, result, .. }: &Pending, stop: Stop) -> Option<CheckResult> {
+        match result.as_deref() {
+            Some(result) if result.trace().is_some_and(is_too_long) => {
+                return Some(without_trace(result, stop));
             }
-            Some(answer) => return Some(answer.clone()),
+            Some(result) => return Some(result.clone()),
             None => {}
         }
         let (language, scope) = self.subject.as_ref()?;
         let status = match PROGRESS.outcome(&property.name) {
-            None => return Some(Answer::new(property.clone(), scope.clone(), Unknown::from(stop).into())),
+            None => {
+                return Some(CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into()));
+            }
             Some(Outcome::Proved) => Proof::new("not recorded", CheckedBy::None).into(),
             Some(Outcome::Violated) => empty_trace(language, scope).into(),
         };
-        Some(Answer {
+        Some(CheckResult {
             remarks: vec![without_details(stop)],
-            ..Answer::new(property.clone(), scope.clone(), status)
+            ..CheckResult::new(property.clone(), scope.clone(), status)
         })
     }
 
@@ -209,12 +211,12 @@ fn is_too_long(trace: &Trace) -> bool {
     trace.initial.len() * 2 > MAX_TRACE_VALUES || counts.any(|count| count > MAX_TRACE_VALUES)
 }
 
-fn without_trace(answer: &Answer, stop: Stop) -> Answer {
-    let language = answer.trace().map_or("", |trace| &trace.language);
-    let status = empty_trace(language, &answer.scope).into();
-    Answer {
+fn without_trace(result: &CheckResult, stop: Stop) -> CheckResult {
+    let language = result.trace().map_or("", |trace| &trace.language);
+    let status = empty_trace(language, &result.scope).into();
+    CheckResult {
         remarks: vec![without_details(stop)],
-        ..Answer::new(answer.property.clone(), answer.scope.clone(), status)
+        ..CheckResult::new(result.property.clone(), result.scope.clone(), status)
     }
 }
 

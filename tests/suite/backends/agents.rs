@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use paramcheck_emulation::backend::{Answer, Backend, Unknown, esbmc, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, CheckResult, Unknown, esbmc, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Options, Reason};
 use paramcheck_labs::model::{Modality, Property, System};
@@ -42,9 +42,9 @@ impl Tool {
         }
     }
 
-    fn answer(&self, program: &Program<'_>) -> Answer {
+    fn result(&self, program: &Program<'_>) -> CheckResult {
         if program.structure.variables.iter().any(|one| one.greatest.abs_diff(one.least) > self.max_range) {
-            return Answer::Unknown(Unknown::Refused("a range is too wide".to_owned()));
+            return CheckResult::Unknown(Unknown::Rejected("a range is too wide".to_owned()));
         }
         said_within(self.backend, program, self.limits).0
     }
@@ -56,7 +56,7 @@ impl Tool {
         rules: Rules,
         max_steps: Option<usize>,
     ) -> Replies {
-        let backend = Function(&|program, _| self.answer(program));
+        let backend = Function(&|program, _| self.result(program));
         let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
         translation.ask(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited()).unwrap()
     }
@@ -79,9 +79,9 @@ fn compare(
     expected: impl Fn(&Property) -> Option<bool>,
     count: &mut Count,
 ) {
-    for (property, answer) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
+    for (property, result) in properties.iter().zip(tool.ask(system, properties, rules, steps).properties) {
         let what = format!("{:?} on {what}, {}, {rules:?}, {steps:?}", tool.backend, property.name);
-        match (answer.status.as_ref().unwrap(), expected(property)) {
+        match (result.status.as_ref().unwrap(), expected(property)) {
             (Status::Violated(_), Some(false)) => count.violated += 1,
             (Status::Proved(_), Some(true)) => count.proved += 1,
             (Status::Unknown(why), _) if why.reason == Reason::EngineFailed => panic!("{what}: {}", why.text),

@@ -1,9 +1,9 @@
 //! Structures with variables, guards and assignments, made by hand: no language of models has them yet.
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Answer, Backend, Next, Unknown, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, CheckResult, Next, Unknown, nusmv, spin, z3};
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
 };
@@ -92,10 +92,10 @@ impl Builder {
 
 /// These agree on whether a demand holds.
 fn say(backends: &[&dyn Backend], expected: bool, structure: &Structure, demand: Demand) {
-    let question = Question { name: "q".to_owned(), demand };
+    let query = Query { name: "q".to_owned(), demand };
     for backend in backends {
-        let found = holds(*backend, "data", structure, &question, Schedule::Any);
-        assert_eq!(found, expected, "{backend:?}: {question:?}");
+        let found = holds(*backend, "data", structure, &query, Schedule::Any);
+        assert_eq!(found, expected, "{backend:?}: {query:?}");
     }
 }
 
@@ -132,7 +132,7 @@ fn a_swap_is_made_at_once() {
         )
         .0;
     all_say(false, &structure, Demand::Never(at(1)));
-    // Swapping may go on for ever.
+    // Swapping may go on forever.
     all_say(false, &structure, Demand::Eventually(at(1)));
     all_say(true, &structure, Demand::Eventually(Condition::Can(vec![Idx::new(1)])));
 }
@@ -213,23 +213,25 @@ fn a_quotient_by_zero_is_no_value() {
 }
 
 #[test]
-fn what_would_overflow_is_refused() {
+fn what_would_overflow_is_rejected() {
     let square = binary(variable(0), Operator::Multiply, variable(0));
     let structure = Builder::new(2, &["a"])
         .variable((0, 100_000), &[0])
         .step((0, 1), 0, binary(square, Operator::Less, number(5)), &[])
         .0;
-    let question = Question { name: "q".to_owned(), demand: Demand::Never(at(1)) };
+    let query = Query { name: "q".to_owned(), demand: Demand::Never(at(1)) };
     for name in ["spin", "nusmv"] {
         let backend = paramcheck_emulation::backend::named(name).unwrap();
         let program = paramcheck_emulation::program::Program {
             model: "data",
             structure: &structure,
-            question: &question,
+            query: &query,
             schedule: Schedule::Any,
         };
         let first = backend.next(&program, &[], &Budget::unlimited());
-        let Next::Answer(Answer::Unknown(Unknown::Refused(reason))) = first else { panic!("{first:?}") };
+        let Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(reason))) = first else {
+            panic!("{first:?}")
+        };
         assert!(reason.contains("32 bits"), "{name}: {reason}");
     }
 }

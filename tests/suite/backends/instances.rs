@@ -4,8 +4,8 @@ use std::fs;
 use std::path::Path;
 
 use paramcheck_emulation::backend::{Backend, nusmv, spin, z3};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
@@ -13,7 +13,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::question::question_of_error;
+use paramcheck_nets_export::query::query_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
 
@@ -23,7 +23,7 @@ use crate::suite::support::{errors, system};
 
 /// The folders of `examples` that are tested.
 const FOLDERS: [&str; 8] =
-    ["chains", "hierarchies", "modelling", "philosophers", "rings", "stars", "trees", "unknown"];
+    ["chains", "hierarchies", "modeling", "philosophers", "rings", "stars", "trees", "unknown"];
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 6;
 /// Instances with more reachable markings are left out.
@@ -40,9 +40,9 @@ pub(crate) fn check(
 ) {
     let structure = encode(system, net).unwrap();
     for (error, reached) in errors.iter().zip(reached) {
-        let question = question_of_error(system, net, error).unwrap();
-        let answer = holds(backend, name, &structure, &question, Schedule::Any);
-        assert_eq!(answer, !reached, "{backend:?}, {name}, {}", error.name);
+        let query = query_of_error(system, net, error).unwrap();
+        let result = holds(backend, name, &structure, &query, Schedule::Any);
+        assert_eq!(result, !reached, "{backend:?}, {name}, {}", error.name);
     }
 }
 

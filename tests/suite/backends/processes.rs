@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{Answer, Backend, nusmv, spin, z3};
+use paramcheck_emulation::backend::{Backend, CheckResult, nusmv, spin, z3};
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::replay::replay;
 use paramcheck_process::Language::{Ccs, Chor};
@@ -13,7 +13,7 @@ use paramcheck_process::semantics::check::{Outcome, RunStep, Schedule, decide, r
 use paramcheck_process::semantics::explore::{explore_with, with_interpreter};
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::holds;
@@ -34,7 +34,7 @@ fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Sche
         let space = explore_with(interpreter, system, 20_000, &budget);
         assert_eq!(space.lts.incomplete, None, "{name}");
         // Temporal logic is not asked of others.
-        for check in system.checks.iter().filter(|check| question_of_check(check).is_some()) {
+        for check in system.checks.iter().filter(|check| query_of_check(check).is_some()) {
             for &schedule in schedules {
                 let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
                 if is_fair && !matches!(check.goal, Goal::Eventually(_)) {
@@ -63,11 +63,11 @@ fn ask(
     states: usize,
     context: &str,
 ) -> Option<(Vec<RunStep>, Option<usize>)> {
-    let question = question_of_check(check).unwrap();
-    let program = Program { model: name, structure, question: &question, schedule };
-    let (answer, outputs) = said(backend, &program);
-    match answer {
-        Answer::Proved => {
+    let query = query_of_check(check).unwrap();
+    let program = Program { model: name, structure, query: &query, schedule };
+    let (result, outputs) = said(backend, &program);
+    match result {
+        CheckResult::Proved => {
             // Nothing but the state is in Spin's states then.
             let is_plain = schedule == Schedule::Any
                 && check.goal == Goal::NoDeadlock
@@ -78,7 +78,7 @@ fn ask(
             }
             None
         }
-        Answer::Violated(Some(run)) => {
+        CheckResult::Violated(Some(run)) => {
             let run = replay(&program, &run, &Budget::unlimited())
                 .unwrap_or_else(|mismatch| panic!("{context}: {mismatch}\n{run:?}"));
             let step = |id: &_| {
@@ -139,10 +139,10 @@ fn each_fairness_level_proves_more_than_the_one_below() {
     for (text, expected) in cases {
         let system = load(&format!("{text} check ends = eventually did done;"), Ccs).system.unwrap();
         let structure = encode(&system, &Budget::unlimited()).unwrap();
-        let question = question_of_check(&system.checks[0]).unwrap();
+        let query = query_of_check(&system.checks[0]).unwrap();
         for backend in backends {
             let found = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair]
-                .map(|schedule| holds(backend, "fairness", &structure, &question, schedule));
+                .map(|schedule| holds(backend, "fairness", &structure, &query, schedule));
             assert_eq!(found, expected, "{backend:?}: {text}");
         }
     }

@@ -7,7 +7,7 @@ use paramcheck_emulation::writers::smv::smv;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::limits::Budget;
 
 const SCHEDULES: [Schedule; 4] =
@@ -17,12 +17,12 @@ const SCHEDULES: [Schedule; 4] =
 fn texts(model: &str, check: &str, schedule: Schedule) -> [String; 2] {
     let system = load(model, Language::Ccs).system.unwrap();
     let structure = encode(&system, &Budget::unlimited()).unwrap();
-    let question = question_of_check(system.check_named(check).unwrap()).unwrap();
-    let program = Program { model: "model.ccs", structure: &structure, question: &question, schedule };
-    let refused = Err(NotWritable::OneProcess);
+    let query = query_of_check(system.check_named(check).unwrap()).unwrap();
+    let program = Program { model: "model.ccs", structure: &structure, query: &query, schedule };
+    let rejected = Err(NotWritable::OneProcess);
     let promela = promela(&program, &Budget::unlimited());
     // Spin is not queried about fairness.
-    let promela = if promela == refused { String::new() } else { promela.unwrap() };
+    let promela = if promela == rejected { String::new() } else { promela.unwrap() };
     [promela, smv(&program, &Budget::unlimited()).unwrap()]
 }
 

@@ -128,9 +128,9 @@ fn a_tool_that_lies_is_found_out() {
     assert_eq!(code("echo '-- invariant !(bad)  is true'; exit 1"), "engine-failed");
     assert_eq!(code("echo '-- invariant a  is true'; echo '-- invariant b  is false'"), "engine-failed");
     assert_eq!(code("echo '-- invariant !(bad)  is true'; kill -9 $$"), "engine-failed");
-    let (kind, words) = reason_with("echo 'no licence' >&2; exit 7", &[]);
+    let (kind, words) = reason_with("echo 'no license' >&2; exit 7", &[]);
     assert_eq!(kind, "engine-failed");
-    assert!(words.contains("exit code 7: no licence"), "{words}");
+    assert!(words.contains("exit code 7: no license"), "{words}");
     // Claims a violation: no run, steps that there are not, steps in another order, too few steps.
     assert_eq!(code("echo '-- invariant !(bad)  is false'"), "engine-failed");
     assert_eq!(code(&claim("false", &["t9999"])), "engine-failed");
@@ -146,7 +146,7 @@ fn a_tool_that_takes_too_much_is_ended() {
     let limited = ["--time-limit", "1"];
     // Hangs, with children that hang, and does not mind signals.
     assert_eq!(reason_with("trap '' TERM INT; sleep 600 & sleep 600", &limited).0, "time-limit");
-    // Writes for ever.
+    // Writes forever.
     let (code, words) = reason_with("yes", &[]);
     assert_eq!(code, "engine-failed");
     assert!(words.contains("writes more than 64 MiB"), "{words}");
@@ -164,7 +164,7 @@ fn no_child_process_survives() {
     wait_until_gone(&child);
 }
 
-/// Starts a call that queries a tool for ever, and waits until the tool runs, with a child of its own.
+/// Starts a call that queries a tool forever, and waits until the tool runs, with a child of its own.
 /// Signals have their usual effect, whatever the parent of the tests has done to them.
 fn start_endless(folder: &Path) -> std::process::Child {
     let child = Command::new("env")
@@ -312,11 +312,11 @@ fn all_engines_agree() {
         };
         let native = with("explicit", code);
         for backend in ["spin", "nusmv"] {
-            let refused = backend == "spin" && arguments.contains(&"--fairness=strong");
-            for (own, other) in native.iter().zip(with(backend, if refused { 3 } else { code })) {
+            let rejected = backend == "spin" && arguments.contains(&"--fairness=strong");
+            for (own, other) in native.iter().zip(with(backend, if rejected { 3 } else { code })) {
                 assert_eq!(own["property"], other["property"]);
                 assert_eq!(other["engines"][0]["engine"], backend);
-                if refused {
+                if rejected {
                     assert_eq!(other["unknown"]["reason"], "unsupported");
                     continue;
                 }

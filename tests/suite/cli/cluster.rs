@@ -4,10 +4,10 @@
 //! most of these searches, so the short mode starts few processes.
 
 mod agents;
-mod answers;
 mod faults;
 mod handshake;
 mod limits;
+mod results;
 mod state_limit;
 
 use std::net::Ipv4Addr;

@@ -18,8 +18,8 @@ fn a_pick_among_thousands_ends() {
     assert!(found.contains("in 1 step"), "{found}");
     let late = run(&["check", &path, "n=1000", "--time-limit", "0.3"]).output_of(3);
     assert!(late.contains("the time limit was reached"), "{late}");
-    let refused = run(&["check", &path, "n=10000"]).output_of(3);
-    assert!(refused.contains("too large to be explored"), "{refused}");
+    let rejected = run(&["check", &path, "n=10000"]).output_of(3);
+    assert!(rejected.contains("too large to be explored"), "{rejected}");
     let program = run(&["emit", &path, "n=1000", "--as", "c"]).errors_of(2);
     assert!(program.contains("ways to choose"), "{program}");
     let agents = format!("n={}", scale::count(20, 1000));

@@ -13,7 +13,7 @@ agent A { interface = x: 0; u: undef
 ";
 
 #[test]
-fn formulas_are_answered_under_each_schedule() {
+fn formulas_are_decided_under_each_schedule() {
     let path = file(&folder("labs-ltl"), "counters.labs", COUNTERS);
     for (formula, codes) in [
         ("forall A a, G F x of a = 2", [1, 0, 0]),
@@ -58,7 +58,7 @@ fn other_verifiers_and_bounded_runs_are_unsupported() {
 }
 
 #[test]
-fn what_could_be_misread_is_refused() {
+fn what_could_be_misread_is_rejected() {
     let path = file(&folder("labs-ltl-wrong"), "counters.labs", COUNTERS);
     let errors = |formula: &str| run(&["check", &path, "-p", &format!("P = {formula}")]).errors_of(2);
     let wrong = [

@@ -81,10 +81,10 @@ fn handed_on(count: usize) -> String {
 /// What a run with a short limit may come to: an answer before the limit, or none because of it.
 #[cfg(target_os = "linux")]
 #[track_caller]
-fn keeps_the_time(model: &str, rest: &[&str], answer: i32) {
+fn keeps_the_time(model: &str, rest: &[&str], result: i32) {
     for limit in scale::every(3, 1, ["0.1", "0", "1"]) {
         let (code, output, _) = ends(&[&["-q", model, "--time-limit", limit], rest].concat());
-        assert!(code == 3 && output.contains("time limit") || code == answer, "{code}: {output}");
+        assert!(code == 3 && output.contains("time limit") || code == result, "{code}: {output}");
     }
 }
 
@@ -97,8 +97,8 @@ fn time_runs_out_in_every_phase() {
         ("wide-new-10000.rs", "deadlock", 1),
         ("wide-clique-100.rs", "deadlock", 0),
     ];
-    for (model, error, answer) in cases {
-        keeps_the_time(&format!("tests/cases/found/{model}"), &["--error", error], answer);
+    for (model, error, result) in cases {
+        keeps_the_time(&format!("tests/cases/found/{model}"), &["--error", error], result);
     }
     // While the many successors of one state, each of many components, are put in order for symmetry.
     if scale::is_long() {
@@ -209,13 +209,13 @@ fn a_hard_property_does_not_starve_easy_ones() {
     };
     let run = super::with_enough_time(call, |run| run.output.matches("\n  proved").count() == 2);
     assert_eq!(run.code, 3, "{}", run.output);
-    let answers: Vec<(&str, &str)> = (run.output.lines())
+    let results: Vec<(&str, &str)> = (run.output.lines())
         .filter(|line| line.starts_with("  ") && !line.starts_with("   "))
         .filter_map(|line| line.trim().split_once(' '))
         .filter_map(|(verdict, rest)| Some((rest.trim().split([' ', ',']).next()?, verdict)))
         .collect();
     let wanted = [("gone", "proved"), ("two", "unknown"), ("none", "proved")];
-    assert_eq!(answers, wanted, "{}", run.output);
+    assert_eq!(results, wanted, "{}", run.output);
 }
 
 #[cfg(target_os = "linux")]

@@ -84,9 +84,9 @@ fn projections_are_written_whole_or_not_at_all() {
     let definitions: String = (1..=40).map(definition).collect();
     let text = format!("P0 = {}@x + b@[x, y];\n{definitions}system P40;", "a".repeat(LENGTH));
     let path = file(&folder("long-peers"), "doubling.chor", text);
-    let refused = run(&["emit", &path, "--as", "peers"]);
-    assert_eq!((refused.code, refused.output.as_str()), (3, ""));
-    assert!(refused.errors.contains("longer than 64 MiB"), "{}", refused.errors);
+    let rejected = run(&["emit", &path, "--as", "peers"]);
+    assert_eq!((rejected.code, rejected.output.as_str()), (3, ""));
+    assert!(rejected.errors.contains("longer than 64 MiB"), "{}", rejected.errors);
 }
 
 #[test]

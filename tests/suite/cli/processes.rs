@@ -31,7 +31,7 @@ fn a_time_limit_gives_unknown() {
 
 /// Whenever time is up, in the first check or before it, the second has been violated.
 #[test]
-fn violations_count_when_time_is_up_while_another_check_is_answered() {
+fn violations_count_when_time_is_up_while_another_check_is_decided() {
     let long = "(did a & did b) | ".repeat(500);
     let text = format!(
         "P = a.b.P;\nsystem P ^ 18;\ncheck long = always ({long} can a | can b);\n\
@@ -88,7 +88,7 @@ fn triples_are_those_of_the_figures() {
     insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
     insta::assert_snapshot!("figure-3-dot", run(&["emit", open, "--as", "triples-dot"]).output_of(0));
     // Without restricted actions of their own, agents have triples left over that nothing enables; they are
-    // grey.
+    // gray.
     let restricted = run(&["emit", TWO_PHASE, "--as", "triples-dot"]).output_of(0);
     let is_grey = |label: &str| {
         let of_it = |line: &&str| line.contains(&format!("<td>{label}</td>"));
@@ -123,15 +123,15 @@ fn the_papers_triples_are_printed_with_their_faults() {
     assert_eq!(losing("system (0; a.0 | b.0); c.0;"), ["λ start"]);
     assert_eq!(losing("B = b.B; system (a.B + 0); c.0;"), [""; 0]);
     assert_eq!(losing("system (0 | 0); a.b.0;"), [""; 0]);
-    let refused = |text: &str| paper(text).errors_of(2);
-    assert!(refused("system (a.0 | b.0) + c.0;").contains("a choice with a parallel operand"));
+    let rejected = |text: &str| paper(text).errors_of(2);
+    assert!(rejected("system (a.0 | b.0) + c.0;").contains("a choice with a parallel operand"));
     assert!(run(&["emit", STOCK, "--as", "triples-paper"]).errors_of(2).contains("no loops"));
     let chain = "a.".repeat(15_000);
     assert!(paper(&format!("system {chain}0;")).output_of(0).contains("15001"));
     let chain = "a.".repeat(30_000);
-    assert!(refused(&format!("system {chain}0;")).contains("more than 20000 triples"));
+    assert!(rejected(&format!("system {chain}0;")).contains("more than 20000 triples"));
     let constants: String = (0..500).map(|n| format!("P{n} = a.P{};\n", n + 1)).collect();
-    assert!(refused(&format!("{constants}P500 = a.0; system P0;")).contains("deep"));
+    assert!(rejected(&format!("{constants}P500 = a.0; system P0;")).contains("deep"));
 }
 
 #[test]

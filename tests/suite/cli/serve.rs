@@ -145,7 +145,7 @@ fn verdicts_are_streamed() {
 }
 
 #[test]
-fn strangers_and_bad_requests_are_refused() {
+fn strangers_and_bad_requests_are_rejected() {
     let served = Served::start(&[]);
     let (path, host) = (format!("{}api/v1/gallery", served.home), format!("Host: {}", served.host));
     for (stream, expected) in [
@@ -167,9 +167,9 @@ fn a_limit_leaves_the_property_open() {
     for (limits, word) in [(["0", "100000"], "time"), (["3600", "10"], "memory")] {
         let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
         let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
-        let answer = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["outcome"];
-        assert_eq!(answer["answer"]["verdict"], "unknown");
-        assert!(answer["summary"].as_str().unwrap().contains(word), "{answer}");
+        let result = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["outcome"];
+        assert_eq!(result["answer"]["verdict"], "unknown");
+        assert!(result["summary"].as_str().unwrap().contains(word), "{result}");
     }
 }
 
@@ -198,7 +198,7 @@ fn work_ends_when_the_server_is_gone() {
 
 #[test]
 #[cfg(target_os = "linux")]
-fn a_worker_that_dies_is_a_refusal() {
+fn a_worker_that_dies_is_a_rejection() {
     let served = Served::start(&[]);
     let stream = served.call("ask", &about("m.labs", ENDLESS));
     signal("KILL", &served.worker());

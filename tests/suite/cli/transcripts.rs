@@ -237,7 +237,7 @@ console_blocks! {
     agents_and_processes: ["transcripts/labs", "transcripts/rcheck", "transcripts/processes"],
     evidence: ["transcripts/draw", "transcripts/evidence", "transcripts/liveness", "transcripts/report"],
     other_transcripts: ["transcripts/"],
-    modelling_guides: ["docs/modelling", "docs/unknown"],
+    modeling_guides: ["docs/modeling", "docs/unknown"],
     other_documents: [".md"],
 }
 
@@ -309,11 +309,11 @@ fn models(folder: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn the_guide_to_modelling_shows_its_models_whole() {
-    let mut expected = models("modelling");
+fn the_guide_to_modeling_shows_its_models_whole() {
+    let mut expected = models("modeling");
     assert!(expected.len() >= 15);
     expected.insert("examples/ccs/observer.ccs".to_owned());
-    pretty_assertions::assert_eq!(models_shown("docs/modelling.md", true), expected);
+    pretty_assertions::assert_eq!(models_shown("docs/modeling.md", true), expected);
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn the_page_about_unknown_shows_its_models() {
 }
 
 #[test]
-fn the_usual_questions_about_structure_are_those_of_the_examples() {
+fn the_usual_queries_about_structure_are_those_of_the_examples() {
     pretty_assertions::assert_eq!(models_shown("docs/language.md", false), models("structure"));
 }
 

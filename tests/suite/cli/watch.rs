@@ -64,7 +64,7 @@ fn lines(stream: impl Read + Send + 'static) -> Receiver<String> {
 }
 
 #[test]
-fn it_answers_again_after_every_change() {
+fn it_results_again_after_every_change() {
     let folder = folder("rerun");
     let path = file(&folder, "ring.rs", RING);
     let watching = Watching::start(&[&path, "--error", "exclusion", "--quiet", "--watch"]);

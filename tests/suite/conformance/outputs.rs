@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paramcheck::{Answer, Budget, Failure, Options, Request, Selection};
+use paramcheck::{Budget, CheckResult, Failure, Options, Request, Selection};
 use paramcheck_interface::{About, Info, Needs};
 
 use super::{entries_in, load, run};
@@ -27,7 +27,12 @@ fn declared(info: &Info) -> BTreeSet<Output> {
 }
 
 /// Whether an output is produced, for the whole model or for the property of `answer`.
-fn is_produced(entry: &Entry, answer: &Answer, Output { name, is_picture }: Output, budget: &Budget) -> bool {
+fn is_produced(
+    entry: &Entry,
+    result: &CheckResult,
+    Output { name, is_picture }: Output,
+    budget: &Budget,
+) -> bool {
     let (info, configuration) = (entry.language.info(), &entry.case.configuration);
     let outputs = if is_picture { info.pictures } else { info.formats };
     let needs = outputs.iter().find(|output| output.name == name).unwrap().needs;
@@ -38,10 +43,10 @@ fn is_produced(entry: &Entry, answer: &Answer, Output { name, is_picture }: Outp
     let mut select =
         |text: &String| paramcheck::select(&mut *model, &[Request { text: text.clone(), kind: None }]);
     configuration.properties.iter().for_each(|declaration| drop(select(declaration)));
-    let selected = select(&answer.property.name).properties;
-    let trace = answer.trace().filter(|_| needs == Needs::Trace);
+    let selected = select(&result.property.name).properties;
+    let trace = result.trace().filter(|_| needs == Needs::Trace);
     let random_runs = Options { simulate: Some(1), max_steps: Some(3), ..Options::default() };
-    let about = About { properties: &selected, trace, answer: Some(answer), ..About::default() };
+    let about = About { properties: &selected, trace, result: Some(result), ..About::default() };
     [about, About::default(), About { options: random_runs, ..About::default() }].iter().any(|about| {
         match if is_picture { model.draw(name, about, budget) } else { model.emit(name, about, budget) } {
             Ok(text) => {
@@ -56,9 +61,9 @@ fn is_produced(entry: &Entry, answer: &Answer, Output { name, is_picture }: Outp
 }
 
 /// Tries every output on one result.
-pub(super) fn try_all(entry: &Entry, answer: &Answer) {
+pub(super) fn try_all(entry: &Entry, result: &CheckResult) {
     for output in declared(entry.language.info()) {
-        is_produced(entry, answer, output, &Budget::for_duration(MAX_TIME));
+        is_produced(entry, result, output, &Budget::for_duration(MAX_TIME));
     }
 }
 
@@ -69,8 +74,8 @@ pub(super) fn each_is_produced(language: &str) {
     // It shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
     missing.remove(&Output { name: "limit", is_picture: true });
     for entry in &examples {
-        for answer in &run(entry).answers {
-            missing.retain(|&output| !is_produced(entry, answer, output, &Budget::unlimited()));
+        for result in &run(entry).results {
+            missing.retain(|&output| !is_produced(entry, result, output, &Budget::unlimited()));
         }
         if missing.is_empty() {
             return;

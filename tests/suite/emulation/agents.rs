@@ -24,7 +24,7 @@ use crate::suite::support::scale::is_sampled;
 use crate::suite::support::tools::{Scratch, output, program as tool};
 
 /// Two agents, one of which says a number, and the other repeats it.
-const RUMOUR: &str = "system { spawn = A: 2 }
+const RUMOR: &str = "system { spawn = A: 2 }
 stigmergy S { link = true  v: 0 }
 agent A { interface = heard: [0, 1]  stigmergies = S
   Behavior = (id = 0 -> v <~ 5) ++ (v > 0 -> heard <- v + 1; Nil) }
@@ -45,14 +45,14 @@ fn made(system: &System, text: &str, rules: Rules, goal: Goal<'_>) -> AgentProgr
 }
 
 fn written<'a>(own: &'a AgentProgram) -> Program<'a> {
-    let AgentProgram { structure, question, .. } = own;
-    Program { model: "rumour.labs", structure, question, schedule: Schedule::Any }
+    let AgentProgram { structure, query, .. } = own;
+    Program { model: "rumor.labs", structure, query, schedule: Schedule::Any }
 }
 
 #[test]
 fn programs_of_agents_are_as_shown() {
-    let system = system(RUMOUR);
-    let own = made(&system, RUMOUR, Rules::default(), Goal::Property(&system.properties[0]));
+    let system = system(RUMOR);
+    let own = made(&system, RUMOR, Rules::default(), Goal::Property(&system.properties[0]));
     let (budget, own) = (Budget::unlimited(), written(&own));
     assert_snapshot!("agents-promela", promela(&own, &budget).unwrap());
     assert_snapshot!("agents-smv", smv(&own, &budget).unwrap());
@@ -63,9 +63,9 @@ fn programs_of_agents_are_as_shown() {
     assert_snapshot!("agents-chc", chc(&own, clauses, &budget).unwrap());
     assert_snapshot!(
         "agents-lnt",
-        cadp::lnt(&system, RUMOUR, "rumour.labs", Rules::default(), &budget).unwrap()
+        cadp::lnt(&system, RUMOR, "rumor.labs", Rules::default(), &budget).unwrap()
     );
-    let mcl = cadp::mcl(&system, "rumour.labs", &system.properties[0], Rules::default()).unwrap();
+    let mcl = cadp::mcl(&system, "rumor.labs", &system.properties[0], Rules::default()).unwrap();
     assert_snapshot!("agents-mcl", mcl);
 }
 

@@ -7,26 +7,26 @@ use std::path::Path;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_nets::instance::enumerate::trees;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::question::question_of_error;
+use paramcheck_nets_export::query::query_of_error;
 use paramcheck_process::model::LabelId;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode as encode_process;
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 use crate::suite::support::{errors, system};
 
-mod answers;
 mod bounded;
 mod data;
 mod growth;
+mod results;
 mod sizes;
 mod standalone;
 
@@ -35,12 +35,12 @@ struct Subject {
     /// What it is, for messages.
     name: String,
     structure: Structure,
-    questions: Vec<Question>,
+    queries: Vec<Query>,
 }
 
 impl Subject {
-    fn program<'a>(&'a self, question: &'a Question, schedule: Schedule) -> Program<'a> {
-        Program { model: &self.name, structure: &self.structure, question, schedule }
+    fn program<'a>(&'a self, query: &'a Query, schedule: Schedule) -> Program<'a> {
+        Program { model: &self.name, structure: &self.structure, query, schedule }
     }
 }
 
@@ -53,11 +53,11 @@ fn instances(file: &str, sizes: std::ops::RangeInclusive<usize>) -> Vec<Subject>
         let Some(tree) = trees(&model, size).next() else { continue };
         let Some(net) = unfold_within(&model, &tree, 20_000) else { continue };
         let errors = errors(&model);
-        let questions = errors.iter().filter_map(|error| question_of_error(&model, &net, error).ok());
+        let queries = errors.iter().filter_map(|error| query_of_error(&model, &net, error).ok());
         subjects.push(Subject {
             name: format!("{file}, size {size}"),
             structure: encode(&model, &net).unwrap(),
-            questions: questions.collect(),
+            queries: queries.collect(),
         });
     }
     subjects
@@ -71,7 +71,7 @@ fn process(file: &str) -> Subject {
     Subject {
         name: file.to_owned(),
         structure: encode_process(&model, &Budget::unlimited()).unwrap(),
-        questions: model.checks.iter().filter_map(question_of_check).collect(),
+        queries: model.checks.iter().filter_map(query_of_check).collect(),
     }
 }
 
@@ -189,7 +189,7 @@ impl<'a> Plain<'a> {
         (nearest, distances.len())
     }
 
-    /// Whether some run avoids a condition for ever, whatever is fair.
+    /// Whether some run avoids a condition forever, whatever is fair.
     fn can_avoid(&self, condition: &Condition) -> bool {
         let mut known: BTreeMap<Moment, Vec<Moment>> = BTreeMap::new();
         let mut open: Vec<Moment> =
@@ -223,11 +223,11 @@ impl<'a> Plain<'a> {
     }
 
     /// Whether a question is violated, as far as fairness does not matter.
-    fn is_violated(&self, question: &Question) -> bool {
-        match &question.demand {
+    fn is_violated(&self, query: &Query) -> bool {
+        match &query.demand {
             Demand::Never(condition) => self.search(condition).0.is_some(),
             Demand::Eventually(condition) => self.can_avoid(condition),
-            Demand::Recoverable { .. } => panic!("{question:?}"),
+            Demand::Recoverable { .. } => panic!("{query:?}"),
         }
     }
 
@@ -252,6 +252,6 @@ pub(super) fn triple(number: usize) -> TripleId {
 }
 
 /// No query.
-fn nothing() -> Question {
-    Question { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
+fn nothing() -> Query {
+    Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
 }

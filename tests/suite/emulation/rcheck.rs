@@ -5,7 +5,7 @@ use std::collections::{HashMap, VecDeque};
 use paramcheck_emulation::backend::{self, Counterexample};
 use paramcheck_emulation::evolution::{Evolution, State};
 use paramcheck_emulation::program::Program;
-use paramcheck_emulation::question::{Demand, Moment};
+use paramcheck_emulation::query::{Demand, Moment};
 use paramcheck_interface::Options;
 use paramcheck_rcheck::model::System;
 use paramcheck_temporal::system::Fairness;
@@ -22,8 +22,8 @@ pub(crate) mod random;
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 
 /// Decides a program by the definition of triples, breadth first.
-pub(super) fn search(program: &Program<'_>) -> backend::Answer {
-    let Demand::Never(bad) = &program.question.demand else { panic!("it is a question of reachability") };
+pub(super) fn search(program: &Program<'_>) -> backend::CheckResult {
+    let Demand::Never(bad) = &program.query.demand else { panic!("it is a question of reachability") };
     let evolution = Evolution::new(program.structure);
     let mut open: VecDeque<State> = evolution.initial().into();
     let mut ways: HashMap<State, Vec<_>> = open.iter().map(|state| (state.clone(), Vec::new())).collect();
@@ -33,7 +33,7 @@ pub(super) fn search(program: &Program<'_>) -> backend::Answer {
             program.structure,
             &Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| false },
         ) {
-            return backend::Answer::Violated(Some(Counterexample::finite(way)));
+            return backend::CheckResult::Violated(Some(Counterexample::finite(way)));
         }
         for (triple, next) in evolution.successors(&state) {
             ways.entry(next).or_insert_with_key(|next| {
@@ -42,7 +42,7 @@ pub(super) fn search(program: &Program<'_>) -> backend::Answer {
             });
         }
     }
-    backend::Answer::Proved
+    backend::CheckResult::Proved
 }
 
 fn system(text: &str) -> System {
@@ -167,7 +167,7 @@ fn exactly_the_verdicts_that_change_as_rcheck_have_a_warning() {
 #[test]
 fn a_verifier_that_lies_is_not_believed() {
     let system = system(&case("upstream/paxoscommit"));
-    let liar = Function(&|_, _| backend::Answer::Violated(Some(Counterexample::default())));
+    let liar = Function(&|_, _| backend::CheckResult::Violated(Some(Counterexample::default())));
     assert!(foreign(&system, Fairness::None, &liar)[1..].iter().all(|reply| verdict(reply).is_none()));
 }
 

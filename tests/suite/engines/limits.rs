@@ -15,7 +15,7 @@ use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_wsks::engine::Wsks;
 
-use super::super::support::{NoScout, large_ring, system};
+use super::super::support::{NoExplorer, large_ring, system};
 
 /// A program that writes down its process, to be looked up later, and becomes the worker.
 struct Recorded {
@@ -75,7 +75,7 @@ fn failure(states: usize, recorded: &Recorded, means: &Means) -> (Unfinished, Fi
     let error = system.error_named("two").unwrap();
     let mut engine = Wsks::new(&system, means);
     let invariants = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX]);
-    let outcome = engine.decide(&error, &invariants, &mut NoScout).unwrap();
+    let outcome = engine.decide(&error, &invariants, &mut NoExplorer).unwrap();
     let Outcome::Stopped { reason, candidate, tried, dropped } = outcome else { panic!("{outcome:?}") };
     assert!(dropped.is_empty(), "{dropped:?}");
     assert_eq!(tried, [], "the only stage was not finished");
@@ -157,7 +157,7 @@ fn a_system_too_large() {
         memory: None,
     };
     let invariants = InvariantChoice::only([InvariantKind::TRAP]);
-    let outcome = Wsks::new(&system, &means).decide(&error, &invariants, &mut NoScout).unwrap();
+    let outcome = Wsks::new(&system, &means).decide(&error, &invariants, &mut NoExplorer).unwrap();
     let Outcome::Unsupported(why) = outcome else { panic!("{outcome:?}") };
     assert!(why.contains("too large for a formula") || why.contains("tracks"), "{why}");
 }

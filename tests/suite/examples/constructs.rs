@@ -135,7 +135,7 @@ pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
             }
             Item::Error(error) => found.formula(&error.body),
             Item::Critical(_) => critical += 1,
-            Item::Live(live) => found.note(true, live.form.words()),
+            Item::Liveness(live) => found.note(true, live.form.words()),
             Item::Fairness(one) => found.note(true, paramcheck_model::live::print::declaration(one.strength)),
             Item::System(_) => found.note(true, "system P"),
         }

@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 
-use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::system::runs::strength;
 use paramcheck_text::index::Idx;
@@ -45,7 +45,7 @@ fn model(net: &Net, fairness: &Fairness) -> String {
     text
 }
 
-fn formula(net: &Net, live: &Live) -> Option<String> {
+fn formula(net: &Net, live: &Liveness) -> Option<String> {
     let is_in = |id: ComponentId, places: &Places| {
         let own = places.iter().filter(|place| place.0 == net.components()[id].component_type);
         format!("(FALSE{})", own.map(|place| format!(" | c{} = {}", id.index(), place.1.index())).join(""))
@@ -53,19 +53,19 @@ fn formula(net: &Net, live: &Live) -> Option<String> {
     let all = || net.components().indices();
     let has = |places| all().map(|id| is_in(id, places)).join(" | ");
     Some(match live {
-        Live::Terminates => "F (t < 0)".to_owned(),
-        Live::Eventually(goal) => format!("F ({})", has(goal)),
-        Live::Recurs(goal) => format!("G F ({})", has(goal)),
-        Live::Response { from, to } => {
+        Liveness::Terminates => "F (t < 0)".to_owned(),
+        Liveness::Eventually(goal) => format!("F ({})", has(goal)),
+        Liveness::Recurs(goal) => format!("G F ({})", has(goal)),
+        Liveness::Response { from, to } => {
             all().map(|id| format!("(G ({} -> F {}))", is_in(id, from), is_in(id, to))).join(" & ")
         }
-        Live::PossibleSome(_) | Live::PossibleEach(_) => return None,
+        Liveness::PossibleSome(_) | Liveness::PossibleEach(_) => return None,
     })
 }
 
 #[test]
 #[ignore = "runs NuSMV"]
-fn nusmv_answers_the_same() {
+fn nusmv_results_the_same() {
     // By itself NuSMV answers in an order of its own.
     let checks = (0..4).map(|number| format!("check_ltlspec -n {number}\n")).join("");
     let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
@@ -84,9 +84,9 @@ fn nusmv_answers_the_same() {
         session.write("fair.smv", &text);
         session.write("script", &script);
         let printed = session.output("NuSMV", &["-dcx", "-source", "script", "fair.smv"]);
-        let answers = printed.lines().filter(|line| line.starts_with("-- specification"));
+        let results = printed.lines().filter(|line| line.starts_with("-- specification"));
         assert_eq!(
-            answers.map(|line| line.ends_with("is true")).collect_vec(),
+            results.map(|line| line.ends_with("is true")).collect_vec(),
             own,
             "{}{text}{printed}",
             case.text

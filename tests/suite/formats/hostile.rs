@@ -10,7 +10,7 @@ fn check(name: &str, text: &str) {
     instances(name, text).iter().take(count(1, 3) as usize).for_each(check_all);
 }
 
-/// A chain of components of one type, which take a first step together with a neighbour.
+/// A chain of components of one type, which take a first step together with a neighbor.
 fn chain(component: &str, states: &[&str], errors: &str) -> String {
     let (first, second) = (states[0], states[states.len() - 1]);
     let step = |(number, pair): (usize, &[&str])| {

@@ -13,15 +13,15 @@ pub(super) fn check(explored: &Explored) {
     session.write("instance.smv", &text);
     // One question after the other, by name: NuSMV answers all at once in an order of its own.
     let names = text.lines().filter_map(|line| line.strip_prefix("INVARSPEC NAME ")?.split(" := ").next());
-    let questions: String = names.map(|name| format!("check_invar -P {name}\n")).collect();
-    let commands = format!("read_model -i instance.smv\ngo\n{questions}print_reachable_states\nquit\n");
+    let queries: String = names.map(|name| format!("check_invar -P {name}\n")).collect();
+    let commands = format!("read_model -i instance.smv\ngo\n{queries}print_reachable_states\nquit\n");
     session.write("commands", &commands);
     let report = session.output("NuSMV", &["-dcx", "-source", "commands"]);
     let count = report.split("reachable states: ").nth(1).unwrap_or_else(|| panic!("{report}\n{text}"));
     let count: f64 = count.split_whitespace().next().unwrap().parse().unwrap();
     assert_eq!(count, explored.states as f64, "{name}: states\n{text}");
-    let answers = report.lines().filter(|line| line.starts_with("-- invariant"));
-    let answers: Vec<bool> = answers.map(|line| line.ends_with("is false")).collect();
+    let results = report.lines().filter(|line| line.starts_with("-- invariant"));
+    let results: Vec<bool> = results.map(|line| line.ends_with("is false")).collect();
     let expected: Vec<bool> = explored.reached.iter().map(|&reached| reached > 0).collect();
-    assert_eq!(answers, expected, "{name}\n{report}\n{text}");
+    assert_eq!(results, expected, "{name}\n{report}\n{text}");
 }

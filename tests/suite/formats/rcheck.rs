@@ -8,7 +8,7 @@ use paramcheck_interface::Options as Settings;
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::model::System;
 use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
+use paramcheck_rcheck::semantics::check::{CheckResult, Fairness, check};
 use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_rcheck_engine::smv::{NotWritten, smv};
 use paramcheck_text::limits::Budget;
@@ -28,7 +28,7 @@ fn system(text: &str) -> System {
 }
 
 /// NuSMV's verdicts: first whether every step stays within the ranges, then one for each of `count` properties.
-fn answers(name: &str, text: &str, count: usize) -> Vec<bool> {
+fn results(name: &str, text: &str, count: usize) -> Vec<bool> {
     let mut session = Session::new();
     session.write("system.smv", text);
     let output = session.output("NuSMV", &["-dcx", "-dynamic", "system.smv"]);
@@ -66,7 +66,7 @@ fn nusmv_agrees_on_the_corpus() {
                 Status::Unknown(_) => panic!("{what}: unknown"),
             };
             let written = smv(&system, &[number]).unwrap_or_else(|why| panic!("{what}: {why}"));
-            assert_eq!(answers(&what, &written, 1), [true, holds], "{what}");
+            assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
             checked += 1;
         }
     }
@@ -94,9 +94,9 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
                     Err(NotWritten::Division) => break,
                     written => written.unwrap(),
                 };
-                let holds = check(&system, &space, spec, Fairness::None) == Answer::Holds;
+                let holds = check(&system, &space, spec, Fairness::None) == CheckResult::Holds;
                 let what = format!("seed {seed}, as_rcheck = {as_rcheck}, {}: {text}", spec.name());
-                assert_eq!(answers(&what, &written, 1), [true, holds], "{what}");
+                assert_eq!(results(&what, &written, 1), [true, holds], "{what}");
                 verdicts[usize::from(holds)] += 1;
                 disabled += usize::from(leaves_range);
             }
@@ -110,20 +110,20 @@ fn nusmv_agrees_with_the_reference_on_random_systems() {
 fn nusmv_sees_that_a_step_leaves_a_range() {
     let text = fs::read_to_string(folder().join("bad/range.rcp")).unwrap();
     let system = system(&text);
-    assert!(!answers("range", &smv(&system, &[]).unwrap(), 0)[0]);
+    assert!(!results("range", &smv(&system, &[]).unwrap(), 0)[0]);
 }
 
 #[test]
-fn what_nusmv_can_not_express_is_refused() {
+fn what_nusmv_can_not_express_is_rejected() {
     let text = |local: &str, guard: &str| {
         format!(
             "message-structure: N : 0..9\nagent A\n  local: x : {local}, y : 0..3\n  init: x = 1 & y = 1\n  repeat: ( go: {{{guard}}} *! (true)()[] )\n\
              system = A(a, true)\nSPEC G a-x = 1;"
         )
     };
-    let refused = |local, guard| smv(&system(&text(local, guard)), &[0]).unwrap_err();
-    assert_eq!(refused("int", "true"), NotWritten::Unbounded("a.x".to_owned()));
-    assert_eq!(refused("0..3", "x / y = 1"), NotWritten::Division);
-    assert_eq!(refused("0..3", "x + 2000000 > y"), NotWritten::Number);
+    let rejected = |local, guard| smv(&system(&text(local, guard)), &[0]).unwrap_err();
+    assert_eq!(rejected("int", "true"), NotWritten::Unbounded("a.x".to_owned()));
+    assert_eq!(rejected("0..3", "x / y = 1"), NotWritten::Division);
+    assert_eq!(rejected("0..3", "x + 2000000 > y"), NotWritten::Number);
     assert!(smv(&system(&text("0..3", "y / 2 = 0 & x = 1")), &[0]).is_ok());
 }

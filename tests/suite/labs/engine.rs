@@ -2,7 +2,7 @@
 //! of infinite systems, and the shape of counterexamples.
 
 use paramcheck::cli::expected::{Case, Expectation};
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_interface::Options;
 use paramcheck_labs::model::{Modality, Property, System};
 use paramcheck_labs::semantics::explore::holds_in;

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use paramcheck_emulation::evolution::{Evolution, State};
-use paramcheck_emulation::question::{Condition, Demand, Moment};
-use paramcheck_explore::answer::Limits;
+use paramcheck_emulation::query::{Condition, Demand, Moment};
+use paramcheck_explore::result::Limits;
 use paramcheck_labs::model::{Property, System};
 use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::check::{Answer, decide};
+use paramcheck_labs::semantics::check::{CheckResult, decide};
 use paramcheck_labs::semantics::explore::{NoSpace, Space, explore};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::semantics::store::Store;
@@ -76,7 +76,7 @@ impl Graph {
 
     /// Whether the demand is violated.
     fn is_violated(&self, program: &AgentProgram) -> bool {
-        match &program.question.demand {
+        match &program.query.demand {
             Demand::Never(condition) => self.holds(program, condition).contains(&true),
             Demand::Eventually(condition) => self.avoids(&self.holds(program, condition)),
             Demand::Recoverable { condition, is_always } => {
@@ -114,7 +114,7 @@ impl Graph {
         }
     }
 
-    /// Whether a run ends, or goes on for ever, without the condition: what is left when states all of whose
+    /// Whether a run ends, or goes on forever, without the condition: what is left when states all of whose
     /// steps lead to those taken away are taken away again and again.
     fn avoids(&self, holds: &[bool]) -> bool {
         let mut left: Vec<bool> = self.within(|state| !holds[state]);
@@ -185,8 +185,8 @@ fn compare(what: &str, system: &System, rules: Rules, space: &Space, count: &mut
             // What lies behind a fault is not judged, and what can be reached there neither.
             && space.fault.is_none()
         {
-            let is_violated = matches!(expected, Answer::Violated(_));
-            assert_eq!(all.is_violated(&own), is_violated, "{what}: {:?}", own.question.demand);
+            let is_violated = matches!(expected, CheckResult::Violated(_));
+            assert_eq!(all.is_violated(&own), is_violated, "{what}: {:?}", own.query.demand);
             count.violated += usize::from(is_violated);
             count.held += usize::from(!is_violated);
         }
@@ -220,7 +220,7 @@ fn bounded(
         Ok(Outcome::Fault(..) | Outcome::Unknown(_)) | Err(Unsupported::NoInitialState) => return,
         Err(reason) => panic!("{what}: {reason}"),
     };
-    assert_eq!(all.is_violated(&own), is_violated, "{what} within {steps}: {:?}", own.question.demand);
+    assert_eq!(all.is_violated(&own), is_violated, "{what} within {steps}: {:?}", own.query.demand);
     count.bounded += 1;
 }
 

@@ -2,7 +2,7 @@
 
 use paramcheck::cli::expected::{Case, Expectation};
 use paramcheck_labs::model::System;
-use paramcheck_labs::semantics::check::{Answer, decide};
+use paramcheck_labs::semantics::check::{CheckResult, decide};
 use paramcheck_labs::semantics::explore::{explore, holds_in, initial_values};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_labs::semantics::store::Store;
@@ -26,8 +26,8 @@ fn compare(what: &str, system: &System, case: &Case, rules: Rules) {
     for Expectation { property: name, outcome, .. } in &case.results {
         let property = system.properties.iter().find(|property| property.name == *name).unwrap();
         let found = match decide(system, &space, property, &rules).unwrap() {
-            Answer::Violated(state) => ("violated", outcome.steps.map(|_| space.depth(state))),
-            answer => (if answer == Answer::Holds { "proved" } else { "unknown" }, None),
+            CheckResult::Violated(state) => ("violated", outcome.steps.map(|_| space.depth(state))),
+            result => (if result == CheckResult::Holds { "proved" } else { "unknown" }, None),
         };
         assert_eq!(found, (outcome.verdict.name(), outcome.steps), "{what}: {name}");
     }

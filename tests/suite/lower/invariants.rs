@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use paramcheck_model::collective::Region;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::error::ErrorFormula;
+use paramcheck_model::quantified_interaction::Region;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -89,7 +89,7 @@ fn check_rule(system: &System, id: RuleId, rule: &Rule) {
     }
     let mut seen = BTreeSet::new();
     for interaction in &rule.interactions {
-        assert!(!interaction.participants.is_empty() || interaction.is_collective());
+        assert!(!interaction.participants.is_empty() || interaction.is_quantified());
         interaction.quantified.iter().for_each(|one| check_region(rule, &one.region));
         assert!(is_distinct(interaction.participants.iter().map(|&(_, variable)| variable)));
         let mut sorted = interaction.participants.clone();
@@ -251,12 +251,12 @@ fn check_formula(system: &System, formula: &ErrorFormula) {
         ErrorFormula::Deadlock => {}
         ErrorFormula::Structure(formula) => assert_eq!(formula.negated().negated(), **formula),
         ErrorFormula::Components(formula) => {
-            let mut places: Vec<_> = formula.colours().iter().flatten().copied().collect();
+            let mut places: Vec<_> = formula.colors().iter().flatten().copied().collect();
             let count = places.len();
             places.sort_unstable();
             places.dedup();
             let all: usize = system.types.iter().map(|component| component.states.len()).sum();
-            assert_eq!((count, places.len()), (all, all), "every place has one colour");
+            assert_eq!((count, places.len()), (all, all), "every place has one color");
         }
         ErrorFormula::Pattern(group) => {
             let mut patterns = system.rules.iter().flat_map(|rule| &rule.patterns);

@@ -1,7 +1,7 @@
 //! What `live`, `fair` and `unfair` mean, and what is said of mistakes in them.
 
 use itertools::Itertools;
-use paramcheck_model::live::{Live, Places, print};
+use paramcheck_model::live::{Liveness, Places, print};
 use paramcheck_model::lower::{load, lower_live};
 use paramcheck_model::syntax::parse_live_definition;
 
@@ -32,12 +32,12 @@ fn every_form_has_its_meaning() {
             |places: &Places| places.iter().map(|&(one, state)| system.state_name(one, state)).join(" ");
         let live = system.live_named("it").unwrap();
         let found = match &live.form {
-            Live::Terminates => "terminates".to_owned(),
-            Live::Response { from, to } => format!("{} ~> {}", names(from), names(to)),
-            Live::Recurs(to) => format!("recurs {}", names(to)),
-            Live::Eventually(to) => format!("once {}", names(to)),
-            Live::PossibleSome(to) => format!("somebody can {}", names(to)),
-            Live::PossibleEach(to) => format!("each can {}", names(to)),
+            Liveness::Terminates => "terminates".to_owned(),
+            Liveness::Response { from, to } => format!("{} ~> {}", names(from), names(to)),
+            Liveness::Recurs(to) => format!("recurs {}", names(to)),
+            Liveness::Eventually(to) => format!("once {}", names(to)),
+            Liveness::PossibleSome(to) => format!("somebody can {}", names(to)),
+            Liveness::PossibleEach(to) => format!("each can {}", names(to)),
         };
         assert_eq!((live.text.as_str(), found.as_str()), (form, expected));
     }

@@ -151,15 +151,15 @@ fn order_is_not_asked_of_a_system_that_has_lost_a_rule_by_ignoring_it() {
     let system = support::case("structure/bad/warn-duplicate-unordered.rs");
     assert_eq!(ask(&system, "e = some B.on left of some A.on").1[0].code.id, "E0239");
     let text = "p = G wsks { all1 x: x first in on => x in A }";
-    let refused = lower_property(&system, &parse_property(text).0.unwrap()).unwrap_err();
-    assert_eq!(refused[0].code.id, "E0239");
+    let rejected = lower_property(&system, &parse_property(text).0.unwrap()).unwrap_err();
+    assert_eq!(rejected[0].code.id, "E0239");
     read(&system, "some B.on above some A.on");
     // A rule that is the same in every respect is missed by nobody.
     read(&support::system(&format!("{LINE} Line(z) <- Node(z);")), "some a left of some b");
 }
 
 #[test]
-fn what_is_too_large_is_refused() {
+fn what_is_too_large_is_rejected() {
     let system = support::system(LINE);
     let doubling = format!("wsks {{ ex1 x: {}x in Line{} }}", "x in a <=> (".repeat(60), ")".repeat(60));
     let crowded =

@@ -121,7 +121,7 @@ fn what_is_renamed_means_the_same() {
                 |lens: &Value| lens["command"]["arguments"][0]["verdict"].as_str().unwrap().to_owned();
             editor.lenses(name).iter().map(verdict).collect()
         };
-        let answers = verdicts(&mut editor, path);
+        let results = verdicts(&mut editor, path);
         for name in scale::every(4, 1, names) {
             // In the code, not in a comment.
             let is_code =
@@ -138,7 +138,7 @@ fn what_is_renamed_means_the_same() {
             let other = format!("renamed.{}", path.rsplit('.').next().unwrap());
             let after: Vec<String> = editor.open(&other, &renamed).iter().map(shown).collect();
             assert_eq!(after.len(), before.len(), "{path} {name}\n{renamed}");
-            assert_eq!(verdicts(&mut editor, &other), answers, "{path} {name}");
+            assert_eq!(verdicts(&mut editor, &other), results, "{path} {name}");
             editor.close(&other);
         }
         editor.close(path);

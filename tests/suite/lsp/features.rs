@@ -22,7 +22,7 @@ critical open;
 system S;
 ";
 
-const COLLECTIVE: &str = "\
+const QUANTIFIED: &str = "\
 component Node { states idle, busy; init idle; idle -go-> busy; * -reset-> idle; guard free: idle; }
 Line() <- new x . <go(x) all free right of x within Line + some reset in Line> (Node(x), Line()) | new y . Node(y);
 ";
@@ -94,7 +94,7 @@ fn hovering() {
         ),
         (
             "all.rws",
-            COLLECTIVE,
+            QUANTIFIED,
             &[
                 ("guard", 0),
                 ("busy", 0),
@@ -430,8 +430,8 @@ fn a_diagnostic_in_full() {
     let is_it = |action: &&Value| action["title"].as_str().unwrap().starts_with("Explain E0211");
     let action = actions.as_array().unwrap().iter().find(is_it).unwrap();
     let params = json!({ "command": action["command"], "arguments": action["arguments"] });
-    let answer = editor.request("workspace/executeCommand", params).unwrap();
-    assert!(answer.as_str().unwrap().contains(explanation.as_str().unwrap()), "{answer}");
+    let response = editor.request("workspace/executeCommand", params).unwrap();
+    assert!(response.as_str().unwrap().contains(explanation.as_str().unwrap()), "{response}");
     for (command, argument) in
         [("paramcheck.explain", json!("E9999")), ("paramcheck.showTrace", json!(3)), ("x", json!(1))]
     {

@@ -215,7 +215,7 @@ fn names_are_changed_everywhere() {
         assert_eq!(editor.open("other.labs", &renamed), Vec::<Value>::new(), "{renamed}");
         editor.close("other.labs");
     }
-    let mut refused = String::new();
+    let mut rejected = String::new();
     for (place, name) in [
         (("free", 0), "Free"),
         (("Guest", 0), "guest"),
@@ -227,11 +227,11 @@ fn names_are_changed_everywhere() {
         match rename(&mut editor, place, name) {
             Ok(edit) => panic!("{place:?} {name}: {edit}"),
             Err(error) => {
-                let _ = writeln!(refused, "{} -> {name}: {}", place.0, error["message"].as_str().unwrap());
+                let _ = writeln!(rejected, "{} -> {name}: {}", place.0, error["message"].as_str().unwrap());
             }
         }
     }
-    insta::assert_snapshot!("renames-refused", refused);
+    insta::assert_snapshot!("renames-refused", rejected);
     editor.end();
 }
 

@@ -41,12 +41,12 @@ fn it_ends_with_2_where_nobody_said_shutdown() {
 }
 
 #[test]
-fn what_is_malformed_is_answered_and_passed_over() {
+fn what_is_malformed_is_decided_and_passed_over() {
     let mut editor = Editor::start(&[]);
     for body in ["{", "[]", "3", "{\"id\": {}}", "\u{fffd}", ""] {
         editor.raw(format!("content-length:{}\r\nX: y\r\n\r\n{body}", body.len()).as_bytes());
-        let answer = editor.next();
-        assert_eq!((&answer["id"], &answer["error"]["code"]), (&Value::Null, &json!(-32700)), "{body}");
+        let response = editor.next();
+        assert_eq!((&response["id"], &response["error"]["code"]), (&Value::Null, &json!(-32700)), "{body}");
     }
     editor.raw(b"Content-Length: 2\r\n\r\n\xff\xfe");
     assert_eq!(editor.next()["error"]["code"], -32700);

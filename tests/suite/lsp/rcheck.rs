@@ -30,7 +30,7 @@ fn every_name_is_renamed_in_all_its_places() {
 }
 
 #[test]
-fn a_model_is_answered_and_explained() {
+fn a_model_is_decided_and_explained() {
     let mut editor = Editor::start(&["--time-limit", "600"]);
     let model = text("examples/rcheck/lock.rcp");
     editor.open("lock.rcp", &model);

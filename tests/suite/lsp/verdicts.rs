@@ -53,14 +53,14 @@ fn titles_and_traces() {
                 lines.push(format!("      {}  at {at}", step["text"].as_str().unwrap()));
             }
             // An editor that does not know the command gets the text.
-            let answer = editor
+            let response = editor
                 .request(
                     "workspace/executeCommand",
                     json!({ "command": command["command"], "arguments": [trace] }),
                 )
                 .unwrap();
-            assert_eq!(answer, trace["text"]);
-            assert!(answer.as_str().unwrap().trim_start().starts_with(trace["verdict"].as_str().unwrap()));
+            assert_eq!(response, trace["text"]);
+            assert!(response.as_str().unwrap().trim_start().starts_with(trace["verdict"].as_str().unwrap()));
         }
         editor.close(path);
     }
@@ -100,8 +100,8 @@ fn the_next_key_ends_what_is_being_decided() {
         editor.diagnostics("model.rws");
     }
     editor.change("model.rws", json!([{ "text": text(RING) }]));
-    let answers = verdicts(&mut editor, "model.rws");
-    assert_eq!(answers.values().collect::<Vec<_>>(), ["proved", "proved"]);
+    let results = verdicts(&mut editor, "model.rws");
+    assert_eq!(results.values().collect::<Vec<_>>(), ["proved", "proved"]);
     // A text with errors has no verdicts, and none of the text before.
     editor.change("model.rws", json!([{ "text": "component" }]));
     assert_eq!(editor.lenses("model.rws"), Vec::<Value>::new());

@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_wsks::encoding::Encoder;
 use paramcheck_wsks::normalize::normalize;
 
-use super::collectives::Instance;
+use super::quantified_interactions::Instance;
 use super::{decide, expectations, kinds};
 use crate::suite::support;
 use crate::suite::support::random::{self, Random};
@@ -50,7 +50,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
     let normal = normalize(system);
     let Some(instance) = Instance::of(system, &normal, &mut Random::new(seed)) else { return 0 };
     let net = &instance.net;
-    let answers = system.errors.iter().filter_map(|error| {
+    let results = system.errors.iter().filter_map(|error| {
         let encoder = &mut Encoder::new(&normal, &[]).unwrap();
         let (tuple, mark) = (encoder.tracks.marking.clone(), encoder.mark());
         let formula = encoder.error(&error.formula).unwrap();
@@ -61,7 +61,7 @@ fn compare(text: &str, system: &System, seed: u64) -> usize {
         assert_ne!(agrees, Some(false), "seed {seed}, {}:\n{text}", error.name);
         agrees
     });
-    answers.count()
+    results.count()
 }
 
 #[test]

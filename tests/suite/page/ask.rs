@@ -23,13 +23,13 @@ fn every_verdict_is_followed_by_its_evidence() {
             all.last()
         );
         for (position, event) in all.iter().enumerate().filter(|(_, event)| event["event"] == "verdict") {
-            let answer = &event["outcome"]["answer"];
+            let result = &event["outcome"]["answer"];
             let is_it =
-                |event: &&Value| event["event"] == "evidence" && event["property"] == answer["property"];
+                |event: &&Value| event["event"] == "evidence" && event["property"] == result["property"];
             let evidence = &all[position..].iter().find(is_it).unwrap()["evidence"];
-            assert_eq!(evidence["run"]["trace"], answer["trace"], "{path}");
+            assert_eq!(evidence["run"]["trace"], result["trace"], "{path}");
             assert!(!evidence["remarks"].to_string().contains("no illustration"), "{path}: {evidence}");
-            let is_certified = answer["proof"]["checked_by"] == "certificate";
+            let is_certified = result["proof"]["checked_by"] == "certificate";
             assert_eq!(evidence["certificate"].is_string(), is_certified, "{path}");
             count += 1;
         }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, from_value, json};
 
-use paramcheck::page::{self, Example, Languages, ModelText, Refusal, Report, Reported};
+use paramcheck::page::{self, Example, Languages, ModelText, Rejection, Report, Reported};
 use paramcheck::{Budget, Failure};
 use paramcheck_languages::ALL;
 
@@ -31,7 +31,7 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
         call: fn(Languages<'_>, &R, &Budget) -> Result<A, Failure>,
         request: Value,
     ) -> Result<Value, Failure> {
-        call(ALL, &from_value(request).unwrap(), &Budget::unlimited()).map(|answer| json!(answer))
+        call(ALL, &from_value(request).unwrap(), &Budget::unlimited()).map(|response| json!(response))
     }
     assert_valid(&format!("Calls/properties/{name}/properties/request"), &request);
     let result = match name {
@@ -45,7 +45,7 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
         _ => panic!("no call `{name}`"),
     };
     match &result {
-        Ok(answer) => assert_valid(&format!("Calls/properties/{name}/properties/answer"), answer),
+        Ok(response) => assert_valid(&format!("Calls/properties/{name}/properties/answer"), response),
         Err(failure) => assert!(!matches!(failure, Failure::Bug(_)), "{failure}"),
     }
     result.map_err(|failure| failure.to_string())
@@ -55,10 +55,10 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
 pub(super) fn events(request: Value) -> Vec<Value> {
     let all = Mutex::new(Vec::new());
     let keep = |event| all.lock().unwrap().push(json!(event));
-    let refusal = page::ask(ALL, &from_value(request).unwrap(), &Budget::unlimited(), &keep).err();
+    let rejection = page::ask(ALL, &from_value(request).unwrap(), &Budget::unlimited(), &keep).err();
     let mut all = all.into_inner().unwrap();
     all.iter().for_each(|event| assert_valid("AskEvent", event));
-    all.extend(refusal.map(|it| json!(Refusal::from(it))).inspect(|it| assert_valid("Refusal", it)));
+    all.extend(rejection.map(|it| json!(Rejection::from(it))).inspect(|it| assert_valid("Refusal", it)));
     all
 }
 

@@ -1,7 +1,7 @@
 //! Growing an instance by hand gives the instance of the term.
 
 use itertools::Itertools;
-use paramcheck::page::{self, GrowAnswer, GrowRequest, ModelText};
+use paramcheck::page::{self, GrowRequest, GrowResponse, ModelText};
 use paramcheck::{Budget, Failure};
 use paramcheck_interface::{Grown, GrownNode, Growth};
 use paramcheck_languages::ALL;
@@ -11,12 +11,12 @@ use serde_json::json;
 use super::calls::{call, read};
 use super::runs::keys;
 
-fn drawn(model: &ModelText, tree: Growth) -> Result<GrowAnswer, Failure> {
+fn drawn(model: &ModelText, tree: Growth) -> Result<GrowResponse, Failure> {
     page::grow(ALL, &GrowRequest { model: model.clone(), tree }, &Budget::unlimited())
 }
 
 fn grow(model: &ModelText, tree: Growth) -> Result<Grown, Failure> {
-    drawn(model, tree).map(|answer| answer.grown)
+    drawn(model, tree).map(|result| result.grown)
 }
 
 fn node(rule: &str, children: Vec<Growth>) -> Growth {
@@ -41,33 +41,33 @@ fn growing_gives_the_instance_of_the_term() {
     let ring = read("examples/ring.rs");
     let free = ModelText::new("free.rs", ring.text.replace("init idle;", "init idle, busy;"));
     for model in [ring, free, read("examples/trees/tree-dfs.rs"), read("examples/hierarchies/star-ring.rs")] {
-        let mut answer = grow(&model, Growth::default()).unwrap();
-        let smallest = answer.size;
-        assert_eq!(answer.pending.len(), smallest);
+        let mut result = grow(&model, Growth::default()).unwrap();
+        let smallest = result.size;
+        assert_eq!(result.pending.len(), smallest);
         for round in 0..6 {
-            answer = grow(&model, click(&answer.root, round < 3)).unwrap();
+            result = grow(&model, click(&result.root, round < 3)).unwrap();
         }
-        assert!(answer.is_complete && answer.size > smallest, "{}", model.name);
+        assert!(result.is_complete && result.size > smallest, "{}", model.name);
         let system = paramcheck_model::lower::load(&model.text).system.unwrap();
         assert_eq!(
-            parse_term(&system, &answer.instance).unwrap(),
-            parse_term(&system, &term(&answer.root)).unwrap()
+            parse_term(&system, &result.instance).unwrap(),
+            parse_term(&system, &term(&result.root)).unwrap()
         );
     }
 }
 
 #[test]
 fn an_open_node_is_finished_in_the_smallest_way() {
-    let GrowAnswer { grown: answer, pictures } =
+    let GrowResponse { grown: result, pictures } =
         drawn(&read("examples/ring.rs"), node("Ring.1", vec![node("Chain.2", vec![])])).unwrap();
-    assert_eq!((answer.instance.as_str(), answer.is_complete), ("Ring.1(Chain.2(Chain.1))", false));
-    let chain = &answer.root.children[0];
+    assert_eq!((result.instance.as_str(), result.is_complete), ("Ring.1(Chain.2(Chain.1))", false));
+    let chain = &result.root.children[0];
     let open = json!({ "model": read("examples/ring.rs"), "tree": { "rule": null, "children": [] } });
     assert_eq!(call("grow", open).unwrap()["is_complete"], false);
     assert_eq!(chain.keys, ["component-0"]);
     assert_eq!(chain.rules[1].text, "Chain(x, z) <- new y . <pass(x, y)> (Node(x), Chain(y, z))");
-    assert_eq!(answer.pending, ["component-1", "component-2"]);
-    assert!(pictures.chunks(1).map(keys).all(|drawn| answer.pending.iter().all(|key| drawn.contains(key))));
+    assert_eq!(result.pending, ["component-1", "component-2"]);
+    assert!(pictures.chunks(1).map(keys).all(|drawn| result.pending.iter().all(|key| drawn.contains(key))));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn wrong_and_huge_trees_are_rejected() {
         (&read("examples/trees/tree-dfs.rs"), node("Main.1", vec![wide]), "nodes or components"),
         (&read("examples/ccs/peterson.ccs"), Growth::default(), "single system"),
     ] {
-        let refusal = grow(model, tree).unwrap_err();
-        assert!(refusal.to_string().contains(part), "{refusal}");
+        let rejection = grow(model, tree).unwrap_err();
+        assert!(rejection.to_string().contains(part), "{rejection}");
     }
 }

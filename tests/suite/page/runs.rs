@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use itertools::Itertools;
 use paramcheck::page::{
-    self, AskEvent, AskRequest, InstanceChoice, ModelText, RandomSteps, Run, StepAnswer, StepRequest,
+    self, AskEvent, AskRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse,
 };
 use paramcheck::{Budget, Schedule, Trace};
 use paramcheck_interface::{End, Picture};
@@ -48,7 +48,7 @@ fn random(model: &ModelText, steps: usize) -> StepRequest {
     StepRequest { random: Some(RandomSteps { steps, seed: 7 }), ..request(model) }
 }
 
-fn step(request: &StepRequest) -> StepAnswer {
+fn step(request: &StepRequest) -> StepResponse {
     page::step(ALL, request, &Budget::unlimited())
         .unwrap_or_else(|why| panic!("{}: {why}", request.model.name))
 }
@@ -131,7 +131,7 @@ fn random_walks_fit_their_pictures_and_can_be_repeated() {
 
 #[test]
 fn counterexamples_fit_their_pictures_and_open_in_the_simulator() {
-    let (mut lassos, mut witnesses, mut collectives) = (BTreeSet::new(), 0, 0);
+    let (mut lassos, mut witnesses, mut quantified_interactions) = (BTreeSet::new(), 0, 0);
     let mut models = examples(&["ccs", "chor", "labs", "rcheck"]);
     models.push(read("examples/philosophers/alt-philo-sym.rs"));
     models.extend(["tests/cases/liveness/root-lock.rs", "tests/cases/collectives/msi-no-kill.rs"].map(read));
@@ -144,18 +144,21 @@ fn counterexamples_fit_their_pictures_and_open_in_the_simulator() {
             lassos.extend(matches!(run.trace.end, End::Loop { .. }).then_some(run.trace.language));
             witnesses += run.trace.witnesses.len();
             let keys = run.frames.iter().flat_map(|frame| &frame.keys);
-            collectives += keys.filter(|key| key.starts_with("collective")).count();
+            quantified_interactions += keys.filter(|key| key.starts_with("collective")).count();
         }
     }
-    assert!(lassos.len() == 5 && witnesses > 0 && collectives > 0, "{lassos:?} {witnesses} {collectives}");
+    assert!(
+        lassos.len() == 5 && witnesses > 0 && quantified_interactions > 0,
+        "{lassos:?} {witnesses} {quantified_interactions}"
+    );
 }
 
 #[test]
 fn a_step_of_the_ring_names_its_line_its_boxes_and_its_edges() {
     let model = read("examples/ring.rs");
     let start = StepRequest { instance: of_size(30), ..request(&model) };
-    let answer = step(&start);
-    let [only] = &answer.enabled[..] else { panic!("{:?}", answer.enabled) };
+    let result = step(&start);
+    let [only] = &result.enabled[..] else { panic!("{:?}", result.enabled) };
     assert_eq!(only.keys, ["interaction-0-29", "edge-0-1-0", "edge-0-0-1", "component-29", "component-0"]);
     assert_eq!(only.step.changes.len(), 2);
     let run = step(&StepRequest { choices: vec![0], ..start }).run.unwrap();
@@ -177,7 +180,7 @@ fn an_operand_of_a_process_moves_in_its_own_automaton() {
 #[test]
 fn initial_values_are_chosen_first() {
     for model in [ModelText::new("operands.labs", OPERANDS), read("examples/rcheck/market.rcp")] {
-        let StepAnswer { run, enabled_count, .. } = step(&request(&model));
+        let StepResponse { run, enabled_count, .. } = step(&request(&model));
         assert!(run.is_none() && enabled_count > 1);
         let chosen =
             [0, 1].map(|choice| step(&StepRequest { choices: vec![choice], ..request(&model) }).chosen);

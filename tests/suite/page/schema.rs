@@ -46,8 +46,8 @@ fn schema() -> Value {
         "explain": types.call::<page::ExplainRequest, Explanation>(),
         "certify": types.call::<page::CertifyRequest, page::Certification>(),
         "draw": types.call::<page::DrawRequest, page::Drawing>(),
-        "step": types.call::<page::StepRequest, page::StepAnswer>(),
-        "grow": types.call::<page::GrowRequest, page::GrowAnswer>(),
+        "step": types.call::<page::StepRequest, page::StepResponse>(),
+        "grow": types.call::<page::GrowRequest, page::GrowResponse>(),
         "crosscheck": types.call::<page::CrosscheckRequest, Crosscheck>(),
         "report": types.call::<page::ModelRequest, page::ReportFile>(),
     }));
@@ -56,7 +56,7 @@ fn schema() -> Value {
         types.written.subschema_for::<paramcheck::cli::document::Document>(),
         types.read.subschema_for::<Trace>(),
     ];
-    types.written.subschema_for::<page::Refusal>();
+    types.written.subschema_for::<page::Rejection>();
     types.written.subschema_for::<page::Report>();
     // A type that is both read and written gets the more permissive definition.
     let mut definitions = types.written.take_definitions(true);

@@ -12,7 +12,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_verdict::InvariantChoice;
 
 use super::super::support::scale::assert_enough;
-use super::super::support::{self, NoScout};
+use super::super::support::{self, NoExplorer};
 use super::{judge, judge_views, one_too_many, prove, random_systems};
 
 /// A proof by pairs and these kinds that may drop interactions; the checker has accepted it.
@@ -20,7 +20,7 @@ fn in_rounds(system: &System, error: &NamedError, kinds: &[InvariantKind]) -> Op
     let only = InvariantChoice::only(kinds.iter().copied());
     let (choice, budget) =
         (InvariantChoice { exclusive: true, dead_interactions: true, ..only }, Budget::unlimited());
-    let outcome = Direct::new(system).with_effort(1_000_000).decide(error, &choice, &mut NoScout, &budget);
+    let outcome = Direct::new(system).with_effort(1_000_000).decide(error, &choice, &mut NoExplorer, &budget);
     let Outcome::Proved { evidence, .. } = outcome else { return None };
     assert_eq!(check(system, error, &evidence, &budget), Ok(()), "{}", error.name);
     Some(*evidence)
@@ -58,7 +58,7 @@ fn a_ring_that_anybody_starts_is_proved() {
 /// Whatever is dropped, the engine's table is the least that the checker takes for closed.
 #[test]
 fn tables_and_checker_agree_without_some_transitions() {
-    let (mut larger, mut refused) = (0, 0);
+    let (mut larger, mut rejected) = (0, 0);
     for (at, (name, system)) in random_systems(20, 120).enumerate() {
         let gone: Vec<_> = suspects(&system, &Alive::default()).into_iter().skip(at % 3).step_by(2).collect();
         let precision = Precision::ALL[at / 2 % 4];
@@ -77,8 +77,8 @@ fn tables_and_checker_agree_without_some_transitions() {
         larger += usize::from(judge_views(&system, &views, precision).is_err());
         for view in one_too_many(&system, &views) {
             assert!(!is_closed(&[&views[..], &[view]].concat()), "{name}");
-            refused += 1;
+            rejected += 1;
         }
     }
-    assert_enough!(larger > 5 && refused > 20, "{larger} and {refused}");
+    assert_enough!(larger > 5 && rejected > 20, "{larger} and {rejected}");
 }

@@ -63,8 +63,8 @@ fn proof(path: &str, property: &str, size: usize, set: &str) -> String {
         &Options::default(),
         &Budget::unlimited(),
     );
-    let answer = results.unwrap().remove(0).unwrap();
-    let about = About { properties: &properties, answer: Some(&answer), set: Some(set), ..About::default() };
+    let result = results.unwrap().remove(0).unwrap();
+    let about = About { properties: &properties, result: Some(&result), set: Some(set), ..About::default() };
     try_draw(&*family.of_size(size).model, "proof", &about).unwrap()
 }
 

@@ -93,8 +93,8 @@ fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
     assert!(drawn(restricted).unwrap().contains(">τ<"));
     assert_eq!(count(&format!("A = a.(({p} | {q}) \\ {{b}}); system A;")), (3, 3 + 10 + 10));
     assert_eq!(count("A = (a.0 | b.0) + c.0; system A;"), (1, 5));
-    let refused = drawn(&format!("A = ({p} | {q}) + c.0; system A;")).unwrap_err();
-    assert!(refused.contains("more than 60 states"), "{refused}");
+    let rejected = drawn(&format!("A = ({p} | {q}) + c.0; system A;")).unwrap_err();
+    assert!(rejected.contains("more than 60 states"), "{rejected}");
     // Shared alternatives are visited once.
     let mut shared = String::from("A0 = a.0; ");
     for number in 1..60 {
@@ -102,8 +102,8 @@ fn an_agent_that_cannot_be_taken_apart_is_drawn_as_a_whole() {
     }
     assert_eq!(count(&format!("{shared} system A59;")), (1, 2));
     let many = vec!["a.0"; 61].join(" | ");
-    let refused = drawn(&format!("A = ({many}); b.0; system A;")).unwrap_err();
-    assert!(refused.contains("more than 60 components"), "{refused}");
+    let rejected = drawn(&format!("A = ({many}); b.0; system A;")).unwrap_err();
+    assert!(rejected.contains("more than 60 components"), "{rejected}");
 }
 
 #[test]
@@ -120,10 +120,10 @@ fn each_state_and_each_action_is_there_and_the_same_agent_once() {
 }
 
 #[test]
-fn an_agent_that_is_too_large_is_refused() {
+fn an_agent_that_is_too_large_is_rejected() {
     for text in [format!("P = {}P; system P;", "a.".repeat(100)), format!("system {};", many())] {
-        let refused = drawn(&text).unwrap_err();
-        assert!(refused.contains("would not be legible"), "{refused}");
+        let rejected = drawn(&text).unwrap_err();
+        assert!(rejected.contains("would not be legible"), "{rejected}");
     }
 }
 

@@ -34,7 +34,7 @@ fn system(seed: u64) -> Option<System> {
 }
 
 #[test]
-fn answers_bound_each_other_and_violations_replay() {
+fn results_bound_each_other_and_violations_replay() {
     let mut violated = 0;
     let mut held = 0;
     for seed in 0..240 {
@@ -109,7 +109,7 @@ fn reserved_words_ask_for_actions_of_any_place() {
 }
 
 /// Whether every maximal run has a moment with the formula: those moments without it from which a run can go
-/// on without it for ever, or to an end, are what remains when all others are taken away.
+/// on without it forever, or to an end, are what remains when all others are taken away.
 fn naive_eventually(lts: &Lts, formula: &Formula) -> bool {
     let holds = |moment: &(Option<LabelId>, u32)| naive_holds(lts, formula, moment.0, moment.1);
     let mut moments: BTreeSet<(Option<LabelId>, u32)> = BTreeSet::from([(None, 0)]);

@@ -35,11 +35,11 @@ fn check_folder(name: &str) {
 }
 
 #[test]
-fn processes_have_the_right_answers() {
+fn processes_have_the_right_results() {
     check_folder("ccs");
 }
 
 #[test]
-fn choreographies_have_the_right_answers() {
+fn choreographies_have_the_right_results() {
     check_folder("chor");
 }

@@ -40,12 +40,12 @@ fn with_fault(structure: &Structure, random: &mut SmallRng) -> Option<(Structure
         }
         1 if is_step => {
             triple.action = Action::Step(label);
-            "a step relabelled"
+            "a step relabeled"
         }
         2 if is_step => {
             let position = random.random_range(0..triple.parts.len());
             triple.parts[position] = label;
-            "a part relabelled"
+            "a part relabeled"
         }
         3 if is_step => {
             let position = random.random_range(0..triple.exit.len());
@@ -87,7 +87,7 @@ fn with_fault(structure: &Structure, random: &mut SmallRng) -> Option<(Structure
 #[test]
 fn what_the_recheck_of_triples_accepts_is_the_process() {
     let budget = Budget::unlimited();
-    let (mut refused, mut accepted) = (0, 0);
+    let (mut rejected, mut accepted) = (0, 0);
     for seed in seeds(300, 1_500) {
         let (system, text) = random(seed);
         let reference = explore(&system, MAX_STATES, &budget).lts;
@@ -104,7 +104,7 @@ fn what_the_recheck_of_triples_accepts_is_the_process() {
         for _ in 0..FAULTS {
             let Some((faulty, what)) = with_fault(&right, &mut random) else { continue };
             if process.is_faithful(&faulty, MAX_STATES, &budget) != Ok(true) {
-                refused += 1;
+                rejected += 1;
                 continue;
             }
             let own = lts(&faulty, 40 * MAX_STATES);
@@ -114,5 +114,5 @@ fn what_the_recheck_of_triples_accepts_is_the_process() {
             accepted += 1;
         }
     }
-    assert_enough!(refused > 300 && accepted > 50, "{refused} refused, {accepted} accepted");
+    assert_enough!(rejected > 300 && accepted > 50, "{rejected} refused, {accepted} accepted");
 }

@@ -86,7 +86,7 @@ fn holds(text: &str, formula: &str, language: Language) -> [bool; 4] {
 }
 
 #[test]
-fn formulas_have_the_right_answers() {
+fn formulas_have_the_right_results() {
     let ends = "system a.b.0;";
     let round = "P = a.P; Q = b.Q; system P | Q;";
     let rows = [
@@ -123,17 +123,17 @@ fn formulas_have_the_right_answers() {
 }
 
 #[test]
-fn what_is_not_known_is_no_answer() {
+fn what_is_not_known_is_no_result() {
     let text = "P = a.b.c.d.P; system P ^ 4; check live = ltl G F did a; check first = ltl X !did a;";
     let system = load(text, Ccs).system.unwrap();
     let budget = Budget::unlimited();
     with_interpreter(&system, &budget, |interpreter| {
         let space = explore_with(interpreter, &system, 20, &budget);
-        let answers = system.checks.iter().map(|check| decide(&space, &check.goal, Schedule::Any, &budget));
-        let answers: Vec<Outcome> = answers.map(Result::unwrap).collect();
-        assert!(matches!(answers[0], Outcome::Unknown(_)));
+        let results = system.checks.iter().map(|check| decide(&space, &check.goal, Schedule::Any, &budget));
+        let results: Vec<Outcome> = results.map(Result::unwrap).collect();
+        assert!(matches!(results[0], Outcome::Unknown(_)));
         // A violation in the known part counts.
-        assert!(matches!(answers[1], Outcome::Violated(_)));
+        assert!(matches!(results[1], Outcome::Violated(_)));
     })
     .unwrap();
 }

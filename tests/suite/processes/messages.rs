@@ -221,7 +221,7 @@ fn slips_in_choreographies() {
 }
 
 #[test]
-fn too_many_peers_are_refused() {
+fn too_many_peers_are_rejected() {
     let text = |count: usize| {
         let actions: Vec<String> = (0..count).map(|peer| std::format!("a@p{peer}")).collect();
         std::format!("system {};", actions.join("; "))

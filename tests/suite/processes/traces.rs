@@ -35,10 +35,10 @@ fn runs_are_judged_as_the_engine_does() {
             (language_of(ALL, name, None).unwrap(), Arc::new(SourceFile::new(name, &text)));
         let Some(mut model) = load(ALL, language, source, &settings, budget).model else { continue };
         let ids = select(&mut *model, &[]).properties;
-        let answers = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
-        for (id, answer) in ids.into_iter().zip(answers.into_iter().map(Result::unwrap)) {
-            let context = format!("{}, {settings:?}:\n{text}", answer.property.name);
-            if let Some(trace) = answer.trace() {
+        let results = check_all(&*model, &ids, &Plan::default(), &options, budget).unwrap();
+        for (id, result) in ids.into_iter().zip(results.into_iter().map(Result::unwrap)) {
+            let context = format!("{}, {settings:?}:\n{text}", result.property.name);
+            if let Some(trace) = result.trace() {
                 let trace: Trace = serde_json::from_str(&serde_json::to_string(trace).unwrap()).unwrap();
                 assert_eq!(
                     replay_on(&*model, &trace, budget).map(|it| it.truth),
@@ -46,7 +46,7 @@ fn runs_are_judged_as_the_engine_does() {
                     "{context}"
                 );
                 replayed += 1;
-            } else if answer.verdict() == Verdict::Proved {
+            } else if result.verdict() == Verdict::Proved {
                 let mut random = Random::new(seed);
                 with_simulator(&*model, budget, |simulator| {
                     for _ in 0..12 {

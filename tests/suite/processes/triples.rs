@@ -172,14 +172,14 @@ fn agree(system: &System, most: usize, context: &str) -> bool {
 
 #[test]
 fn triples_of_the_corpus_are_bisimilar_and_of_the_right_size() {
-    for (name, answers) in super::models() {
+    for (name, results) in super::models() {
         let system = super::system(&name);
         assert!(agree(&system, 20_000, &name), "{name}");
         let (own, _) = both(&system, 20_000, &name).unwrap();
         let classes = classes(&own, &Budget::unlimited()).unwrap();
         let found =
             [classes.iter().max().map_or(0, |class| *class as usize + 1), class_transitions(&own, &classes)];
-        let right = ["classes", "class-transitions"].map(|key| answers[key].as_u64().unwrap() as usize);
+        let right = ["classes", "class-transitions"].map(|key| results[key].as_u64().unwrap() as usize);
         assert_eq!(found, right, "{name}: classes, transitions between them");
     }
 }
@@ -204,9 +204,9 @@ fn triples_of_the_examples_are_bisimilar() {
 }
 
 #[test]
-fn checks_of_the_corpus_are_answered_from_triples() {
+fn checks_of_the_corpus_are_decided_from_triples() {
     let budget = Budget::unlimited();
-    let answer = |own: &Lts, check: &Check, schedule| match find(own, &check.goal, schedule, &budget) {
+    let result = |own: &Lts, check: &Check, schedule| match find(own, &check.goal, schedule, &budget) {
         Ok(Finding::Holds) => ("proved", None),
         Ok(Finding::Violated(path)) => {
             ("violated", Some(path.steps.len()).filter(|_| path.loop_start.is_none()))
@@ -216,12 +216,12 @@ fn checks_of_the_corpus_are_answered_from_triples() {
     for case in super::cases() {
         let system = super::system(&case.file);
         let own = lts(&structure(&system), 1_000_000);
-        super::compare(&case, &system, |check, schedule| answer(&own, check, schedule));
+        super::compare(&case, &system, |check, schedule| result(&own, check, schedule));
     }
 }
 
 /// The verdicts on all checks of a system.
-fn answers(
+fn results(
     system: &System,
     schedule: Schedule,
     options: Options<'_>,
@@ -259,14 +259,14 @@ fn safety_checks(action: &str) -> String {
 
 /// The engine finds what can be violated by a run that ends, by a run as short as the interpreter's.
 #[test]
-fn the_engine_answers_as_the_interpreter_does() {
+fn the_engine_results_as_the_interpreter_does() {
     let budget = Budget::unlimited();
     let options = Options { threads: 2, max_states: Some(100_000), ..Options::default() };
     let mut counts = [0; 2];
     let mut check = |context: &str, system: &System, lts: &Lts| {
-        for (check, answer) in system.checks.iter().zip(answers(system, Schedule::Any, options, 1)) {
+        for (check, result) in system.checks.iter().zip(results(system, Schedule::Any, options, 1)) {
             let right = find(lts, &check.goal, Schedule::Any, &budget).unwrap();
-            match (answer, right) {
+            match (result, right) {
                 (Status::Proved(_), Finding::Holds) => counts[0] += 1,
                 (Status::Violated(run), Finding::Violated(path)) if is_safety(&check.goal) => {
                     assert_eq!(run.steps.len(), path.steps.len(), "{context}: {}", check.name);
@@ -293,7 +293,7 @@ fn is_safety(goal: &Goal) -> bool {
 /// Answers from triples are those of the interpreter, under all schedulers; runs are found and replayed by
 /// the rules.
 #[test]
-fn native_answers_are_those_of_the_rules() {
+fn native_results_are_those_of_the_rules() {
     let budget = Budget::unlimited();
     let schedules = [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin];
     let mut counts = [0; 2];
@@ -310,11 +310,11 @@ fn native_answers_are_those_of_the_rules() {
     each_random(250, checks, |seed, system, lts| {
         for schedule in schedules {
             let options = Options { max_states: Some(4 * MAX_STATES), ..Options::default() };
-            for (check, answer) in
-                system.checks.iter().zip(answers(system, schedule, options, MAX_LTS_STATES))
+            for (check, result) in
+                system.checks.iter().zip(results(system, schedule, options, MAX_LTS_STATES))
             {
                 let right = find(lts, &check.goal, schedule, &budget).unwrap();
-                match (answer, right) {
+                match (result, right) {
                     (Status::Proved(_), Finding::Holds) => counts[0] += 1,
                     (Status::Violated(run), Finding::Violated(shortest)) => {
                         if is_safety(&check.goal) {

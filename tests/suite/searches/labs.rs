@@ -18,7 +18,7 @@ fn labs_gets_every_search() {
     let is_served = |fairness| {
         let engine =
             Engine::new(&system, Rules { fairness, ..Rules::default() }, &Budget::unlimited()).unwrap();
-        super::exercise(&engine.labelled(&system.properties[0]).unwrap())
+        super::exercise(&engine.labeled(&system.properties[0]).unwrap())
     };
     assert_eq!([Fairness::None, Fairness::Weak, Fairness::Strong].map(is_served), [false, false, true]);
 }

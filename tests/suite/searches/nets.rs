@@ -1,6 +1,6 @@
 //! The searches on one instance of a rewriting system.
 
-use paramcheck_explore::labelled::Strength;
+use paramcheck_explore::labeled::Strength;
 use paramcheck_explore::pack::Layout;
 use paramcheck_model::lower::lower_property;
 use paramcheck_model::syntax::parser::parse_property;

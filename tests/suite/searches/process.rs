@@ -1,11 +1,11 @@
 //! The generic searches on the triples of a CCS process.
 
 use paramcheck_emulation::packed::{Observed, PackedTriples};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::breadth_first;
+use paramcheck_explore::result::Limits;
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::TemporalProperties;
+use paramcheck_process_engine::query::TemporalProperties;
 use paramcheck_reference::Schedule;
 use paramcheck_text::limits::Budget;
 

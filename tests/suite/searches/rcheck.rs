@@ -1,6 +1,6 @@
 //! The generic searches on an R-CHECK system.
 
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
 use paramcheck_rcheck_engine::{Checked, Engine, Property};

@@ -2,7 +2,7 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explore::pack::{FieldId, Layout, Value};
 use paramcheck_explore::system::{Action, Expanded, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_text::index::Idx;
@@ -70,7 +70,7 @@ impl TransitionSystem for Lock {
     }
 }
 
-impl Labelled for Lock {
+impl Labeled for Lock {
     type Unit = Action;
 
     fn atoms(&self) -> &[AtomKind] {

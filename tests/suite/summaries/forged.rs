@@ -28,10 +28,10 @@ fn checked(system: &System, certificate: &Certificate) -> Result<(), Rejection> 
 
 #[track_caller]
 fn assert_not_closed(system: &System, certificate: &Certificate) {
-    let answer = checked(system, certificate);
+    let result = checked(system, certificate);
     assert!(
-        matches!(&answer, Err(Rejection::Proof { fault, .. }) if matches!(**fault, Fault::NotClosed { .. })),
-        "{answer:?}"
+        matches!(&result, Err(Rejection::Proof { fault, .. }) if matches!(**fault, Fault::NotClosed { .. })),
+        "{result:?}"
     );
 }
 
@@ -65,7 +65,7 @@ fn who_is_named_is_not_counted_by_all() {
         System() <- new h . (Hub(h), Users(h));
         Users(h) <- new x . <use(x) NAMED all calm + serve(h)> User(x);
         error one = #used >= 1;";
-    // Where the hub is not named it blocks for ever.
+    // Where the hub is not named it blocks forever.
     let blocked = support::system(&text.replace("NAMED", ""));
     let mut forged =
         proof(&blocked, "one", &InvariantChoice::only([InvariantKind::SIPHON])).expect("a proof");
@@ -118,7 +118,7 @@ fn mutate(certificate: &mut Certificate, random: &mut Random) {
 
 #[test]
 fn no_mutation_proves_a_broken_system() {
-    let (mut refused, mut random) = (0, Random::new(1));
+    let (mut rejected, mut random) = (0, Random::new(1));
     for (model, error, entry) in every(5, 1, support::expected("collectives")) {
         let system = support::case(&model);
         if entry.notes["alone"]["trap"] != true || system.types.iter().any(|one| one.states.len() > 4) {
@@ -131,9 +131,9 @@ fn no_mutation_proves_a_broken_system() {
                 let mut forged = honest.clone();
                 mutate(&mut forged, &mut random);
                 assert!(checked(&variant, &forged).is_err(), "{model} {}", error.name);
-                refused += 1;
+                rejected += 1;
             }
         }
     }
-    assert_enough!(refused >= 100, "{refused}");
+    assert_enough!(rejected >= 100, "{rejected}");
 }

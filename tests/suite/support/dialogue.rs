@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use paramcheck_emulation::backend::{About, Answer, Backend, Command, Next, Output, Unknown, spin};
+use paramcheck_emulation::backend::{About, Backend, CheckResult, Command, Next, Output, Unknown, spin};
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::Options;
 use paramcheck_interface::host::{self, Finished, Host, HostError};
@@ -12,26 +12,26 @@ use paramcheck_verdict::verifiers::Verifier;
 use super::tools::{Limits, Session};
 
 /// What a back end answers.
-pub(crate) fn ask(backend: &dyn Backend, question: &Program<'_>) -> Answer {
-    said(backend, question).0
+pub(crate) fn ask(backend: &dyn Backend, query: &Program<'_>) -> CheckResult {
+    said(backend, query).0
 }
 
 /// What a back end answers, and all outputs on the way.
-pub(crate) fn said(backend: &dyn Backend, question: &Program<'_>) -> (Answer, Vec<Output>) {
-    said_within(backend, question, Limits::default())
+pub(crate) fn said(backend: &dyn Backend, query: &Program<'_>) -> (CheckResult, Vec<Output>) {
+    said_within(backend, query, Limits::default())
 }
 
 /// Like [`said`], but the answer is unknown if a job exceeds the time limit.
 pub(crate) fn said_within(
     backend: &dyn Backend,
-    question: &Program<'_>,
+    query: &Program<'_>,
     limits: Limits,
-) -> (Answer, Vec<Output>) {
+) -> (CheckResult, Vec<Output>) {
     let mut session = Session::within(limits);
     let mut done = Vec::new();
     loop {
-        let job = match backend.next(question, &done, &Budget::unlimited()) {
-            Next::Answer(answer) => return (answer, done),
+        let job = match backend.next(query, &done, &Budget::unlimited()) {
+            Next::CheckResult(result) => return (result, done),
             Next::Run(job) => job,
         };
         for (name, text) in &job.files {
@@ -45,7 +45,7 @@ pub(crate) fn said_within(
         // The programs use no C library, and ESBMC spends most of a short run on reading it.
         arguments.extend((tool == "esbmc").then(|| "--no-library".to_owned()));
         let Some(output) = session.run(&tool, &arguments) else {
-            return (Answer::Unknown(Unknown::Stopped(Stop::Time)), done);
+            return (CheckResult::Unknown(Unknown::Stopped(Stop::Time)), done);
         };
         done.push(output);
         assert!(done.len() < 100, "{backend:?} goes on forever");
@@ -53,7 +53,7 @@ pub(crate) fn said_within(
 }
 
 /// A back end that is a function, and runs no job.
-pub(crate) struct Function<'a>(pub &'a (dyn Fn(&Program<'_>, &Budget) -> Answer + Sync));
+pub(crate) struct Function<'a>(pub &'a (dyn Fn(&Program<'_>, &Budget) -> CheckResult + Sync));
 
 impl Function<'_> {
     pub(crate) fn verifier(&self) -> Verifier<'_> {
@@ -75,7 +75,7 @@ impl Backend for Function<'_> {
     }
 
     fn next(&self, program: &Program<'_>, _: &[Output], budget: &Budget) -> Next {
-        Next::Answer(self.0(program, budget))
+        Next::CheckResult(self.0(program, budget))
     }
 }
 

@@ -73,7 +73,7 @@ impl<'e, 'a> Flow<'e, 'a> {
     }
 
     /// The node applies the rule.
-    fn labelled(&mut self, node: TermId, rule: RuleId) -> FormulaId {
+    fn labeled(&mut self, node: TermId, rule: RuleId) -> FormulaId {
         match self.encoder.tracks.label(rule) {
             Some(set) => self.encoder.store.member(node, set),
             None => self.encoder.store.falsity(),
@@ -85,7 +85,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         let mut parts = Vec::new();
         for (rule, number, atom) in self.instances() {
             if number == j && atom.initial == [StateId::new(s)] {
-                parts.push(self.labelled(self.node, rule));
+                parts.push(self.labeled(self.node, rule));
             }
         }
         let choices = self.encoder.tracks.choices.get(j).and_then(|tracks| tracks.get(s)).copied();
@@ -200,7 +200,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         let mut parts = Vec::new();
         for way in ways {
             let at_start = self.encoder.store.node(start);
-            let mut body = vec![self.labelled(at_start, firing.rule)];
+            let mut body = vec![self.labeled(at_start, firing.rule)];
             for ((&(variable, case), &node), &j) in moves.iter().zip(&nodes).zip(&way) {
                 body.push(self.leads_to((firing.rule, variable), case.component, j, start, node));
             }

@@ -4,7 +4,7 @@
 //! current state of each parameter, what the error needs to know, and **all** sets θ of places that
 //! respect the subtree's transitions, each by its parts at the parameters and its numbers of initially
 //! and of currently marked places. All configurations of all predicates are computed bottom-up, over
-//! the rules as they are written, until nothing changes. Nothing is merged, trimmed or learnt, and no
+//! the rules as they are written, until nothing changes. Nothing is merged, trimmed or learned, and no
 //! code is shared with an engine. It works for very small systems only and reports this otherwise.
 //!
 //! `subsets` is plainer still: all subsets of the places of one net.
@@ -21,7 +21,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 /// The answer of the naive twin.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NaiveAnswer {
+pub(crate) enum NaiveResult {
     /// No instance has a marking in all invariants and in the error.
     Proved,
     /// Some instance has; the smallest has this number of components.
@@ -56,7 +56,7 @@ pub(crate) fn decide(
     formula: &ErrorFormula,
     kinds: &[InvariantKind],
     dead: &DeadSet,
-) -> NaiveAnswer {
+) -> NaiveResult {
     decide_with(system, formula, kinds, dead, &mut Sets::default())
 }
 
@@ -66,7 +66,7 @@ pub(crate) fn decide_all<'a>(
     formulas: impl IntoIterator<Item = &'a ErrorFormula>,
     kinds: &[InvariantKind],
     dead: &DeadSet,
-) -> Vec<NaiveAnswer> {
+) -> Vec<NaiveResult> {
     let mut sets = Sets::default();
     formulas.into_iter().map(|formula| decide_with(system, formula, kinds, dead, &mut sets)).collect()
 }
@@ -78,17 +78,17 @@ fn decide_with(
     kinds: &[InvariantKind],
     dead: &DeadSet,
     sets: &mut Sets,
-) -> NaiveAnswer {
-    let Some(questions) = Questions::new(formula) else { return NaiveAnswer::TooBig };
-    let twin = Twin { system, kinds, dead, questions };
+) -> NaiveResult {
+    let Some(queries) = Queries::new(formula) else { return NaiveResult::TooBig };
+    let reference = Reference { system, kinds, dead, queries };
     sets.work = 0;
-    let Some(found) = twin.fixpoint(sets) else { return NaiveAnswer::TooBig };
+    let Some(found) = reference.fixpoint(sets) else { return NaiveResult::TooBig };
     let failing = found[system.root].iter().filter(|(configuration, _)| {
-        twin.questions.holds(formula, &configuration.error) && !sets.refute(configuration)
+        reference.queries.holds(formula, &configuration.error) && !sets.refute(configuration)
     });
     match failing.map(|(_, entry)| entry.size).min() {
-        Some(size) => NaiveAnswer::Fails { size },
-        None => NaiveAnswer::Proved,
+        Some(size) => NaiveResult::Fails { size },
+        None => NaiveResult::Proved,
     }
 }
 
@@ -117,12 +117,12 @@ pub(crate) fn dead_interactions(system: &System, kinds: &[InvariantKind]) -> Opt
                     if !dead.contains(&combination) {
                         let (asked, formula) = with_pattern(system, &combination);
                         match decide_with(&asked, &formula, kinds, &dead, &mut sets) {
-                            NaiveAnswer::Proved => {
+                            NaiveResult::Proved => {
                                 dead.insert(combination);
                                 sets = Sets::default();
                             }
-                            NaiveAnswer::Fails { .. } => {}
-                            NaiveAnswer::TooBig => return None,
+                            NaiveResult::Fails { .. } => {}
+                            NaiveResult::TooBig => return None,
                         }
                     }
                 }
@@ -160,16 +160,16 @@ struct ErrorState {
 }
 
 /// The comparisons and the groups of patterns in a formula.
-struct Questions<'a> {
+struct Queries<'a> {
     counts: Vec<&'a paramcheck_model::error::Count>,
     patterns: Vec<PatternGroupId>,
     deadlock: bool,
 }
 
-impl<'a> Questions<'a> {
+impl<'a> Queries<'a> {
     fn new(formula: &'a ErrorFormula) -> Option<Self> {
-        let mut questions = Questions { counts: Vec::new(), patterns: Vec::new(), deadlock: false };
-        questions.add(formula).then_some(questions)
+        let mut queries = Queries { counts: Vec::new(), patterns: Vec::new(), deadlock: false };
+        queries.add(formula).then_some(queries)
     }
 
     fn add(&mut self, formula: &'a ErrorFormula) -> bool {
@@ -296,14 +296,14 @@ impl Sets {
     }
 }
 
-struct Twin<'a> {
+struct Reference<'a> {
     system: &'a System,
     kinds: &'a [InvariantKind],
     dead: &'a DeadSet,
-    questions: Questions<'a>,
+    queries: Queries<'a>,
 }
 
-impl Twin<'_> {
+impl Reference<'_> {
     /// All configurations of all predicates; `None` if they are too many.
     fn fixpoint(&self, sets: &mut Sets) -> Option<Found> {
         let mut found: Found = self.system.predicates.iter().map(|_| BTreeMap::new()).collect();
@@ -456,8 +456,8 @@ impl Twin<'_> {
     fn error(&self, node: &Node<'_>) -> ErrorState {
         let state = |variable: VariableId| node.places[variable.index()].1;
         let mut error = ErrorState {
-            patterns: vec![false; self.questions.patterns.len()],
-            counts: vec![0; self.questions.counts.len()],
+            patterns: vec![false; self.queries.patterns.len()],
+            counts: vec![0; self.queries.counts.len()],
             ..ErrorState::default()
         };
         for child in node.children {
@@ -466,7 +466,7 @@ impl Twin<'_> {
             error.patterns.iter_mut().zip(&child.error.patterns).for_each(|(mine, &its)| *mine |= its);
             error.counts.iter_mut().zip(&child.error.counts).for_each(|(mine, its)| *mine += its);
         }
-        if self.questions.deadlock {
+        if self.queries.deadlock {
             error.live |=
                 self.transitions(node).iter().any(|moves| moves.iter().all(|&(v, from, _)| state(v) == from));
             error.unfinished |= node
@@ -474,14 +474,14 @@ impl Twin<'_> {
                 .instance_atoms()
                 .any(|atom| !self.system.types[atom.component].states[state(atom.variable)].is_final);
         }
-        for (seen, group) in error.patterns.iter_mut().zip(&self.questions.patterns) {
+        for (seen, group) in error.patterns.iter_mut().zip(&self.queries.patterns) {
             *seen |= node.rule.patterns.iter().any(|pattern| {
                 let occurs =
                     |(v, states): &(VariableId, Vec<Place>)| states.contains(&node.places[v.index()]);
                 pattern.group == *group && pattern.conditions.iter().all(occurs)
             });
         }
-        for (sum, count) in error.counts.iter_mut().zip(&self.questions.counts) {
+        for (sum, count) in error.counts.iter_mut().zip(&self.queries.counts) {
             for atom in node.rule.instance_atoms() {
                 let place = (atom.component, state(atom.variable));
                 *sum += count.weights.iter().filter(|w| (w.0, w.1) == place).map(|w| w.2).sum::<u64>();

@@ -198,8 +198,8 @@ impl Flow<'_, '_> {
         let mut parts = Vec::new();
         for (state, &set) in automaton.states.iter().zip(sets) {
             let inside = self.encoder.store.member(self.node, set);
-            let labelled = self.labelled(self.node, state.rule);
-            parts.push(self.encoder.store.implies(inside, labelled));
+            let labeled = self.labeled(self.node, state.rule);
+            parts.push(self.encoder.store.implies(inside, labeled));
         }
         let all = self.encoder.store.and(parts);
         self.everywhere(all)

@@ -3,9 +3,9 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 
-use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 
 /// What the twin finds: every reachable marking and its distance from the initial one.
 pub(crate) struct Plain {
@@ -20,8 +20,11 @@ pub(crate) fn numbers(marking: &Marking) -> Vec<usize> {
 }
 
 /// The choices that are enabled: by the definition, from the moves that are.
-pub(crate) fn enabled_choices(collective: &Collective, marking: &Marking) -> Vec<Vec<Move>> {
-    let mut ready = collective.clone();
+pub(crate) fn enabled_choices(
+    quantified_interaction: &QuantifiedInteraction,
+    marking: &Marking,
+) -> Vec<Vec<Move>> {
+    let mut ready = quantified_interaction.clone();
     let members = ready.quantified.iter_mut().flat_map(|covered| &mut covered.members);
     for menu in ready.named.iter_mut().chain(members) {
         menu.moves.retain(|one| marking[one.component] == one.from);
@@ -38,7 +41,10 @@ pub(crate) fn explore(net: &Net, most: usize, mut each: impl FnMut(&Marking)) ->
     while let Some((marking, distance)) = queue.pop_front() {
         each(&marking);
         let listed = net.transitions().indices().filter_map(|transition| net.fire(transition, &marking));
-        let choices = net.collectives().iter().flat_map(|collective| enabled_choices(collective, &marking));
+        let choices = net
+            .quantified_interactions()
+            .iter()
+            .flat_map(|quantified_interaction| enabled_choices(quantified_interaction, &marking));
         let chosen = choices.map(|moves| {
             let mut next = marking.clone();
             moves.iter().for_each(|one| next[one.component] = one.to);

@@ -7,15 +7,15 @@
 //! that interactions mostly ask for ports that exist. Most texts have a meaning; the rest is for the
 //! caller to drop. Systems are small: the naive twin manages most of them.
 //!
-//! Systems are reproducible for ever by their seed, which is why no random number library is used.
+//! Systems are reproducible forever by their seed, which is why no random number library is used.
 
 use std::fmt::Write as _;
 
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
-pub(crate) mod collective;
 pub(crate) mod live;
+pub(crate) mod quantified_interaction;
 pub(crate) mod structure;
 
 /// A generator of numbers (splitmix64).
@@ -90,7 +90,8 @@ pub(crate) fn system(seed: u64) -> Option<(String, System)> {
 /// Seed, text and system for these seeds; for every eighth also those of the system with collectives.
 pub(crate) fn mixed(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (u64, String, System)> {
     seeds.flat_map(|seed| {
-        let both = system(seed).into_iter().chain((seed % 8 == 0).then(|| collective::system(seed)));
+        let both =
+            system(seed).into_iter().chain((seed % 8 == 0).then(|| quantified_interaction::system(seed)));
         both.map(move |(text, system)| (seed, text, system))
     })
 }
@@ -111,7 +112,7 @@ fn write_system(
     mut random: Random,
     kinds: &[Kind],
     predicates: &[Predicate],
-    has_collectives: bool,
+    has_quantified_interactions: bool,
 ) -> String {
     let types = possible_types(predicates);
     let mut text = String::new();
@@ -128,7 +129,7 @@ fn write_system(
                 (predicates, number),
                 (body, types),
                 kinds,
-                has_collectives,
+                has_quantified_interactions,
                 &mut has_patterns,
             );
         }
@@ -410,7 +411,7 @@ fn write_rule(
     (predicates, head): (&[Predicate], usize),
     (body, types): (&Body, &[u8]),
     kinds: &[Kind],
-    has_collectives: bool,
+    has_quantified_interactions: bool,
     has_patterns: &mut bool,
 ) {
     let predicate = &predicates[head];
@@ -430,11 +431,12 @@ fn write_rule(
         let kinds = kinds.iter().enumerate().filter(|(kind, _)| types[variable] >> kind & 1 == 1);
         kinds.flat_map(|(_, kind)| kind.states.iter().map(String::as_str)).collect()
     };
-    if body.variables > 0 || has_collectives {
+    if body.variables > 0 || has_quantified_interactions {
         let count = [0, 1, 1, 2, 2, 3][random.below(6)];
         let mut interactions = meetings(random, body.variables, count, &ports);
-        if has_collectives {
-            collective::Site { kinds, predicates, head, body }.quantify(random, &mut interactions);
+        if has_quantified_interactions {
+            quantified_interaction::Site { kinds, predicates, head, body }
+                .quantify(random, &mut interactions);
         }
         if !interactions.is_empty() {
             write!(text, "<{}> ", interactions.join(" + ")).unwrap();

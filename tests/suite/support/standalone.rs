@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use paramcheck_wsks::formula::{SetVariable, Variable};
-use paramcheck_wsks::question::Question;
+use paramcheck_wsks::query::Query;
 use paramcheck_wsks::tracks::{NodePath, Witness};
 
 use super::tools::{Limits, Session};
@@ -38,11 +38,11 @@ pub(crate) fn is_satisfiable(output: &str) -> bool {
 }
 
 /// The example in the output of a word question, or of a tree question.
-pub(crate) fn witness(question: &Question, output: &str) -> Witness {
+pub(crate) fn witness(query: &Query, output: &str) -> Witness {
     // MONA's names are those of the emitted program, in the order of the free variables.
-    let free: Vec<SetVariable> = question
+    let free: Vec<SetVariable> = query
         .store
-        .free_variables(question.formula)
+        .free_variables(query.formula)
         .iter()
         .map(|variable| match variable {
             Variable::Set(set) => *set,
@@ -51,7 +51,7 @@ pub(crate) fn witness(question: &Question, output: &str) -> Witness {
         .collect();
     let example = &output[output.find("satisfying example").unwrap()..];
     let mut nodes: BTreeMap<NodePath, Vec<SetVariable>> = BTreeMap::new();
-    if question.kappa == 1 {
+    if query.kappa == 1 {
         let lines = example.lines().filter_map(|line| line.split_once(" = {"));
         for ((_, positions), &set) in lines.zip(&free) {
             for position in positions.trim_end_matches('}').split(',').filter(|text| !text.is_empty()) {

@@ -30,7 +30,11 @@ pub(crate) fn all_invariants(
             !transition.interaction.is_some_and(|id| dead.contains(&(transition.rule, id, locals)))
         })
         .map(|transition| transition.moves.clone())
-        .chain(net.collectives().iter().flat_map(|collective| collective.choices()))
+        .chain(
+            net.quantified_interactions()
+                .iter()
+                .flat_map(|quantified_interaction| quantified_interaction.choices()),
+        )
         .map(|moves| {
             moves.iter().fold((0, 0), |(pre, post), m| {
                 (

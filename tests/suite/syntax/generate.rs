@@ -2,9 +2,11 @@
 //!
 //! All places are empty: only what the printer shows matters here.
 
-use paramcheck_model::collective::{self, Side};
 use paramcheck_model::live::Strength;
-use paramcheck_model::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Transitions};
+use paramcheck_model::quantified_interaction::{self, Side};
+use paramcheck_model::syntax::ast::live::{
+    FairnessDeclaration, Form, LivenessDefinition, States, Transitions,
+};
 use paramcheck_model::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
     Atom, Body, Comparison, Component, ComponentItem, Count, CountTerm, Critical, ErrorDefinition,
@@ -14,7 +16,7 @@ use paramcheck_model::syntax::ast::{
 };
 use paramcheck_model::syntax::vocabulary::Keyword;
 use paramcheck_text::reading::Ident;
-use paramcheck_text::reading::Spelt;
+use paramcheck_text::reading::Spelled;
 use paramcheck_text::source::Span;
 use proptest::collection::vec;
 use proptest::option;
@@ -71,7 +73,10 @@ fn quantified() -> impl Strategy<Value = Quantified> {
         (name(), option::of(names(0))).prop_map(|(predicate, arguments)| Region::In { predicate, arguments });
     let around =
         (option::of(side), option::of(name())).prop_map(|(side, within)| Region::Around { side, within });
-    let quantifier = prop::sample::select(vec![collective::Quantifier::All, collective::Quantifier::Some]);
+    let quantifier = prop::sample::select(vec![
+        quantified_interaction::Quantifier::All,
+        quantified_interaction::Quantifier::Some,
+    ]);
     (quantifier, name(), prop_oneof![below, around])
         .prop_map(|(quantifier, port, region)| Quantified { quantifier, port, region, span: NOWHERE })
         .boxed()
@@ -238,7 +243,7 @@ fn item() -> impl Strategy<Value = Item> {
         4 => rule.prop_map(Item::Rule),
         2 => link.prop_map(Item::Link),
         3 => error.prop_map(Item::Error),
-        2 => live().prop_map(Item::Live),
+        2 => live().prop_map(Item::Liveness),
         1 => fairness().prop_map(Item::Fairness),
         1 => vec(count_term(), 1..6)
             .prop_map(|states| Item::Critical(Critical { states, span: NOWHERE })),
@@ -246,7 +251,7 @@ fn item() -> impl Strategy<Value = Item> {
     ]
 }
 
-fn live() -> BoxedStrategy<LiveDefinition> {
+fn live() -> BoxedStrategy<LivenessDefinition> {
     let side = || {
         let named =
             (option::of(name()), name()).prop_map(|(component, state)| States::Named(component, state));
@@ -258,7 +263,7 @@ fn live() -> BoxedStrategy<LiveDefinition> {
         4 => (Just(Vec::new()), prop::sample::select(Form::PREFIXED.to_vec()), side()),
     ];
     (name(), form)
-        .prop_map(|(name, (from, form, to))| LiveDefinition { name, form, from, to, span: NOWHERE })
+        .prop_map(|(name, (from, form, to))| LivenessDefinition { name, form, from, to, span: NOWHERE })
         .boxed()
 }
 

@@ -4,7 +4,7 @@ use paramcheck_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
 use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::line::with_ending;
-use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelt, lex};
+use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelled, lex};
 use paramcheck_text::source::SourceFile;
 use proptest::collection::vec;
 use proptest::prelude::*;

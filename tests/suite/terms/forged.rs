@@ -23,7 +23,7 @@ const BORROWED: Case = ("two-servers", "same");
 const ALL: [Case; 5] = [LEFT, ABOVE, WITHIN, MEETS, BORROWED];
 
 /// What the checker says of an honest proof after `forge`.
-fn answer((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str {
+fn result((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str {
     let system = support::case(&format!("structure/{model}.rs"));
     let honest = proof(&system, error, "trap+mutex").expect("a proof");
     let mut forged = serde_json::from_str(&serde_json::to_string(&honest).unwrap()).unwrap();
@@ -43,7 +43,7 @@ fn answer((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str 
 
 /// Changes every quantifier. The number is the position of the term "false".
 fn choices(case: Case, forge: impl Fn(&mut Option<usize>, &mut Vec<usize>, usize)) -> &'static str {
-    answer(case, |proof| {
+    result(case, |proof| {
         let never = proof.terms.len();
         for term in &mut proof.terms {
             if let Term::Choices { elsewhere, here } = term {
@@ -59,7 +59,7 @@ fn literals(
     case: Case,
     forge: impl Fn([&mut Option<Position>; 2], &mut Vec<[Option<usize>; 2]>),
 ) -> &'static str {
-    answer(case, |proof| {
+    result(case, |proof| {
         for term in &mut proof.terms {
             if let Term::Open { x, y, ties } = term {
                 forge([x, y], ties);
@@ -106,24 +106,24 @@ fn positions_may_not_be_mixed_up() {
 
 #[test]
 fn terms_have_the_shape_of_the_formula() {
-    assert_eq!(answer(LEFT, |proof| proof.terms.clear()), "malformed");
-    assert_eq!(answer(LEFT, |proof| proof.configurations[0].error.terms.clear()), "malformed");
-    assert_eq!(answer(LEFT, |proof| proof.configurations[0].error.terms.push(0)), "malformed");
+    assert_eq!(result(LEFT, |proof| proof.terms.clear()), "malformed");
+    assert_eq!(result(LEFT, |proof| proof.configurations[0].error.terms.clear()), "malformed");
+    assert_eq!(result(LEFT, |proof| proof.configurations[0].error.terms.push(0)), "malformed");
     let cycle = Term::Choices { elsewhere: Some(0), here: vec![0] };
-    assert_eq!(answer(LEFT, |proof| proof.terms.fill(cycle)), "malformed");
+    assert_eq!(result(LEFT, |proof| proof.terms.fill(cycle)), "malformed");
     let shorten = |term: &mut Term| {
         if let Term::Parts(parts) = term {
             parts.pop();
         }
     };
-    assert_eq!(answer(LEFT, |proof| proof.terms.iter_mut().for_each(shorten)), "malformed");
+    assert_eq!(result(LEFT, |proof| proof.terms.iter_mut().for_each(shorten)), "malformed");
 }
 
 #[test]
 fn of_greater_terms_the_root_decides() {
     for case in ALL {
-        assert_eq!(answer(case, |proof| proof.terms.fill(Term::Decided(false))), "not closed");
-        assert_ne!(answer(case, |proof| proof.terms.fill(Term::Decided(true))), "accepted");
+        assert_eq!(result(case, |proof| proof.terms.fill(Term::Decided(false))), "not closed");
+        assert_ne!(result(case, |proof| proof.terms.fill(Term::Decided(true))), "accepted");
     }
     // At the root nobody is elsewhere.
     let root = support::case("structure/bully-line.rs").name().to_owned();
@@ -137,13 +137,13 @@ fn of_greater_terms_the_root_decides() {
             }
         }
     };
-    assert_eq!(answer(LEFT, |proof| raise(false, proof)), "accepted");
-    assert_eq!(answer(LEFT, |proof| raise(true, proof)), "not refuted");
+    assert_eq!(result(LEFT, |proof| raise(false, proof)), "accepted");
+    assert_eq!(result(LEFT, |proof| raise(true, proof)), "not refuted");
 }
 
 /// Lowering makes no such error. In one, a greater term would be further from the error.
 #[test]
-fn a_formula_under_a_negation_is_refused() {
+fn a_formula_under_a_negation_is_rejected() {
     let system = support::case("structure/bully-line.rs");
     let mut certificate = proof(&system, "before", "trap").expect("a proof");
     let mut error = system.error_named("before").unwrap();

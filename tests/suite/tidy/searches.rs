@@ -20,7 +20,7 @@ fn each_engine_implements_the_traits_of_the_searches_once() {
             let implements = |line: &&str| line.starts_with("impl") && line.contains(&format!("{name} for "));
             text.lines().filter(implements).count()
         };
-        assert_eq!(count("Labelled"), 1, "{folders:?}");
+        assert_eq!(count("Labeled"), 1, "{folders:?}");
         assert!(matches!(count("TransitionSystem"), 1 | 2), "{folders:?}");
     }
 }

@@ -1,6 +1,6 @@
 import type { Outcome } from "../api";
 import { Prose } from "../parts/Prose";
-import { capitalised } from "../util/words";
+import { capitalized } from "../util/words";
 
 /** Suggestions for a property that is not proved. */
 export function Advice({ advice }: Pick<Outcome, "advice">) {
@@ -13,7 +13,7 @@ export function Advice({ advice }: Pick<Outcome, "advice">) {
           const [first = "", ...code] = text.split("\n");
           return (
             <li>
-              <Prose text={capitalised(first)} />
+              <Prose text={capitalized(first)} />
               {code.length > 0 && <pre>{code.join("\n")}</pre>}
               {command && <pre>{command}</pre>}
             </li>

@@ -7,7 +7,7 @@ import { Prose } from "../parts/Prose";
 import { Figure, Figures } from "../picture/Figure";
 import { download } from "../util/download";
 import { useLoad, useStateOf } from "../util/hooks";
-import { capitalised, sentence } from "../util/words";
+import { capitalized, sentence } from "../util/words";
 import type { Source } from "./source";
 
 export function Explained({ explanation, source }: { explanation: Explanation; source: Source }) {
@@ -121,7 +121,7 @@ export function Certificate({ text, source: { name, certify } }: { text: string;
           <p class={accepted ? "notice success" : "notice failure"} role="status">
             <b>The certificate is {accepted ? "accepted" : "rejected"}.</b>
             {"\n"}
-            <Prose text={capitalised(text)} />
+            <Prose text={capitalized(text)} />
           </p>
         )}
       </Loaded>

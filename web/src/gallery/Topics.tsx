@@ -1,12 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Card } from "../api";
-import { capitalised, count } from "../util/words";
+import { capitalized, count } from "../util/words";
 
 type Entry = Pick<Card, "path" | "topic" | "description">;
 
 const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
-const heading = (topic: string) => capitalised(topic) || "Models";
+const heading = (topic: string) => capitalized(topic) || "Models";
 
 /** Models by topic, with a search. `children` makes the card of one. */
 export function Topics<T extends Entry>({

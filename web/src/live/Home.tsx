@@ -4,7 +4,7 @@ import { Topics } from "../gallery/Topics";
 import { FileButton } from "../parts/controls";
 import { Header } from "../parts/Header";
 import { Prose } from "../parts/Prose";
-import { capitalised, fileName } from "../util/words";
+import { capitalized, fileName } from "../util/words";
 import { addOwn } from "./drafts";
 import { LiveCard } from "./LiveCard";
 import { hrefOf } from "./route";
@@ -18,7 +18,7 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
   const [showsTemplates, setShowsTemplates] = useState(false);
   return (
     <>
-      <Header title={capitalised(gallery.title)}>
+      <Header title={capitalized(gallery.title)}>
         <FileButton
           text="Open a file"
           onFile={(name, text) => begin({ name, text }, "Opened from a file.")}
@@ -67,7 +67,7 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
           </p>
         ))}
       </main>
-      <footer class="licences">
+      <footer class="licenses">
         <a href="LICENSES.txt">Licenses of the scripts of this page</a>
       </footer>
     </>

@@ -1,4 +1,4 @@
-/** Verdicts by word, sign and colour: never by colour alone. */
+/** Verdicts by word, sign and color: never by color alone. */
 import type { Verdict } from "../api";
 
 const SIGNS: Record<Verdict, string> = { proved: "✓", violated: "✗", unknown: "?" };

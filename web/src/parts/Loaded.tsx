@@ -1,13 +1,13 @@
 /** How waiting and failing look. */
 import type { ComponentChildren } from "preact";
 import type { Loading } from "../util/hooks";
-import { capitalised } from "../util/words";
+import { capitalized } from "../util/words";
 import { Prose } from "./Prose";
 
 export function Failure({ error }: { error: Error | undefined }) {
   return error ? (
     <p class="notice failure" role="alert">
-      <Prose text={capitalised(error.message)} />
+      <Prose text={capitalized(error.message)} />
     </p>
   ) : null;
 }

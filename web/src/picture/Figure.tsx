@@ -3,8 +3,8 @@ import type { Picture } from "../api";
 import { Prose } from "../parts/Prose";
 import { download } from "../util/download";
 import { reveal } from "../util/scroll";
-import { capitalised } from "../util/words";
-import { keysOf, mark, paint, parse, serialise, type Marks, type Paint } from "./svg";
+import { capitalized } from "../util/words";
+import { keysOf, mark, paint, parse, serialize, type Marks, type Paint } from "./svg";
 
 interface Props {
   picture: Picture;
@@ -29,7 +29,7 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   });
   useLayoutEffect(() => reveal(box.current, ".is-lit"), [svg, marks.lit?.join()]);
 
-  const title = capitalised(picture.title);
+  const title = capitalized(picture.title);
   if (!svg)
     return (
       <p class="notice">
@@ -56,7 +56,7 @@ export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
         </button>
         <button
           class="link controls"
-          onClick={() => download(`${picture.title.slice(0, 80)}.svg`, serialise(svg))}
+          onClick={() => download(`${picture.title.slice(0, 80)}.svg`, serialize(svg))}
         >
           Download picture
         </button>

@@ -61,7 +61,7 @@ export function paint(svg: Element, paints: Paint[]): void {
 }
 
 /** The picture as it looks now, as a file: what the style sheet adds is written into it. */
-export function serialise(svg: SVGSVGElement): string {
+export function serialize(svg: SVGSVGElement): string {
   const copy = svg.cloneNode(true) as SVGSVGElement;
   const marked = '[class*="is-"], [class*="is-"] > *';
   const copies = copy.querySelectorAll(marked);

@@ -46,7 +46,7 @@ const RULES: Record<string, Rule[]> = {
     [/#.*/y, "comment"],
     [
       words(`system stigmergy agent assume check extern environment spawn link interface stigmergies
-        Behavior Behaviour always finally eventually fairly fairly_inf ltl between from until thereIs
+        Behavior Behavior always finally eventually fairly fairly_inf ltl between from until thereIs
         precedes and or if then else of forall exists count pick where abs min max`),
       "keyword",
     ],

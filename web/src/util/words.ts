@@ -7,9 +7,9 @@ export const claim = ({ kind, formula }: Property) => `${kind === "error" ? "nev
 export const count = (number: number | string, noun: string) =>
   `${number} ${noun}${Number(number) === 1 ? "" : "s"}`;
 
-export const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
-export const sentence = (text: string) => capitalised(text).replace(/(?<![.:?])$/, ".");
+export const sentence = (text: string) => capitalized(text).replace(/(?<![.:?])$/, ".");
 
 export const duration = (ms: number) =>
   ms < 1 ? "< 1 ms" : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;

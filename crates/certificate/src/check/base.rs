@@ -89,7 +89,7 @@ impl<'a> Names<'a> {
         self.predicates.get(name).copied().ok_or_else(|| format!("no predicate is called `{name}`"))
     }
 
-    /// The rule labelled `label`.
+    /// The rule labeled `label`.
     pub(super) fn rule(&self, label: &str) -> Result<RuleId, String> {
         self.rules.get(label).copied().ok_or_else(|| format!("no rule is called `{label}`"))
     }

@@ -16,7 +16,7 @@ use super::extension::{Context, End, Extensions, Marking, NO_NOTES, Noted, Notes
 use super::formula::ErrorStates;
 use super::kind::Kind;
 use super::premises;
-use super::question::{Item, Question};
+use super::query::{Item, Query};
 use super::rejection::{Fault, Nearest, Rejection};
 use super::resolve::{Claim, PartId, Resolved, Set, SetId, Shape};
 use super::table::{Cell, Entry, EntrySetId, Plan, Rows, Store, Table};
@@ -30,16 +30,16 @@ use paramcheck_text::limits::{Budget, Stop};
 /// # Errors
 /// [`Fault::NotClosed`] or [`Fault::NotRefuted`] for the first failure, [`Rejection::Stopped`].
 pub(super) fn check<'a>(
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
     resolved: &'a Resolved,
     extensions: Extensions<'a>,
     budget: &'a Budget,
 ) -> Result<(), Rejection> {
-    let errors = ErrorStates::new(&question.formula);
-    let context = Context { question, parts: &resolved.parts, errors, meter: Meter::new(budget) };
+    let errors = ErrorStates::new(&query.formula);
+    let context = Context { query, parts: &resolved.parts, errors, meter: Meter::new(budget) };
     let store = Store { context, extensions, entries: Interner::default(), entry_sets: Interner::default() };
-    let mut closure = Closure::new(question, resolved, store);
-    for rule in premises::occurring_rules(question.system) {
+    let mut closure = Closure::new(query, resolved, store);
+    for rule in premises::occurring_rules(query.system) {
         closure.check_rule(rule)?;
     }
     closure.check_root()
@@ -94,7 +94,7 @@ impl Occurrences {
 type RowList = Vec<(Cell, FxHashSet<EntrySetId>)>;
 
 struct Closure<'a> {
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
     resolved: &'a Resolved,
     store: Store<'a>,
     /// Per predicate its configurations, as rows.
@@ -106,9 +106,9 @@ struct Closure<'a> {
 }
 
 impl<'a> Closure<'a> {
-    fn new(question: &'a Question<'a>, resolved: &'a Resolved, mut store: Store<'a>) -> Self {
+    fn new(query: &'a Query<'a>, resolved: &'a Resolved, mut store: Store<'a>) -> Self {
         let mut configurations: IndexVec<PredicateId, Rows> =
-            question.system.predicates.iter().map(|_| Rows::default()).collect();
+            query.system.predicates.iter().map(|_| Rows::default()).collect();
         let mut by_marking: FxHashMap<_, Vec<usize>> = FxHashMap::default();
         let mut by_shape: FxHashMap<_, Vec<SetId>> = FxHashMap::default();
         for (id, set) in resolved.sets.iter().enumerate() {
@@ -128,12 +128,12 @@ impl<'a> Closure<'a> {
             let cell = Cell { marking, notes: store.extensions.markings.listed[position] };
             configurations[configuration.predicate].entry(cell).or_default().insert(entries);
         }
-        Closure { question, resolved, store, configurations, by_marking, by_shape }
+        Closure { query, resolved, store, configurations, by_marking, by_shape }
     }
 
     fn check_rule(&mut self, rule_id: RuleId) -> Result<(), Rejection> {
-        let rule = &self.question.system.rules[rule_id];
-        let mut items = self.question.items(rule_id);
+        let rule = &self.query.system.rules[rule_id];
+        let mut items = self.query.items(rule_id);
         let Table { variables, rows } = self.fold(rule_id, rule, &mut items)?;
         if !items.is_empty() || !variables.into_iter().eq((0..rule.parameter_count).map(VariableId::new)) {
             let problem = "some variable has no owner".to_owned();
@@ -175,7 +175,7 @@ impl<'a> Closure<'a> {
     /// The listed configurations that cover `cell`, provided that their claims follow.
     fn candidates(&mut self, head: PredicateId, cell: &Cell) -> Result<Vec<usize>, Stop> {
         let Store { context, extensions, .. } = &mut self.store;
-        let nearer = self.question.nearer_state(context.errors.get(cell.marking.error));
+        let nearer = self.query.nearer_state(context.errors.get(cell.marking.error));
         let nearer = nearer.map(|state| context.errors.number(state));
         let mut candidates = Vec::new();
         for error in [cell.marking.error].into_iter().chain(nearer) {
@@ -213,8 +213,8 @@ impl<'a> Closure<'a> {
     }
 
     fn not_closed(&self, rule: &Rule, marking: &Marking, nearest: Option<Nearest>) -> Rejection {
-        let system = self.question.system;
-        self.question.section.reject(Fault::NotClosed {
+        let system = self.query.system;
+        self.query.section.reject(Fault::NotClosed {
             rule: rule.label.clone(),
             predicate: system.predicates[rule.head].name.clone(),
             places: marking
@@ -285,7 +285,7 @@ impl<'a> Closure<'a> {
     fn unit(&mut self) -> Table {
         let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.shape.kind).collect();
         let entries = self.store.entry_set(kinds.into_iter().map(|kind| entry(kind, &[], 0, 0)));
-        let error = self.store.context.errors.number(self.question.formula.empty_state());
+        let error = self.store.context.errors.number(self.query.formula.empty_state());
         let rows = Rows::from_iter([(cell(&[], error), FxHashSet::from_iter([entries]))]);
         Table { variables: Vec::new(), rows }
     }
@@ -302,7 +302,7 @@ impl<'a> Closure<'a> {
                 self.enter(&Site { rule: rule_id, atom: Some(at), variables: atom.variables() }, rows)?,
             );
         }
-        for variable in unpassed_parameters(self.question.system, rule) {
+        for variable in unpassed_parameters(self.query.system, rule) {
             let rows = self.guessed_rows(rule_id, rule, variable);
             tables.push(self.enter(&Site { rule: rule_id, atom: None, variables: &[variable] }, rows)?);
         }
@@ -380,16 +380,16 @@ impl<'a> Closure<'a> {
     /// The rows of a component created here: any of its initial states, any current state.
     fn instance_rows(&mut self, rule: RuleId, instance: &InstanceAtom) -> RowList {
         let component = instance.component;
-        let definition = &self.question.system.types[component];
+        let definition = &self.query.system.types[component];
         let mut choices = self.choices(rule, instance.variable, component);
         // The component is created here, so its internal transitions must keep the invariant.
-        choices.retain(|(kind, id)| self.question.keeps_internal(*kind, self.resolved.parts.get(*id)));
+        choices.retain(|(kind, id)| self.query.keeps_internal(*kind, self.resolved.parts.get(*id)));
         let mut rows = RowList::new();
         let moving: FxHashSet<_> = definition.internal_transitions().map(|(_, t)| t.from).collect();
         for (state, current) in definition.states.enumerate() {
             let can_move_alone = moving.contains(&state);
             let error =
-                self.question.formula.component_state(component, state, current.is_final, can_move_alone);
+                self.query.formula.component_state(component, state, current.is_final, can_move_alone);
             let error = self.store.context.errors.number(error);
             if !self.store.context.errors.is_possible(error) {
                 continue;
@@ -410,8 +410,8 @@ impl<'a> Closure<'a> {
     /// The rows of a component created elsewhere: any type the parameter can be, any state. It is counted where
     /// it is created.
     fn guessed_rows(&mut self, rule_id: RuleId, rule: &Rule, variable: VariableId) -> RowList {
-        let system = self.question.system;
-        let error = self.store.context.errors.number(self.question.formula.empty_state());
+        let system = self.query.system;
+        let error = self.store.context.errors.number(self.query.formula.empty_state());
         let mut rows = RowList::new();
         for &component in parameter_types(system, rule.head, variable.index()) {
             let choices = self.choices(rule_id, variable, component).into_iter();
@@ -434,14 +434,14 @@ impl<'a> Closure<'a> {
     fn check_root(&mut self) -> Result<(), Rejection> {
         let Store { context, extensions: Extensions { markings, sets }, .. } = &mut self.store;
         for (position, configuration) in self.resolved.configurations.iter().enumerate() {
-            if configuration.predicate != self.question.system.root {
+            if configuration.predicate != self.query.system.root {
                 continue;
             }
             let error = context.errors.number(configuration.error.clone());
             let mut marking = Marking { error, ..Marking::default() };
             // An extension rules the marking out unless the error holds with the atoms that it evaluates.
             if markings.end(context, End::Instance, &mut marking, markings.listed[position])?.is_none()
-                || !self.question.formula.holds(context.errors.get(marking.error), |_| true)
+                || !self.query.formula.holds(context.errors.get(marking.error), |_| true)
             {
                 continue;
             }
@@ -452,7 +452,7 @@ impl<'a> Closure<'a> {
                     && sets.end(context, End::Instance, &mut shape, sets.listed[claim.set])?.is_some();
             }
             if !is_refuted {
-                return Err(self.question.section.reject(Fault::NotRefuted { configuration: position }));
+                return Err(self.query.section.reject(Fault::NotRefuted { configuration: position }));
             }
         }
         Ok(())

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 
 use super::base::{Interner, Meter, Part, Place, Tuple};
 use super::formula::ErrorStates;
-use super::question::{Item, Question};
+use super::query::{Item, Query};
 use super::resolve::Shape;
 use paramcheck_model::rule::{PredicateId, RuleId, VariableId};
 use paramcheck_text::limits::Stop;
@@ -39,7 +39,7 @@ pub(super) struct Marking {
 
 /// The state that the closure check shares with its extensions.
 pub(super) struct Context<'a> {
-    pub(super) question: &'a Question<'a>,
+    pub(super) query: &'a Query<'a>,
     pub(super) parts: &'a Interner<Part>,
     pub(super) errors: ErrorStates<'a>,
     pub(super) meter: Meter<'a>,

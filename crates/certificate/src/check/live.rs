@@ -5,7 +5,7 @@
 //! other, or a ranking falls, or a listed configuration claims only what follows. `docs/certificate-live.md` explains
 //! why that is a proof.
 //!
-//! Reading order: [`graph`], [`question`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],
+//! Reading order: [`graph`], [`query`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],
 //! [`safety`], [`closure`].
 //!
 //! Nothing here is shared with the engine, and nothing is searched for.
@@ -16,7 +16,7 @@ mod closure;
 mod cut;
 mod graph;
 mod outline;
-mod question;
+mod query;
 mod read;
 mod safety;
 mod steps;
@@ -24,14 +24,14 @@ mod steps;
 use std::cell::Cell;
 
 use self::graph::Graph;
-use self::question::Question;
+use self::query::Query;
 use self::read::Reader;
 use super::base::Names;
 use super::rejection::{Rejection, Section};
 use super::{FORMAT, compare, premises};
 use crate::data::VERSION;
-use crate::data::live::LiveCertificate;
-use paramcheck_model::live::{Fairness, NamedLive, print};
+use crate::data::live::LivenessCertificate;
+use paramcheck_model::live::{Fairness, NamedLiveness, print};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
@@ -43,9 +43,9 @@ use paramcheck_text::limits::Budget;
 /// budget is used up, or the work that any document may cause.
 pub fn check(
     system: &System,
-    live: &NamedLive,
+    live: &NamedLiveness,
     granted: &Fairness,
-    certificate: &LiveCertificate,
+    certificate: &LivenessCertificate,
     budget: &Budget,
 ) -> Result<(), Rejection> {
     budget.check()?;
@@ -56,13 +56,13 @@ pub fn check(
         ("live property", certificate.live.clone(), live.name.clone()),
         ("definition", certificate.property.clone(), live.text.clone()),
     ])?;
-    if system.has_collectives() {
+    if system.has_quantified_interactions() {
         return Err(Rejection::Unsupported { what: "live properties of systems with `all` or `some`" });
     }
     premises::check(system)?;
     let graphs = system.types.iter().map(Graph::of).collect::<Result<_, _>>()?;
     let reader = Reader { system, names: Names::of(system), graphs: &graphs };
-    let question = Question {
+    let query = Query {
         system,
         form: &live.form,
         rules: premises::occurring_rules(system),
@@ -76,16 +76,16 @@ pub fn check(
         work: Cell::new(0),
     };
     if !live.form.is_possibility() {
-        steps::check_fairness(&question, granted)?;
+        steps::check_fairness(&query, granted)?;
     }
-    let grammar = cut::Grammar::of(&question, &reader.names, &certificate.cuts)?;
-    closure::check(&question, &grammar, &reader.listed(&grammar, certificate)?)?;
-    safety::check_never(&question, certificate.never_proof.as_ref())?;
-    safety::check_ending(&question, certificate.ending.as_ref())
+    let grammar = cut::Grammar::of(&query, &reader.names, &certificate.cuts)?;
+    closure::check(&query, &grammar, &reader.listed(&grammar, certificate)?)?;
+    safety::check_never(&query, certificate.never_proof.as_ref())?;
+    safety::check_ending(&query, certificate.ending.as_ref())
 }
 
 /// What an accepted certificate proves, as a sentence in the words of the model.
-pub fn statement(system: &System, live: &NamedLive, granted: &Fairness) -> String {
+pub fn statement(system: &System, live: &NamedLiveness, granted: &Fairness) -> String {
     let under = match print::fairness(system, granted) {
         _ if live.form.is_possibility() => String::new(),
         declared if declared.is_empty() => ", without fairness".to_owned(),

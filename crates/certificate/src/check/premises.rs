@@ -12,8 +12,8 @@ use rustc_hash::FxHashSet;
 
 use super::base::parameter_types;
 use super::rejection::Rejection;
-use paramcheck_model::collective::MAX_PICKED;
 use paramcheck_model::component::TypeId;
+use paramcheck_model::quantified_interaction::MAX_PICKED;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;

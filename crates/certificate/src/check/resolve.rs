@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 
 use super::base::{Interner, Names, Part, Place, Tuple, parameter_types, state, unpassed_parameters};
 use super::kind::Kind;
-use super::question::Question;
+use super::query::Query;
 use super::rejection::Rejection;
 use super::unobserved::Unobserved;
 use crate::data::{self, ErrorState, Proof};
@@ -118,19 +118,15 @@ pub(super) fn weights(
 struct Resolver<'a> {
     system: &'a System,
     names: &'a Names<'a>,
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
 }
 
 /// Reads `proof`, whose error states are those of `question`.
 ///
 /// # Errors
 /// Rejects the first malformed item.
-pub(super) fn resolve(
-    question: &Question<'_>,
-    names: &Names<'_>,
-    proof: &Proof,
-) -> Result<Resolved, Rejection> {
-    let (resolver, section) = (Resolver { system: question.system, names, question }, question.section);
+pub(super) fn resolve(query: &Query<'_>, names: &Names<'_>, proof: &Proof) -> Result<Resolved, Rejection> {
+    let (resolver, section) = (Resolver { system: query.system, names, query }, query.section);
     let mut parts = Interner::default();
     let mut choices: FxHashMap<_, Vec<_>> = FxHashMap::default();
     for (site, kind, part) in section.read_each("parts", &proof.parts, |part| resolver.part(part))? {
@@ -140,7 +136,7 @@ pub(super) fn resolve(
         }
     }
     let sets = section.read_each("sets", &proof.sets, |set| resolver.set(&mut parts, set))?;
-    let unobserved = Unobserved::of(question, proof);
+    let unobserved = Unobserved::of(query, proof);
     let resolved = Resolved { unobserved, parts, sets, choices, configurations: Vec::new() };
     let configurations = section
         .read_each("configurations", &proof.configurations, |one| resolver.configuration(&resolved, one))?;
@@ -226,7 +222,7 @@ impl Resolver<'_> {
             let state = any.map_or_else(|| state(self.system, component, &place.state), Ok)?;
             places.push(resolved.unobserved.shown(component, state));
         }
-        if let Some(fault) = self.question.formula.fault_in(&configuration.error) {
+        if let Some(fault) = self.query.formula.fault_in(&configuration.error) {
             return Err(fault);
         }
         let mut refuting = Vec::with_capacity(configuration.refuting.len());

@@ -16,7 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 use super::base::{Interner, Part, Place, Tuple};
 use super::extension::{Context, Extensions, Join, Marking, Notes, PlacedItem};
 use super::kind::Kind;
-use super::question::{Effect, Item};
+use super::query::{Effect, Item};
 use super::resolve::{PartId, Shape};
 use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_text::define_index;
@@ -260,7 +260,7 @@ impl Store<'_> {
         for rows in partners.values_mut() {
             rows.sort_by_cached_key(|(_, entries)| entries.iter().min().copied());
         }
-        let follows_enabling = self.context.question.follows_enabling();
+        let follows_enabling = self.context.query.follows_enabling();
         let items = plan
             .join
             .items
@@ -304,16 +304,16 @@ impl Store<'_> {
     /// The error state once `items` are evaluated; `None` if the marking is not reachable or
     /// the error cannot come true any more.
     fn error_after(&mut self, items: &[&PlacedItem], places: &[Place], mut error: u32) -> Option<u32> {
-        let Context { question, errors, .. } = &mut self.context;
+        let Context { query, errors, .. } = &mut self.context;
         let mut seen: Tuple<Place> = Tuple::new();
         for PlacedItem { positions, item } in items {
             seen.clear();
             seen.extend(positions.iter().map(|position| places[*position]));
-            let state = match question.effect(item, &seen) {
+            let state = match query.effect(item, &seen) {
                 Effect::Nothing => continue,
                 Effect::Impossible => return None,
-                Effect::Live => question.formula.live_state(),
-                Effect::Pattern(bit) => question.formula.pattern_state(bit),
+                Effect::Liveness => query.formula.live_state(),
+                Effect::Pattern(bit) => query.formula.pattern_state(bit),
             };
             let state = errors.number(state);
             error = errors.add(error, state);
@@ -396,7 +396,7 @@ impl Store<'_> {
             let is_kept = *keeps.entry((number, (kind, of_item))).or_insert_with_key(|(_, (_, of_item))| {
                 let of_item: Tuple<&Part> =
                     of_item.iter().map(|part| self.context.parts.get(*part)).collect();
-                self.context.question.keeps(plan.join.rule, *id, kind, &of_item)
+                self.context.query.keeps(plan.join.rule, *id, kind, &of_item)
             });
             if !is_kept {
                 return Ok(None);

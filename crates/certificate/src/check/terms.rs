@@ -20,7 +20,7 @@ use super::base::{Interner, Meter};
 use super::extension::{
     BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, PlacedItem, Site,
 };
-use super::question::{Item, Question};
+use super::query::{Item, Query};
 use super::rejection::Rejection;
 use super::resolve::Resolved;
 use crate::data::Proof;
@@ -36,12 +36,12 @@ use paramcheck_text::limits::{Budget, Stop};
 /// A malformed term; [`Rejection::Stopped`].
 pub(super) fn extend(
     extensions: &mut Extensions<'_>,
-    question: &Question<'_>,
+    query: &Query<'_>,
     resolved: &Resolved,
     proof: &Proof,
     budget: &Budget,
 ) -> Result<(), Rejection> {
-    let automata = question.formula.structures().iter().map(Automaton::new).collect();
+    let automata = query.formula.structures().iter().map(Automaton::new).collect();
     let mut terms = Terms {
         automata,
         rows: Interner::default(),
@@ -51,8 +51,8 @@ pub(super) fn extend(
     // The first row is the blank note.
     terms.leaf(None, &mut Meter::new(budget))?;
     let configurations = resolved.configurations.iter().zip(&proof.configurations);
-    let listed = question.section.read_each("configurations", configurations, |(one, listed)| {
-        terms.read(question.system, &proof.terms, one.predicate, &listed.error.terms)
+    let listed = query.section.read_each("configurations", configurations, |(one, listed)| {
+        terms.read(query.system, &proof.terms, one.predicate, &listed.error.terms)
     })?;
     if !terms.automata.is_empty() {
         extensions.markings.push(terms, listed);
@@ -113,14 +113,14 @@ impl Terms {
     /// `row`, unless the error cannot come true any more with these terms.
     fn if_possible(&self, context: &Context<'_>, marking: &Marking, row: Note) -> Noted {
         let is_open = |formula: usize| self.rows.get(row)[formula] != Term::Decided(false);
-        Ok(context.question.formula.can_hold(context.errors.get(marking.error), is_open).then_some(row))
+        Ok(context.query.formula.can_hold(context.errors.get(marking.error), is_open).then_some(row))
     }
 }
 
 impl Extension<Marking> for Terms {
     fn enter(&mut self, context: &mut Context<'_>, site: &Site<'_>, marking: &Marking, below: Note) -> Noted {
         let Some(at) = site.atom else { return Ok(Some(BLANK)) };
-        let rule = &context.question.system.rules[site.rule];
+        let rule = &context.query.system.rules[site.rule];
         let row = match rule.atoms[at] {
             Atom::Instance(_) => self.leaf(Some((rule.head, marking.places[0])), &mut context.meter)?,
             Atom::Predicate(_) => below,
@@ -130,7 +130,7 @@ impl Extension<Marking> for Terms {
     }
 
     fn join(&mut self, context: &mut Context<'_>, join: &Join, marking: &Marking, notes: [Note; 2]) -> Noted {
-        let Context { question, meter, .. } = context;
+        let Context { query, meter, .. } = context;
         let both = self.rows.get(notes[0]).iter().zip(self.rows.get(notes[1]));
         let row =
             self.automata.iter_mut().zip(both).map(|(one, (left, right))| one.join(*left, *right, meter));
@@ -138,7 +138,7 @@ impl Extension<Marking> for Terms {
         let mut row = self.rows.intern(row);
         for PlacedItem { positions, item } in &join.items {
             let Item::Tie { named } = item else { continue };
-            let types = positions.iter().map(|position| &question.system.types[marking.places[*position].0]);
+            let types = positions.iter().map(|position| &query.system.types[marking.places[*position].0]);
             if types.zip(named).all(|(component, (port, _))| component.transitions_on(*port).next().is_some())
             {
                 row = self.after(row, Event::Interaction(named.clone()), meter)?;
@@ -152,7 +152,7 @@ impl Extension<Marking> for Terms {
     }
 
     fn end(&mut self, context: &mut Context<'_>, end: End, marking: &mut Marking, row: Note) -> Noted {
-        let Question { system, formula, .. } = context.question;
+        let Query { system, formula, .. } = context.query;
         let End::Rule(rule) = end else {
             let holds = |formula: usize| self.automata[formula].holds(self.rows.get(row)[formula]);
             return Ok(formula.holds(context.errors.get(marking.error), holds).then_some(row));

@@ -8,7 +8,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::base::Place;
 use super::premises::occurring_rules;
-use super::question::{Item, Question};
+use super::query::{Item, Query};
 use crate::data::{Proof, UNOBSERVED};
 use paramcheck_model::component::{StateId, TypeId};
 
@@ -21,20 +21,20 @@ pub(super) struct Unobserved {
 
 impl Unobserved {
     /// None, unless `proof` speaks of them and nothing but patterns looks at states.
-    pub(super) fn of(question: &Question<'_>, proof: &Proof) -> Self {
+    pub(super) fn of(query: &Query<'_>, proof: &Proof) -> Self {
         let mut places = proof.configurations.iter().flat_map(|configuration| &configuration.places);
-        if question.follows_enabling() || !places.any(|place| place.state == UNOBSERVED) {
+        if query.follows_enabling() || !places.any(|place| place.state == UNOBSERVED) {
             return Self::default();
         }
         let mut observed = FxHashSet::default();
-        for (_, item) in occurring_rules(question.system).into_iter().flat_map(|rule| question.items(rule)) {
+        for (_, item) in occurring_rules(query.system).into_iter().flat_map(|rule| query.items(rule)) {
             match item {
                 Item::Pattern { matches, .. } => observed.extend(matches.into_iter().flatten()),
                 Item::Interaction { .. } | Item::Tie { .. } => {}
                 Item::Excluded { .. } => return Self::default(),
             }
         }
-        let first = question.system.types.enumerate().filter_map(|(component, definition)| {
+        let first = query.system.types.enumerate().filter_map(|(component, definition)| {
             definition
                 .states
                 .indices()

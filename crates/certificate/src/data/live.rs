@@ -1,6 +1,6 @@
 //! The certificate of a live property.
 //!
-//! A fair run that violates the property ends, or has a *limit*: who stays where for ever, which transitions
+//! A fair run that violates the property ends, or has a *limit*: who stays where forever, which transitions
 //! fire again and again, and a marking that recurs. Runs that end are excluded by a certificate of safety.
 //! Limits are described from the leaves up, and none is left at the root. Only the document is here;
 //! `docs/certificate-live.md` says what is checked of it.
@@ -15,7 +15,7 @@ pub const RANK: &str = "rank";
 /// A certificate: every instance has the property under this fairness.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct LiveCertificate {
+pub struct LivenessCertificate {
     /// Always `paramcheck-certificate`.
     pub format: String,
     /// [`VERSION`](super::VERSION).
@@ -46,7 +46,7 @@ pub struct LiveCertificate {
     pub configurations: Vec<Configuration>,
 }
 
-/// What tells a [`LiveCertificate`] from a [`Certificate`]; any object can be read as this.
+/// What tells a [`LivenessCertificate`] from a [`Certificate`]; any object can be read as this.
 #[derive(Debug, Deserialize)]
 pub struct Heading {
     /// There if the document is about a live property.
@@ -230,15 +230,15 @@ pub struct Slot {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Motion {
-    /// It stays in this state for ever.
+    /// It stays in this state forever.
     Stays(String),
-    /// It moves for ever; its state in the marking, if that is followed.
+    /// It moves forever; its state in the marking, if that is followed.
     Moves(Option<String>),
     /// No context has anything to do with it.
     Closed,
 }
 
-/// What a configuration claims of a set of its predicate: a position in [`LiveCertificate::sets`].
+/// What a configuration claims of a set of its predicate: a position in [`LivenessCertificate::sets`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Claim {

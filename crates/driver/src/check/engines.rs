@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    Answer, Bug, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason, Status,
-    Unknown, Verdict,
+    Bug, CheckResult, Checker, Decided, EngineRun, Failure, Inclusion, Model, Options, PropertyId, Reason,
+    Status, Unknown, Verdict,
 };
 use paramcheck_text::limits::Budget;
 
@@ -63,22 +63,22 @@ impl<'a> Engines<'a> {
     ) -> Result<Vec<Decided>, Failure> {
         let Engines { first, others, options } = self;
         let run = |name| Engine { name, checker: model.checker(name, options)? }.decide(model, group, budget);
-        let results: Result<Vec<_>, Failure> = thread::scope(|scope| {
+        let by_engine: Result<Vec<_>, Failure> = thread::scope(|scope| {
             let spawn =
                 |&name| thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || run(name));
             let threads = others.iter().map(spawn).collect_vec();
-            let mut results = vec![first.decide(model, group, budget)?];
+            let mut by_engine = vec![first.decide(model, group, budget)?];
             for thread in threads {
                 let thread = thread.map_err(|_| Failure::Stopped(paramcheck_text::limits::Stop::Memory))?;
-                results.push(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
+                by_engine.push(thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))?);
             }
-            Ok(results)
+            Ok(by_engine)
         });
-        let results = results?;
-        if let Some(bug) = proof_despite_fault(&results) {
+        let by_engine = by_engine?;
+        if let Some(bug) = proof_despite_fault(&by_engine) {
             return Ok(group.iter().map(|_| Err(bug.clone())).collect());
         }
-        let mut columns = results.into_iter().map(Vec::into_iter).collect_vec();
+        let mut columns = by_engine.into_iter().map(Vec::into_iter).collect_vec();
         Ok(group.iter().map(|_| combine(columns.iter_mut().filter_map(Iterator::next))).collect())
     }
 }
@@ -91,51 +91,52 @@ impl Engine<'_> {
         budget: &Budget,
     ) -> Result<Vec<Decided>, Failure> {
         let begin = Instant::now();
-        let mut results = match self.checker.decide(group, budget) {
+        let mut by_engine = match self.checker.decide(group, budget) {
             Err(Failure::Stopped(stop)) => {
                 let scope = model.summary().scope;
-                let stopped = |property| Answer::new(property, scope.clone(), Unknown::from(stop).into());
+                let stopped =
+                    |property| CheckResult::new(property, scope.clone(), Unknown::from(stop).into());
                 group.iter().map(|&id| property(model, id).cloned().map(stopped)).collect()
             }
             other => other?,
         };
-        if results.len() != group.len() {
+        if by_engine.len() != group.len() {
             return Err(
                 Bug::new(format!("the engine `{}` returned the wrong number of results", self.name)).into()
             );
         }
-        for (answer, &id) in
-            results.iter_mut().zip(group).filter_map(|(it, id)| Some((it.as_mut().ok()?, id)))
+        for (result, &id) in
+            by_engine.iter_mut().zip(group).filter_map(|(it, id)| Some((it.as_mut().ok()?, id)))
         {
-            if answer.property.name != property(model, id)?.name {
+            if result.property.name != property(model, id)?.name {
                 return Err(Bug::new(format!("the engine `{}` confused two properties", self.name)).into());
             }
-            if answer.elapsed.is_zero() {
-                answer.elapsed = begin.elapsed();
+            if result.elapsed.is_zero() {
+                result.elapsed = begin.elapsed();
             }
-            let unknown = match &answer.status {
+            let unknown = match &result.status {
                 Status::Unknown { unknown } => Some(unknown.clone()),
                 _ => None,
             };
-            let (engine, verdict) = (self.name.to_owned(), answer.verdict());
-            answer.engines = vec![EngineRun { engine, verdict, unknown, elapsed: answer.elapsed }];
+            let (engine, verdict) = (self.name.to_owned(), result.verdict());
+            result.engines = vec![EngineRun { engine, verdict, unknown, elapsed: result.elapsed }];
         }
-        Ok(results)
+        Ok(by_engine)
     }
 }
 
 /// A runtime error that one engine finds contradicts every proof by another engine that has found none, unless
 /// that engine's result about runtime errors is inconclusive: some proofs need only a part of the state space.
-fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
-    let is_fault = |it: &&Answer| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
-    let fault = results.iter().flatten().flatten().find(is_fault)?;
-    let admits_fault = |it: &Answer| {
+fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
+    let is_fault = |it: &&CheckResult| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
+    let fault = by_engine.iter().flatten().flatten().find(is_fault)?;
+    let admits_fault = |it: &CheckResult| {
         let is_open =
             matches!(&it.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
         is_fault(&it) || is_open && it.property.inclusion == Inclusion::IfViolated
     };
-    let others = results.iter().filter(|answers| !answers.iter().flatten().any(admits_fault));
-    let proof = others.flatten().flatten().find(|answer| answer.verdict() == Verdict::Proved)?;
+    let others = by_engine.iter().filter(|results| !results.iter().flatten().any(admits_fault));
+    let proof = others.flatten().flatten().find(|result| result.verdict() == Verdict::Proved)?;
     let (prover, finder) = (&proof.engines.first()?.engine, &fault.engines.first()?.engine);
     let name = &proof.property.name;
     Some(Bug::new(format!(
@@ -144,26 +145,26 @@ fn proof_despite_fault(results: &[Vec<Decided>]) -> Option<Bug> {
 }
 
 /// The first conclusive result of several engines about one property, with the outcomes of all.
-fn combine(results: impl Iterator<Item = Decided>) -> Decided {
-    let mut answers: Vec<Answer> = results.try_collect()?;
-    let runs = answers.iter().flat_map(|answer| answer.engines.clone()).collect_vec();
+fn combine(by_engine: impl Iterator<Item = Decided>) -> Decided {
+    let mut results: Vec<CheckResult> = by_engine.try_collect()?;
+    let runs = results.iter().flat_map(|result| result.engines.clone()).collect_vec();
     let with = |verdict| runs.iter().find(|run| run.verdict == verdict);
-    if let (Some(proof), Some(violation), Some(answer)) =
-        (with(Verdict::Proved), with(Verdict::Violated), answers.first())
+    if let (Some(proof), Some(violation), Some(result)) =
+        (with(Verdict::Proved), with(Verdict::Violated), results.first())
     {
-        let (name, proof, violation) = (&answer.property.name, &proof.engine, &violation.engine);
-        let details = answers.iter().flat_map(|answer| &answer.details);
+        let (name, proof, violation) = (&result.property.name, &proof.engine, &violation.engine);
+        let details = results.iter().flat_map(|result| &result.details);
         let details = details.map(|detail| format!("{}: {}", detail.key, detail.text));
         return Err(Bug {
             message: format!(
                 "the engines contradict each other: {proof} proves `{name}`, {violation} refutes it"
             ),
-            transcript: details.chain(answers.iter().map(|answer| answer.transcript.clone())).join("\n"),
+            transcript: details.chain(results.iter().map(|result| result.transcript.clone())).join("\n"),
         });
     }
-    let best = answers.iter().position(|answer| answer.verdict() != Verdict::Unknown).unwrap_or(0);
-    let answer = answers.drain(..).nth(best).ok_or_else(|| Bug::new("no engine has run"))?;
-    Ok(Answer { engines: runs, ..answer })
+    let best = results.iter().position(|result| result.verdict() != Verdict::Unknown).unwrap_or(0);
+    let result = results.drain(..).nth(best).ok_or_else(|| Bug::new("no engine has run"))?;
+    Ok(CheckResult { engines: runs, ..result })
 }
 
 #[cfg(test)]
@@ -172,15 +173,15 @@ mod tests {
 
     use super::*;
 
-    fn answer(engine: &str, status: Status) -> Decided {
+    fn result(engine: &str, status: Status) -> Decided {
         let (name, formula) = ("p".to_owned(), String::new());
         let property =
             Property { name, kind: Kind::Error, formula, span: None, group: 0, inclusion: <_>::default() };
-        let answer = Answer::new(property, Scope::new(Extent::System, &Settings::default()), status);
-        let (engine, verdict) = (engine.to_owned(), answer.verdict());
-        Ok(Answer {
-            engines: vec![EngineRun { engine, verdict, unknown: None, elapsed: answer.elapsed }],
-            ..answer
+        let result = CheckResult::new(property, Scope::new(Extent::System, &Settings::default()), status);
+        let (engine, verdict) = (engine.to_owned(), result.verdict());
+        Ok(CheckResult {
+            engines: vec![EngineRun { engine, verdict, unknown: None, elapsed: result.elapsed }],
+            ..result
         })
     }
 
@@ -190,11 +191,11 @@ mod tests {
 
     #[test]
     fn a_conclusive_result_wins_and_a_contradiction_is_a_bug() {
-        let unknown = || answer("a", Unknown::state_limit(1).into());
-        let proved = || answer("b", Proof::new("", CheckedBy::None).into());
+        let unknown = || result("a", Unknown::state_limit(1).into());
+        let proved = || result("b", Proof::new("", CheckedBy::None).into());
         let combined = combine([unknown(), proved()].into_iter()).unwrap();
         assert_eq!((combined.verdict(), combined.engines.len()), (Verdict::Proved, 2));
-        let bug = combine([unknown(), proved(), answer("c", violated())].into_iter()).unwrap_err();
+        let bug = combine([unknown(), proved(), result("c", violated())].into_iter()).unwrap_err();
         assert_eq!(bug.message, "the engines contradict each other: b proves `p`, c refutes it");
         assert_eq!(combine([proved(), Err(Bug::new("forged"))].into_iter()).unwrap_err().message, "forged");
     }

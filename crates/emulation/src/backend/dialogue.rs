@@ -65,8 +65,12 @@ impl Job {
     pub(super) fn with_program(mut self, name: &str, text: Result<String, NotWritable>) -> Next {
         match text {
             Ok(text) => self.files.insert(0, (name.to_owned(), text)),
-            Err(NotWritable::Stopped(stop)) => return Next::Answer(Answer::Unknown(Unknown::Stopped(stop))),
-            Err(reason) => return Next::Answer(Answer::Unknown(Unknown::Refused(reason.to_string()))),
+            Err(NotWritable::Stopped(stop)) => {
+                return Next::CheckResult(CheckResult::Unknown(Unknown::Stopped(stop)));
+            }
+            Err(reason) => {
+                return Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(reason.to_string())));
+            }
         }
         Next::Run(self)
     }
@@ -127,11 +131,11 @@ impl Output {
     }
 
     /// A reason for giving up where `what` was to be done and this came out of it.
-    pub fn failure(&self, what: &str) -> Answer {
+    pub fn failure(&self, what: &str) -> CheckResult {
         let end = self.end();
         let words = self.last_words();
         let words = if words.is_empty() { "it says nothing".to_owned() } else { words };
-        Answer::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
+        CheckResult::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
     }
 }
 
@@ -146,12 +150,12 @@ pub enum Next {
     /// Run this and call again, with its output added.
     Run(Job),
     /// The dialogue is over.
-    Answer(Answer),
+    CheckResult(CheckResult),
 }
 
 /// What a back end answers to the question of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum CheckResult {
     /// The back end reports that what is demanded holds.
     Proved,
     /// It does not, and perhaps this shows it; to be replayed. `None` from tools that give none.
@@ -164,7 +168,7 @@ pub enum Answer {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unknown {
     /// It can't decide this program, such as that it knows no fairness. Nothing is run then.
-    Refused(String),
+    Rejected(String),
     /// It gave up in an orderly way: a bound, or its own "unknown".
     Inconclusive(String),
     /// It failed, or its output is not understood.

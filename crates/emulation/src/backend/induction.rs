@@ -6,7 +6,7 @@
 
 use paramcheck_text::limits::Budget;
 
-use super::dialogue::{Answer, Next, Output, Unknown};
+use super::dialogue::{CheckResult, Next, Output, Unknown};
 use crate::program::Program;
 use crate::replay::Counterexample;
 use crate::writers::NotWritable;
@@ -30,9 +30,9 @@ pub(super) fn next(
     if let Some(last) = done.last() {
         match (is_safe(last), was_base) {
             (Some(true), true) | (Some(false), false) => {}
-            (Some(true), false) => return Next::Answer(Answer::Proved),
-            (Some(false), true) => return Next::Answer(Answer::Violated(trace(last))),
-            (None, _) => return Next::Answer(last.failure(&format!("{title} gives no verdict"))),
+            (Some(true), false) => return Next::CheckResult(CheckResult::Proved),
+            (Some(false), true) => return Next::CheckResult(CheckResult::Violated(trace(last))),
+            (None, _) => return Next::CheckResult(last.failure(&format!("{title} gives no verdict"))),
         }
     }
     match STEPS.get(done.len() / 2) {
@@ -41,7 +41,7 @@ pub(super) fn next(
         None => {
             let most = STEPS[STEPS.len() - 1];
             let reason = format!("no error within {most} steps, and no proof by induction over as many");
-            Next::Answer(Answer::Unknown(Unknown::Inconclusive(reason)))
+            Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)))
         }
     }
 }

@@ -1,13 +1,13 @@
 //! NuSMV: sets of states as decision diagrams. Knows fairness.
 
 use crate::program::Program;
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::replay::Counterexample;
 use crate::triple::{Structure, TripleId};
 use crate::writers::smv::{PROPERTY, STEP, smv};
 use paramcheck_text::index::Idx;
 
-use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool};
+use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool};
 use paramcheck_text::limits::Budget;
 
 /// NuSMV.
@@ -32,7 +32,7 @@ impl Backend for NuSmv {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let check = match program.question.demand {
+        let check = match program.query.demand {
             Demand::Never(_) => "check_invar",
             Demand::Eventually(_) => "check_ltlspec",
             Demand::Recoverable { .. } => "check_ctlspec",
@@ -47,20 +47,20 @@ impl Backend for NuSmv {
             let job = Job { files, ..Job::new(Command::Tool(0), &format!("-source {COMMANDS}")) };
             return job.with_program(FILE, smv(program, budget));
         };
-        Next::Answer(answer(program.structure, output))
+        Next::CheckResult(result(program.structure, output))
     }
 }
 
-fn answer(structure: &Structure, output: &Output) -> Answer {
+fn result(structure: &Structure, output: &Output) -> CheckResult {
     let is_verdict = |line: &&str| {
         (line.starts_with("-- invariant ") || line.starts_with("-- specification "))
             && (line.ends_with(" is true") || line.ends_with(" is false"))
     };
     let verdicts: Vec<&str> = output.whole_lines().filter(is_verdict).collect();
     match verdicts.as_slice() {
-        [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => Answer::Proved,
+        [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => CheckResult::Proved,
         [_] if output.code == Some(0) => match run(structure, &output.stdout) {
-            Some(run) => Answer::Violated(Some(run)),
+            Some(run) => CheckResult::Violated(Some(run)),
             None => output.failure("the steps of the run can't be read"),
         },
         _ => output.failure("no verdict"),

@@ -6,13 +6,13 @@
 //! is only one.
 
 use crate::program::Program;
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::replay::Counterexample;
 use crate::triple::TripleId;
 use crate::writers::promela::{STEP, promela, vector_bytes};
 use paramcheck_text::index::Idx;
 
-use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 use paramcheck_text::limits::Budget;
 
 /// Spin.
@@ -43,14 +43,14 @@ impl Backend for Spin {
     }
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
-        let is_live = matches!(program.question.demand, Demand::Eventually(_));
+        let is_live = matches!(program.query.demand, Demand::Eventually(_));
         let [written, compiled, searches @ ..] = done else {
             let Some(written) = done.first() else {
                 let job = Job { makes: Some("pan.c"), ..Job::new(Command::Tool(0), &format!("-a {FILE}")) };
                 return job.with_program(FILE, promela(program, budget));
             };
             if written.code != Some(0) {
-                return Next::Answer(written.failure("Spin does not read the program"));
+                return Next::CheckResult(written.failure("Spin does not read the program"));
             }
             let vector = vector_bytes(program.structure).div_ceil(64) * 64;
             let kind = if is_live { "" } else { "-DSAFETY -DBFS " };
@@ -58,24 +58,24 @@ impl Backend for Spin {
             return Next::Run(Job { makes: Some(VERIFIER), ..Job::new(Command::Tool(1), &line) });
         };
         if written.code != Some(0) || compiled.code != Some(0) {
-            return Next::Answer(compiled.failure("the verifier does not compile"));
+            return Next::CheckResult(compiled.failure("the verifier does not compile"));
         }
         // Searches, then the trail.
         for (position, output) in searches.iter().enumerate() {
             match read(output) {
-                Search::Clean if is_live || position == 0 => return Next::Answer(Answer::Proved),
+                Search::Clean if is_live || position == 0 => return Next::CheckResult(CheckResult::Proved),
                 Search::Violated => {
                     return match searches.get(position + 1) {
                         None => Next::Run(Job::new(Command::Tool(0), &format!("-t {FILE}"))),
-                        Some(trail) => Next::Answer(run(trail)),
+                        Some(trail) => Next::CheckResult(run(trail)),
                     };
                 }
                 Search::TooDeep if position + 1 < DEPTHS.len() => {}
                 Search::TooDeep => {
                     let reason = format!("some runs are longer than {} steps", DEPTHS[DEPTHS.len() - 1]);
-                    return Next::Answer(Answer::Unknown(Unknown::Inconclusive(reason)));
+                    return Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)));
                 }
-                Search::Clean | Search::Failed => return Next::Answer(output.failure("the search")),
+                Search::Clean | Search::Failed => return Next::CheckResult(output.failure("the search")),
             }
         }
         let kind = if is_live { format!("-a -m{}", DEPTHS[searches.len()]) } else { String::new() };
@@ -110,7 +110,7 @@ fn read(output: &Output) -> Search {
 }
 
 /// The run that Spin prints from a trail.
-fn run(trail: &Output) -> Answer {
+fn run(trail: &Output) -> CheckResult {
     let mut run = Counterexample::default();
     let mut has_ended = false;
     for line in trail.stdout.lines().map(str::trim) {
@@ -127,5 +127,5 @@ fn run(trail: &Output) -> Answer {
     if !has_ended {
         return trail.failure("the steps of the run can't be read");
     }
-    Answer::Violated(Some(run.without_empty_loop()))
+    CheckResult::Violated(Some(run.without_empty_loop()))
 }

@@ -3,12 +3,12 @@
 //!
 //! All get the programs of [`writers::c`](crate::writers::c), and "eventually" as reachability of a lasso.
 //! CBMC is queried as ESBMC is, by induction over programs without loops; CPAchecker and 2LS get the program
-//! that goes on for ever, and prove it by their own means. A run is read from CBMC's trace only.
+//! that goes on forever, and prove it by their own means. A run is read from CBMC's trace only.
 
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 use super::induction::{self, text};
 use crate::program::Program;
 use crate::replay::Counterexample;
@@ -93,10 +93,10 @@ impl Backend for CpaChecker {
         };
         let result = last.whole_lines().find_map(|line| line.trim().strip_prefix("Verification result: "));
         let word = result.and_then(|result| result.split([' ', '.']).next());
-        Next::Answer(match (word, last.code) {
-            (Some("TRUE"), Some(0)) => Answer::Proved,
-            (Some("FALSE"), Some(0)) => Answer::Violated(None),
-            (Some("UNKNOWN"), _) => Answer::Unknown(Unknown::Inconclusive(last.last_words())),
+        Next::CheckResult(match (word, last.code) {
+            (Some("TRUE"), Some(0)) => CheckResult::Proved,
+            (Some("FALSE"), Some(0)) => CheckResult::Violated(None),
+            (Some("UNKNOWN"), _) => CheckResult::Unknown(Unknown::Inconclusive(last.last_words())),
             _ => last.failure("CPAchecker gives no verdict"),
         })
     }
@@ -118,11 +118,11 @@ impl Backend for TwoLs {
             return job("--k-induction")
                 .with_program(FILE, text(program, Verifier::Cbmc, Shape::Loop, budget));
         };
-        Next::Answer(match verdict(last) {
-            Some(true) => Answer::Proved,
-            Some(false) => Answer::Violated(None),
+        Next::CheckResult(match verdict(last) {
+            Some(true) => CheckResult::Proved,
+            Some(false) => CheckResult::Violated(None),
             None if last.whole_lines().any(|line| line.trim() == "VERIFICATION INCONCLUSIVE") => {
-                Answer::Unknown(Unknown::Inconclusive(last.last_words()))
+                CheckResult::Unknown(Unknown::Inconclusive(last.last_words()))
             }
             None => last.failure("2LS gives no verdict"),
         })

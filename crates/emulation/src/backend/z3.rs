@@ -14,7 +14,7 @@ use crate::writers::chc::{Encoding, Options, chc, facts};
 use paramcheck_reference::LabelId;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::dialogue::{About, Answer, Backend, Command, Job, Next, Output, Tool, Unknown};
+use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 
 /// What helps Spacer with these clauses, and keeps it from rewriting them before it begins: the states in its
 /// refutation are those of the clauses then.
@@ -48,20 +48,20 @@ impl Backend for Z3 {
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let Some(output) = done.last() else {
-            let encoding = Encoding::quickest(&program.question.demand);
+            let encoding = Encoding::quickest(&program.query.demand);
             return attempt(0)
                 .with_program(FILE, chc(program, Options { encoding, with_proof: true }, budget));
         };
-        Next::Answer(match output.whole_lines().next().map(str::trim) {
-            Some("sat") if is_orderly(output) => Answer::Proved,
+        Next::CheckResult(match output.whole_lines().next().map(str::trim) {
+            Some("sat") if is_orderly(output) => CheckResult::Proved,
             Some("unsat") => match counterexample(program, &output.stdout, &budget.for_evidence()) {
-                Ok(run) => Answer::Violated(run),
-                Err(stop) => Answer::Unknown(Unknown::Stopped(stop)),
+                Ok(run) => CheckResult::Violated(run),
+                Err(stop) => CheckResult::Unknown(Unknown::Stopped(stop)),
             },
             Some("unknown" | "timeout") if done.len() < ATTEMPTS => {
                 return Next::Run(attempt(done.len()));
             }
-            Some("unknown") => Answer::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
+            Some("unknown") => CheckResult::Unknown(Unknown::Inconclusive("Spacer gives up".to_owned())),
             _ => output.failure("Z3 gives no verdict"),
         })
     }
@@ -97,7 +97,7 @@ fn counterexample(
     refutation: &str,
     budget: &Budget,
 ) -> Result<Option<Counterexample>, Stop> {
-    let facts = match facts(program, Encoding::quickest(&program.question.demand), refutation, budget) {
+    let facts = match facts(program, Encoding::quickest(&program.query.demand), refutation, budget) {
         Ok(facts) => facts,
         Err(NotWritable::Stopped(stop)) => return Err(stop),
         // Then nothing was queried.

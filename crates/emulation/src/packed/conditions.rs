@@ -5,14 +5,14 @@
 
 use std::cell::LazyCell;
 
-use paramcheck_explore::answer::Run;
+use paramcheck_explore::result::Run;
 use paramcheck_explore::system::{Goal, Packed, TransitionSystem};
 use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::system::PackedTriples;
-use crate::question::{Condition, Term};
+use crate::query::{Condition, Term};
 use crate::triple::TripleId;
 
 /// The work on one state between two checks of the budget, in subformulas and steps.

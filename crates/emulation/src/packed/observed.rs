@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use paramcheck_explore::breadth_first::Reached;
-use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_reference::LabelId;
 use paramcheck_text::index::Idx;
@@ -11,7 +11,7 @@ use paramcheck_text::limits::Budget;
 
 use super::conditions::Evaluator;
 use super::system::PackedTriples;
-use crate::question::Condition;
+use crate::query::Condition;
 
 /// Packed triples whose atoms are conditions. An atom about a step is evaluated in the state after that step.
 pub struct Observed<'a> {
@@ -77,7 +77,7 @@ impl TransitionSystem for Observed<'_> {
     }
 }
 
-impl Labelled for Observed<'_> {
+impl Labeled for Observed<'_> {
     type Unit = u32;
 
     fn atoms(&self) -> &[AtomKind] {

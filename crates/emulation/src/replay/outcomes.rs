@@ -7,7 +7,7 @@ use paramcheck_text::limits::Budget;
 use super::{Mismatch, Moment, Replayed};
 use crate::evolution::{Evolution, State};
 use crate::program::Program;
-use crate::question::Condition;
+use crate::query::Condition;
 use crate::triple::TripleId;
 
 /// A run from `initial` by `steps`, or the first of them, to where `condition` holds. Depth first.

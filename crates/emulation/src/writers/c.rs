@@ -24,7 +24,7 @@ use std::fmt::Write as _;
 
 use crate::expression::Reference;
 use crate::program::Program;
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::triple::{CounterId, LocationId, TripleId};
 use paramcheck_text::comment;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -69,7 +69,7 @@ pub enum Verifier {
 /// How far the program goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// For ever.
+    /// Forever.
     Loop,
     /// This many steps from the initial state, none of which violates the question. Together with
     /// [`Shape::Step`] of as many it is a proof; alone it is bounded model checking.
@@ -125,7 +125,7 @@ pub fn c(program: &Program<'_>, options: Options, budget: &Budget) -> Result<Str
     writer.step(&mut text);
     budget.check()?;
     writer.init(&mut text);
-    writer.question(&mut text)?;
+    writer.query(&mut text)?;
     writer.main(&mut text);
     Ok(text)
 }
@@ -179,7 +179,7 @@ impl<'a> Writer<'a> {
     fn new(program: &'a Program<'a>, options: Options, budget: &'a Budget) -> Result<Self, NotWritable> {
         let structure = program.structure;
         let is_safe = options.liveness == Liveness::Safety || options.shape != Shape::Loop;
-        let mode = match (options.target, &program.question.demand) {
+        let mode = match (options.target, &program.query.demand) {
             (Target::Standalone, _) => Mode::Standalone,
             (_, Demand::Recoverable { .. }) => return Err(NotWritable::Branching),
             (_, Demand::Never(_)) => Mode::Never,
@@ -195,7 +195,7 @@ impl<'a> Writer<'a> {
             [name, may]
         });
         let triples = triples.collect();
-        let mut needs = Needs::of([program.question.demand.condition()]);
+        let mut needs = Needs::of([program.query.demand.condition()]);
         needs.stuck |= matches!(mode, Mode::Termination | Mode::Lasso);
         needs.terminated |= mode == Mode::Standalone;
         let width = Width::of(extent(structure)?);

@@ -18,7 +18,7 @@ use std::fmt::Write as _;
 
 use crate::expression::VariableId;
 use crate::program::Program;
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::triple::{CounterId, LocationId, Triple, TripleId};
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
@@ -94,14 +94,14 @@ pub(crate) struct Fact {
 pub(crate) fn facts(
     program: &Program<'_>,
     encoding: Encoding,
-    answer: &str,
+    result: &str,
     budget: &Budget,
 ) -> Result<Vec<Fact>, NotWritable> {
     let writer = Writer::new(program, encoding, budget)?;
     let mut found: Vec<Fact> = Vec::new();
-    for (at, word) in answer.match_indices("(reach ") {
+    for (at, word) in result.match_indices("(reach ") {
         budget.check()?;
-        let values = answer.get(at + word.len()..).and_then(cell::values);
+        let values = result.get(at + word.len()..).and_then(cell::values);
         found.extend(values.and_then(|values| writer.fact(&values)));
     }
     found.sort();
@@ -129,7 +129,7 @@ struct Writer<'a> {
 impl<'a> Writer<'a> {
     fn new(program: &'a Program<'a>, encoding: Encoding, budget: &'a Budget) -> Result<Self, NotWritable> {
         let structure = program.structure;
-        if matches!(program.question.demand, Demand::Recoverable { .. }) {
+        if matches!(program.query.demand, Demand::Recoverable { .. }) {
             return Err(NotWritable::Branching);
         }
         extent(structure)?;
@@ -142,10 +142,10 @@ impl<'a> Writer<'a> {
         places.extend(
             structure.variables.indices().map(|id: VariableId| Cell::integer(&format!("var{}", id.index()))),
         );
-        let needs = Needs::of([program.question.demand.condition()]);
+        let needs = Needs::of([program.query.demand.condition()]);
         let agents = structure.agents.len();
         let agent = program.is_round_robin().then(|| finite("agent", agents));
-        let is_lasso = matches!(program.question.demand, Demand::Eventually(_));
+        let is_lasso = matches!(program.query.demand, Demand::Eventually(_));
         let saved = is_lasso.then(|| {
             let copies = places.iter().chain(&agent).map(Cell::saved).collect();
             (Cell::boolean("is_saved"), copies)
@@ -233,7 +233,7 @@ impl<'a> Writer<'a> {
     fn heading(&self) -> String {
         let structure = self.program.structure;
         let mut text = self.program.heading();
-        let name = &self.program.question.name;
+        let name = &self.program.query.name;
         let _ = writeln!(text, "\nsat: {name} holds; unsat: it is violated.\n  z3 FILE\n");
         for (id, counter) in structure.counters.enumerate() {
             let _ = writeln!(text, "pc{}: where {} is", id.index(), counter.name);

@@ -4,7 +4,7 @@ use super::NotWritable;
 use super::notation::{Connective, Notation, Syntax};
 use crate::expression::Variable;
 use crate::expression::bounds::{ANY, Bounds, is_within};
-use crate::question::Condition;
+use crate::query::Condition;
 use crate::triple::{Structure, Triple};
 
 /// The conjuncts that state that a triple's guard holds and that its assignments are defined and in range.

@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 use crate::evolution::Evolution;
 use crate::expression::bounds::is_within;
 use crate::program::Program;
-use crate::question::{Demand, Question, Term};
+use crate::query::{Demand, Query, Term};
 use crate::triple::{CounterId, LocationId, OfferId, Structure, Triple, TripleId};
 use paramcheck_reference::LabelId;
 use paramcheck_reference::Schedule;
@@ -20,7 +20,7 @@ const MAX_NUMBER: i64 = i32::MAX as i64;
 pub(crate) struct Plan<'a> {
     pub(super) structure: &'a Structure,
     /// One for a back end, any number of an instance.
-    pub(super) questions: &'a [Question],
+    pub(super) queries: &'a [Query],
     pub(super) schedule: Schedule,
     /// What the text begins with, without marks of comments.
     pub(super) heading: String,
@@ -48,8 +48,8 @@ impl<'a> Plan<'a> {
     /// # Errors
     /// A number that languages with 32 bits can't hold.
     pub(super) fn of_program(program: &Program<'a>) -> Result<Self, NotWritable> {
-        let Program { structure, question, schedule, .. } = *program;
-        Plan::new(structure, std::slice::from_ref(question), schedule, program.heading(), None)
+        let Program { structure, query, schedule, .. } = *program;
+        Plan::new(structure, std::slice::from_ref(query), schedule, program.heading(), None)
     }
 
     /// An instance for people, with `questions` of reachability.
@@ -58,15 +58,15 @@ impl<'a> Plan<'a> {
     /// As of programs.
     pub(crate) fn of_instance(
         structure: &'a Structure,
-        questions: &'a [Question],
+        queries: &'a [Query],
         legend: &'a Legend,
     ) -> Result<Self, NotWritable> {
-        Plan::new(structure, questions, Schedule::Any, legend.heading.clone(), Some(legend))
+        Plan::new(structure, queries, Schedule::Any, legend.heading.clone(), Some(legend))
     }
 
     fn new(
         structure: &'a Structure,
-        questions: &'a [Question],
+        queries: &'a [Query],
         schedule: Schedule,
         heading: String,
         legend: Option<&'a Legend>,
@@ -81,8 +81,8 @@ impl<'a> Plan<'a> {
         let declared = || structure.counters.iter().map(|counter| counter.initial).collect();
         let initial = started.map_or_else(declared, |state| state.counters);
         let mut labels: Vec<LabelId> = Vec::new();
-        for question in questions {
-            question.demand.condition().each_did(&mut |own| labels.extend(own));
+        for query in queries {
+            query.demand.condition().each_did(&mut |own| labels.extend(own));
         }
         labels.sort_unstable();
         labels.dedup();
@@ -92,11 +92,11 @@ impl<'a> Plan<'a> {
         let silent = structure.silent().map(|(id, _)| id).filter(|_| is_needed).collect();
         Ok(Plan {
             structure,
-            questions,
+            queries,
             schedule,
             heading,
             legend,
-            needs: Needs::of(questions.iter().map(|question| question.demand.condition())),
+            needs: Needs::of(queries.iter().map(|query| query.demand.condition())),
             takes_turns: schedule == Schedule::RoundRobin && structure.agents.len() > 1,
             silent,
             wakers,
@@ -108,9 +108,9 @@ impl<'a> Plan<'a> {
 
     /// Whether fairness is demanded and makes a difference: it takes nothing away from what is reached.
     pub(super) fn is_fair(&self) -> bool {
-        let is_about_runs = |question: &Question| matches!(question.demand, Demand::Eventually(_));
+        let is_about_runs = |query: &Query| matches!(query.demand, Demand::Eventually(_));
         matches!(self.schedule, Schedule::WeaklyFair | Schedule::StronglyFair)
-            && self.questions.iter().any(is_about_runs)
+            && self.queries.iter().any(is_about_runs)
     }
 
     /// What a triple does, in words.

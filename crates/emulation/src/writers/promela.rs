@@ -9,7 +9,7 @@
 //!   in which these are taken and turns passed on; the claim does not look at such states.
 //!
 //! Questions are never claims, of which a run of Spin checks one: *never* ends, and so is violated, as soon
-//! as the condition holds; *eventually* is violated by a run that for ever avoids it. Rejected: assertions in
+//! as the condition holds; *eventually* is violated by a run that forever avoids it. Rejected: assertions in
 //! the process, which would be copied to every step or be steps of their own; and LTL formulas, whose text
 //! Spin copies around in buffers of fixed size.
 //!
@@ -23,7 +23,7 @@
 use std::fmt::Write as _;
 
 use crate::program::Program;
-use crate::question::{Demand, Question};
+use crate::query::{Demand, Query};
 use crate::triple::{Counter, Structure, Triple, TripleId};
 use paramcheck_text::comment;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -77,12 +77,8 @@ pub fn promela(program: &Program<'_>, budget: &Budget) -> Result<String, NotWrit
 ///
 /// # Errors
 /// Promela cannot express it.
-pub fn with_legend(
-    structure: &Structure,
-    questions: &[Question],
-    legend: &Legend,
-) -> Result<String, NotWritable> {
-    write(Plan::of_instance(structure, questions, legend)?, &Budget::unlimited())
+pub fn with_legend(structure: &Structure, queries: &[Query], legend: &Legend) -> Result<String, NotWritable> {
+    write(Plan::of_instance(structure, queries, legend)?, &Budget::unlimited())
 }
 
 fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
@@ -129,12 +125,12 @@ impl<'a> Writer<'a> {
         // Where all have terminated, an instance has no invalid end state.
         plan.needs.terminated |= plan.legend.is_some();
         let mut names = Names::new(KEYWORDS);
-        let claim = |question: &Question| match (&question.demand, plan.legend) {
-            (_, Some(_)) => names.take(&question.name),
+        let claim = |query: &Query| match (&query.demand, plan.legend) {
+            (_, Some(_)) => names.take(&query.name),
             (Demand::Never(_), None) => names.take(CLAIMS[0]),
             (Demand::Eventually(_) | Demand::Recoverable { .. }, None) => names.take(CLAIMS[1]),
         };
-        let claims = plan.questions.iter().map(claim).collect();
+        let claims = plan.queries.iter().map(claim).collect();
         let macros = |names: &mut Names, kind: &str, counter: &Counter| {
             counter.locations.iter().map(|state| names.take(&format!("{kind}_{}", state.name))).collect()
         };
@@ -162,17 +158,17 @@ impl<'a> Writer<'a> {
                 "\nIts states in Spin are its reachable markings, and its invalid end states the deadlocks:\n  \
                  spin -search -DNOREDUCE {vector}-m1000000 -noclaim FILE\n"
             );
-            for (question, claim) in plan.questions.iter().zip(&self.claims) {
-                let _ = writeln!(text, "Whether it reaches `{}`:", question.name);
+            for (query, claim) in plan.queries.iter().zip(&self.claims) {
+                let _ = writeln!(text, "Whether it reaches `{}`:", query.name);
                 let _ = writeln!(text, "  spin -search -DNOREDUCE {vector}-m1000000 -ltl {claim} FILE");
             }
             text += "-m is how many steps deep Spin looks; it reports if that is not enough.\n";
         }
-        for question in plan.questions.iter().filter(|_| plan.legend.is_none()) {
-            let (how, kind) = match question.demand {
+        for query in plan.queries.iter().filter(|_| plan.legend.is_none()) {
+            let (how, kind) = match query.demand {
                 Demand::Never(_) => ("-bfs -DSAFETY", "the condition is reached, on a shortest way"),
                 Demand::Eventually(_) | Demand::Recoverable { .. } => {
-                    ("-a -m1000000", "a run avoids the condition for ever")
+                    ("-a -m1000000", "a run avoids the condition forever")
                 }
             };
             let _ = write!(text, "\nWhether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n");

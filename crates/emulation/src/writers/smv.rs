@@ -27,7 +27,7 @@ use itertools::Itertools;
 
 use crate::expression::Operator;
 use crate::program::Program;
-use crate::question::Question;
+use crate::query::Query;
 use crate::triple::{Counter, CounterId, Structure, Triple, TripleId};
 use paramcheck_reference::Schedule;
 use paramcheck_text::comment;
@@ -44,7 +44,7 @@ use super::{Legend, NotWritable, Ranges};
 mod change;
 mod declare;
 mod define;
-mod question;
+mod query;
 
 /// What a name must not be: the words of NuSMV 2.6, and those of nuXmv.
 #[rustfmt::skip]
@@ -101,12 +101,8 @@ pub fn smv(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable
 ///
 /// # Errors
 /// NuSMV cannot express it.
-pub fn with_legend(
-    structure: &Structure,
-    questions: &[Question],
-    legend: &Legend,
-) -> Result<String, NotWritable> {
-    write(Plan::of_instance(structure, questions, legend)?, &Budget::unlimited())
+pub fn with_legend(structure: &Structure, queries: &[Query], legend: &Legend) -> Result<String, NotWritable> {
+    write(Plan::of_instance(structure, queries, legend)?, &Budget::unlimited())
 }
 
 fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
@@ -120,7 +116,7 @@ fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
     budget.check()?;
     writer.changes(&mut text);
     budget.check()?;
-    writer.questions(&mut text)?;
+    writer.queries(&mut text)?;
     Ok(text)
 }
 
@@ -148,10 +144,9 @@ impl<'a> Writer<'a> {
         let (is_fair, schedule) = (plan.is_fair(), plan.schedule);
         // Properties have names of their own, which may be those of variables.
         let mut properties = Names::new(KEYWORDS);
-        let property = |question: &Question| {
-            properties.take(if plan.legend.is_some() { &question.name } else { PROPERTY })
-        };
-        let properties = plan.questions.iter().map(property).collect();
+        let property =
+            |query: &Query| properties.take(if plan.legend.is_some() { &query.name } else { PROPERTY });
+        let properties = plan.queries.iter().map(property).collect();
         let mut names = Names::new(KEYWORDS);
         names.take(STEP[0]);
         names.take(NO_STEP);

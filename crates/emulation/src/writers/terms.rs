@@ -5,7 +5,7 @@
 //! they have the names of states, which are listed.
 
 use crate::expression::Reference;
-use crate::question::Condition;
+use crate::query::Condition;
 use crate::triple::{Counter, CounterId, LocationId, OfferId, Structure, Triple, TripleId};
 use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::{Idx, IndexVec};

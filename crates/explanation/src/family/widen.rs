@@ -100,7 +100,7 @@ impl Family {
     /// Adds all productions by which a node has nothing in the set, and hands on to shapes that the family has or
     /// below which nothing is: so a set that lies at one place of a tree may lie at any. And those that differ
     /// from one of the family only in shapes below which nothing is: so it does not matter what is there.
-    pub(crate) fn generalise(&mut self, grammar: &Grammar) {
+    pub(crate) fn generalize(&mut self, grammar: &Grammar) {
         loop {
             let idle = self.idle(grammar);
             let free = |child: &usize| if idle.contains(child) { None } else { Some(*child) };

@@ -10,8 +10,8 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-use super::collective::Collectives;
 use super::parts::Parts;
+use super::quantified_interaction::QuantifiedInteractions;
 use super::{
     Content, Dropped, Grammar, Production, Shape, Weights, falls_into_parts, is_nothing, is_relative,
 };
@@ -24,7 +24,7 @@ const MAX_ATTEMPTS: usize = 2_000_000;
 /// All productions of one rule for one kind, atom by atom.
 pub(super) struct Join<'a, 's> {
     pub(super) steps: Steps<'a>,
-    pub(super) collectives: &'a mut Collectives<'s>,
+    pub(super) quantified_interactions: &'a mut QuantifiedInteractions<'s>,
     pub(super) parts: &'a Parts,
     pub(super) budget: &'a Budget,
     pub(super) attempts: &'a mut usize,
@@ -140,7 +140,7 @@ impl Join<'_, '_> {
     /// Of kinds whose sets fall into parts: whether what was chosen has nothing in the set. `None` where it has a part
     /// below that can't be seen from here, so that no step changes it together with the rest, beside something else.
     fn is_empty(&self, bound: &[Content]) -> Option<bool> {
-        if !falls_into_parts(self.steps.kind) || !self.collectives.is_empty() {
+        if !falls_into_parts(self.steps.kind) || !self.quantified_interactions.is_empty() {
             return Some(false);
         }
         let children = || self.children.iter().map(|child| &self.grammar.shapes[*child]);
@@ -165,8 +165,8 @@ impl Join<'_, '_> {
             return Ok(());
         }
         let Some((mut needs, mut is_constant)) = self.steps.all_keep(&bound) else { return Ok(()) };
-        needs.extend(&self.collectives.needs);
-        is_constant &= self.collectives.is_empty();
+        needs.extend(&self.quantified_interactions.needs);
+        is_constant &= self.quantified_interactions.is_empty();
         let places: Vec<Weights> =
             rule.instance_atoms().map(|atom| bound[atom.variable.index()].1.clone()).collect();
         for (atom, weights) in rule.instance_atoms().zip(&places) {
@@ -191,8 +191,11 @@ impl Join<'_, '_> {
         let shapes = &self.grammar.shapes;
         let head = |one: &Shape| (one.kind, one.predicate, one.initial, one.is_empty);
         let below: Vec<_> = self.children.iter().map(|child| &shapes[*child].summary).collect();
-        let (summary, is_kept) = self.collectives.at_node(outline.kind, self.steps.rule.0, bound, &below);
-        let covers = |shape: usize, summary| self.collectives.algebra.covers(&shapes[shape].summary, summary);
+        let (summary, is_kept) =
+            self.quantified_interactions.at_node(outline.kind, self.steps.rule.0, bound, &below);
+        let covers = |shape: usize, summary| {
+            self.quantified_interactions.algebra.covers(&shapes[shape].summary, summary)
+        };
         let alike = (0..shapes.len())
             .filter(|at| head(&shapes[*at]) == head(outline) && shapes[*at].contents == outline.contents);
         let all: Vec<usize> = alike.filter(|at| is_kept && covers(*at, &summary)).collect();
@@ -235,7 +238,7 @@ impl Steps<'_> {
     /// As [`Steps::keeps`], for all interactions.
     pub(super) fn all_keep(&self, bound: &[Content]) -> Option<(BTreeSet<usize>, bool)> {
         let (mut needs, mut is_constant) = (BTreeSet::new(), true);
-        for (interaction, _) in self.rule.1.interactions.enumerate().filter(|(_, one)| !one.is_collective()) {
+        for (interaction, _) in self.rule.1.interactions.enumerate().filter(|(_, one)| !one.is_quantified()) {
             let (broken_without, constant) = self.keeps(interaction, bound)?;
             needs.extend(broken_without);
             is_constant &= constant;

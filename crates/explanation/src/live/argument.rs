@@ -133,7 +133,7 @@ impl<'a> Case<'a> {
         Ok(self.by_ranking(budget)?.or_else(|| self.by_markings()))
     }
 
-    /// A stopped step of which all participants but one are ready for ever keeps that one away.
+    /// A stopped step of which all participants but one are ready forever keeps that one away.
     fn by_strong_fairness(&mut self) -> Option<String> {
         let (id, one) = self.stopped(Strength::Strong).into_iter().find_map(|id| {
             let states = |one: &Move| &self.late.states[one.component];

@@ -3,16 +3,20 @@
 use itertools::Itertools;
 
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::live::{Configuration, LiveCertificate, Motion, RANK, Symbol};
-use paramcheck_model::live::Live;
+use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, Motion, RANK, Symbol};
+use paramcheck_model::live::Liveness;
 use paramcheck_model::rule::Predicate;
 use paramcheck_model::system::System;
 
-use super::LiveExplanation;
+use super::LivenessExplanation;
 
 /// The explanation without an instance.
-pub(super) fn explanation(system: &System, form: &Live, certificate: &LiveCertificate) -> LiveExplanation {
-    let is_about_each = matches!(form, Live::Response { .. } | Live::PossibleEach(_));
+pub(super) fn explanation(
+    system: &System,
+    form: &Liveness,
+    certificate: &LivenessCertificate,
+) -> LivenessExplanation {
+    let is_about_each = matches!(form, Liveness::Response { .. } | Liveness::PossibleEach(_));
     let wrongly = if is_about_each { "while somebody waits" } else { "without it" };
     // The root last: there nothing is left.
     let predicates = system.predicates.enumerate().sorted_by_key(|(id, _)| *id == system.root);
@@ -29,7 +33,7 @@ pub(super) fn explanation(system: &System, form: &Live, certificate: &LiveCertif
         };
         format!("in each {head}{which}, {fate}")
     });
-    LiveExplanation {
+    LivenessExplanation {
         ending: certificate.ending.as_ref().map(|proof| format!("no run ends {wrongly}: {}", by(proof))),
         never: never(certificate),
         rankings: rankings(certificate),
@@ -76,7 +80,7 @@ fn by(proof: &Certificate) -> String {
     }
 }
 
-fn never(certificate: &LiveCertificate) -> Vec<String> {
+fn never(certificate: &LivenessCertificate) -> Vec<String> {
     let by_rule = certificate.never.chunk_by(|one, other| one.rule == other.rule).map(|all| {
         let mut said = all.iter().map(|one| {
             one.places
@@ -89,7 +93,7 @@ fn never(certificate: &LiveCertificate) -> Vec<String> {
     by_rule.collect()
 }
 
-fn rankings(certificate: &LiveCertificate) -> Vec<String> {
+fn rankings(certificate: &LivenessCertificate) -> Vec<String> {
     let said = certificate.sets.iter().filter(|set| set.kind == RANK).filter_map(|set| {
         let (Symbol::Leaf { rule, variable }, [Some(part)]) = (&set.at, &set.slots[..]) else { return None };
         let mut weights = part

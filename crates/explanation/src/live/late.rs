@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use paramcheck_model::component::StateId;
-use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net, NetTransitionId};
@@ -79,7 +79,7 @@ impl<'a> Instance<'a> {
     }
 
     /// The ways in which an infinite run could violate the property, each with its words.
-    pub(super) fn violations(&self, form: &Live) -> Vec<(String, Late)> {
+    pub(super) fn violations(&self, form: &Liveness) -> Vec<(String, Late)> {
         let (net, ids) = (self.net, || self.net.components().indices());
         let states = ids().map(|id| self.reachable.iter().map(|marking| marking[id]).collect()).collect();
         let mut late = Late { states, left: net.transitions().indices().collect(), supposed: Vec::new() };
@@ -91,24 +91,24 @@ impl<'a> Instance<'a> {
                 let unserved = late.keeping(id, &late.states[id] - &own(id, to));
                 let states =
                     unserved.reach(net, id, from.map_or(late.states[id].clone(), |from| own(id, from)));
-                let words = format!("{} waits for ever, in {}", self.name(id), self.either(id, &states));
+                let words = format!("{} waits forever, in {}", self.name(id), self.either(id, &states));
                 (!states.is_empty()).then(|| (words, late.keeping(id, states)))
             });
             waiting.collect()
         };
         let goal = match form {
-            Live::Terminates => return vec![("a run goes on for ever".to_owned(), late)],
-            Live::Response { from, to } => return each(Some(from), to),
-            Live::PossibleEach(to) => return each(None, to),
-            Live::Recurs(goal) | Live::Eventually(goal) | Live::PossibleSome(goal) => goal,
+            Liveness::Terminates => return vec![("a run goes on forever".to_owned(), late)],
+            Liveness::Response { from, to } => return each(Some(from), to),
+            Liveness::PossibleEach(to) => return each(None, to),
+            Liveness::Recurs(goal) | Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => goal,
         };
         for id in ids() {
             late.states[id] = &late.states[id] - &own(id, goal);
-            if matches!(form, Live::Eventually(_)) {
+            if matches!(form, Liveness::Eventually(_)) {
                 late.states[id] = late.reach(net, id, [net.components()[id].initial]);
             }
         }
-        let when = if matches!(form, Live::Eventually(_)) {
+        let when = if matches!(form, Liveness::Eventually(_)) {
             "nobody is ever"
         } else {
             "from some point on nobody is"

@@ -203,7 +203,7 @@ fn round(system: &System, pattern: &Pattern) -> Option<Pattern> {
         let predicate = any.first().map_or_else(String::new, |role| roles[*role].predicate.clone());
         Role { predicate, ways: ways.collect() }
     });
-    Some(without_twins(new.collect()))
+    Some(without_references(new.collect()))
 }
 
 /// The ways, as few as can be: two that differ in one thing are one.
@@ -267,7 +267,7 @@ fn both(system: &System, one: &Wide, other: &Wide, canonical: &impl Fn(Any) -> A
 }
 
 /// Roles that come to the same are one (partition refinement); those that nothing leads to are dropped.
-pub(super) fn without_twins(roles: Vec<Role>) -> Pattern {
+pub(super) fn without_references(roles: Vec<Role>) -> Pattern {
     let renumbered = |role: &Role, number: &dyn Fn(usize) -> Option<usize>| -> BTreeSet<Way> {
         let below = |way: &Way| way.below.iter().map(|role| role.and_then(number)).collect();
         role.ways.iter().map(|way| Way { below: below(way), ..way.clone() }).collect()

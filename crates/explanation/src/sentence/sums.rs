@@ -133,7 +133,7 @@ impl Steps {
         set: &Set,
         happens: impl Fn(&NetTransition) -> bool,
     ) {
-        let choices = net.collectives().iter().flat_map(|one| {
+        let choices = net.quantified_interactions().iter().flat_map(|one| {
             let (node, rule, interaction) = (one.node, one.rule, Some(one.interaction));
             one.choices().take(MAX_CHOICES).map(move |moves| NetTransition { node, rule, interaction, moves })
         });

@@ -6,7 +6,7 @@
 
 use rustc_hash::FxHashMap;
 
-use super::{MAX_MOVES, Refused};
+use super::{MAX_MOVES, Rejected};
 use crate::automaton::cube::Cube;
 use crate::automaton::normal::{Arena, Node, NormalId, always};
 use paramcheck_text::limits::Budget;
@@ -34,7 +34,7 @@ impl<'a> Alternating<'a> {
     }
 
     /// The formula as a disjunction of conjunctions of states (the paper writes a bar above it).
-    pub(super) fn sets(&self, formula: NormalId) -> Result<Vec<Set>, Refused> {
+    pub(super) fn sets(&self, formula: NormalId) -> Result<Vec<Set>, Rejected> {
         let mut sets = match self.arena.node(formula) {
             Node::True => vec![Set::default()],
             Node::False => Vec::new(),
@@ -63,7 +63,7 @@ impl<'a> Alternating<'a> {
     }
 
     /// The moves of a formula: those of the paper, without those that demand more than another.
-    pub(super) fn moves(&mut self, formula: NormalId) -> Result<Vec<Move>, Refused> {
+    pub(super) fn moves(&mut self, formula: NormalId) -> Result<Vec<Move>, Rejected> {
         if let Some(moves) = self.moves.get(&formula) {
             return Ok(moves.clone());
         }
@@ -127,7 +127,7 @@ impl<'a> Alternating<'a> {
     }
 
     /// One move of each, together.
-    pub(super) fn both(&self, left: &[Move], right: &[Move]) -> Result<Vec<Move>, Refused> {
+    pub(super) fn both(&self, left: &[Move], right: &[Move]) -> Result<Vec<Move>, Rejected> {
         self.allows(left.len(), right.len())?;
         let mut all = Vec::with_capacity(left.len() * right.len());
         let mut pace = self.budget.pace();
@@ -145,7 +145,7 @@ impl<'a> Alternating<'a> {
     }
 
     /// Takes away the conjunctions that have another as a part.
-    fn keep_least(&self, sets: &mut Vec<Set>) -> Result<(), Refused> {
+    fn keep_least(&self, sets: &mut Vec<Set>) -> Result<(), Rejected> {
         sets.sort_unstable_by(|left, right| left.len().cmp(&right.len()).then_with(|| left.cmp(right)));
         sets.dedup();
         let mut pace = self.budget.pace();
@@ -161,9 +161,9 @@ impl<'a> Alternating<'a> {
     }
 
     /// That a product is not too large to be made.
-    fn allows(&self, left: usize, right: usize) -> Result<(), Refused> {
+    fn allows(&self, left: usize, right: usize) -> Result<(), Rejected> {
         self.budget.check()?;
-        if left.saturating_mul(right) > MAX_MOVES { Err(Refused::TooLarge) } else { Ok(()) }
+        if left.saturating_mul(right) > MAX_MOVES { Err(Rejected::TooLarge) } else { Ok(()) }
     }
 }
 

@@ -30,7 +30,7 @@ impl Automaton {
             }
             transitions.sort_unstable();
             transitions.dedup();
-            let answers = |other: &Transition, one: &Transition| {
+            let results = |other: &Transition, one: &Transition| {
                 other != one
                     && one.cube.implies(&other.cube)
                     && one.marks & !other.marks == 0
@@ -38,7 +38,7 @@ impl Automaton {
             };
             let kept: Vec<Transition> = transitions
                 .iter()
-                .filter(|one| !transitions.iter().any(|other| answers(other, one)))
+                .filter(|one| !transitions.iter().any(|other| results(other, one)))
                 .cloned()
                 .collect();
             *transitions = kept;
@@ -60,20 +60,20 @@ impl Automaton {
         let mut is_stable = false;
         while !is_stable {
             is_stable = true;
-            for (above, answers) in self.states.iter().enumerate() {
+            for (above, results) in self.states.iter().enumerate() {
                 for (below, transitions) in self.states.iter().enumerate() {
                     if !simulates[above][below] {
                         continue;
                     }
                     pace()?;
-                    let is_answered = |one: &Transition| {
-                        answers.iter().any(|other| {
+                    let is_decided = |one: &Transition| {
+                        results.iter().any(|other| {
                             one.marks & !other.marks == 0
                                 && simulates[other.target as usize][one.target as usize]
                                 && one.cube.implies(&other.cube)
                         })
                     };
-                    if !transitions.iter().all(is_answered) {
+                    if !transitions.iter().all(is_decided) {
                         simulates[above][below] = false;
                         is_stable = false;
                     }

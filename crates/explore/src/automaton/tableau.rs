@@ -1,8 +1,8 @@
-//! A generalised automaton of an alternating one: its states are conjunctions of formulas.
+//! A generalized automaton of an alternating one: its states are conjunctions of formulas.
 //!
 //! Gastin and Oddoux, CAV 2001, Definition 2 and Theorem 2. There is a mark for each `φ U ψ`: a transition
 //! has it if it does not leave that formula to the next position, or could as well have reached ψ now. So a
-//! run on which the formula is put off for ever has the mark finitely often only.
+//! run on which the formula is put off forever has the mark finitely often only.
 //!
 //! Beside `G F φ`, that `F φ` is put off shows in the marks and needs no state (as in Couvreur, FM 1999). So n
 //! assumptions of fairness make one state, not 2ⁿ.
@@ -10,13 +10,13 @@
 use rustc_hash::FxHashMap;
 
 use super::alternating::{Alternating, Move, Set, is_subset};
-use super::{Automaton, MAX_MARKS, MAX_STATES, MAX_TRANSITIONS, Refused, Transition};
+use super::{Automaton, MAX_MARKS, MAX_STATES, MAX_TRANSITIONS, Rejected, Transition};
 use crate::automaton::cube::Cube;
 use crate::automaton::normal::{Arena, Node, NormalId};
 use paramcheck_text::limits::Budget;
 
 /// The automaton of `formula`, not yet reduced.
-pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result<Automaton, Refused> {
+pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result<Automaton, Rejected> {
     let mut alternating = Alternating::new(arena, budget);
     let mut sets = Sets { numbers: FxHashMap::default(), all: Vec::new() };
     let initial: Vec<Set> = alternating.sets(formula)?;
@@ -35,11 +35,11 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
         }
         count += moves.len();
         if count > MAX_TRANSITIONS {
-            return Err(Refused::TooLarge);
+            return Err(Rejected::TooLarge);
         }
         raw.push(moves);
     }
-    // Only formulas that are put off can be put off for ever.
+    // Only formulas that are put off can be put off forever.
     let rests = raw.iter().flatten().map(|one| &one.rest);
     let mut untils: Vec<NormalId> =
         sets.all.iter().chain(rests).flat_map(|set| set.iter().copied()).collect();
@@ -47,7 +47,7 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
     untils.dedup();
     untils.retain(|id| matches!(arena.node(*id), Node::Until(..)));
     if untils.len() > MAX_MARKS {
-        return Err(Refused::TooLarge);
+        return Err(Rejected::TooLarge);
     }
     let mut pace = budget.pace();
     let mut states = Vec::with_capacity(raw.len());
@@ -109,12 +109,12 @@ struct Sets {
 }
 
 impl Sets {
-    fn number(&mut self, set: Set) -> Result<u32, Refused> {
+    fn number(&mut self, set: Set) -> Result<u32, Rejected> {
         if let Some(number) = self.numbers.get(&set) {
             return Ok(*number);
         }
         if self.all.len() >= MAX_STATES {
-            return Err(Refused::TooLarge);
+            return Err(Rejected::TooLarge);
         }
         let number = self.all.len() as u32;
         self.all.push(set.clone());

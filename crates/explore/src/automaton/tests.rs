@@ -4,11 +4,11 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::random::Random;
 use pretty_assertions::assert_eq;
 
-use super::{Automaton, Refused, tableau};
-use crate::answer::{Answer, Limits};
+use super::{Automaton, Rejected, tableau};
 use crate::automaton::normal::Arena;
-use crate::labelled::{Labelled, Step, Strength};
+use crate::labeled::{Labeled, Step, Strength};
 use crate::ltl::ltl;
+use crate::result::{CheckResult, Limits};
 use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 use crate::tests::formulas as random;
 use crate::tests::tiny::successors;
@@ -52,13 +52,13 @@ fn automata_of_common_formulas_are_small() {
 }
 
 #[test]
-fn what_would_be_too_large_is_refused() {
+fn what_would_be_too_large_is_rejected() {
     let many = Formula::And((0..70).map(|atom| p(atom).finally().globally()).collect());
     let mut arena = Arena::new();
     let id = arena.add(&many);
-    assert_eq!(Automaton::new(&arena, id, &Budget::unlimited()), Err(Refused::TooLarge));
+    assert_eq!(Automaton::new(&arena, id, &Budget::unlimited()), Err(Rejected::TooLarge));
     let budget = Budget::for_duration(std::time::Duration::ZERO);
-    assert_eq!(Automaton::new(&arena, id, &budget), Err(Refused::Stopped(Stop::Time)));
+    assert_eq!(Automaton::new(&arena, id, &budget), Err(Rejected::Stopped(Stop::Time)));
 }
 
 #[test]
@@ -107,7 +107,7 @@ impl TransitionSystem for Word {
     }
 }
 
-impl Labelled for Word {
+impl Labeled for Word {
     type Unit = ();
 
     fn atoms(&self) -> &[Kind] {
@@ -159,8 +159,8 @@ fn a_word_is_read_if_and_only_if_it_satisfies_the_formula() {
         let word = paramcheck_temporal::evaluate::Word { letters: letters.clone(), back, is_step };
         let system = Word { letters, back, atoms: vec![Kind::State; atoms] };
         let report = ltl(&system, &formula, &Limits::new(&Budget::unlimited()));
-        assert_eq!(report.answer == Answer::Holds, word.satisfies(&formula), "seed {seed}: {formula:?}");
-        read += usize::from(report.answer == Answer::Holds);
+        assert_eq!(report.result == CheckResult::Holds, word.satisfies(&formula), "seed {seed}: {formula:?}");
+        read += usize::from(report.result == CheckResult::Holds);
         count += 1;
     }
     assert!(read * 4 > count && read * 4 < count * 3, "{read} of {count}");

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 
 use super::exploration::{End, Exploration};
 use super::levels::explore;
-use crate::answer::{Fault, Incomplete, Limits, Run, run_along};
+use crate::result::{Fault, Incomplete, Limits, Run, run_along};
 use crate::system::{Action, Expanded, FaultId, Goal, Halt, Hints, Packed, Role, State, TransitionSystem};
 use paramcheck_text::limits::Stop;
 

@@ -8,7 +8,7 @@ use super::exploration::{
 };
 use super::visited::{Bucket, Coming, Part, Visited};
 use super::{parallel, partitioned};
-use crate::answer::Limits;
+use crate::result::Limits;
 use crate::system::{Goal, State, TransitionSystem};
 
 mod direct;

@@ -12,8 +12,8 @@ use super::backwards::predecessor;
 use super::exploration::{End, Exploration, GoalFound, Share, Step, are_reached, far_more, is_undecided};
 use super::parallel;
 use super::visited::Visited;
-use crate::answer::Limits;
 use crate::cluster::{Checkpoints, Job, Stamp};
+use crate::result::Limits;
 use crate::system::{Goal, Role, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -44,8 +44,8 @@ pub(super) fn explore<T: TransitionSystem>(
     let hash = initial.iter().fold(0, |sum: u64, state| sum.wrapping_add(state.hash()));
     let (shape, budget) = (job.shape(), limits.budget);
     let are_required: Vec<_> = goals.iter().map(|goal| goal.role == Role::Required).collect();
-    let question = (width, hash, limits.depth, are_required);
-    let job = job.part((shape.processes, shape.workers, question));
+    let query = (width, hash, limits.depth, are_required);
+    let job = job.part((shape.processes, shape.workers, query));
     let memory = limits.memory.map(|bytes| bytes / shape.workers);
     let partitions =
         (0..shape.workers).map(|worker| Partition::new(worker, width, goals.len(), memory)).collect();

@@ -7,8 +7,8 @@ use std::ops::ControlFlow;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::*;
-use crate::answer::Limits;
 use crate::cluster::Job;
+use crate::result::Limits;
 use crate::system::{Expanded, Goal, Hints, State, TransitionSystem};
 
 /// The limits of a search without its budget and job, which differ between processes.
@@ -60,7 +60,7 @@ struct Grid {
 }
 
 impl Grid {
-    fn neighbours(&self, [cell]: [u64; 1]) -> Vec<(u32, [u64; 1])> {
+    fn neighbors(&self, [cell]: [u64; 1]) -> Vec<(u32, [u64; 1])> {
         let (x, y) = (cell / self.side, cell % self.side);
         let mut list = Vec::new();
         let mut go = |action, x: u64, y: u64| list.push((action, [x * self.side + y]));
@@ -97,15 +97,15 @@ impl TransitionSystem for Grid {
         (): &mut (),
         each: &mut impl FnMut(u32, [u64; 1]) -> ControlFlow<()>,
     ) -> Expanded {
-        let neighbours = self.neighbours(*state);
-        let _ = neighbours.iter().try_for_each(|&(action, next)| each(action, next));
-        Expanded::complete(neighbours.len())
+        let neighbors = self.neighbors(*state);
+        let _ = neighbors.iter().try_for_each(|&(action, next)| each(action, next));
+        Expanded::complete(neighbors.len())
     }
 
     fn possible_predecessors(&self, state: &[u64; 1]) -> Option<Vec<[u64; 1]>> {
         self.tells.then(|| {
             let all = (0..self.side * self.side).map(|cell| [cell]);
-            all.filter(|cell| self.neighbours(*cell).iter().any(|(_, next)| next == state)).collect()
+            all.filter(|cell| self.neighbors(*cell).iter().any(|(_, next)| next == state)).collect()
         })
     }
 
@@ -122,7 +122,7 @@ fn distances(grid: &Grid) -> BTreeMap<[u64; 1], usize> {
         distances.insert(*state, 0);
     });
     while let Some(state) = queue.pop_front() {
-        for (_, next) in grid.neighbours(state) {
+        for (_, next) in grid.neighbors(state) {
             if !distances.contains_key(&next) {
                 distances.insert(next, distances[&state] + 1);
                 queue.push_back(next);
@@ -153,11 +153,11 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
     assert!(all.iter().eq(distances.keys()), "the same states");
     assert_eq!(found.visited.len(), distances.len(), "each once");
     assert_eq!(found.levels, distances.values().max().unwrap() + 1);
-    let degrees: Vec<usize> = distances.keys().map(|state| grid.neighbours(*state).len()).collect();
+    let degrees: Vec<usize> = distances.keys().map(|state| grid.neighbors(*state).len()).collect();
     assert_eq!(found.transitions, degrees.iter().sum::<usize>() as u64);
     assert_eq!(found.dead, degrees.iter().filter(|degree| **degree == 0).count() as u64);
     for (number, ask) in ASKS.iter().enumerate() {
-        let ask = |state: &[u64; 1]| ask(state, grid.neighbours(*state).is_empty());
+        let ask = |state: &[u64; 1]| ask(state, grid.neighbors(*state).is_empty());
         let goal = &found.goals[number];
         assert_eq!(goal.count, distances.keys().filter(|state| ask(state) == Some(true)).count() as u64);
         assert_eq!(goal.undecided, distances.keys().filter(|state| ask(state).is_none()).count() as u64);
@@ -172,15 +172,14 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
         assert_eq!(distances[&trace[0].1], 0);
         for pair in trace.windows(2) {
             let ((_, one), (action, two)) = (pair[0], pair[1]);
-            let first = grid.neighbours(one).into_iter().find(|(_, next)| *next == two).unwrap();
+            let first = grid.neighbors(one).into_iter().find(|(_, next)| *next == two).unwrap();
             assert_eq!(Some(first.0), action, "the first action");
             // The search for it takes too long in a large grid.
             if grid.side > 120 {
                 continue;
             }
             let greatest = distances.iter().rev().find(|(state, level)| {
-                **level + 1 == distances[&two]
-                    && grid.neighbours(**state).iter().any(|(_, next)| *next == two)
+                **level + 1 == distances[&two] && grid.neighbors(**state).iter().any(|(_, next)| *next == two)
             });
             assert_eq!(*greatest.unwrap().0, one, "the greatest predecessor");
         }
@@ -291,12 +290,12 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
     for (weight, threads) in [(1, 1), (1, 4), (1_000, 1), (1_000, 4)] {
         let system = Burst { way, many, more, weight };
         let far = Burst::THIRD + 700 * more;
-        let questions = [
+        let queries = [
             Goal::new(move |state: &[u64; 1], _| Some((far..far + 7).contains(&state[0]))),
             Goal::of_dead(|_| true),
         ];
         let options = Options { threads, ..Options::default() };
-        let found = explore(&system, &questions, &options, &Budget::unlimited());
+        let found = explore(&system, &queries, &options, &Budget::unlimited());
         assert_eq!((found.end, found.visited.len(), found.dead), (End::Exhausted, all, 1));
         assert!(found.visited.shard_count() > 1);
         assert_eq!(found.transitions, way - 1 + many + 2 * third);
@@ -335,9 +334,9 @@ fn the_limit_of_states_is_exact() {
         let is_whole = max_states >= all.len();
         assert_eq!(found.end, if is_whole { End::Exhausted } else { End::StateLimit });
         // All that were found were looked at: those nearest to the beginning, whose distances are right.
-        let count = |state: &&[u64; 1]| grid.neighbours(**state).is_empty();
+        let count = |state: &&[u64; 1]| grid.neighbors(**state).is_empty();
         assert_eq!(found.dead, found.visited.iter().filter(count).count() as u64);
-        let degrees = found.visited.iter().map(|state| grid.neighbours(*state).len() as u64);
+        let degrees = found.visited.iter().map(|state| grid.neighbors(*state).len() as u64);
         assert_eq!(found.transitions, degrees.sum::<u64>());
         let mut kept: Vec<usize> = found.visited.iter().map(|state| all[state]).collect();
         let mut nearest: Vec<usize> = all.values().copied().collect();
@@ -415,7 +414,7 @@ fn all_that_was_found_when_a_search_ends_is_looked_at() {
     let grid = Grid { side: 300, tells: false, weight: 1 };
     let check = |found: &Exploration<[u64; 1]>, stop| {
         assert_eq!(found.end, End::Stopped(stop));
-        let degrees = || found.visited.iter().map(|state| grid.neighbours(*state).len());
+        let degrees = || found.visited.iter().map(|state| grid.neighbors(*state).len());
         assert_eq!(found.dead, degrees().filter(|degree| *degree == 0).count() as u64);
         assert_eq!(found.transitions, degrees().sum::<usize>() as u64);
         assert_eq!(found.goals[0].count, found.dead);

@@ -19,7 +19,7 @@ use crate::system::State;
 
 mod intake;
 
-pub(super) use intake::{Intake, Refused};
+pub(super) use intake::{Intake, Rejected};
 
 /// How many states are looked up at a time: their places in memory are fetched together.
 const TOGETHER: usize = 32;

@@ -7,9 +7,9 @@ use paramcheck_temporal::system::End;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::tiny::successors;
-use crate::answer::{Answer, Incomplete, Limits, Run};
-use crate::labelled::{AtomKind, Labelled, Step, Strength};
+use crate::labeled::{AtomKind, Labeled, Step, Strength};
 use crate::ltl::ltl;
+use crate::result::{CheckResult, Incomplete, Limits, Run};
 use crate::system::{Action, Expanded, Halt, Hints, TransitionSystem};
 
 /// Unit `u` leads from `n` to `n + 1 + u`, below `size` or modulo it. Atom 0 holds in `size - 1`; atom 1 in the steps of
@@ -53,7 +53,7 @@ impl TransitionSystem for Counter {
     }
 }
 
-impl Labelled for Counter {
+impl Labeled for Counter {
     type Unit = u32;
 
     fn atoms(&self) -> &[AtomKind] {
@@ -88,12 +88,12 @@ fn p(atom: u32) -> Formula<Atom> {
     Formula::Atom(Atom(atom))
 }
 
-fn answer(system: Counter, formula: &Formula<Atom>) -> Answer {
-    ltl(&system, formula, &Limits::new(&Budget::unlimited())).answer
+fn result(system: Counter, formula: &Formula<Atom>) -> CheckResult {
+    ltl(&system, formula, &Limits::new(&Budget::unlimited())).result
 }
 
 fn violation(system: Counter, formula: &Formula<Atom>) -> Run {
-    let Answer::Violated(run) = answer(system, formula) else { panic!("{formula:?} is not violated") };
+    let CheckResult::Violated(run) = result(system, formula) else { panic!("{formula:?} is not violated") };
     run
 }
 
@@ -123,7 +123,7 @@ fn units_may_exceed_a_word() {
     let acts = p(1).finally().globally();
     for strength in [Strength::Weak, Strength::Strong] {
         let many = Counter { units: 70, size: 71, strength, ..RING };
-        assert_eq!(answer(many, &acts), Answer::Holds);
+        assert_eq!(result(many, &acts), CheckResult::Holds);
         assert!((70..100).contains(&violation(many, &acts.clone().negated()).positions.len()));
     }
 }
@@ -134,7 +134,7 @@ fn assumptions_do_not_grow_the_automaton() {
     let often = |unit: u32| p(3 + unit).finally().globally();
     let chain = |from| (from..40).map(|unit| implies(often(unit + 1), often(unit))).chain([often(40)]);
     let system = Counter { units: 41, ..RING };
-    assert_eq!(answer(system, &implies(Formula::And(chain(0).collect()), often(0))), Answer::Holds);
+    assert_eq!(result(system, &implies(Formula::And(chain(0).collect()), often(0))), CheckResult::Holds);
     assert!(violation(system, &implies(Formula::And(chain(1).collect()), often(0))).positions.len() >= 40);
 }
 
@@ -142,7 +142,7 @@ fn assumptions_do_not_grow_the_automaton() {
 fn deep_systems_need_no_stack() {
     let deep = Counter { size: 50_001, units: 1, strength: Strength::Strong, ..LINE };
     let check = move || {
-        assert_eq!(answer(deep, &p(0).finally().globally()), Answer::Holds);
+        assert_eq!(result(deep, &p(0).finally().globally()), CheckResult::Holds);
         assert_eq!(violation(deep, &p(0).negated().globally()).positions.len(), 50_001);
         let run = violation(deep, &p(0).globally().finally().negated());
         assert_eq!((run.positions.len(), run.end), (50_001, End::Stops));
@@ -156,12 +156,12 @@ fn limits_give_no_verdict() {
     for formula in [p(4).negated().globally(), p(0).finally().globally()] {
         let (all, short) = (Limits::new(&budget), budget.with_work(20));
         for (limits, expected) in [
-            (Limits { max_states: 1000, ..all }, Answer::Unknown(Incomplete::States)),
-            (Limits { memory: Some(1 << 20), ..all }, Answer::Unknown(Stop::Memory.into())),
-            (Limits::new(&short), Answer::Unknown(Stop::Work.into())),
-            (all, Answer::Holds),
+            (Limits { max_states: 1000, ..all }, CheckResult::Unknown(Incomplete::States)),
+            (Limits { memory: Some(1 << 20), ..all }, CheckResult::Unknown(Stop::Memory.into())),
+            (Limits::new(&short), CheckResult::Unknown(Stop::Work.into())),
+            (all, CheckResult::Holds),
         ] {
-            assert_eq!(ltl(&large, &formula, &limits).answer, expected, "{formula:?}");
+            assert_eq!(ltl(&large, &formula, &limits).result, expected, "{formula:?}");
         }
     }
 }

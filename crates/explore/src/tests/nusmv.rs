@@ -13,9 +13,9 @@ use paramcheck_text::random::Random;
 use super::explicit::{Graph, Node};
 use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
-use crate::answer::{Answer, Limits};
-use crate::labelled::Strength;
+use crate::labeled::Strength;
 use crate::ltl::ltl;
+use crate::result::{CheckResult, Limits};
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::holds;
 
@@ -35,30 +35,30 @@ fn nodes(graph: &Graph, is_one: impl Fn(&Node) -> bool) -> String {
     found.fold("FALSE".to_owned(), |text, (number, _)| text + &format!(" | s = {number}"))
 }
 
-fn spelt(formula: &Formula<Atom>) -> String {
+fn spelled(formula: &Formula<Atom>) -> String {
     let list = |parts: &[Formula<Atom>], sign: &str| {
-        let parts: Vec<String> = parts.iter().map(spelt).collect();
+        let parts: Vec<String> = parts.iter().map(spelled).collect();
         format!("({})", parts.join(sign))
     };
     match formula {
         Formula::True => "TRUE".to_owned(),
         Formula::False => "FALSE".to_owned(),
         Formula::Atom(atom) => format!("p{}", atom.0),
-        Formula::Not(inner) => format!("!{}", spelt(inner)),
+        Formula::Not(inner) => format!("!{}", spelled(inner)),
         Formula::And(parts) => list(parts, " & "),
         Formula::Or(parts) => list(parts, " | "),
-        Formula::Implies(left, right) => format!("({} -> {})", spelt(left), spelt(right)),
-        Formula::Iff(left, right) => format!("({} <-> {})", spelt(left), spelt(right)),
+        Formula::Implies(left, right) => format!("({} -> {})", spelled(left), spelled(right)),
+        Formula::Iff(left, right) => format!("({} <-> {})", spelled(left), spelled(right)),
         Formula::Unary(operator, inner) => {
             let operator = match operator {
                 Unary::Next => "X",
                 Unary::Finally => "F",
                 Unary::Globally => "G",
             };
-            format!("({operator} {})", spelt(inner))
+            format!("({operator} {})", spelled(inner))
         }
         Formula::Binary(operator, left, right) => {
-            let (left, right) = (spelt(left), spelt(right));
+            let (left, right) = (spelled(left), spelled(right));
             match operator {
                 Binary::Until => format!("({left} U {right})"),
                 Binary::Release => format!("({left} V {right})"),
@@ -66,10 +66,10 @@ fn spelt(formula: &Formula<Atom>) -> String {
             }
         }
         Formula::Observation(Modality::Diamond, observation, inner) => {
-            format!("(p{} & X {})", observation.0, spelt(inner))
+            format!("(p{} & X {})", observation.0, spelled(inner))
         }
         Formula::Observation(Modality::Box, observation, inner) => {
-            format!("(p{} -> X {})", observation.0, spelt(inner))
+            format!("(p{} -> X {})", observation.0, spelled(inner))
         }
     }
 }
@@ -90,7 +90,7 @@ fn model(graph: &Graph, units: usize, formulas: &[Formula<Atom>]) -> String {
         let _ = writeln!(text, "JUSTICE {};", nodes(graph, is_due));
     }
     for (number, formula) in formulas.iter().enumerate() {
-        let _ = writeln!(text, "LTLSPEC NAME f{number} := {};", spelt(formula));
+        let _ = writeln!(text, "LTLSPEC NAME f{number} := {};", spelled(formula));
     }
     text
 }
@@ -112,19 +112,19 @@ fn engine_and_nusmv_agree() {
         let file = folder.join("graph.smv");
         std::fs::write(&file, &text).unwrap();
         // One question after the other, by name: NuSMV answers all at once in an order of its own.
-        let questions: String = (0..FORMULAS).map(|number| format!("check_ltlspec -P f{number}\n")).collect();
-        let commands = format!("read_model -i {}\ngo\n{questions}quit\n", file.display());
+        let queries: String = (0..FORMULAS).map(|number| format!("check_ltlspec -P f{number}\n")).collect();
+        let commands = format!("read_model -i {}\ngo\n{queries}quit\n", file.display());
         let script = folder.join("commands");
         std::fs::write(&script, commands).unwrap();
         let mut command = Command::new(program());
         let output = command.args(["-dcx", "-source"]).arg(&script).stdin(Stdio::null()).output().unwrap();
         let report = String::from_utf8_lossy(&output.stdout).into_owned();
-        let answers = report.lines().filter(|line| line.starts_with("-- specification"));
-        let answers: Vec<bool> = answers.map(|line| line.ends_with("is true")).collect();
-        assert_eq!(answers.len(), FORMULAS, "seed {seed}: {report}{text}");
-        for (formula, expected) in formulas.iter().zip(answers) {
-            let answer = ltl(&system, formula, &Limits::new(&Budget::unlimited())).answer;
-            assert_eq!(answer == Answer::Holds, expected, "seed {seed}: {}\n{text}", spelt(formula));
+        let results = report.lines().filter(|line| line.starts_with("-- specification"));
+        let results: Vec<bool> = results.map(|line| line.ends_with("is true")).collect();
+        assert_eq!(results.len(), FORMULAS, "seed {seed}: {report}{text}");
+        for (formula, expected) in formulas.iter().zip(results) {
+            let result = ltl(&system, formula, &Limits::new(&Budget::unlimited())).result;
+            assert_eq!(result == CheckResult::Holds, expected, "seed {seed}: {}\n{text}", spelled(formula));
             violated += usize::from(!expected);
             count += 1;
         }

@@ -12,12 +12,12 @@ use paramcheck_text::random::Random;
 
 use super::formulas::{ATOMS, formula, seeds};
 use super::tiny::Tiny;
-use crate::answer::{Answer, Incomplete, Limits, Order};
 use crate::closed::closed_set;
-use crate::labelled::Strength::{self, Strong, Unfair, Weak};
+use crate::labeled::Strength::{self, Strong, Unfair, Weak};
 use crate::ltl::ltl;
 use crate::monitor::Avoids;
 use crate::product::Product;
+use crate::result::{CheckResult, Incomplete, Limits, Order};
 use crate::stored::Stored;
 
 /// The verdict of the textbook checker.
@@ -68,10 +68,10 @@ fn agree(strengths: &[Strength], formula: fn(&mut Random) -> Formula<Atom>) {
         for order in [Order::DepthFirst, Order::NearestFirst] {
             let limits = Limits { order, ..Limits::new(&budget) };
             let report = ltl(&system, &formula, &limits);
-            let is_right = match &report.answer {
-                Answer::Holds => expected,
-                Answer::Violated(run) => !expected && system.is_counterexample(run, &formula),
-                Answer::Fault(_) | Answer::Unknown(_) => false,
+            let is_right = match &report.result {
+                CheckResult::Holds => expected,
+                CheckResult::Violated(run) => !expected && system.is_counterexample(run, &formula),
+                CheckResult::Fault(_) | CheckResult::Unknown(_) => false,
             };
             assert!(is_right, "seed {seed}: {formula:?}: {report:?}\n{system:?}");
             assert_eq!(ltl(&stored, &formula, &limits), report, "seed {seed}");
@@ -124,20 +124,20 @@ fn faults_and_limits_give_no_false_verdict() {
             order,
             ..Limits::new(&budget)
         };
-        match ltl(&system, &formula, &limits).answer {
-            Answer::Holds => assert!(holds(&whole, &formula), "seed {seed}"),
-            Answer::Violated(run) => {
+        match ltl(&system, &formula, &limits).result {
+            CheckResult::Holds => assert!(holds(&whole, &formula), "seed {seed}"),
+            CheckResult::Violated(run) => {
                 assert!(system.is_counterexample(&run, &formula), "seed {seed}: {formula:?}: {run:?}");
                 counts[0] += 1;
             }
-            Answer::Fault(fault) => {
+            CheckResult::Fault(fault) => {
                 let (last, _) = *system.follow(&fault.run).last().unwrap();
                 assert_eq!(system.steps[last][fault.action.unwrap() as usize].target, None, "seed {seed}");
                 counts[1] += 1;
             }
             // A few random formulas have an automaton that is too large.
-            Answer::Unknown(Incomplete::Formula) => {}
-            Answer::Unknown(reason) => {
+            CheckResult::Unknown(Incomplete::Formula) => {}
+            CheckResult::Unknown(reason) => {
                 assert!(reason == Incomplete::States && limits.max_states <= 5, "seed {seed}: {reason}");
                 counts[2] += 1;
             }
@@ -175,13 +175,13 @@ fn closed_sets_are_found_by_a_shortest_run() {
                 Atom(0),
                 &Limits { order, ..Limits::new(&budget) },
             );
-            match found.report.answer {
-                Answer::Violated(run) => {
+            match found.report.result {
+                CheckResult::Violated(run) => {
                     let positions = system.follow(&run);
                     assert!(is_hopeless(&positions.last().unwrap().0), "seed {seed}");
                     assert_eq!(Some(positions.len() - 1), distance, "seed {seed}");
                 }
-                other => assert_eq!((other, distance), (Answer::Holds, None), "seed {seed}"),
+                other => assert_eq!((other, distance), (CheckResult::Holds, None), "seed {seed}"),
             }
         }
     }

@@ -8,8 +8,8 @@ use paramcheck_temporal::system::End;
 use paramcheck_text::random::Random;
 
 use super::formulas::ATOMS;
-use crate::answer::Run;
-use crate::labelled::{AtomKind, Labelled, Step, Strength};
+use crate::labeled::{AtomKind, Labeled, Step, Strength};
+use crate::result::Run;
 use crate::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 
 /// The atoms of each kind in [`ATOMS`].
@@ -119,8 +119,8 @@ impl Tiny {
     }
 }
 
-/// The successors of a system by its labelled steps.
-pub(crate) fn successors<T: Labelled>(
+/// The successors of a system by its labeled steps.
+pub(crate) fn successors<T: Labeled>(
     system: &T,
     from: &T::State,
     scratch: &mut T::Scratch,
@@ -156,7 +156,7 @@ impl TransitionSystem for Tiny {
     }
 }
 
-impl Labelled for Tiny {
+impl Labeled for Tiny {
     type Unit = usize;
 
     fn atoms(&self) -> &[AtomKind] {

@@ -1,6 +1,6 @@
 //! Proofs by pairs: the question is put again and again, each time without an exclusive view of the last candidate.
 //!
-//! Every place that the [recogniser](super::exclusive) watches may double the number of cells, so of the views
+//! Every place that the [recognizer](super::exclusive) watches may double the number of cells, so of the views
 //! that [`pairs`](crate::pairs) finds only those are used that a candidate asks for, and those that cost nothing
 //! more. Each table is tried alone first, then with sets.
 
@@ -20,12 +20,12 @@ use paramcheck_text::limits::Stop;
 use super::cases::{Candidate, Case};
 use super::error::ErrorAutomaton;
 use super::exclusive::{Exclusive, slots};
-use super::{Direct, Learner, Question, Session};
+use super::{Direct, Learner, Query, Session};
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::Precision;
 use crate::pairs::view::{Class, Layout, Owner, Relation, View};
-use crate::strategy::Answer;
+use crate::strategy::CheckResult;
 
 /// How many looks at a table take about as long as a join.
 const LOOKS_PER_JOIN: u64 = 10;
@@ -43,15 +43,15 @@ impl Session<'_, '_> {
         kinds: &[InvariantKind],
         effort: u64,
         known: Option<&Candidate>,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<CheckResult<Proof>, Stop> {
         let engine = self.learner.engine;
         let effort = effort.min(engine.max_effort);
-        let Some(views) = self.table(precision, effort)? else { return Ok(Answer::Exhausted) };
+        let Some(views) = self.table(precision, effort)? else { return Ok(CheckResult::Exhausted) };
         let known =
             known.filter(|(tree, marking)| Selection::new(engine, &views).had_by(tree, marking).is_empty());
         self.for_each_case(|learner, case| {
             match known.filter(|&known| case.candidate.as_ref() == Some(known)) {
-                Some((tree, marking)) => Ok(Answer::Candidate(tree.clone(), marking.clone())),
+                Some((tree, marking)) => Ok(CheckResult::Candidate(tree.clone(), marking.clone())),
                 None => learner.by_views(case, &views, precision, kinds, effort),
             }
         })
@@ -83,16 +83,16 @@ impl<'e> Learner<'e, '_> {
         precision: Precision,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
-        let (engine, question) = (self.engine, &mut case.question);
+    ) -> Result<CheckResult<Proof>, Stop> {
+        let (engine, query) = (self.engine, &mut case.query);
         let mut selection = Selection::new(engine, views);
         let alone = if kinds.is_empty() { effort } else { effort.min(MAX_ALONE) };
-        let mut answer = self.refine(None, question, &mut selection, &[], alone)?;
-        if !kinds.is_empty() && !matches!(answer, Answer::Proved(_)) {
+        let mut result = self.refine(None, query, &mut selection, &[], alone)?;
+        if !kinds.is_empty() && !matches!(result, CheckResult::Proved(_)) {
             selection = Selection::new(engine, views);
-            answer = self.refine(None, question, &mut selection, kinds, effort)?;
+            result = self.refine(None, query, &mut selection, kinds, effort)?;
         }
-        if matches!(answer, Answer::Proved(_)) && !selection.used.is_empty() {
+        if matches!(result, CheckResult::Proved(_)) && !selection.used.is_empty() {
             let named = views.iter().enumerate().map(|(at, view)| pairs::View {
                 used: selection.used.contains(&at),
                 ..view.named(engine.system)
@@ -103,18 +103,18 @@ impl<'e> Learner<'e, '_> {
         // Later questions do without pairs.
         self.known.exclusive = Rc::default();
         case.is_stale = true;
-        Ok(answer)
+        Ok(result)
     }
 
     /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
     fn refine<'q>(
         &mut self,
         suspect: Option<&'q InteractionFiring>,
-        question: &mut Question<'q>,
+        query: &mut Query<'q>,
         selection: &mut Selection<'_>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop>
+    ) -> Result<CheckResult<Proof>, Stop>
     where
         'e: 'q,
     {
@@ -123,13 +123,13 @@ impl<'e> Learner<'e, '_> {
         loop {
             self.known.exclusive =
                 Rc::new(Exclusive::new(system, places, grammar, selection.views, &selection.used));
-            *question = self.question(suspect, question.frame.take_error());
-            match self.settle(question, kinds, end - self.spent)? {
-                Answer::Proved(proof) => {
-                    return Ok(Answer::Proved(self.minimise_kinds(question, kinds, proof)));
+            *query = self.query(suspect, query.frame.take_error());
+            match self.settle(query, kinds, end - self.spent)? {
+                CheckResult::Proved(proof) => {
+                    return Ok(CheckResult::Proved(self.minimize_kinds(query, kinds, proof)));
                 }
-                Answer::Candidate(tree, marking)
-                    if selection.exclude(&tree, &marking, &question.frame.error) => {}
+                CheckResult::Candidate(tree, marking)
+                    if selection.exclude(&tree, &marking, &query.frame.error) => {}
                 open => return Ok(open),
             }
         }
@@ -158,7 +158,7 @@ impl<'a> Selection<'a> {
         (0..self.views.len()).filter(|at| !self.used.contains(at) && is_had(&self.views[*at])).collect()
     }
 
-    /// Whether the recogniser can see a view: two variables of a rule need not meet in any join.
+    /// Whether the recognizer can see a view: two variables of a rule need not meet in any join.
     fn is_in_sight(&self, view: &View) -> bool {
         let mut productions = self.engine.grammar.productions.iter();
         view.relation != Relation::Bound || productions.any(|production| slots(production, view).is_some())

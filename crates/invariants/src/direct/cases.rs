@@ -18,8 +18,8 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-use super::{Learner, Learnt, Question, Session};
-use crate::strategy::Answer;
+use super::{Learned, Learner, Query, Session};
+use crate::strategy::CheckResult;
 
 /// The maximum number of cases.
 const MAX_CASES: usize = 1_024;
@@ -144,11 +144,11 @@ pub(super) struct Case<'e> {
     /// Its position among the cases of the error.
     position: usize,
     formula: ErrorFormula,
-    pub(super) question: Question<'e>,
+    pub(super) query: Query<'e>,
     /// Whether something was dropped or left out since `question` was prepared.
     pub(super) is_stale: bool,
     /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
-    pub(super) learned: Vec<Learnt>,
+    pub(super) learned: Vec<Learned>,
     prefers_uniform: bool,
     /// Its latest potential counterexample.
     pub(super) candidate: Option<Candidate>,
@@ -157,11 +157,11 @@ pub(super) struct Case<'e> {
 }
 
 impl<'e> Case<'e> {
-    pub(super) fn new(position: usize, formula: ErrorFormula, question: Question<'e>) -> Self {
+    pub(super) fn new(position: usize, formula: ErrorFormula, query: Query<'e>) -> Self {
         Case {
             position,
             formula,
-            question,
+            query,
             is_stale: false,
             learned: vec![],
             prefers_uniform: false,
@@ -171,7 +171,7 @@ impl<'e> Case<'e> {
     }
 
     fn swap_learned(&mut self, learner: &mut Learner<'_, '_>) {
-        std::mem::swap(&mut learner.learnt, &mut self.learned);
+        std::mem::swap(&mut learner.learned, &mut self.learned);
         std::mem::swap(&mut learner.prefers_uniform, &mut self.prefers_uniform);
     }
 }
@@ -184,42 +184,42 @@ impl<'e, 'a> Session<'e, 'a> {
     /// of its cases are collected in `self.proved`.
     pub(super) fn for_each_case(
         &mut self,
-        mut attempt: impl FnMut(&mut Learner<'e, 'a>, &mut Case<'e>) -> Result<Answer<Proof>, Stop>,
-    ) -> Result<Answer<Proof>, Stop> {
+        mut attempt: impl FnMut(&mut Learner<'e, 'a>, &mut Case<'e>) -> Result<CheckResult<Proof>, Stop>,
+    ) -> Result<CheckResult<Proof>, Stop> {
         let Session { learner, open, proved, dropped, .. } = self;
         if let ([whole], []) = (&mut open[..], &proved[..]) {
-            let answer = attempt(learner, whole)?;
-            if let Answer::Candidate(tree, marking) = &answer {
+            let result = attempt(learner, whole)?;
+            if let CheckResult::Candidate(tree, marking) = &result {
                 whole.candidate = Some((tree.clone(), marking.clone()));
             }
-            return Ok(answer);
+            return Ok(result);
         }
         let (mut at, mut is_exhausted) = (0, false);
         while let Some(case) = open.get_mut(at) {
             case.swap_learned(learner);
-            let answer = attempt(learner, case);
+            let result = attempt(learner, case);
             case.swap_learned(learner);
-            match answer? {
-                Answer::Proved(proof) => {
+            match result? {
+                CheckResult::Proved(proof) => {
                     let Case { position, formula, pairs, .. } = open.remove(at);
                     let formula = print_formula(learner.engine.system, &formula);
                     let case = data::Case { formula, dropped: dropped.len(), pairs, views: vec![], proof };
                     proved.push((position, case));
                     continue;
                 }
-                Answer::Candidate(tree, marking) => case.candidate = Some((tree, marking)),
-                Answer::Exhausted => is_exhausted = true,
+                CheckResult::Candidate(tree, marking) => case.candidate = Some((tree, marking)),
+                CheckResult::Exhausted => is_exhausted = true,
             }
             at += 1;
         }
         if is_exhausted {
-            return Ok(Answer::Exhausted);
+            return Ok(CheckResult::Exhausted);
         }
         let smallest =
             open.iter().filter_map(|case| case.candidate.as_ref()).min_by_key(|(tree, _)| tree.size());
         Ok(match smallest {
-            Some((tree, marking)) => Answer::Candidate(tree.clone(), marking.clone()),
-            None => Answer::Proved(Proof::default()),
+            Some((tree, marking)) => CheckResult::Candidate(tree.clone(), marking.clone()),
+            None => CheckResult::Proved(Proof::default()),
         })
     }
 }

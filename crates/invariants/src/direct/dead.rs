@@ -7,10 +7,10 @@ use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
 use crate::firing::InteractionFiring;
-use paramcheck_model::collective::Quantifier;
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{Combination, InteractionId, RuleId};
-use paramcheck_nets::instance::collective::{Collective, Menu};
 use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_nets::instance::quantified_interaction::{Menu, QuantifiedInteraction};
 
 /// The firings dropped so far.
 #[derive(Clone, Debug, Default)]
@@ -37,28 +37,29 @@ impl DeadInteractions {
     }
 
     /// Collectives whose choices are those of `net` that are not dropped. Somebody's menu may be empty.
-    pub(crate) fn collectives_left(&self, net: &Net) -> Vec<Collective> {
+    pub(crate) fn quantified_interactions_left(&self, net: &Net) -> Vec<QuantifiedInteraction> {
         let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
         let mut left = Vec::new();
-        for mut collective in net.collectives().iter().cloned() {
-            let (rule, interaction) = (collective.rule, collective.interaction);
+        for mut quantified_interaction in net.quantified_interactions().iter().cloned() {
+            let (rule, interaction) = (quantified_interaction.rule, quantified_interaction.interaction);
             let own =
                 self.firings.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
             for choice in own.filter_map(|firing| firing.choice) {
-                for menu in &mut collective.quantified[choice.quantified].members {
+                for menu in &mut quantified_interaction.quantified[choice.quantified].members {
                     menu.moves.retain(|one| name(one) != (choice.component, choice.transition));
                 }
             }
             let Some(dropped) = self.of(rule, interaction) else {
-                left.push(collective);
+                left.push(quantified_interaction);
                 continue;
             };
             let names = |menus: &mut [Menu]| {
                 menus.iter().flat_map(|menu| &menu.moves).map(name).unique().collect_vec()
             };
-            let combinations = named_and_picked(&mut collective).map(names).multi_cartesian_product();
+            let combinations =
+                named_and_picked(&mut quantified_interaction).map(names).multi_cartesian_product();
             for combination in combinations.filter(|combination| !dropped.contains(combination)) {
-                let mut part = collective.clone();
+                let mut part = quantified_interaction.clone();
                 for (menus, only) in named_and_picked(&mut part).zip(combination) {
                     for menu in menus.iter_mut() {
                         menu.moves.retain(|one| name(one) == only);
@@ -77,7 +78,8 @@ impl DeadInteractions {
 }
 
 /// Per participant that a combination speaks of, who it may be.
-fn named_and_picked(collective: &mut Collective) -> impl Iterator<Item = &mut [Menu]> {
-    let picked = collective.quantified.iter_mut().filter(|covered| covered.quantifier == Quantifier::Some);
-    collective.named.chunks_mut(1).chain(picked.map(|covered| covered.members.as_mut_slice()))
+fn named_and_picked(quantified_interaction: &mut QuantifiedInteraction) -> impl Iterator<Item = &mut [Menu]> {
+    let picked =
+        quantified_interaction.quantified.iter_mut().filter(|covered| covered.quantifier == Quantifier::Some);
+    quantified_interaction.named.chunks_mut(1).chain(picked.map(|covered| covered.members.as_mut_slice()))
 }

@@ -191,7 +191,7 @@ impl Derivation {
         combined
     }
 
-    /// Whether the sets learnt refute the marking.
+    /// Whether the sets learned refute the marking.
     ///
     /// # Errors
     /// `budget` ended.

@@ -1,4 +1,4 @@
-//! Recognises the markings that have one of some exclusive views, from the leaves up.
+//! Recognizes the markings that have one of some exclusive views, from the leaves up.
 //!
 //! Views come in (from [`pairs`](crate::pairs), chosen by [`by_pairs`](super::by_pairs)). A pair that is bound
 //! together is seen at the slots of a production. Of the others a part of a marking shows which *pieces* it

@@ -1,11 +1,11 @@
 //! Configurations: what markings of subtrees show their context, from the leaves up, smallest first.
 //!
 //! A configuration of a symbol is a cell (places of its slots and error state, see [`frame`](super::frame))
-//! with the set Q of elements (a learnt set with the number of its places marked) that could still refute the
-//! marking. Q is a subset construction: it follows all learnt sets at once. A smaller Q is easier to make an
+//! with the set Q of elements (a learned set with the number of its places marked) that could still refute the
+//! marking. Q is a subset construction: it follows all learned sets at once. A smaller Q is easier to make an
 //! error of, so of two configurations of one cell the one with the larger Q is dropped, unless it
 //! comes from a smaller tree. Configurations are settled in the order of their trees' size (Knuth's
-//! generalisation of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
+//! generalization of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
 //! instance. Cells that differ only in the notes of extensions are compared too: one *kin*.
 //!
 //! Lists of configurations are chained through the configurations: there may be a million cells with one
@@ -133,7 +133,7 @@ const COMBINATIONS_PER_JOIN: u64 = 16;
 /// How many joins make a run expensive.
 const EXPENSIVE: u64 = 100_000;
 
-/// A fixpoint computation: one question with the sets learnt so far.
+/// A fixpoint computation: one question with the sets learned so far.
 pub(crate) struct Fixpoint<'f, 'a, E: Extension> {
     pub(crate) frame: &'f mut Frame<'a, E>,
     pub(crate) sets: &'f Sets<'f>,
@@ -293,7 +293,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         &self.symbols[symbol].configurations[id as usize]
     }
 
-    /// The elements of a configuration's Q: learnt state and count.
+    /// The elements of a configuration's Q: learned state and count.
     pub(crate) fn refuting_of(&self, symbol: SymbolId, id: u32) -> impl Iterator<Item = (usize, usize)> + '_ {
         self.sets.symbols[symbol].elements_in(self.symbols[symbol].refuting_of(id))
     }

@@ -1,4 +1,4 @@
-//! What parts of markings make together, whatever sets have been learnt: places and error states.
+//! What parts of markings make together, whatever sets have been learned: places and error states.
 //!
 //! A *cell* of a symbol is a configuration without its Q: the places of its slots, an error state, and the note of
 //! the [`Extension`].

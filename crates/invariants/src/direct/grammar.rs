@@ -384,7 +384,7 @@ impl<'a> Waiting<'a> {
         let interactions = rule.interactions.iter();
         // A collective keeps no variable in sight: its summary has what the named contribute.
         let interactions = interactions.map(|interaction| {
-            distinct(interaction.participants.iter().filter(|_| !interaction.is_collective()).map(|p| p.1))
+            distinct(interaction.participants.iter().filter(|_| !interaction.is_quantified()).map(|p| p.1))
         });
         let patterns = rule.patterns.iter();
         let patterns = patterns.map(|pattern| distinct(pattern.conditions.iter().map(|part| part.0)));
@@ -481,7 +481,7 @@ impl<'a> Waiting<'a> {
     }
 
     fn slot_interaction(&self, id: InteractionId, slots: &Slots) -> Option<SlotInteraction> {
-        let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_collective())?;
+        let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_quantified())?;
         let participants = interaction.participants.iter();
         let participants =
             participants.map(|&(port, variable)| SlotParticipant { port, slot: slots.of(variable) });

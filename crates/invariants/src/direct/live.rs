@@ -1,10 +1,10 @@
 //! Liveness for every size.
 //!
 //! A fair run that violates a property ends, which is a matter of [`safety`], or it has a *limit*: who stays where
-//! for ever, which transitions fire again and again, and a marking that recurs. A limit is refuted if a component
+//! forever, which transitions fire again and again, and a marking that recurs. A limit is refuted if a component
 //! that moves does not go round in circles, if fairness forbids it, if it has places that are never together,
 //! if an invariant excludes its marking, or if a ranking falls in it. Limits of all instances are computed as
-//! markings are: by a [`fixpoint`] over the grammar, with what is [learnt](learn) from single instances.
+//! markings are: by a [`fixpoint`] over the grammar, with what is [learned](learn) from single instances.
 //!
 //! A system, a property and a fairness come in; a certificate goes out, or a limit that is left. No violation is
 //! looked for here. `docs/engine-live.md` has the method.
@@ -18,13 +18,13 @@ mod junction;
 mod learn;
 mod never;
 mod outline;
-mod question;
+mod query;
 mod ranks;
 mod safety;
 mod strategy;
 
 use paramcheck_model::component::TypeId;
-use paramcheck_model::live::{Fairness, NamedLive, Strength};
+use paramcheck_model::live::{Fairness, NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Phase};
@@ -33,10 +33,10 @@ use super::Direct;
 use crate::firing::menu;
 use crate::strategy::InvariantChoice;
 use graph::{Edges, Graph, States};
-use question::Question;
+use query::Query;
 
 pub use super::refute::rank::{MAX_WEIGHT, ranking};
-pub use question::{Limit, LiveOutcome};
+pub use query::{Limit, LivenessOutcome};
 
 /// How many net transitions the interactions of one rule may stand for.
 const MAX_STEPS: usize = 4_096;
@@ -46,15 +46,15 @@ impl Direct<'_> {
     /// Each limit that is left is shown to `is_real`; if that finds a violation, nothing more is tried.
     pub fn decide_live(
         &self,
-        live: &NamedLive,
+        live: &NamedLiveness,
         fairness: &Fairness,
         invariants: &InvariantChoice,
         is_real: &mut dyn FnMut(&Limit) -> bool,
         budget: &Budget,
-    ) -> LiveOutcome {
+    ) -> LivenessOutcome {
         let graphs = match graphs(self.system) {
             Ok(graphs) => graphs,
-            Err(why) => return LiveOutcome::Unsupported(why),
+            Err(why) => return LivenessOutcome::Unsupported(why),
         };
         budget.progress.enter(Phase::Proving);
         // Where something is no longer possible, a run that is fair to everything does without it.
@@ -68,17 +68,17 @@ impl Direct<'_> {
             let engine = &engine.with_effort(self.max_effort);
             let contexts = context::contexts(engine, &graphs, budget)?;
             Ok(strategy::run(
-                &Question { engine, live, fairness, invariants, graphs, contexts, budget },
+                &Query { engine, live, fairness, invariants, graphs, contexts, budget },
                 is_real,
             ))
         });
-        outcome.unwrap_or_else(|stop| LiveOutcome::Open { limit: None, stopped: Some(stop) })
+        outcome.unwrap_or_else(|stop| LivenessOutcome::Open { limit: None, stopped: Some(stop) })
     }
 }
 
 /// The graphs of all types, or why limits of this system can't be followed.
 fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
-    if system.has_collectives() {
+    if system.has_quantified_interactions() {
         return Err("live properties of systems with `all` or `some` are decided for single instances only"
             .to_owned());
     }

@@ -1,7 +1,7 @@
 //! What the engine remembers from one error to the next: small instances, their invariants, tables of pairs.
 //!
 //! All of it depends on the system alone, and gives what would be computed without it. So answers and
-//! certificates do not depend on which questions came before. Learnt states are not kept, for they would.
+//! certificates do not depend on which questions came before. Learned states are not kept, for they would.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -2,11 +2,11 @@
 //!
 //! One variable per place is true if the place is in θ; the conditions of the kind's table become
 //! clauses over counters that stop just above the bound. The set found is made minimal: small sets
-//! show nothing at most nodes of the tree, so what is learnt from them fits many instances. Sets with
-//! weights have clauses of their own, in [`weighted`], and so have collectives, in [`collective`].
+//! show nothing at most nodes of the tree, so what is learned from them fits many instances. Sets with
+//! weights have clauses of their own, in [`weighted`], and so have collectives, in [`quantified_interaction`].
 
 pub(super) mod catalogue;
-mod collective;
+mod quantified_interaction;
 pub(super) mod rank;
 mod weighted;
 
@@ -154,7 +154,13 @@ impl<'a> Encoder<'a> {
         }
         let members = encoder.members.clone();
         let lacks = |place: usize, weight| vec![if weight == 0 { members[place] } else { !members[place] }];
-        collective::keep(&mut encoder, net, &dead.collectives_left(net), kind, lacks)?;
+        quantified_interaction::keep(
+            &mut encoder,
+            net,
+            &dead.quantified_interactions_left(net),
+            kind,
+            lacks,
+        )?;
         Ok(encoder)
     }
 
@@ -346,13 +352,13 @@ impl<'a> Encoder<'a> {
         loop {
             self.check()?;
             self.budget.check()?;
-            let answer = self.solver.solve_limited(&assumptions);
-            if answer == lbool::UNDEF {
+            let result = self.solver.solve_limited(&assumptions);
+            if result == lbool::UNDEF {
                 self.budget.check()?;
                 // The solver gave up by itself: what was found so far is still right.
                 return Ok(best);
             }
-            if answer == lbool::FALSE {
+            if result == lbool::FALSE {
                 return Ok(best);
             }
             let members: Vec<bool> =

@@ -13,7 +13,7 @@ const MIN_MARKINGS: usize = 64;
 /// The efforts of the strategy are meant for up to so many pairs of a production and a type.
 const USUAL_BREADTH: usize = 1_000;
 
-/// How many failing configurations of one size are learnt from at once: at least, and per type of a variable.
+/// How many failing configurations of one size are learned from at once: at least, and per type of a variable.
 const MIN_BATCH: usize = 64;
 const BATCH_PER_TYPE: usize = 8;
 

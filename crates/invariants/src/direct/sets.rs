@@ -3,18 +3,18 @@
 //! A set θ of places of an instance, cut at a node of the rewriting tree, shows its context the part
 //! of θ at each slot and the number of θ's places that are initially marked below: a [`SetState`].
 //! The states that may occur number 2^(states × parameters), so they are never enumerated. Whoever
-//! found a useful θ in one instance [`Sets::learn`]s its states; every combination of learnt states
+//! found a useful θ in one instance [`Sets::learn`]s its states; every combination of learned states
 //! that the transition conditions allow then counts as a set, in every instance. Any choice of
-//! learnt states is sound: fewer sets refute less.
+//! learned states is sound: fewer sets refute less.
 //!
-//! With collectives a state has a summary too. A combination then counts as every learnt state whose summary has
+//! With collectives a state has a summary too. A combination then counts as every learned state whose summary has
 //! at least its values: fewer values are easier to complete.
 //!
-//! Rejected: building the whole automaton, trimming and minimising it, which needs the enumeration
+//! Rejected: building the whole automaton, trimming and minimizing it, which needs the enumeration
 //! first; decision diagrams over places, whose products cost more than the few states that proofs
 //! use.
 
-mod collective;
+mod quantified_interaction;
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -124,10 +124,10 @@ fn set_level(bits: &mut [u64], first: usize, kind: InvariantKind, level: usize) 
     set_bit(bits, first + level);
 }
 
-/// The states learnt at one symbol, and how a marking's counts are laid out in its bit sets.
+/// The states learned at one symbol, and how a marking's counts are laid out in its bit sets.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SymbolSets {
-    /// The states, in the order learnt.
+    /// The states, in the order learned.
     pub(crate) states: Vec<SetState>,
     /// Per state, the position of its first element: element = state with a count.
     pub(crate) first_element: Vec<usize>,
@@ -186,13 +186,13 @@ struct Pending {
 pub(crate) struct ProductionSets {
     /// Per state of the left, the states of right and result that go with it.
     pub(crate) by_left: Vec<SmallVec<[Target; 2]>>,
-    /// Combinations for which a result may yet be learnt, by all of it but the summary.
+    /// Combinations for which a result may yet be learned, by all of it but the summary.
     waiting: FxHashMap<SetState, Vec<Pending>>,
     /// Per side and state its factors.
     lifted: FxHashMap<(usize, usize), SummaryId>,
 }
 
-/// All states learnt, at all symbols, with their combinations.
+/// All states learned, at all symbols, with their combinations.
 pub(crate) struct Sets<'a> {
     system: &'a System,
     grammar: &'a Grammar,
@@ -215,7 +215,7 @@ pub(crate) struct Interned<'a> {
 }
 
 impl<'a> Sets<'a> {
-    /// Nothing learnt; what earlier runs have interned is kept.
+    /// Nothing learned; what earlier runs have interned is kept.
     pub(crate) fn new(
         system: &'a System,
         grammar: &'a Grammar,
@@ -243,7 +243,7 @@ impl<'a> Sets<'a> {
         self.grammar
     }
 
-    /// Whether nothing has been learnt.
+    /// Whether nothing has been learned.
     pub(crate) fn is_empty(&self) -> bool {
         self.symbols.iter().all(|symbol| symbol.states.is_empty())
     }
@@ -310,7 +310,7 @@ impl<'a> Sets<'a> {
         table[left].push(Target { with: with as u32, to: to as u32 });
     }
 
-    /// Combines two learnt states if they fit and no transition of the production forbids it.
+    /// Combines two learned states if they fit and no transition of the production forbids it.
     fn combine(&mut self, id: ProductionId, left: usize, right: Option<usize>) {
         let production = &self.grammar.productions[id];
         let x = &self.symbols[production.left].states[left];
@@ -340,7 +340,7 @@ impl<'a> Sets<'a> {
             initial: level::initial(kind, initial),
             summary: NOTHING,
         };
-        let Some(summary) = self.summary_of_learnt(id, left, right) else { return };
+        let Some(summary) = self.summary_of_learned(id, left, right) else { return };
         let right = right.unwrap_or(0);
         let alike = self.symbols[production.result].ids.get(&result).map_or(&[][..], Vec::as_slice);
         if let (NOTHING, &[known]) = (summary, alike) {

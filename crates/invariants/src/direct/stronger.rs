@@ -10,9 +10,9 @@ use super::dead::DeadInteractions;
 use super::refute::{Joins, find, is_dead};
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
-use paramcheck_nets::instance::collective::Collective;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
+use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -70,9 +70,9 @@ pub fn excluded(
             return Ok(Excluded::By(kind));
         }
     }
-    let collectives = dead.collectives_left(net);
+    let quantified_interactions = dead.quantified_interactions_left(net);
     let mut steps: Vec<Vec<Move>> =
-        collectives.iter().flat_map(Collective::choices).take(MAX_CHOICES).collect();
+        quantified_interactions.iter().flat_map(QuantifiedInteraction::choices).take(MAX_CHOICES).collect();
     if steps.len() == MAX_CHOICES {
         return Ok(Excluded::NotFound);
     }

@@ -12,7 +12,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use paramcheck_model::collective::{Beyond, Quantifier, Region};
+use paramcheck_model::quantified_interaction::{Beyond, Quantifier, Region};
 use paramcheck_model::rule::{Atom, Interaction, PredicateAtom, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};

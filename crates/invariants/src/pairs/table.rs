@@ -8,8 +8,8 @@ use std::rc::Rc;
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId, TransitionId, TypeId};
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::Interaction;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;

@@ -1,7 +1,7 @@
 //! The loop over the table of attempts, the same for every engine.
 //!
 //! An engine ([`Prover`]) answers one question at a time; [`run`] decides which one is next, calls the
-//! [`Scout`] in between, and keeps what was found.
+//! [`BoundedExplorer`] in between, and keeps what was found.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -11,7 +11,7 @@ use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use super::{Attempt, QUICK_STATES};
 use crate::firing::{InteractionFiring, suspects};
 use crate::kind::InvariantKind;
-use crate::outcome::{Outcome, Scout, Unfinished};
+use crate::outcome::{BoundedExplorer, Outcome, Unfinished};
 use crate::pairs::Precision;
 
 /// Which markings a question is about.
@@ -25,7 +25,7 @@ pub enum Subject {
 
 /// The answer to one question.
 #[derive(Debug)]
-pub enum Answer<P> {
+pub enum CheckResult<P> {
     /// No instance has such a marking; the proof.
     Proved(P),
     /// An instance with such a marking.
@@ -51,7 +51,7 @@ pub trait Prover {
         subject: &Subject,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Self::Proof>, Self::Failure>;
+    ) -> Result<CheckResult<Self::Proof>, Self::Failure>;
 
     /// Drops an interaction that was proved never to fire, from every later question.
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
@@ -67,8 +67,8 @@ pub trait Prover {
         _kinds: &[InvariantKind],
         _effort: u64,
         _known: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<Answer<Self::Proof>, Self::Failure> {
-        Ok(Answer::Exhausted)
+    ) -> Result<CheckResult<Self::Proof>, Self::Failure> {
+        Ok(CheckResult::Exhausted)
     }
 
     /// Drops those of `suspects` that pairs and sets exclude, round after round, and asks about the error with
@@ -81,8 +81,8 @@ pub trait Prover {
         _suspects: Vec<InteractionFiring>,
         _kinds: &[InvariantKind],
         _effort: u64,
-    ) -> Result<Answer<Self::Proof>, Self::Failure> {
-        Ok(Answer::Exhausted)
+    ) -> Result<CheckResult<Self::Proof>, Self::Failure> {
+        Ok(CheckResult::Exhausted)
     }
 }
 
@@ -140,13 +140,13 @@ pub fn run<P: Prover>(
     prover: &mut P,
     system: &System,
     attempts: &[Attempt],
-    scout: &mut dyn Scout,
+    bounded_exploration: &mut dyn BoundedExplorer,
 ) -> (Result<Option<Proved<P>>, P::Failure>, Findings) {
     let findings = Findings::default();
     let mut run = Run {
         prover,
         system,
-        scout,
+        bounded_exploration,
         findings,
         explored: 0,
         suspects: None,
@@ -163,7 +163,7 @@ type Step<P> = Result<ControlFlow<Option<Proved<P>>>, <P as Prover>::Failure>;
 struct Run<'r, P> {
     prover: &'r mut P,
     system: &'r System,
-    scout: &'r mut dyn Scout,
+    bounded_exploration: &'r mut dyn BoundedExplorer,
     findings: Findings,
     /// How many states of small instances could be visited so far.
     explored: usize,
@@ -210,18 +210,18 @@ impl<P: Prover> Run<'_, P> {
             Attempt::Try { kinds, effort } | Attempt::Prove { kinds, effort } => self.prove(kinds, *effort),
             Attempt::Explore { states } => {
                 self.explored = *states;
-                Ok(end_if(self.scout.finds(*states)))
+                Ok(end_if(self.bounded_exploration.finds(*states)))
             }
             Attempt::Confirm { states } => {
                 let candidate = self.findings.candidate.as_ref();
-                Ok(end_if(
-                    candidate.is_some_and(|(tree, marking)| self.scout.confirms(tree, marking, *states)),
-                ))
+                Ok(end_if(candidate.is_some_and(|(tree, marking)| {
+                    self.bounded_exploration.confirms(tree, marking, *states)
+                })))
             }
             Attempt::DropDead { kinds, effort } => {
                 let suspects = match self.suspects.take() {
                     Some(left) => left,
-                    None => suspects(self.system, &self.scout.alive()),
+                    None => suspects(self.system, &self.bounded_exploration.alive()),
                 };
                 self.drop_dead(suspects, kinds, *effort)
             }
@@ -233,21 +233,21 @@ impl<P: Prover> Run<'_, P> {
 
     fn no_invariant(&mut self) -> Step<P> {
         Ok(match self.prover.ask(&Subject::Error, &[], u64::MAX)? {
-            Answer::Proved(proof) => Break(Some((Vec::new(), proof))),
-            Answer::Candidate(..) | Answer::Exhausted => Continue(()),
+            CheckResult::Proved(proof) => Break(Some((Vec::new(), proof))),
+            CheckResult::Candidate(..) | CheckResult::Exhausted => Continue(()),
         })
     }
 
     fn prove(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         Ok(match self.prover.ask(&Subject::Error, kinds, effort)? {
-            Answer::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
-            Answer::Candidate(tree, marking) => {
-                let is_reached = self.scout.confirms(&tree, &marking, QUICK_STATES);
+            CheckResult::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
+            CheckResult::Candidate(tree, marking) => {
+                let is_reached = self.bounded_exploration.confirms(&tree, &marking, QUICK_STATES);
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
                 end_if(is_reached)
             }
-            Answer::Exhausted => Continue(()),
+            CheckResult::Exhausted => Continue(()),
         })
     }
 
@@ -264,9 +264,9 @@ impl<P: Prover> Run<'_, P> {
             let mut open = Vec::new();
             for suspect in suspects {
                 match self.prover.ask(&Subject::Enabled(suspect.clone()), kinds, effort)? {
-                    Answer::Proved(proof) => self.prover.drop_dead(suspect, proof),
-                    Answer::Candidate(..) => open.push(suspect),
-                    Answer::Exhausted => {
+                    CheckResult::Proved(proof) => self.prover.drop_dead(suspect, proof),
+                    CheckResult::Candidate(..) => open.push(suspect),
+                    CheckResult::Exhausted => {
                         self.is_exhausted = true;
                         open.push(suspect);
                     }
@@ -278,21 +278,21 @@ impl<P: Prover> Run<'_, P> {
             }
             suspects = open;
             match self.prover.ask(&Subject::Error, kinds, effort)? {
-                Answer::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-                Answer::Candidate(tree, marking) => self.findings.note(tree, marking),
-                Answer::Exhausted => self.is_exhausted = true,
+                CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
+                CheckResult::Candidate(tree, marking) => self.findings.note(tree, marking),
+                CheckResult::Exhausted => self.is_exhausted = true,
             }
         }
     }
 
     fn last_resort(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         match self.prover.ask(&Subject::Error, kinds, effort)? {
-            Answer::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-            Answer::Candidate(tree, marking) => {
+            CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
+            CheckResult::Candidate(tree, marking) => {
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
             }
-            Answer::Exhausted => {
+            CheckResult::Exhausted => {
                 self.is_beyond_sets = true;
                 return Ok(Continue(()));
             }
@@ -306,12 +306,12 @@ impl<P: Prover> Run<'_, P> {
     fn rounds(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         let used = if self.is_beyond_sets { &[] } else { kinds };
         Ok(match self.prover.ask_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
-            Answer::Proved(proof) => Break(Some((used.to_vec(), proof))),
-            Answer::Candidate(tree, marking) if used == kinds => {
+            CheckResult::Proved(proof) => Break(Some((used.to_vec(), proof))),
+            CheckResult::Candidate(tree, marking) if used == kinds => {
                 (self.findings.candidate, self.findings.exclusive) = (Some((tree, marking)), true);
                 Continue(())
             }
-            Answer::Candidate(..) | Answer::Exhausted => Continue(()),
+            CheckResult::Candidate(..) | CheckResult::Exhausted => Continue(()),
         })
     }
 
@@ -319,18 +319,18 @@ impl<P: Prover> Run<'_, P> {
         let used = if self.is_beyond_sets { &[] } else { kinds };
         let known = self.findings.candidate.as_ref().filter(|_| self.findings.have_failed(used));
         match self.prover.ask_with_pairs(precision, used, effort, known)? {
-            Answer::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
-            Answer::Candidate(tree, marking) => {
+            CheckResult::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
+            CheckResult::Candidate(tree, marking) => {
                 let found = (tree, marking);
                 // The candidate that is reported is in all kinds that were tried.
                 if used == kinds || known == Some(&found) {
-                    let is_reached =
-                        known != Some(&found) && self.scout.confirms(&found.0, &found.1, QUICK_STATES);
+                    let is_reached = known != Some(&found)
+                        && self.bounded_exploration.confirms(&found.0, &found.1, QUICK_STATES);
                     (self.findings.candidate, self.findings.exclusive) = (Some(found), true);
                     return Ok(end_if(is_reached));
                 }
             }
-            Answer::Exhausted => {}
+            CheckResult::Exhausted => {}
         }
         Ok(Continue(()))
     }

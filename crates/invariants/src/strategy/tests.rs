@@ -10,29 +10,29 @@ use paramcheck_model::tree::{RewritingTree, TreeMarking};
 
 use super::*;
 use crate::firing::InteractionFiring;
-use crate::outcome::Scout;
+use crate::outcome::BoundedExplorer;
 
 /// The table, one attempt per line.
 fn print(table: &[Attempt]) -> String {
     let lines = table.iter().map(|attempt| match attempt {
         Attempt::NoInvariant => "prove without any invariant".to_owned(),
-        Attempt::Try { kinds, effort } => format!("try {}", question(kinds, *effort)),
-        Attempt::Prove { kinds, effort } => format!("prove with {}", question(kinds, *effort)),
+        Attempt::Try { kinds, effort } => format!("try {}", query(kinds, *effort)),
+        Attempt::Prove { kinds, effort } => format!("prove with {}", query(kinds, *effort)),
         Attempt::Explore { states } => format!("explore small instances, {states} states"),
         Attempt::Confirm { states } => format!("explore the candidate's instance, {states} states"),
         Attempt::DropDead { kinds, effort } => {
-            format!("drop dead interactions by {}", question(kinds, *effort))
+            format!("drop dead interactions by {}", query(kinds, *effort))
         }
-        Attempt::LastResort { kinds, effort } => format!("last resort: {}", question(kinds, *effort)),
-        Attempt::Rounds { kinds, effort } => format!("rounds: {}", question(kinds, *effort)),
+        Attempt::LastResort { kinds, effort } => format!("last resort: {}", query(kinds, *effort)),
+        Attempt::Rounds { kinds, effort } => format!("rounds: {}", query(kinds, *effort)),
         Attempt::Pairs { precision, kinds, effort } => {
-            format!("pairs, {precision:?}: {}", question(kinds, *effort))
+            format!("pairs, {precision:?}: {}", query(kinds, *effort))
         }
     });
     lines.collect::<Vec<_>>().join("\n")
 }
 
-fn question(kinds: &[InvariantKind], effort: u64) -> String {
+fn query(kinds: &[InvariantKind], effort: u64) -> String {
     let kinds: Vec<String> = kinds.iter().map(InvariantKind::to_string).collect();
     let effort = match effort {
         u64::MAX => "any effort".to_owned(),
@@ -117,7 +117,7 @@ fn the_table_up_to_a_bound() {
 }
 
 #[test]
-fn with_collectives_pairs_come_right_after_traps_and_mutexes() {
+fn with_quantified_interactions_pairs_come_right_after_traps_and_mutexes() {
     assert_snapshot!(print(&InvariantChoice::default().attempts(true)[11..15]), @r"
     prove with trap, mutex; 100000 joins
     pairs, Order: trap, mutex; 100000 joins
@@ -169,7 +169,7 @@ fn the_tables_for_formulas() {
 
 /// A prover that answers every question alike, and a scout that sees nothing; both write down what they do.
 struct Script {
-    answer: fn() -> Answer<()>,
+    expected: fn() -> CheckResult<()>,
     log: Rc<RefCell<Vec<String>>>,
 }
 
@@ -179,9 +179,9 @@ impl Prover for Script {
     type Proof = ();
     type Failure = ();
 
-    fn ask(&mut self, _: &Subject, kinds: &[InvariantKind], effort: u64) -> Result<Answer<()>, ()> {
-        self.log.borrow_mut().push(question(kinds, effort));
-        Ok((self.answer)())
+    fn ask(&mut self, _: &Subject, kinds: &[InvariantKind], effort: u64) -> Result<CheckResult<()>, ()> {
+        self.log.borrow_mut().push(query(kinds, effort));
+        Ok((self.expected)())
     }
 
     fn ask_in_rounds(
@@ -189,9 +189,9 @@ impl Prover for Script {
         _: Vec<InteractionFiring>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<()>, ()> {
-        self.log.borrow_mut().push(format!("rounds: {}", question(kinds, effort)));
-        Ok((self.answer)())
+    ) -> Result<CheckResult<()>, ()> {
+        self.log.borrow_mut().push(format!("rounds: {}", query(kinds, effort)));
+        Ok((self.expected)())
     }
 
     fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
@@ -202,13 +202,13 @@ impl Prover for Script {
         kinds: &[InvariantKind],
         effort: u64,
         _: Option<&(RewritingTree, TreeMarking)>,
-    ) -> Result<Answer<()>, ()> {
-        self.log.borrow_mut().push(format!("pairs, {precision:?}: {}", question(kinds, effort)));
-        Ok((self.answer)())
+    ) -> Result<CheckResult<()>, ()> {
+        self.log.borrow_mut().push(format!("pairs, {precision:?}: {}", query(kinds, effort)));
+        Ok((self.expected)())
     }
 }
 
-impl Scout for Listener {
+impl BoundedExplorer for Listener {
     fn confirms(&mut self, _: &RewritingTree, _: &TreeMarking, states: usize) -> bool {
         self.0.borrow_mut().push(format!("confirm: {states} states"));
         false
@@ -221,7 +221,7 @@ impl Scout for Listener {
 }
 
 /// What is done about a system where every question has this answer.
-fn log(answer: fn() -> Answer<()>) -> String {
+fn log(expected: fn() -> CheckResult<()>) -> String {
     let text = "component A { states s; init s; s -p-> s; } S() <- new x . <p(x)> (A(x));";
     let system = load(text).system.expect("a system");
     let choice = InvariantChoice {
@@ -229,22 +229,22 @@ fn log(answer: fn() -> Answer<()>) -> String {
         ..InvariantChoice::default()
     };
     let log = Rc::new(RefCell::new(Vec::new()));
-    let mut prover = Script { answer, log: Rc::clone(&log) };
+    let mut prover = Script { expected, log: Rc::clone(&log) };
     let (result, _) = run(&mut prover, &system, &choice.attempts(false), &mut Listener(Rc::clone(&log)));
-    assert_eq!(result.map(|proved| proved.is_some()), Ok(matches!(answer(), Answer::Proved(()))));
+    assert_eq!(result.map(|proved| proved.is_some()), Ok(matches!(expected(), CheckResult::Proved(()))));
     log.take().join("\n")
 }
 
 #[test]
 fn the_first_proof_ends_the_run() {
-    assert_snapshot!(log(|| Answer::Proved(())), @"trap; 60000 joins");
+    assert_snapshot!(log(|| CheckResult::Proved(())), @"trap; 60000 joins");
 }
 
 #[test]
 fn each_set_of_kinds_leaves_one_candidate_and_nothing_small_is_explored() {
     let candidate = || {
         let tree = RewritingTree { nodes: vec![] };
-        Answer::Candidate(tree, TreeMarking::default())
+        CheckResult::Candidate(tree, TreeMarking::default())
     };
     assert_snapshot!(log(candidate), @r"
     trap; 60000 joins
@@ -265,7 +265,7 @@ fn each_set_of_kinds_leaves_one_candidate_and_nothing_small_is_explored() {
 
 #[test]
 fn small_instances_are_explored_before_effort_grows() {
-    assert_snapshot!(log(|| Answer::Exhausted), @r"
+    assert_snapshot!(log(|| CheckResult::Exhausted), @r"
     trap; 60000 joins
     find: 5000 states
     trap; 100000 joins

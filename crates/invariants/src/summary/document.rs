@@ -7,7 +7,7 @@ use super::values::{Algebra, Measure, Value, ValuesId};
 use crate::firing::menu;
 use crate::kind::InvariantKind;
 use paramcheck_certificate::data::{Choices, PredicateSet, Values};
-use paramcheck_model::collective::{Beyond, Side};
+use paramcheck_model::quantified_interaction::{Beyond, Side};
 use paramcheck_model::rule::PredicateId;
 
 impl Plan<'_> {

@@ -10,7 +10,7 @@
 use super::selection::{Menu, Purpose, Selection, Term};
 use crate::firing::InteractionFiring;
 use crate::intern::Numbered;
-use paramcheck_model::collective::Beyond;
+use paramcheck_model::quantified_interaction::Beyond;
 use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};

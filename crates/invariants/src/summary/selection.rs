@@ -3,8 +3,8 @@
 //! A [`Selection`] gives each participant a menu of transitions, and has every choice from these menus.
 
 use crate::firing::{Choice, InteractionFiring, firings, menu};
-use paramcheck_model::collective::{Quantifier, Region};
 use paramcheck_model::component::{PortId, TransitionId, TypeId};
+use paramcheck_model::quantified_interaction::{Quantifier, Region};
 use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 
@@ -80,7 +80,7 @@ impl<'a> Selection<'a> {
 
     fn whole(system: &'a System, purpose: Purpose, rule: RuleId, interaction: InteractionId) -> Option<Self> {
         let definition =
-            Some(&system.rules[rule].interactions[interaction]).filter(|one| one.is_collective())?;
+            Some(&system.rules[rule].interactions[interaction]).filter(|one| one.is_quantified())?;
         let menu = |port| menu(system, system.types.indices(), port);
         let named = definition.participants.iter().map(|&(port, variable)| (variable, menu(port))).collect();
         let mut picked = 0;

@@ -1,8 +1,8 @@
 //! Counts of states, stores and transitions.
 
-use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
 use paramcheck_explore::distinct::distinct;
+use paramcheck_explore::result::{Incomplete, Limits};
 use paramcheck_explore::system::{Halt, Packed, State};
 use paramcheck_labs::number::Fault;
 use paramcheck_text::limits::{Budget, Stop};

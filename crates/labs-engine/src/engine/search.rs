@@ -1,12 +1,12 @@
 //! The search that decides each modality.
 
-use paramcheck_explore::answer::{Answer, Fault, Incomplete, Limits, Report, Run};
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::closed::closed_set;
 use paramcheck_explore::fair::fair_cycle;
 use paramcheck_explore::ltl::ltl;
 use paramcheck_explore::monitor::{Avoids, Monitor};
 use paramcheck_explore::product::Product;
+use paramcheck_explore::result::{CheckResult, Fault, Incomplete, Limits, Report, Run};
 use paramcheck_explore::safety::bad_prefix;
 use paramcheck_explore::system::{Goal, Packed, State, TransitionSystem};
 use paramcheck_labs::model::Modality;
@@ -51,8 +51,8 @@ pub(super) fn search(
             let report = bad_prefix(&Product::new(&*space, &monitor), limits);
             // A state counts once for each length of the runs that reach it.
             let mut report = Report { states: report.pairs, ..report };
-            if report.answer == Answer::Holds && report.depth >= Some(Deadline::MAX_STEPS) {
-                report.answer = Answer::Unknown(Incomplete::States);
+            if report.result == CheckResult::Holds && report.depth >= Some(Deadline::MAX_STEPS) {
+                report.result = CheckResult::Unknown(Incomplete::States);
             }
             report
         }
@@ -69,28 +69,28 @@ fn scopes(space: &mut Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Repor
         }
         let mut report = bad_prefix(&Product::new(&*space, &scope), limits);
         // Seeing all states within the bound does not rule out a cycle. If there may be one, the bound matters.
-        let is_exhaustive = report.answer == Answer::Holds && report.depth < limits.depth;
-        if is_exhaustive && scope.is_liveness() && starvation(space, scope, limits) != Answer::Holds {
+        let is_exhaustive = report.result == CheckResult::Holds && report.depth < limits.depth;
+        if is_exhaustive && scope.is_liveness() && starvation(space, scope, limits) != CheckResult::Holds {
             report.depth = limits.depth;
         }
         return report;
     }
     space.observe(FAULTY);
     let report = bad_prefix(&Product::new(&*space, &scope), &Limits { prefers_faults: true, ..*limits });
-    let answer = match report.answer {
-        Answer::Violated(run) => refuted(space, run),
-        Answer::Holds if scope.is_liveness() => starvation(space, scope, limits),
-        answer => answer,
+    let result = match report.result {
+        CheckResult::Violated(run) => refuted(space, run),
+        CheckResult::Holds if scope.is_liveness() => starvation(space, scope, limits),
+        result => result,
     };
-    Report { answer, ..report }
+    Report { result, ..report }
 }
 
 /// Searches for a fair run that stays in an unsatisfied scope forever, once all states are known to fit the limit.
-fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Answer {
+fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> CheckResult {
     let monitor = Starves(scope);
     // Each state may be paired with any state of the monitor.
     let max_states = limits.max_states.saturating_mul(monitor.states() as usize);
-    fair_cycle(&Product::new(space, &monitor), &Limits { max_states, depth: None, ..*limits }).answer
+    fair_cycle(&Product::new(space, &monitor), &Limits { max_states, depth: None, ..*limits }).result
 }
 
 /// Decides a modality whose only atom is [`CONDITION`].
@@ -99,8 +99,8 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
     // A step may take long, so the initial states are judged first.
     let mut open = Vec::new();
     for state in space.initial() {
-        let answer = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {
-            Err(stop) => Answer::Unknown(stop.into()),
+        let result = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {
+            Err(stop) => CheckResult::Unknown(stop.into()),
             Ok(Ok(true)) if until.is_some() => continue,
             Ok(Ok(holds)) if holds || *modality != Modality::Always => {
                 open.extend_from_slice(state.words());
@@ -108,7 +108,7 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
             }
             Ok(_) => refuted(space, Run { positions: vec![(state, None)], end: End::Open }),
         };
-        return Found { report: Report { answer, states: 0, pairs: 0, depth: None }, closed: None };
+        return Found { report: Report { result, states: 0, pairs: 0, depth: None }, closed: None };
     }
     space.initial = open;
     let monitor = Avoids(until);
@@ -126,20 +126,20 @@ fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limit
 fn invariant(space: &Space<'_>, atoms: &Atoms, limits: &Limits<'_>) -> Report {
     let goal = Goal::new(|state, _| Some(condition(space, state) != Ok(true)));
     let mut reached = breadth_first(space, &[goal.weighing(atoms.size() / PARTS_PER_WEIGHT)], limits);
-    let answer = match (reached.goals[0].run.take(), reached.fault.take(), reached.incomplete) {
+    let result = match (reached.goals[0].run.take(), reached.fault.take(), reached.incomplete) {
         (Some(run), ..) => refuted(space, run),
-        (None, Some(fault), _) => Answer::Fault(fault),
-        (None, None, Some(incomplete)) => Answer::Unknown(incomplete),
-        (None, None, None) => Answer::Holds,
+        (None, Some(fault), _) => CheckResult::Fault(fault),
+        (None, None, Some(incomplete)) => CheckResult::Unknown(incomplete),
+        (None, None, None) => CheckResult::Holds,
     };
-    Report { answer, states: reached.states, pairs: reached.states, depth: Some(reached.depth) }
+    Report { result, states: reached.states, pairs: reached.states, depth: Some(reached.depth) }
 }
 
 /// The verdict for a run whose last state violates the property, unless a condition there causes a runtime error.
-fn refuted(space: &Space<'_>, run: Run) -> Answer {
+fn refuted(space: &Space<'_>, run: Run) -> CheckResult {
     match condition(space, &run.positions[run.positions.len() - 1].0) {
-        Err(fault) => Answer::Fault(Fault { id: id_of(fault), run, action: None }),
-        Ok(_) => Answer::Violated(run),
+        Err(fault) => CheckResult::Fault(Fault { id: id_of(fault), run, action: None }),
+        Ok(_) => CheckResult::Violated(run),
     }
 }
 

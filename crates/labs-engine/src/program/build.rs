@@ -10,13 +10,13 @@ use crate::compile::Compiler;
 use crate::machine::{Held, Machine};
 use crate::triples::{self, Texts};
 use paramcheck_emulation::expression::{Expression, Variable, VariableId};
-use paramcheck_emulation::question::Question;
+use paramcheck_emulation::query::Query;
 use paramcheck_emulation::triple::{Action, CounterId, LocationId, OfferId, Triple, TripleId};
 
 use super::cells::Cells;
 use super::counter::Counters;
 use super::decode::{AgentProgram, Meaning};
-use super::question::{FAULT, Goal, Needed, Posed, Poser, goes_on};
+use super::query::{FAULT, Goal, Needed, Posed, Poser, goes_on};
 use super::shared::{self, Shared, is_set, tuple_name};
 use super::{act, message};
 use crate::Unsupported;
@@ -107,11 +107,11 @@ impl Builder<'_, '_> {
         let mut expressions = Vec::new();
         demand.each_expression(&mut |expression| expressions.push(expression));
         let structure = self.definitions.finish(expressions);
-        let question = Question { name, demand };
+        let query = Query { name, demand };
         let (cells, shared) = (self.cells, self.shared);
         Ok(AgentProgram {
             structure,
-            question,
+            query,
             may_fault,
             meanings,
             cells,

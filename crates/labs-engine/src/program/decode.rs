@@ -9,7 +9,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::State;
 use paramcheck_emulation::expression::VariableId;
-use paramcheck_emulation::question::Question;
+use paramcheck_emulation::query::Query;
 use paramcheck_emulation::replay::Replayed;
 use paramcheck_emulation::triple::TripleId;
 
@@ -29,7 +29,7 @@ pub struct AgentProgram {
     /// What it does.
     pub structure: Structure,
     /// The question about it.
-    pub question: Question,
+    pub query: Query,
     /// Whether a fault can be reached, as far as is known without search.
     pub may_fault: bool,
     pub(super) meanings: IndexVec<TripleId, Option<Meaning>>,

@@ -12,7 +12,7 @@
 //!
 //! So the state without the message and the one with it are branching bisimilar with the same store (van Glabbeek,
 //! Weijland, *Branching time and abstraction in bisimulation semantics*, 1996), the step between them is confluent
-//! (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages for ever.
+//! (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages forever.
 
 use paramcheck_labs::model::TupleId;
 use paramcheck_text::bits::ones;

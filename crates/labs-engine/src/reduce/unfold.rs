@@ -6,8 +6,8 @@
 
 use std::ops::ControlFlow;
 
-use paramcheck_explore::answer::Run;
 use paramcheck_explore::pack::FieldId;
+use paramcheck_explore::result::Run;
 use paramcheck_explore::system::{Action, Halt, Packed, State};
 use paramcheck_labs::number::Fault;
 use paramcheck_temporal::system::End;

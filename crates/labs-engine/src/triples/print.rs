@@ -245,7 +245,7 @@ impl Texts<'_> {
 
 /// What messages do, in the words that stand behind their names.
 fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
-    let answers = match rules.semantics {
+    let results = match rules.semantics {
         Semantics::Paper => {
             "the same; and each linked agent whose values are as new or newer is to propagate them"
         }
@@ -257,7 +257,7 @@ fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
             "each linked agent with older values takes these and their age, is to propagate them, and need not \
              confirm its own",
         ),
-        ("confirm", answers),
+        ("confirm", results),
     ]
 }
 

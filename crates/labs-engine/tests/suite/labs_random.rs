@@ -1,9 +1,9 @@
 //! Random systems of agents: the packed engine, and the rules on process terms.
 
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Width;
-use paramcheck_labs::semantics::check::{Answer, decide};
+use paramcheck_labs::semantics::check::{CheckResult, decide};
 use paramcheck_labs::semantics::explore::{NoSpace, Space, explore, holds_in};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule, Semantics, State, Stepper};
 use paramcheck_labs::{Parameters, load};
@@ -100,8 +100,8 @@ fn engine_and_rules_agree_on_random_systems() {
                 let outcome = outcome.unwrap_or_else(|error| panic!("{what}: {error}"));
                 symmetric += u64::from(reductions.symmetry && is_symmetric(&system, property, &rules));
                 match (&expected, &outcome) {
-                    (Ok(Answer::Holds), Outcome::Holds(_)) => held += 1,
-                    (Ok(Answer::Violated(state)), Outcome::Violated(evidence)) => {
+                    (Ok(CheckResult::Holds), Outcome::Holds(_)) => held += 1,
+                    (Ok(CheckResult::Violated(state)), Outcome::Violated(evidence)) => {
                         if property.modality == Modality::Always {
                             assert_eq!(evidence.len(), space.depth(*state), "{what}: shortest");
                         }
@@ -117,8 +117,8 @@ fn engine_and_rules_agree_on_random_systems() {
                     (Err(_), Outcome::Violated(_) | Outcome::Fault(..)) => {}
                     (Err(_), Outcome::Holds(_)) if !sees_all(property) => {}
                     (_, Outcome::Fault(..)) if space.fault.is_some() => {}
-                    (Ok(Answer::Holds), Outcome::Violated(_)) if space.fault.is_some() => {}
-                    (Ok(Answer::Violated(_)), Outcome::Holds(_)) if space.fault.is_some() => {
+                    (Ok(CheckResult::Holds), Outcome::Violated(_)) if space.fault.is_some() => {}
+                    (Ok(CheckResult::Violated(_)), Outcome::Holds(_)) if space.fault.is_some() => {
                         panic!("{what}: it holds")
                     }
                     _ => panic!("{what}: {expected:?}, {outcome:?}"),

@@ -3,7 +3,7 @@
 use paramcheck_labs::model::{Expr, System};
 use paramcheck_labs::semantics::domain::Domain;
 use paramcheck_labs::semantics::explore::{Space, explore};
-use paramcheck_labs::semantics::inductive::{Refusal, implies};
+use paramcheck_labs::semantics::inductive::{Rejection, implies};
 use paramcheck_labs::semantics::step::{Rules, Schedule, Semantics};
 use paramcheck_labs::{Parameters, load};
 use paramcheck_labs_engine::engine::Engine;
@@ -31,19 +31,19 @@ fn sets(engine: &Engine<'_>) -> Vec<Domain> {
     values.map(|set| Domain::new(set.intervals().iter().copied(), set.is_undefined)).collect()
 }
 
-fn checked(system: &System, rules: Rules, sets: Vec<Domain>, formula: &Expr) -> Result<(), Refusal> {
+fn checked(system: &System, rules: Rules, sets: Vec<Domain>, formula: &Expr) -> Result<(), Rejection> {
     implies(system, rules, sets, formula, &Budget::unlimited().with_work(WORK))
 }
 
 /// Without a value that a cell has in some state, the sets are refused; how many were.
-fn assert_refused_without_values(
+fn assert_rejected_without_values(
     what: &str,
     system: &System,
     rules: Rules,
     sets: &[Domain],
     space: &Space,
 ) -> usize {
-    let mut refused = 0;
+    let mut rejected = 0;
     for cell in 0..sets.len() {
         let reached = space.states.iter().map(|state| state.store.cells[cell]);
         let Some(value) = reached.max() else { continue };
@@ -52,14 +52,14 @@ fn assert_refused_without_values(
         planted[cell] = planted[cell].without(&one);
         let found = checked(system, rules, planted, &Expr::Number(1));
         assert!(found.is_err(), "{what}cell {cell} without {value:?} was accepted");
-        refused += usize::from(!matches!(found, Err(Refusal::Stopped(_) | Refusal::TooMuch)));
+        rejected += usize::from(!matches!(found, Err(Rejection::Stopped(_) | Rejection::TooMuch)));
     }
-    refused
+    rejected
 }
 
 #[test]
-fn values_are_inductive_and_wrong_ones_are_refused() {
-    let (mut accepted, mut refused) = (0, 0);
+fn values_are_inductive_and_wrong_ones_are_rejected() {
+    let (mut accepted, mut rejected) = (0, 0);
     for seed in seeds(100, 1_000) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
@@ -70,7 +70,9 @@ fn values_are_inductive_and_wrong_ones_are_refused() {
         match checked(&system, rules, sets.clone(), &Expr::Number(1)) {
             Ok(()) => accepted += 1,
             // On values that go together in no state the language may be left; assumptions may have no value.
-            Err(Refusal::Fault | Refusal::TooMuch | Refusal::Stopped(_) | Refusal::Initial(None)) => continue,
+            Err(Rejection::Fault | Rejection::TooMuch | Rejection::Stopped(_) | Rejection::Initial(None)) => {
+                continue;
+            }
             Err(wrong) => panic!("{what}the analysis is wrong, or its check: {wrong:?}"),
         }
         let found = explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false);
@@ -80,8 +82,12 @@ fn values_are_inductive_and_wrong_ones_are_refused() {
             let outside = state.store.cells.iter().zip(&sets).position(|(value, set)| !set.has(*value));
             assert_eq!(outside, None, "{what}{state:?}");
         }
-        assert_eq!(checked(&system, rules, sets.clone(), &Expr::Number(0)), Err(Refusal::Formula), "{what}");
-        refused += assert_refused_without_values(&what, &system, rules, &sets, &space);
+        assert_eq!(
+            checked(&system, rules, sets.clone(), &Expr::Number(0)),
+            Err(Rejection::Formula),
+            "{what}"
+        );
+        rejected += assert_rejected_without_values(&what, &system, rules, &sets, &space);
     }
-    assert_enough!(accepted > 10 && refused > 20, "{accepted} accepted, {refused} refused");
+    assert_enough!(accepted > 10 && rejected > 20, "{accepted} accepted, {rejected} refused");
 }

@@ -9,7 +9,7 @@ use crate::ast::{Arrow, Assignment, Expr, ExprKind, Pick, Reference, Statement, 
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
-use paramcheck_text::reading::{Spelt, shortened};
+use paramcheck_text::reading::{Spelled, shortened};
 use paramcheck_text::source::Span;
 
 /// Whether an assignment is next, and no guard.

@@ -12,7 +12,7 @@ use crate::vocabulary::{Keyword, Labs, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Start, operators};
-use paramcheck_text::reading::{Failure, Spelt};
+use paramcheck_text::reading::{Failure, Spelled};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: about how many operators may follow one another.

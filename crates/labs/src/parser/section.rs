@@ -340,7 +340,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, [Definition; 1]> {
         input.report(wrong_name(input, Form::Up, "a process"));
     }
     let (rest, mut name) = (input.advance(), input.ident());
-    if name.text == "Behaviour" {
+    if name.text == "Behavior" {
         name.text = "Behavior".to_owned();
     }
     let (rest, ()) = defining(rest, Symbol::Equal, &[Symbol::Colon, Symbol::ToLocal], HELP)?;

@@ -49,7 +49,7 @@ fn the_models_of_the_authors_and_ours_are_read() {
 }
 
 #[test]
-fn bad_models_are_refused_where_they_are_bad() {
+fn bad_models_are_rejected_where_they_are_bad() {
     // What is not here is a matter of meaning.
     let right = [
         ("chained.labs", "E0616", 2),
@@ -61,11 +61,11 @@ fn bad_models_are_refused_where_they_are_bad() {
     ];
     let models = models("bad");
     assert_eq!(models.len(), 20);
-    let mut refused = Vec::new();
+    let mut rejected = Vec::new();
     for (name, text) in &models {
-        refused.extend(found(text).into_iter().map(|(code, line)| (name.as_str(), code, line)));
+        rejected.extend(found(text).into_iter().map(|(code, line)| (name.as_str(), code, line)));
     }
-    assert_eq!(refused, right);
+    assert_eq!(rejected, right);
 }
 
 /// The lines of an explanation that are indented behind `heading`.
@@ -159,12 +159,12 @@ fn words_of_sections_are_names_elsewhere() {
 #[test]
 fn parts_may_stand_in_another_order() {
     assert_eq!(
-        codes("check { }\nagent A { Behaviour = P  stigmergies = S  P = Nil  interface = x: 0 }"),
+        codes("check { }\nagent A { Behavior = P  stigmergies = S  P = Nil  interface = x: 0 }"),
         [""; 0]
     );
     assert_eq!(codes("system { P = x <- 1  spawn = A: 1  extern = _n, _m  environment = x: _n }"), [""; 0]);
     assert_eq!(codes("stigmergy S { a, b: 0, [1, 2] c: undef link = true }"), [""; 0]);
-    let text = "agent A { interface = x: {0, 1}; y: [0..3]  Behaviour = Nil }";
+    let text = "agent A { interface = x: {0, 1}; y: [0..3]  Behavior = Nil }";
     assert!(print(&parse(text).file).contains("x: [0, 1]; y: 0..3\n\n    Behavior = Nil"));
 }
 

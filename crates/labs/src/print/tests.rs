@@ -185,7 +185,7 @@ fn comments_and_blank_lines_are_kept() {
 
 #[test]
 fn other_spellings_become_ours() {
-    let text = "agent A { interface = x: {0, 1}; y: [0..3]\n Behaviour = x <- [0..2] }\nstigmergy S { link = true a: 0 b: 1 }";
+    let text = "agent A { interface = x: {0, 1}; y: [0..3]\n Behavior = x <- [0..2] }\nstigmergy S { link = true a: 0 b: 1 }";
     let right = "agent A {\n    interface = x: [0, 1]; y: 0..3\n    Behavior = x <- [0..2]\n}\nstigmergy S {\n    link = true\n    a: 0; b: 1\n}\n";
     assert_eq!(format(text).unwrap(), right);
 }

@@ -24,7 +24,7 @@ const MAX_WORK: u64 = 1 << 13;
 
 /// The answer to a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum CheckResult {
     /// It holds.
     Holds,
     /// It does not; a state that shows it: the violation, the end of a run, a state of a cycle, or one from
@@ -38,7 +38,12 @@ pub enum Answer {
 ///
 /// # Errors
 /// The formula has no value in some state.
-pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules) -> Result<Answer, Halt> {
+pub fn decide(
+    system: &System,
+    space: &Space,
+    property: &Property,
+    rules: &Rules,
+) -> Result<CheckResult, Halt> {
     let holds = truths(system, space, &property.formula, rules)?;
     let runs = Runs { system, space, rules };
     let violated = match &property.modality {
@@ -57,7 +62,7 @@ pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules
             let kripke =
                 runs.kripke(space, |state| state, temporal.alphabet(), letters.collect::<Result<_, _>>()?);
             let budget = Budget::unlimited().with_work(MAX_WORK);
-            return Ok(answer(&kripke, &temporal.formula, |state| state, &budget));
+            return Ok(result(&kripke, &temporal.formula, |state| state, &budget));
         }
         Modality::Scope { is_open, opens, closes, within } => {
             let opens = truths(system, space, opens, rules)?;
@@ -66,7 +71,7 @@ pub fn decide(system: &System, space: &Space, property: &Property, rules: &Rules
             return Ok(Scopes { is_open: *is_open, within, opens, closes, holds, first }.decide(&runs));
         }
     };
-    Ok(violated.map_or(Answer::Holds, Answer::Violated))
+    Ok(violated.map_or(CheckResult::Holds, CheckResult::Violated))
 }
 
 fn truths(system: &System, space: &Space, formula: &Expr, rules: &Rules) -> Result<Vec<bool>, Halt> {
@@ -112,22 +117,22 @@ impl Runs<'_> {
         state_of: impl Fn(usize) -> usize,
         holds: impl Fn(usize) -> bool,
         operators: fn(Formula<Atom>) -> Formula<Atom>,
-    ) -> Answer {
+    ) -> CheckResult {
         let letters = (0..graph.states.len()).map(|node| letter([holds(node)].into_iter())).collect();
         let kripke = self.kripke(graph, &state_of, Alphabet::new(&[Kind::State]), letters);
-        answer(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
+        result(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
     }
 }
 
-fn answer(
+fn result(
     kripke: &Kripke,
     formula: &Formula<Atom>,
     state_of: impl Fn(usize) -> usize,
     budget: &Budget,
-) -> Answer {
-    let Ok(report) = lasso(kripke, formula, budget) else { return Answer::TooLarge };
-    let Some(run) = report.counterexample else { return Answer::Holds };
-    Answer::Violated(state_of(run.positions[run.positions.len() - 1].0))
+) -> CheckResult {
+    let Ok(report) = lasso(kripke, formula, budget) else { return CheckResult::TooLarge };
+    let Some(run) = report.counterexample else { return CheckResult::Holds };
+    CheckResult::Violated(state_of(run.positions[run.positions.len() - 1].0))
 }
 
 /// Where a run stands with respect to scopes.
@@ -177,7 +182,7 @@ impl Scopes<'_> {
         if is_lost && self.is_open { None } else { Some(after) }
     }
 
-    fn decide(&self, runs: &Runs<'_>) -> Answer {
+    fn decide(&self, runs: &Runs<'_>) -> CheckResult {
         let enter = |before, state| (state, self.next(before, state));
         let initial = (0..runs.space.initial).map(|state| enter(Place::Outside, state));
         let product = Graph::of(initial, |&(state, place)| {
@@ -185,10 +190,10 @@ impl Scopes<'_> {
             steps.filter_map(move |(label, target)| Some((label.clone(), enter(place?, *target))))
         });
         if let Some((state, _)) = product.states.iter().find(|(_, place)| place.is_none()) {
-            return Answer::Violated(*state);
+            return CheckResult::Violated(*state);
         }
         if !self.is_open || !matches!(self.within, Within::ThereIs) {
-            return Answer::Holds;
+            return CheckResult::Holds;
         }
         // No run may stay in a scope forever without the state that it requires.
         let is_fine = |node: usize| product.states[node].1 != Some(Place::Owing);

@@ -36,7 +36,7 @@ const MAX_CONTROL_WORK: u64 = 1 << 19;
 
 /// Why it is not shown that sets are inductive, or that a formula is true of all values in them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Refusal {
+pub enum Rejection {
     /// The formula is not true of all values in the sets.
     Formula,
     /// This cell may have an initial value that is not in its set, or there may be no initial state.
@@ -63,9 +63,9 @@ pub fn implies(
     sets: Vec<Domain>,
     formula: &Expr,
     budget: &Budget,
-) -> Result<(), Refusal> {
+) -> Result<(), Rejection> {
     if sets.len() != system.initial.len() {
-        return Err(Refusal::Initial(None));
+        return Err(Rejection::Initial(None));
     }
     let classes = classes(system, &sets);
     let mut check =
@@ -94,14 +94,14 @@ impl<'a> Check<'a> {
     fn each(
         &mut self,
         size: u64,
-        mut case: impl FnMut(&mut Choices) -> Result<(), Refusal>,
-    ) -> Result<(), Refusal> {
+        mut case: impl FnMut(&mut Choices) -> Result<(), Rejection>,
+    ) -> Result<(), Rejection> {
         let mut pace = self.budget.pace();
         let mut choices = Choices::over(self.sets.clone());
         loop {
-            self.left = self.left.checked_sub(1).ok_or(Refusal::TooMuch)?;
-            self.parts = self.parts.checked_sub(size).ok_or(Refusal::TooMuch)?;
-            pace().map_err(Refusal::Stopped)?;
+            self.left = self.left.checked_sub(1).ok_or(Rejection::TooMuch)?;
+            self.parts = self.parts.checked_sub(size).ok_or(Rejection::TooMuch)?;
+            pace().map_err(Rejection::Stopped)?;
             case(&mut choices)?;
             if !choices.advance() {
                 return Ok(());
@@ -117,7 +117,7 @@ impl<'a> Check<'a> {
     }
 
     /// That a formula is true of all values. What is to hold together, or for all agents, is shown part by part.
-    fn is_true(&mut self, formula: &Expr, bound: &mut Vec<AgentId>) -> Result<(), Refusal> {
+    fn is_true(&mut self, formula: &Expr, bound: &mut Vec<AgentId>) -> Result<(), Rejection> {
         match formula {
             Expr::Binary(Operator::And, parts) => parts.iter().try_for_each(|part| self.is_true(part, bound)),
             Expr::Quantified { is_universal: true, kind, body, .. } => {
@@ -133,19 +133,19 @@ impl<'a> Check<'a> {
                 evaluator.bound.clone_from(bound);
                 self.each(self.system.size(formula), |choices| match evaluator.is_true(formula, choices) {
                     Ok(true) => Ok(()),
-                    _ => Err(Refusal::Formula),
+                    _ => Err(Rejection::Formula),
                 })
             }
         }
     }
 
     /// That there is an initial state, and all initial values are in the sets.
-    fn begins(&mut self) -> Result<(), Refusal> {
+    fn begins(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         if !system.assumptions.is_empty() {
             let all = system.initial.iter().map(|one| one.count());
             if all.fold(1, u64::saturating_mul) > self.left {
-                return Err(Refusal::TooMuch);
+                return Err(Rejection::TooMuch);
             }
             // Assumptions that have no value are for others to report.
             match initial_values(system, &self.rules, usize::MAX, self.budget) {
@@ -154,18 +154,18 @@ impl<'a> Check<'a> {
                         cells.iter().zip(&*self.sets).position(|(value, set)| !set.has(*value))
                     };
                     let stray = initial.iter().find_map(outside);
-                    return stray.map_or(Ok(()), |cell| Err(Refusal::Initial(Some(cell))));
+                    return stray.map_or(Ok(()), |cell| Err(Rejection::Initial(Some(cell))));
                 }
-                _ => return Err(Refusal::Initial(None)),
+                _ => return Err(Rejection::Initial(None)),
             }
         }
         let mut cells = system.initial.iter().zip(&*self.sets);
         let stray = cells.position(|(initial, set)| !set.includes(&Domain::of(initial)));
-        stray.map_or(Ok(()), |cell| Err(Refusal::Initial(Some(cell))))
+        stray.map_or(Ok(()), |cell| Err(Rejection::Initial(Some(cell))))
     }
 
     /// That what agents assign is in the sets, whatever their guards allow.
-    fn steps(&mut self) -> Result<(), Refusal> {
+    fn steps(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         let mut stepper = Stepper::new(system, self.rules);
         let state = stepper.initial(vec![None; system.initial.len()]);
@@ -178,11 +178,11 @@ impl<'a> Check<'a> {
                     let size = size_of(system, edge).saturating_add(Store::size(system) as u64 / 8);
                     self.each(size, |choices| match stepper.act(&state, agent, edge, choices) {
                         Ok(Some(_)) => match choices.strays().next() {
-                            Some((cell, _)) => Err(Refusal::Step(agent, cell)),
+                            Some((cell, _)) => Err(Rejection::Step(agent, cell)),
                             None => Ok(()),
                         },
                         Ok(None) | Err(Halt::NoChoice) => Ok(()),
-                        Err(Halt::Fault(_) | Halt::Foreign) => Err(Refusal::Fault),
+                        Err(Halt::Fault(_) | Halt::Foreign) => Err(Rejection::Fault),
                     })?;
                 }
             }
@@ -191,7 +191,7 @@ impl<'a> Check<'a> {
     }
 
     /// That what agents receive is in the sets, from whomever they may hear.
-    fn messages(&mut self) -> Result<(), Refusal> {
+    fn messages(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         for (tuple, of) in system.tuples.enumerate() {
             let link = &system.stigmergies[of.stigmergy].link;
@@ -204,7 +204,7 @@ impl<'a> Check<'a> {
                     let mut evaluator = self.evaluator(&[]);
                     (evaluator.first, evaluator.second) = (Some(*sender), Some(*receiver));
                     let both = [*sender, *receiver].map(|one| self.classes[one.index()]);
-                    self.left = self.left.checked_sub(1).ok_or(Refusal::TooMuch)?;
+                    self.left = self.left.checked_sub(1).ok_or(Rejection::TooMuch)?;
                     let mut hears = false;
                     if let Some(known) = known.get(&both).filter(|_| is_general) {
                         hears = *known;
@@ -213,7 +213,7 @@ impl<'a> Check<'a> {
                             match evaluator.is_true(link, choices) {
                                 Ok(is_linked) => hears |= is_linked,
                                 Err(Halt::NoChoice) => {}
-                                Err(Halt::Fault(_) | Halt::Foreign) => return Err(Refusal::Fault),
+                                Err(Halt::Fault(_) | Halt::Foreign) => return Err(Rejection::Fault),
                             }
                             Ok(())
                         })?;
@@ -222,7 +222,7 @@ impl<'a> Check<'a> {
                     let mut cells = system.cells_of(tuple, *sender).zip(system.cells_of(tuple, *receiver));
                     let stray = cells.find(|(from, to)| !self.sets[*to].includes(&self.sets[*from]));
                     if let (true, Some((_, cell))) = (hears, stray) {
-                        return Err(Refusal::Message(*receiver, cell));
+                        return Err(Rejection::Message(*receiver, cell));
                     }
                 }
             }
@@ -276,15 +276,15 @@ fn size_of(system: &System, edge: &Edge) -> u64 {
 }
 
 /// The steps of agents of a kind, wherever they are; those that differ in what comes after are one.
-fn edges(mut control: Control<'_>, kind: KindId) -> Result<Vec<Edge>, Refusal> {
+fn edges(mut control: Control<'_>, kind: KindId) -> Result<Vec<Edge>, Rejection> {
     let mut open: Vec<TermId> = vec![control.initial(kind)];
     let mut known: FxHashSet<TermId> = open.iter().copied().collect();
     let mut all: Vec<Edge> = Vec::new();
     let mut steps = FxHashSet::default();
     while let Some(term) = open.pop() {
         let edges = control.edges(term).map_err(|cut| match cut {
-            Cut::TooMany => Refusal::TooMuch,
-            Cut::Stopped(stop) => Refusal::Stopped(stop),
+            Cut::TooMany => Rejection::TooMuch,
+            Cut::Stopped(stop) => Rejection::Stopped(stop),
         })?;
         for edge in edges {
             if known.insert(edge.next) {
@@ -295,7 +295,7 @@ fn edges(mut control: Control<'_>, kind: KindId) -> Result<Vec<Edge>, Refusal> {
             }
         }
         if known.len() > MAX_TERMS || control.work() > MAX_CONTROL_WORK {
-            return Err(Refusal::TooMuch);
+            return Err(Rejection::TooMuch);
         }
     }
     Ok(all)

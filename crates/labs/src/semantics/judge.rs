@@ -118,14 +118,14 @@ impl Scopes {
                 Some(end) if !self.is_fine(begin, end) => return true,
                 Some(end) => from = end + 1,
                 None => {
-                    let is_for_ever = match ending {
+                    let is_forever = match ending {
                         Ending::Stuck => true,
                         Ending::BackTo(step) => begin <= *step,
                         Ending::Open | Ending::Fault(..) => false,
                     };
                     // What must not happen has happened, however the run goes on.
                     let is_lost = self.is_universal || self.first.is_some();
-                    return is_open && (is_for_ever || is_lost) && !self.is_fine(begin, length);
+                    return is_open && (is_forever || is_lost) && !self.is_fine(begin, length);
                 }
             }
         }

@@ -272,7 +272,7 @@ fn ends_so(
     }
 }
 
-/// Whether going round through these states by these steps for ever is fair; the last state is the first again.
+/// Whether going round through these states by these steps forever is fair; the last state is the first again.
 fn is_fair(stepper: &mut Stepper<'_>, fairness: Fairness, states: &[State], labels: &[&Label]) -> bool {
     if fairness == Fairness::None {
         return true;

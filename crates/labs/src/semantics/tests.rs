@@ -1,6 +1,6 @@
 use paramcheck_text::limits::Budget;
 
-use super::check::{Answer, decide};
+use super::check::{CheckResult, decide};
 use super::explore::{Space, explore};
 use super::run::{Ending, NoRun, Run, replay};
 use super::step::{Rules, Schedule};
@@ -36,8 +36,8 @@ fn runs_are_replayed_and_forged_ones_are_not() {
     let system = system(text);
     let rules = Rules::default();
     let space = space(&system, rules);
-    let answer = decide(&system, &space, &system.properties[0], &rules).expect("a value");
-    let Answer::Violated(state) = answer else { panic!("it is violated") };
+    let result = decide(&system, &space, &system.properties[0], &rules).expect("a value");
+    let CheckResult::Violated(state) = result else { panic!("it is violated") };
     let run = run_to(&space, state);
     let states = replay(&system, rules, &run, &Ending::Open).expect("a run");
     assert_eq!(states.last(), Some(&space.states[state]));
@@ -88,9 +88,9 @@ fn conditions_are_read_from_the_left() {
         let space = space(&system, Rules::default());
         match (&space.fault, decide(&system, &space, &system.properties[0], &Rules::default())) {
             (Some(_), _) => "fault",
-            (None, Ok(Answer::Holds)) => "true",
-            (None, Ok(Answer::Violated(_))) => "not true",
-            (None, Ok(Answer::TooLarge)) => "not known",
+            (None, Ok(CheckResult::Holds)) => "true",
+            (None, Ok(CheckResult::Violated(_))) => "not true",
+            (None, Ok(CheckResult::TooLarge)) => "not known",
             (None, Err(_)) => panic!("no value"),
         }
     };
@@ -113,11 +113,11 @@ fn a_turn_waits_for_messages_and_passes_who_can_do_nothing() {
         agent B { interface = y: 0  stigmergies = S  Behavior = y < 2 -> y <- y + 1; Behavior }
         check { P = always forall B b, y of b = 0 or v of b = 1 }";
     let system = system(text);
-    let answer = |schedule| {
+    let result = |schedule| {
         let rules = Rules { schedule, ..Rules::default() };
         decide(&system, &space(&system, rules), &system.properties[0], &rules).expect("a value")
     };
-    assert!(matches!(answer(Schedule::Free), Answer::Violated(_)));
+    assert!(matches!(result(Schedule::Free), CheckResult::Violated(_)));
     // B's first turn comes when A may still have its message; A's second when it is sent.
     let turns = Rules { schedule: Schedule::RoundRobin, ..Rules::default() };
     let all = space(&system, turns);
@@ -134,6 +134,6 @@ fn what_can_only_fault_is_not_stuck() {
     let system = system(text);
     let space = space(&system, Rules::default());
     assert_eq!((space.fault.clone().map(|step| step.state), space.stuck_stores()), (Some(1), 0));
-    let answer = decide(&system, &space, &system.properties[0], &Rules::default());
-    assert_eq!(answer, Ok(Answer::Holds));
+    let result = decide(&system, &space, &system.properties[0], &Rules::default());
+    assert_eq!(result, Ok(CheckResult::Holds));
 }

@@ -25,7 +25,7 @@ struct DocumentParams {
 
 impl Server {
     /// Handles a request of a running session.
-    pub(super) fn answer(&self, method: &str, params: Value) -> Response {
+    pub(super) fn response(&self, method: &str, params: Value) -> Response {
         match method {
             "textDocument/hover" => self.at(params, &|document, offset| {
                 to_json(hover(document, offset, &self.worker.reports(document), self.configuration.glossary))

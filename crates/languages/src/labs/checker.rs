@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::trace::Recorder;
 use super::{LabsModel, Meaning};
-use crate::concrete::{Engine, answer, checker, fault_position};
+use crate::concrete::{Engine, checker, fault_position, result};
 
 /// The two-sided 95 % quantile of the normal distribution.
 const QUANTILE: f64 = 1.959_964;
@@ -66,10 +66,10 @@ impl Checker for Engine<'_, LabsModel> {
         }
         .map_err(|why| self.model.no_start(why))?;
         let mut findings = findings.into_iter();
-        let answers = all.iter().zip(goals).map(|(&(property, meaning), goal)| {
+        let results = all.iter().zip(goals).map(|(&(property, meaning), goal)| {
             let finding = goal.and_then(|_| findings.next());
             if let Some(fault) = fault.take_if(|_| matches!(meaning, Meaning::Fault)) {
-                return self.fault_answer(property, fault, budget);
+                return self.fault_result(property, fault, budget);
             }
             let unknown = match self.rejection(meaning) {
                 Some(text) => Unknown::new(Reason::Unsupported, text),
@@ -77,9 +77,9 @@ impl Checker for Engine<'_, LabsModel> {
                     Unknown::new(Reason::Inconclusive, "none was found; `-p fault` alone searches all states")
                 }
             };
-            self.answer(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
+            self.result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
         });
-        Ok(answers.collect())
+        Ok(results.collect())
     }
 }
 
@@ -99,7 +99,7 @@ impl Engine<'_, LabsModel> {
         }
     }
 
-    fn answer(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
+    fn result(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
         if let Some(ClosedSet { states, is_rechecked }) = finding.violation().and_then(|found| found.closed) {
             let (count, rechecked) =
                 (plural(states, "state"), if is_rechecked { "rechecked" } else { "not rechecked" });
@@ -111,15 +111,15 @@ impl Engine<'_, LabsModel> {
         let (model, max_steps) = (self.model, self.options.max_steps);
         let trace =
             |found: Violation| Ok(Recorder::new(model, max_steps).trace(&found.run, property, budget));
-        answer(finding, property, model.scope(max_steps), budget, trace)
+        result(finding, property, model.scope(max_steps), budget, trace)
     }
 
-    fn fault_answer(&self, property: &Property, mut finding: Finding<FaultyRun>, budget: &Budget) -> Decided {
+    fn fault_result(&self, property: &Property, mut finding: Finding<FaultyRun>, budget: &Budget) -> Decided {
         let (model, max_steps) = (self.model, self.options.max_steps);
         let place = finding.violation().and_then(|run| run.place);
         finding.remarks.extend(place.map(|span| fault_position(&model.source, span)));
         let trace = |run| Ok(Recorder::new(model, max_steps).faulty_trace(&run, property, budget));
-        answer(finding, property, model.scope(max_steps), budget, trace)
+        result(finding, property, model.scope(max_steps), budget, trace)
     }
 
     fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {

@@ -113,7 +113,7 @@ fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) 
         .program(goal, budget)
         .map_err(|why| why.reason.stop().map_or_else(|| export::not_writable(&why.text), Failure::from))?;
     if meaning.is_none() {
-        program.question = export::no_question();
+        program.query = export::no_query();
     }
     let shape = max_steps.and_then(|steps| u32::try_from(steps).ok()).map_or(Shape::Loop, Shape::Base);
     export::program(format, &translation.sequential(&program), shape, about.engine, budget)

@@ -13,7 +13,7 @@ use paramcheck_verdict::process::{Findings, ProcessChecker};
 
 use super::model::ProcessModel;
 use super::semantics::trace;
-use crate::concrete::{Engine, answer, relevant};
+use crate::concrete::{Engine, relevant, result};
 
 /// The maximum number of actions that a remark names.
 const MAX_NAMED: usize = 4;
@@ -30,12 +30,12 @@ impl Checker for Engine<'_, ProcessModel> {
                 ProcessChecker::new(process, model.schedule, &self.options, budget).decide(),
             ),
         };
-        let answers =
+        let results =
             ids.iter().map(|id| &model.properties[id.index()]).zip(findings).map(|(property, finding)| {
                 let scope = relevant(model.scope(), property);
-                answer(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
+                result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
             });
-        Ok(answers.collect())
+        Ok(results.collect())
     }
 }
 

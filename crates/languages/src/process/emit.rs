@@ -7,7 +7,7 @@ use paramcheck_interface::{About, Failure, Needs, Output};
 use paramcheck_process::model::System;
 use paramcheck_process::semantics::explore::explore;
 use paramcheck_process::{Language, show};
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_process_engine::{encode, paper};
 use paramcheck_text::columns;
 use paramcheck_text::diagnostic::codes::process::calls::{NOT_IN_THE_PAPER, TOO_LARGE};
@@ -65,14 +65,13 @@ pub(super) fn emit(
             export::lts(format, &explore(system, about.options.state_limit(), budget).lts, budget)
         }
         _ if export::is_program(format) => {
-            let question = &match export::property(format, about, &model.properties)? {
-                None => export::no_question(),
-                Some(id) => question_of_check(&system.checks[id.index()]).ok_or_else(|| {
+            let query = &match export::property(format, about, &model.properties)? {
+                None => export::no_query(),
+                Some(id) => query_of_check(&system.checks[id.index()]).ok_or_else(|| {
                     export::not_writable("LTL properties are not written for other verifiers")
                 })?,
             };
-            let program =
-                Program { model: name, structure: &structure()?, question, schedule: model.schedule };
+            let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };
             export::program(format, &program, Shape::Loop, about.engine, budget)
         }
         _ => Err(model.info.no_such_output(format)),

@@ -14,7 +14,7 @@ use paramcheck_interface::{About, Failure, Output};
 use paramcheck_picture::automata::{self, Automaton, INTERNAL, JOIN, State, Transition, parallel_name};
 use paramcheck_picture::{MAX_STATES, undrawable};
 use paramcheck_process::model::System;
-use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::behavior::BehaviorId;
 use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::semantics::inner::Inner;
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
@@ -155,7 +155,7 @@ struct Part {
     /// Its name in each of the equal agents.
     names: Vec<String>,
     /// The states, the initial one first.
-    states: Vec<BehaviourId>,
+    states: Vec<BehaviorId>,
     transitions: Vec<Transition>,
     forks: Vec<Fork>,
 }
@@ -168,7 +168,7 @@ struct Fork {
 }
 
 impl Part {
-    fn new(names: Vec<String>, initial: BehaviourId) -> Part {
+    fn new(names: Vec<String>, initial: BehaviorId) -> Part {
         Part { automaton: 0, names, states: vec![initial], transitions: Vec::new(), forks: Vec::new() }
     }
 
@@ -176,7 +176,7 @@ impl Part {
         format!("`{}`", self.names.join(", "))
     }
 
-    fn add_transition(&mut self, from: usize, target: BehaviourId, label: String) -> Result<(), Failure> {
+    fn add_transition(&mut self, from: usize, target: BehaviorId, label: String) -> Result<(), Failure> {
         let to = self.states.iter().position(|&state| state == target).unwrap_or_else(|| {
             self.states.push(target);
             self.states.len() - 1

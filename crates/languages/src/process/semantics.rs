@@ -11,7 +11,7 @@ use paramcheck_interface::{
     Trace, Truth, Value, Variable,
 };
 use paramcheck_process::model::{Goal, LabelId};
-use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::behavior::BehaviorId;
 use paramcheck_process::semantics::check::holds;
 use paramcheck_process::semantics::check::{Execution, RunEnd, Schedule};
 use paramcheck_process::semantics::explore::{after, take_turn};
@@ -39,7 +39,7 @@ pub(super) struct Rules<'a, 'b> {
 /// A state.
 #[derive(Clone)]
 pub(super) struct State {
-    behaviours: Vec<BehaviourId>,
+    behaviors: Vec<BehaviorId>,
     /// Under round-robin, the first agent that is offered the turn.
     turn: Option<u32>,
     /// The label of the previous step, for `did`. It does not affect which steps are enabled, so comparisons ignore it.
@@ -48,7 +48,7 @@ pub(super) struct State {
 
 impl PartialEq for State {
     fn eq(&self, other: &Self) -> bool {
-        (&self.behaviours, self.turn) == (&other.behaviours, other.turn)
+        (&self.behaviors, self.turn) == (&other.behaviors, other.turn)
     }
 }
 
@@ -56,7 +56,7 @@ impl Eq for State {}
 
 impl Hash for State {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        (&self.behaviours, self.turn).hash(hasher);
+        (&self.behaviors, self.turn).hash(hasher);
     }
 }
 
@@ -89,13 +89,13 @@ impl<'a, 'b> Rules<'a, 'b> {
 
     /// The steps that the schedule allows, in no particular order.
     pub(super) fn moves(&mut self, state: &State) -> Result<Vec<Move>, Halt> {
-        let mut steps = self.interpreter.get_mut().steps(&state.behaviours)?;
-        let turn = state.turn.and_then(|turn| take_turn(&mut steps, turn, state.behaviours.len()));
+        let mut steps = self.interpreter.get_mut().steps(&state.behaviors)?;
+        let turn = state.turn.and_then(|turn| take_turn(&mut steps, turn, state.behaviors.len()));
         Ok(steps.into_iter().map(|step| Move { step, turn }).collect())
     }
 
-    fn show(&self, behaviour: BehaviourId) -> String {
-        self.interpreter.borrow().show(behaviour, MAX_SHOWN)
+    fn show(&self, behavior: BehaviorId) -> String {
+        self.interpreter.borrow().show(behavior, MAX_SHOWN)
     }
 }
 
@@ -108,7 +108,7 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn values(&self, state: &State) -> Vec<Value> {
-        let processes = state.behaviours.iter().map(|behaviour| self.show(*behaviour));
+        let processes = state.behaviors.iter().map(|behavior| self.show(*behavior));
         let turn = state.turn.map(|agent| self.model.agents[agent as usize].clone());
         processes.chain(turn).map(Value::Text).collect()
     }
@@ -117,7 +117,7 @@ impl Semantics for Rules<'_, '_> {
         let keys = self.atlas().edges(
             &self.model.system,
             &mut self.interpreter.borrow_mut(),
-            &from.behaviours,
+            &from.behaviors,
             &step.step,
         );
         let model = self.model;
@@ -129,12 +129,12 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn locations(&self, state: &State) -> Vec<String> {
-        self.atlas().locations(&mut self.interpreter.borrow_mut(), &state.behaviours)
+        self.atlas().locations(&mut self.interpreter.borrow_mut(), &state.behaviors)
     }
 
     fn initial(&mut self, _: &[Option<Value>]) -> Result<Start<State>, Halt> {
         let turn = (self.model.schedule == Schedule::RoundRobin).then_some(0);
-        Ok(Start::State(State { behaviours: self.interpreter.get_mut().initial(), turn, last: None }))
+        Ok(Start::State(State { behaviors: self.interpreter.get_mut().initial(), turn, last: None }))
     }
 
     fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {
@@ -150,11 +150,11 @@ impl Semantics for Rules<'_, '_> {
     }
 
     fn apply(&mut self, state: &State, Move { step, turn }: &Move) -> Result<State, Halt> {
-        Ok(State { behaviours: after(&state.behaviours, step), turn: *turn, last: Some(step.label) })
+        Ok(State { behaviors: after(&state.behaviors, step), turn: *turn, last: Some(step.label) })
     }
 
     fn is_terminated(&self, state: &State) -> bool {
-        self.interpreter.borrow().is_terminated(&state.behaviours)
+        self.interpreter.borrow().is_terminated(&state.behaviors)
     }
 
     fn violates(&mut self, property: PropertyId, state: &State) -> Result<bool, Halt> {

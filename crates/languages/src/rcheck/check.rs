@@ -8,7 +8,7 @@ use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, decide, started, unchec
 
 use super::model::RcheckModel;
 use super::semantics::trace;
-use crate::concrete::{Engine, answer, fault_position, relevant};
+use crate::concrete::{Engine, fault_position, relevant, result};
 
 impl Checker for Engine<'_, RcheckModel> {
     fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
@@ -21,12 +21,12 @@ impl Checker for Engine<'_, RcheckModel> {
                 Foreign { verifier, name: &source.name, system, engine, budget }.decide(&goals).collect()
             }
         };
-        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.answer(id, outcome, budget)).collect())
+        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.result(id, outcome, budget)).collect())
     }
 }
 
 impl Engine<'_, RcheckModel> {
-    fn answer(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
+    fn result(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
         let (model, property, states) = (self.model, &self.model.properties[id.index()], outcome.states);
         match (&self.verifier, model.goals[id]) {
             (None, _) => {
@@ -43,7 +43,7 @@ impl Engine<'_, RcheckModel> {
         }
         let fault = outcome.violation().and_then(|found| Some(found.fault.as_ref()?.span));
         outcome.remarks.extend(fault.map(|span| fault_position(&model.source, span)));
-        answer(outcome, property, relevant(model.scope(), property), budget, |found| {
+        result(outcome, property, relevant(model.scope(), property), budget, |found| {
             trace(model, property, found)
         })
     }

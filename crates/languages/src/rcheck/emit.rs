@@ -51,12 +51,12 @@ pub(super) fn emit(
             let goal =
                 export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
             let engine = started(system, &about.options, budget)?;
-            let Sequential { structure, question, .. } =
+            let Sequential { structure, query, .. } =
                 &Sequential::new(&engine, goal, budget).map_err(|why| match why {
                     NotProgrammed::Stopped(stop) => stop.into(),
                     why => export::not_writable(why),
                 })?;
-            let program = Program { model: &source.name, structure, question, schedule: Schedule::Any };
+            let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
             export::program(
                 format.trim_end_matches("-sequential"),
                 &program,

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_interface::{Advice, Answer, Detail, Kind, Options, Property, Reason};
+use paramcheck_interface::{Advice, CheckResult, Detail, Kind, Options, Property, Reason};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::print::print_component;
 use paramcheck_model::component::{PortId, StateId, TypeId};
@@ -18,7 +18,7 @@ use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_verdict::advice::{
     self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion,
 };
-use paramcheck_verdict::live::LiveUnknown;
+use paramcheck_verdict::live::LivenessUnknown;
 use paramcheck_verdict::{Candidate, Reach, Status, Tuning, Unresolved};
 
 use super::checker::MONA;
@@ -31,17 +31,17 @@ const MAX_GAP: usize = 64;
 const MAX_TYPES: usize = 2;
 
 /// Adds advice to an unknown result for all sizes, the most useful first.
-pub(super) fn advise(core: &Core, answer: &mut Answer, options: &Options<'_>, budget: &Budget) {
-    let (Some(evidence), Ok(tuning)) = (Evidence::of(answer), Tuning::new(options)) else { return };
-    let advisor = Advisor { system: &core.system, property: &answer.property, budget };
-    let (mut all, mut details) = (Vec::from_iter(answer.stop().and_then(after_limit)), Vec::new());
+pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
+    let (Some(evidence), Ok(tuning)) = (Evidence::of(result), Tuning::new(options)) else { return };
+    let advisor = Advisor { system: &core.system, property: &result.property, budget };
+    let (mut all, mut details) = (Vec::from_iter(result.stop().and_then(after_limit)), Vec::new());
     match evidence {
         Evidence::Safety(verdict) => {
             let Status::Unknown(unresolved) = &verdict.status else { return };
             let tuning = Tuning { budget: budget.clone(), ..tuning };
             let found = advice::advise(&core.system, &verdict.error, unresolved, &tuning);
             if all.is_empty() {
-                let is_by_mona = answer.engines.first().is_some_and(|run| run.engine == MONA);
+                let is_by_mona = result.engines.first().is_some_and(|run| run.engine == MONA);
                 all.extend(advisor.other_engine(unresolved, is_by_mona));
             }
             if let Some(candidate) = &unresolved.candidate {
@@ -60,9 +60,9 @@ pub(super) fn advise(core: &Core, answer: &mut Answer, options: &Options<'_>, bu
         },
     }
     // It belongs directly below the potential counterexample.
-    let position = answer.details.len().min(1);
-    answer.details.splice(position..position, details);
-    answer.advice.extend(all);
+    let position = result.details.len().min(1);
+    result.details.splice(position..position, details);
+    result.advice.extend(all);
 }
 
 fn plain(text: impl Into<String>) -> Advice {
@@ -120,7 +120,7 @@ impl Advisor<'_> {
         self.run(text, "check", &[&["--max-size", &size.to_string()], options].concat())
     }
 
-    fn liveness(&self, unresolved: &LiveUnknown, options: &Options<'_>) -> Vec<Advice> {
+    fn liveness(&self, unresolved: &LivenessUnknown, options: &Options<'_>) -> Vec<Advice> {
         if unresolved.limit.is_some() && options.invariants.is_some() {
             return vec![self.default_invariants()];
         }

@@ -2,8 +2,8 @@
 
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::live::{Heading, LiveCertificate};
-use paramcheck_interface::{Answer, Certified, CheckedBy, Extent, Failure, Kind, Proof, Scope};
+use paramcheck_certificate::data::live::{Heading, LivenessCertificate};
+use paramcheck_interface::{Certified, CheckResult, CheckedBy, Extent, Failure, Kind, Proof, Scope};
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::live::print;
 use paramcheck_text::diagnostic::codes::input::BAD_CERTIFICATE;
@@ -18,8 +18,8 @@ use super::{Core, Evidence, Goal, liveness, safety};
 use crate::concrete::relevant;
 
 /// The text of a proof's certificate.
-pub(super) fn write(answer: &Answer) -> Option<String> {
-    let text = match Evidence::of(answer)? {
+pub(super) fn write(result: &CheckResult) -> Option<String> {
+    let text = match Evidence::of(result)? {
         Evidence::Safety(verdict) => {
             let Status::Proved(proved) = &verdict.status else { return None };
             serde_json::to_string_pretty(proved.certificate.as_ref()?)
@@ -35,7 +35,7 @@ pub(super) fn write(answer: &Answer) -> Option<String> {
 /// A certificate of either kind.
 enum Document {
     Safety(Box<Certificate>),
-    Liveness(Box<LiveCertificate>),
+    Liveness(Box<LivenessCertificate>),
 }
 
 /// Checks a certificate. The claim is always stated in the model's terms, never in those of the certificate.
@@ -54,30 +54,30 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
         return Err(Failure::input(&BAD_CERTIFICATE, message, "check that this is the right model"));
     };
     let (system, (property, goal)) = (&*core.system, core.get(id)?);
-    let (outcome, mut answer) = match (&document, goal) {
+    let (outcome, mut result) = match (&document, goal) {
         (Document::Safety(certificate), Goal::Error(error)) => {
             let scope = relevant(Scope::new(Extent::AllSizes, &core.settings), property);
-            let answer = Answer::new(property.clone(), scope, proof(certificate).into());
-            (check::check(system, error, certificate, budget), answer)
+            let result = CheckResult::new(property.clone(), scope, proof(certificate).into());
+            (check::check(system, error, certificate, budget), result)
         }
-        (Document::Liveness(certificate), Goal::Live(live)) => {
+        (Document::Liveness(certificate), Goal::Liveness(live)) => {
             let granted = core.fairness();
             let scope = liveness::scope(&core, live, Extent::AllSizes, strongest(&granted));
-            let mut answer = Answer::new(property.clone(), scope, liveness::proof(certificate).into());
+            let mut result = CheckResult::new(property.clone(), scope, liveness::proof(certificate).into());
             let assumed = print::fairness(system, &granted);
             if !live.form.is_possibility() && !assumed.is_empty() {
-                answer.remarks.push(format!("the fairness assumption is `{assumed}`"));
+                result.remarks.push(format!("the fairness assumption is `{assumed}`"));
             }
-            (check::live::check(system, live, &granted, certificate, budget), answer)
+            (check::live::check(system, live, &granted, certificate, budget), result)
         }
         _ => return Ok(Certified::Rejected(format!("the model's `{name}` is another kind of property"))),
     };
     if declared.is_none() {
         let (name, formula) = (&property.name, &property.formula);
-        answer.remarks.push(format!("`{name} = {formula}` is defined by the certificate, not by the model"));
+        result.remarks.push(format!("`{name} = {formula}` is defined by the certificate, not by the model"));
     }
     match outcome {
-        Ok(()) => Ok(Certified::Accepted(Box::new(answer))),
+        Ok(()) => Ok(Certified::Accepted(Box::new(result))),
         Err(Rejection::Stopped(stop)) if stop != Stop::Work => Err(stop.into()),
         Err(rejection) => Ok(Certified::Rejected(rejection.to_string())),
     }

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use paramcheck_interface::{
-    Answer, Bug, Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Unknown,
+    Bug, CheckResult, Checker, Decided, Extent, Failure, Options, PropertyId, Reason, Scope, Unknown,
 };
 use paramcheck_text::diagnostic::codes::process::calls::MISSING_BACKEND;
 use paramcheck_text::limits::Budget;
@@ -68,37 +68,37 @@ impl<'a> AllSizesChecker<'a> {
     fn decide_one(&self, id: PropertyId) -> Decided {
         let (core, tuning, budget) = (self.core, &self.tuning, &self.tuning.budget);
         let (property, goal) = core.get(id)?;
-        let (answer, evidence) = match goal {
+        let (result, evidence) = match goal {
             Goal::Error(error) => {
                 let verdict = Arc::new(self.decider.decide(error, tuning)?);
                 self.results.add(id, &tuning.engine, &verdict)?;
                 verdict.status.record(&property.name, budget);
-                (safety::answer(core, property, &verdict)?, Evidence::Safety(verdict))
+                (safety::result(core, property, &verdict)?, Evidence::Safety(verdict))
             }
-            Goal::Live(goal) => {
+            Goal::Liveness(goal) => {
                 let verdict = Box::new(live::decide(&core.system, goal, core.settings.fairness, tuning)?);
                 verdict.status.record(&property.name, budget);
-                let mut answer = liveness::answer(core, property, &verdict)?;
+                let mut result = liveness::result(core, property, &verdict)?;
                 if tuning.engine != EngineChoice::Direct {
-                    answer
+                    result
                         .remarks
                         .push("MONA does not check liveness; the direct engine was used".to_owned());
                 }
-                (answer, Evidence::Liveness(verdict))
+                (result, Evidence::Liveness(verdict))
             }
             Goal::Ltl(_) | Goal::Marking(_) => {
                 let why = Unknown::new(
                     Reason::Unsupported,
                     "this property is checked on instances only; add --size",
                 );
-                return Ok(Answer::new(
+                return Ok(CheckResult::new(
                     property.clone(),
                     Scope::new(Extent::AllSizes, &core.settings),
                     why.into(),
                 ));
             }
         };
-        Ok(Answer { evidence: Some(Arc::new(evidence)), ..answer })
+        Ok(CheckResult { evidence: Some(Arc::new(evidence)), ..result })
     }
 }
 

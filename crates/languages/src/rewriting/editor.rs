@@ -163,7 +163,7 @@ impl<'a> Indexer<'a> {
                 self.builder.declare_unnamed(SYSTEM, "system", system.span);
                 self.global(PREDICATE, [&system.predicate]);
             }
-            Item::Live(live) => {
+            Item::Liveness(live) => {
                 self.builder.declare(LIVENESS, "", &live.name, live.span);
                 for states in live.from.iter().chain(&live.to) {
                     match states {

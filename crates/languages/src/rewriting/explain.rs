@@ -3,9 +3,9 @@
 mod invariants;
 
 use itertools::Itertools;
-use paramcheck_explanation::live::{self, LiveExplanation};
+use paramcheck_explanation::live::{self, LivenessExplanation};
 use paramcheck_explanation::{self as explanation, Explained, ShownSet};
-use paramcheck_interface::{Answer, Explanation, Failure, Picture, Selection};
+use paramcheck_interface::{CheckResult, Explanation, Failure, Picture, Selection};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -14,7 +14,7 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_picture::TooLarge;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::advice::nearest;
-use paramcheck_verdict::live::{LiveUnknown, LiveVerdict};
+use paramcheck_verdict::live::{LivenessUnknown, LivenessVerdict};
 use paramcheck_verdict::{InvariantChoice, Proved, Status, Unresolved, Verdict, proof_by};
 
 pub(super) use invariants::{families, representative};
@@ -33,7 +33,7 @@ const MAX_EFFORT: u64 = 100_000;
 /// Implements [`paramcheck_interface::Family::explain`]. A counterexample needs no explanation.
 pub(super) fn explain(
     system: &System,
-    answer: &Answer,
+    result: &CheckResult,
     shown: &Selection,
     with_pictures: bool,
     budget: &Budget,
@@ -41,7 +41,7 @@ pub(super) fn explain(
     let is_chosen = *shown != Selection::Typical;
     let chosen = is_chosen.then(|| Instance::select(system, shown, budget)).transpose()?;
     let explainer = Explainer { system, with_pictures, budget };
-    match Evidence::of(answer) {
+    match Evidence::of(result) {
         Some(Evidence::Safety(verdict)) => match &verdict.status {
             Status::Proved(_) => explainer.safety_proof(verdict, chosen),
             Status::Unknown(unresolved) => Ok(explainer.potential_counterexample(verdict, unresolved)),
@@ -122,11 +122,11 @@ impl Explainer<'_> {
         Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
     }
 
-    fn liveness(&self, verdict: &LiveVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
+    fn liveness(&self, verdict: &LivenessVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {
         let Explainer { system, budget, .. } = *self;
         let proved = match &verdict.status {
             Status::Proved(proved) => proved,
-            Status::Unknown(LiveUnknown { limit: Some(limit), .. }) => {
+            Status::Unknown(LivenessUnknown { limit: Some(limit), .. }) => {
                 let remark = "no invariant or ranking that was found excludes the potential counterexample";
                 let draw = || pictures::limit(system, &verdict.live, limit, false);
                 let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
@@ -198,8 +198,8 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
-fn liveness_argument(explained: &LiveExplanation) -> Vec<String> {
-    let LiveExplanation { ending, never, rankings, subtrees, instance, argument, is_whole } = explained;
+fn liveness_argument(explained: &LivenessExplanation) -> Vec<String> {
+    let LivenessExplanation { ending, never, rankings, subtrees, instance, argument, is_whole } = explained;
     let mut remarks = Vec::from_iter(ending.clone());
     let lists = [
         ("these states, or combinations of states, are unreachable in every instance", never),

@@ -6,7 +6,7 @@ use paramcheck_text::diagnostic::codes::input::NO_FORMULA;
 use paramcheck_verdict::parse_invariants;
 use paramcheck_wsks::emit;
 use paramcheck_wsks::encoding::EncodeError;
-use paramcheck_wsks::question::{self, question};
+use paramcheck_wsks::query::{self, query};
 
 use super::{Core, Goal};
 
@@ -48,17 +48,14 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
     };
     let check_it = "`paramcheck check` also decides properties that have no formula";
-    let question =
-        question(&core.system, question::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
-            let help = match reason {
-                EncodeError::Weights(_) => {
-                    "remove `linear` and `modulo`; only the direct engine supports them"
-                }
-                EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
-                _ => check_it,
-            };
-            no_formula(reason.to_string(), help)
-        })?;
+    let query = query(&core.system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
+        let help = match reason {
+            EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
+            EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
+            _ => check_it,
+        };
+        no_formula(reason.to_string(), help)
+    })?;
     let definition =
         if property.formula == error.name { String::new() } else { format!(" = {}", property.formula) };
     let heading = format!(
@@ -72,10 +69,10 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         core.system.name(),
         error.name,
         itertools::join(&kinds, ", "),
-        if question.kappa == 1 { "WS1S (words)" } else { "WS2S (binary trees)" },
+        if query.kappa == 1 { "WS1S (words)" } else { "WS2S (binary trees)" },
     );
     if format != MONA.name {
-        return Ok(emit::formula(&question, &heading));
+        return Ok(emit::formula(&query, &heading));
     }
-    emit::mona(&question, &heading).map_err(|reason| no_formula(reason.to_string(), check_it))
+    emit::mona(&query, &heading).map_err(|reason| no_formula(reason.to_string(), check_it))
 }

@@ -1,19 +1,19 @@
-//! The result for a liveness property and all sizes, as an [`Answer`].
+//! The result for a liveness property and all sizes, as an [`CheckResult`].
 
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paramcheck_certificate::data::live::{LiveCertificate, RANK};
+use paramcheck_certificate::data::live::{LivenessCertificate, RANK};
 use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
+    Bug, CheckResult, CheckedBy, Detail, Extent, Fairness as Level, Proof, Property, Reason, Scope, Settings,
 };
 use paramcheck_invariants::direct::live::Limit;
 use paramcheck_invariants::strategy::InvariantChoice;
-use paramcheck_model::live::{NamedLive, Strength, print};
+use paramcheck_model::live::{NamedLiveness, Strength, print};
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_verdict::Status;
-use paramcheck_verdict::live::{LiveVerdict, MoreFairness, level, strongest};
+use paramcheck_verdict::live::{LivenessVerdict, MoreFairness, level, strongest};
 use serde_json::json;
 
 use super::instance::{self, Recorder};
@@ -25,69 +25,73 @@ use super::{Core, words};
 const MAX_RECURRING: usize = 12;
 
 /// The scope of a result that assumes fairness up to `strength`.
-pub(super) fn scope(core: &Core, live: &NamedLive, extent: Extent, strength: Strength) -> Scope {
+pub(super) fn scope(core: &Core, live: &NamedLiveness, extent: Extent, strength: Strength) -> Scope {
     let fairness = (!live.form.is_possibility()).then(|| level(strength));
     Scope::new(extent, &Settings { fairness, ..core.settings.clone() })
 }
 
-pub(super) fn answer(core: &Core, property: &Property, verdict: &LiveVerdict) -> Result<Answer, Bug> {
+pub(super) fn result(
+    core: &Core,
+    property: &Property,
+    verdict: &LivenessVerdict,
+) -> Result<CheckResult, Bug> {
     let (system, live, granted) = (&*core.system, &verdict.live, core.fairness());
     let new = |extent, fairness, status| {
-        Answer::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
+        CheckResult::new(property.clone(), scope(core, live, extent, strongest(fairness)), status)
     };
-    let mut answer = match &verdict.status {
+    let mut result = match &verdict.status {
         Status::Proved(proved) => {
-            let mut answer = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
+            let mut result = new(Extent::AllSizes, &proved.fairness, proof(&proved.certificate).into());
             if proved.is_vacuous {
-                answer
+                result
                     .remarks
                     .push("vacuous: no component ever enters a state to the left of `~>`".to_owned());
             }
-            if let Some(&(strength, None)) = verdict.rungs.last() {
+            if let Some(&(strength, None)) = verdict.fairness_levels.last() {
                 let under = under(strength);
-                answer.remarks.push(format!("it may also hold {under}: a brief attempt was inconclusive"));
+                result.remarks.push(format!("it may also hold {under}: a brief attempt was inconclusive"));
             }
-            let LiveCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
-            answer.details.push(certificate_size(
+            let LivenessCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
+            result.details.push(certificate_size(
                 never_proof.iter().chain(ending),
                 configurations.len(),
                 sets.len(),
             ));
-            answer
+            result
         }
         Status::Violated(violated) => {
             let (tree, net) = (&violated.tree, &violated.net);
             let recorder = Recorder { system, settings: &core.settings, tree, net };
             let trace = recorder.lasso(property, &violated.lasso)?;
-            let mut answer = new(instance::extent(system, tree, net), &granted, trace.into());
-            answer.remarks.push(instance::starvation(live, net, &violated.lasso));
-            answer.remarks.extend(violated.more.map(|more| more_fairness(system, more)));
-            answer
+            let mut result = new(instance::extent(system, tree, net), &granted, trace.into());
+            result.remarks.push(instance::starvation(live, net, &violated.lasso));
+            result.remarks.extend(violated.more.map(|more| more_fairness(system, more)));
+            result
         }
         Status::Unknown(unresolved) => {
             let unknown = words::unknown(system, &unresolved.why, unresolved.explored);
-            let mut answer = new(Extent::AllSizes, &granted, unknown.into());
+            let mut result = new(Extent::AllSizes, &granted, unknown.into());
             let is_spurious = unresolved.why.reason == Reason::Inconclusive;
-            answer.details.extend(unresolved.limit.iter().map(|found| limit(system, found, is_spurious)));
-            answer.details.push(words::explored(unresolved.explored));
-            answer
+            result.details.extend(unresolved.limit.iter().map(|found| limit(system, found, is_spurious)));
+            result.details.push(words::explored(unresolved.explored));
+            result
         }
     };
     let is_verbose = matches!(verdict.status, Status::Violated(_));
-    answer.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
+    result.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
     // The scope names the greatest strength, which the model may grant to some transitions only.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
-        answer
+        result
             .details
             .push(Detail { is_verbose, ..Detail::new("fairness", print::fairness(system, &granted)) });
     }
-    answer.details.push(words::smallest(system, &verdict.smallest));
-    Ok(answer)
+    result.details.push(words::smallest(system, &verdict.smallest));
+    Ok(result)
 }
 
 /// The method of a proof, apart from the reasoning that every liveness proof uses.
-pub(super) fn proof(certificate: &LiveCertificate) -> Proof {
+pub(super) fn proof(certificate: &LivenessCertificate) -> Proof {
     let safety = || certificate.never_proof.iter().chain(&certificate.ending);
     let sets =
         safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
@@ -109,8 +113,8 @@ fn under(strength: Strength) -> String {
 }
 
 /// The fairness levels at which a counterexample was found.
-fn weaker_levels(system: &System, verdict: &LiveVerdict) -> Option<Detail> {
-    let violated = || verdict.rungs.iter().filter_map(|&(strength, size)| Some((strength, size?)));
+fn weaker_levels(system: &System, verdict: &LivenessVerdict) -> Option<Detail> {
+    let violated = || verdict.fairness_levels.iter().filter_map(|&(strength, size)| Some((strength, size?)));
     let text =
         violated().map(|(strength, size)| format!("{} with {}", under(strength), words::size(system, size)));
     let text = itertools::join(text, ", and ");

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId, Settings};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::print::print_formula;
-use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::live::{Fairness, NamedLiveness};
 use paramcheck_model::lower::{self, Lowered};
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::syntax::ast::{Item, Model};
@@ -35,7 +35,7 @@ pub(super) struct Core {
 #[derive(Clone, Debug)]
 pub(super) enum Goal {
     Error(NamedError),
-    Live(NamedLive),
+    Liveness(NamedLiveness),
     /// Decided for instances only.
     Ltl(LtlProperty),
     /// Exists only in the model of a single instance.
@@ -60,7 +60,7 @@ impl Core {
         let (properties, goals) = (Vec::new(), Vec::new());
         let mut core = Core { source, system: system.clone(), settings: settings.clone(), properties, goals };
         let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
-        for goal in errors.map(Goal::Error).chain(system.lives.iter().cloned().map(Goal::Live)) {
+        for goal in errors.map(Goal::Error).chain(system.lives.iter().cloned().map(Goal::Liveness)) {
             core.add(goal);
         }
         core.locate(&parsed.model);
@@ -73,7 +73,7 @@ impl Core {
         for item in &model.items {
             let (name, span) = match item {
                 Item::Error(error) => (error.name.text.as_str(), error.span),
-                Item::Live(live) => (live.name.text.as_str(), live.span),
+                Item::Liveness(live) => (live.name.text.as_str(), live.span),
                 Item::Critical(critical) => ("critical", critical.span),
                 _ => continue,
             };
@@ -88,7 +88,7 @@ impl Core {
     pub(super) fn add(&mut self, goal: Goal) -> PropertyId {
         let (name, kind, formula) = match &goal {
             Goal::Error(error) => (&error.name, Kind::Error, print_formula(&self.system, &error.formula)),
-            Goal::Live(live) => (&live.name, Kind::Liveness, live.text.clone()),
+            Goal::Liveness(live) => (&live.name, Kind::Liveness, live.text.clone()),
             Goal::Ltl(ltl) => (&ltl.name, Kind::Ltl, ltl.text.clone()),
             Goal::Marking(target) => (&target.name, Kind::Error, target.text.clone()),
         };
@@ -176,7 +176,7 @@ impl Core {
                     .map(|(error, warnings)| (Goal::Error(error), warnings))
             }
             Kind::Liveness => lower::lower_live(system, &well_formed(parser::parse_live_definition(text))?)
-                .map(|(live, warnings)| (Goal::Live(live), warnings)),
+                .map(|(live, warnings)| (Goal::Liveness(live), warnings)),
             Kind::Ltl => lower::lower_property(system, &well_formed(parser::parse_property(text))?)
                 .map(|(ltl, warnings)| (Goal::Ltl(ltl), warnings)),
         })

@@ -2,9 +2,9 @@
 
 use itertools::Itertools;
 use paramcheck_interface::{
-    About, Answer, Certified, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure, Family,
-    Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, StateSpace, Summary,
-    WithSimulator,
+    About, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
+    Family, Grown, Growth, Instances, Kind, Model, Needs, Options, Property, Scope, Selection, StateSpace,
+    Summary, WithSimulator,
 };
 use paramcheck_model::rule::{PredicateId, Rule};
 use paramcheck_model::statistics::Statistics;
@@ -118,36 +118,36 @@ impl Family for AllSizes {
         instance::grow(&self.core, partial, budget)
     }
 
-    fn certificate(&self, answer: &Answer) -> Option<String> {
-        certificate::write(answer)
+    fn certificate(&self, result: &CheckResult) -> Option<String> {
+        certificate::write(result)
     }
 
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
         certificate::certify(&self.core, certificate, budget)
     }
 
-    fn advise(&self, answer: &mut Answer, options: &Options<'_>, budget: &Budget) {
-        advice::advise(&self.core, answer, options, budget);
+    fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
+        advice::advise(&self.core, result, options, budget);
     }
 
     fn explain(
         &self,
-        answer: &Answer,
+        result: &CheckResult,
         shown: &Selection,
         with_pictures: bool,
         budget: &Budget,
     ) -> Result<Explanation, Failure> {
-        explain::explain(&self.core.system, answer, shown, with_pictures, budget)
+        explain::explain(&self.core.system, result, shown, with_pictures, budget)
     }
 
     fn crosscheck(
         &self,
-        answers: &[Answer],
+        results: &[CheckResult],
         max_size: usize,
         options: &Options<'_>,
         budget: &Budget,
     ) -> Crosscheck {
-        instance::crosscheck(&self.core, answers, max_size, options, budget)
+        instance::crosscheck(&self.core, results, max_size, options, budget)
     }
 }
 

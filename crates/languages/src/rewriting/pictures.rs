@@ -36,10 +36,10 @@ const ARCHITECTURE: Output = Output::new(
     "the components of an instance in one state, and their interactions",
 );
 const TREE: Output = Output::new("tree", Needs::Instance, "the rewriting tree of an instance");
-const PROOF: Output = Output::new("proof", Needs::Answer, "an invariant of a proof, in an instance");
+const PROOF: Output = Output::new("proof", Needs::CheckResult, "an invariant of a proof, in an instance");
 const LIMIT: Output = Output::new(
     "limit",
-    Needs::Answer,
+    Needs::CheckResult,
     "the potential counterexample to a liveness property whose verdict is unknown",
 );
 
@@ -209,7 +209,7 @@ pub(super) fn locations(net: &Net, marking: &Marking) -> Vec<String> {
 pub(super) fn highlight(system: &System, net: &Net, step: &NetTransition, event: &mut Event) {
     let participants = || step.moves.iter().map(|part| part.component);
     let line = match step.interaction {
-        Some(id) if system.rules[step.rule].interactions[id].is_collective() => {
+        Some(id) if system.rules[step.rule].interactions[id].is_quantified() => {
             Some(quantified_key(step.node, id))
         }
         Some(_) => Some(interaction_key(participants())),

@@ -1,11 +1,11 @@
-//! The result for an error condition and all sizes, as an [`Answer`].
+//! The result for an error condition and all sizes, as an [`CheckResult`].
 
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
 use paramcheck_certificate::data::Certificate;
 use paramcheck_driver::text::{grouped, plural, time};
-use paramcheck_interface::{Answer, Bug, CheckedBy, Detail, Extent, Proof, Property, Scope};
+use paramcheck_interface::{Bug, CheckResult, CheckedBy, Detail, Extent, Proof, Property, Scope};
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_invariants::record::{Finding, QueryRecord};
 use paramcheck_invariants::strategy::Subject;
@@ -25,13 +25,13 @@ use crate::concrete::relevant;
 /// The number of MONA's automata that are listed for a formula.
 const MAX_AUTOMATA: usize = 8;
 
-pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict) -> Result<Answer, Bug> {
+pub(super) fn result(core: &Core, property: &Property, verdict: &Verdict) -> Result<CheckResult, Bug> {
     let system = &*core.system;
     let new = |extent, status| {
-        Answer::new(property.clone(), relevant(Scope::new(extent, &core.settings), property), status)
+        CheckResult::new(property.clone(), relevant(Scope::new(extent, &core.settings), property), status)
     };
-    let mut answer = match &verdict.status {
-        Status::Proved(proved) => Answer {
+    let mut result = match &verdict.status {
+        Status::Proved(proved) => CheckResult {
             remarks: proved.vacuous.iter().flat_map(|vacuous| vacuity(system, vacuous)).collect(),
             details: proof_details(proved),
             ..new(Extent::AllSizes, proof(proved).into())
@@ -44,16 +44,16 @@ pub(super) fn answer(core: &Core, property: &Property, verdict: &Verdict) -> Res
             let dead = violated.trace.markings.last().filter(|_| implies_dead(&verdict.error.formula));
             remarks.extend(dead.and_then(|marking| not_final(system, net, marking)));
             remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
-            Answer { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
+            CheckResult { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
         }
-        Status::Unknown(unresolved) => Answer {
+        Status::Unknown(unresolved) => CheckResult {
             details: unknown_details(system, unresolved),
             ..new(Extent::AllSizes, words::unknown(system, &unresolved.why, unresolved.explored).into())
         },
     };
-    answer.details.push(words::smallest(system, &verdict.smallest));
-    answer.details.extend(verdict.queries.iter().map(|query| formula(system, &property.name, query)));
-    Ok(answer)
+    result.details.push(words::smallest(system, &verdict.smallest));
+    result.details.extend(verdict.queries.iter().map(|query| formula(system, &property.name, query)));
+    Ok(result)
 }
 
 /// `trap invariant`, `trap and mutex invariants`; `None` if there are none.

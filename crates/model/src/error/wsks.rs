@@ -2,7 +2,7 @@
 //!
 //! Such a formula speaks of the states of components and of nothing else: there is no relation between
 //! components but equality. So whether it holds in a marking depends only on how many components are in each
-//! [colour](ColourId): two places have one colour where no set of states in the formula distinguishes them
+//! [color](ColorId): two places have one color where no set of states in the formula distinguishes them
 //! apart. [`ComponentFormula::holds`](evaluate) evaluates by that, and [`counting`] makes a Boolean
 //! combination of counts of it, for engines that know no formulas over components.
 //!
@@ -27,7 +27,7 @@ pub const MAX_VARIABLES: usize = 64;
 
 define_index! {
     /// A class of places that a formula can't distinguish.
-    pub struct ColourId;
+    pub struct ColorId;
     /// A part of a formula.
     pub struct PartId;
     /// A set of states named in a formula.
@@ -122,8 +122,8 @@ pub struct StateSet {
     pub(crate) name: (Option<String>, String),
     /// The states; ascending.
     pub states: Vec<(TypeId, StateId)>,
-    /// Their colours; ascending.
-    pub(crate) colours: Vec<ColourId>,
+    /// Their colors; ascending.
+    pub(crate) colors: Vec<ColorId>,
 }
 
 /// A closed formula over the components of an instance. See the module's text.
@@ -131,11 +131,11 @@ pub struct StateSet {
 pub struct ComponentFormula {
     parts: IndexVec<PartId, Part>,
     sets: IndexVec<StateSetId, StateSet>,
-    /// Per colour its places; every place of the system has exactly one colour.
-    colours: IndexVec<ColourId, Vec<(TypeId, StateId)>>,
-    /// The colours that some component can have: some rule creates one of a type with a place of it.
+    /// Per color its places; every place of the system has exactly one color.
+    colors: IndexVec<ColorId, Vec<(TypeId, StateId)>>,
+    /// The colors that some component can have: some rule creates one of a type with a place of it.
     /// Ascending.
-    occurring: Vec<ColourId>,
+    occurring: Vec<ColorId>,
     /// Per part its free variables, as a set of bits.
     free: IndexVec<PartId, u64>,
 }
@@ -156,9 +156,9 @@ impl ComponentFormula {
         &self.sets
     }
 
-    /// Per colour the places that have it; ascending.
-    pub fn colours(&self) -> &IndexVec<ColourId, Vec<(TypeId, StateId)>> {
-        &self.colours
+    /// Per color the places that have it; ascending.
+    pub fn colors(&self) -> &IndexVec<ColorId, Vec<(TypeId, StateId)>> {
+        &self.colors
     }
 
     /// Whether a variable is free in a part.
@@ -192,7 +192,7 @@ impl Builder {
         if let Some(&known) = self.set_named.get(&name) {
             return known;
         }
-        let set = StateSet { name: name.clone(), states: states.to_vec(), colours: Vec::new() };
+        let set = StateSet { name: name.clone(), states: states.to_vec(), colors: Vec::new() };
         let id = self.sets.push(set);
         self.set_named.insert(name, id);
         id
@@ -223,24 +223,24 @@ impl Builder {
                 signatures.entry(place).or_default().push(id);
             }
         }
-        let mut colours: IndexVec<ColourId, Vec<(TypeId, StateId)>> = IndexVec::new();
-        let mut colour_of: FxHashMap<Vec<StateSetId>, ColourId> = FxHashMap::default();
+        let mut colors: IndexVec<ColorId, Vec<(TypeId, StateId)>> = IndexVec::new();
+        let mut color_of: FxHashMap<Vec<StateSetId>, ColorId> = FxHashMap::default();
         for (component, definition) in types.enumerate() {
             for state in definition.states.indices() {
                 let place = (component, state);
                 let signature = signatures.remove(&place).unwrap_or_default();
-                let colour = match colour_of.get(&signature) {
-                    Some(&colour) => colour,
+                let color = match color_of.get(&signature) {
+                    Some(&color) => color,
                     None => {
-                        let colour = colours.push(Vec::new());
+                        let color = colors.push(Vec::new());
                         for &set in &signature {
-                            self.sets[set].colours.push(colour);
+                            self.sets[set].colors.push(color);
                         }
-                        colour_of.insert(signature, colour);
-                        colour
+                        color_of.insert(signature, color);
+                        color
                     }
                 };
-                colours[colour].push(place);
+                colors[color].push(place);
             }
         }
         let mut free: IndexVec<PartId, u64> = IndexVec::new();
@@ -258,8 +258,8 @@ impl Builder {
             let bound = if let Part::Quantified { variable, .. } = part { variable.bit() } else { 0 };
             free.push(own & !bound);
         }
-        let occurs = |colour: &ColourId| colours[*colour].iter().any(|&(component, _)| is_created(component));
-        let occurring = colours.indices().filter(occurs).collect();
-        ComponentFormula { parts: self.parts, sets: self.sets, colours, occurring, free }
+        let occurs = |color: &ColorId| colors[*color].iter().any(|&(component, _)| is_created(component));
+        let occurring = colors.indices().filter(occurs).collect();
+        ComponentFormula { parts: self.parts, sets: self.sets, colors, occurring, free }
     }
 }

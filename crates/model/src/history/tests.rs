@@ -26,7 +26,7 @@ fn names(found: &WithHistory) -> Vec<&str> {
 }
 
 #[test]
-fn a_visit_is_remembered_for_ever() {
+fn a_visit_is_remembered_forever() {
     let found = cell(History::Visited, "eof").unwrap();
     assert_eq!(names(&found), ["empty", "item", "eof", "empty_after_eof", "item_after_eof"]);
     assert_eq!(

@@ -3,8 +3,8 @@
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
-use crate::collective::{Quantified, Quantifier, Region, Side};
 use crate::component::{PortId, StateId, TypeId};
+use crate::quantified_interaction::{Quantified, Quantifier, Region, Side};
 use crate::rule::{PatternGroupId, PredicateId, RuleId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::define_index;

@@ -1,7 +1,7 @@
 //! Rules that are the same but for the names of variables and the order of what they contain.
 //!
 //! A rule is brought into a form in which its variables are numbered and everything is sorted; rules of
-//! equal form are the same. The numbering follows *colours* (hashes of how a variable is used, refined
+//! equal form are the same. The numbering follows *colors* (hashes of how a variable is used, refined
 //! a few times), so that it seldom depends on names and order. Where it does, because different
 //! variables look alike, a duplicate may be missed; that only costs a warning. Where a model speaks of
 //! left and right, atoms keep their order.
@@ -11,12 +11,12 @@ use std::hash::{Hash, Hasher};
 use rustc_hash::FxHasher;
 
 use super::draft::{Draft, RegionDraft, RuleDraft, Target};
-use crate::collective::{Quantified, Region};
 use crate::component::{PortId, StateId, TypeId};
+use crate::quantified_interaction::{Quantified, Region};
 use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// How often colours are refined.
+/// How often colors are refined.
 const ROUNDS: usize = 3;
 
 /// A rule's canonical form.
@@ -50,13 +50,13 @@ pub(super) fn is_ordered(draft: &Draft) -> bool {
 
 /// The canonical form of a rule.
 pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical<'a> {
-    let colours = colours(rule);
+    let colors = colors(rule);
     let atoms: Vec<(AtomKey, Vec<u64>, &[VariableId])> = rule
         .atoms
         .iter()
         .map(|atom| {
-            let colours = atom.arguments.iter().map(|&argument| colours[argument]).collect();
-            (key(&atom.target), colours, atom.arguments.as_slice())
+            let colors = atom.arguments.iter().map(|&argument| colors[argument]).collect();
+            (key(&atom.target), colors, atom.arguments.as_slice())
         })
         .collect();
     let mut order: Vec<usize> = (0..atoms.len()).collect();
@@ -112,18 +112,18 @@ fn reordered(mut quantified: Quantified, order: &[usize]) -> Quantified {
     quantified
 }
 
-/// A colour for every variable, independent of names and order.
-fn colours(rule: &RuleDraft) -> IndexVec<VariableId, u64> {
-    let mut colours: IndexVec<VariableId, u64> =
+/// A color for every variable, independent of names and order.
+fn colors(rule: &RuleDraft) -> IndexVec<VariableId, u64> {
+    let mut colors: IndexVec<VariableId, u64> =
         rule.variables.indices().map(|variable| hash(variable.index().min(rule.parameter_count))).collect();
     for _ in 0..ROUNDS {
         // How each variable is used; a sum forgets the order.
         let mut uses: IndexVec<VariableId, u64> = rule.variables.iter().map(|_| 0).collect();
-        let mut add = |variable: VariableId, colour: u64| {
-            uses[variable] = uses[variable].wrapping_add(colour);
+        let mut add = |variable: VariableId, color: u64| {
+            uses[variable] = uses[variable].wrapping_add(color);
         };
         for atom in &rule.atoms {
-            let arguments: Vec<u64> = atom.arguments.iter().map(|&argument| colours[argument]).collect();
+            let arguments: Vec<u64> = atom.arguments.iter().map(|&argument| colors[argument]).collect();
             let whole = hash((key(&atom.target), arguments));
             for (position, &argument) in atom.arguments.iter().enumerate() {
                 add(argument, hash((whole, position)));
@@ -131,22 +131,22 @@ fn colours(rule: &RuleDraft) -> IndexVec<VariableId, u64> {
         }
         for interaction in &rule.interactions {
             let parts = interaction.participants.iter();
-            let whole = hash(sorted(parts.map(|part| (part.port, colours[part.variable])).collect()));
+            let whole = hash(sorted(parts.map(|part| (part.port, colors[part.variable])).collect()));
             for part in &interaction.participants {
                 add(part.variable, hash((whole, part.port)));
             }
         }
         for pattern in &rule.patterns {
             let parts = pattern.conditions.iter();
-            let parts = parts.map(|part| (part.component, part.state, colours[part.variable])).collect();
+            let parts = parts.map(|part| (part.component, part.state, colors[part.variable])).collect();
             let whole = hash((pattern.group, sorted(parts)));
             for part in &pattern.conditions {
                 add(part.variable, hash((whole, part.component, part.state)));
             }
         }
-        colours = colours.enumerate().map(|(variable, colour)| hash((colour, uses[variable]))).collect();
+        colors = colors.enumerate().map(|(variable, color)| hash((color, uses[variable]))).collect();
     }
-    colours
+    colors
 }
 
 /// What an atom refers to.

@@ -125,7 +125,7 @@ fn internal(
 /// Warns of fairness in a text without a live property.
 pub(super) fn warn(model: &Model, report: &mut Report) {
     let Some(first) = declarations(model).next() else { return };
-    if !model.items.iter().any(|item| matches!(item, Item::Live(_))) {
+    if !model.items.iter().any(|item| matches!(item, Item::Liveness(_))) {
         let message = "fairness is declared, but the file has no live property";
         report.add(
             Diagnostic::new(&warnings::FAIRNESS_UNUSED, message, first.span, "has no effect on errors")

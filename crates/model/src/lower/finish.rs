@@ -8,10 +8,10 @@ use super::names::Report;
 use super::ownership::Owners;
 use super::productive::Derivable;
 use super::types::{Matches, Types};
-use crate::collective::Quantifier;
 use crate::error::NamedError;
 use crate::error::structure::Relation;
-use crate::live::{Fairness, NamedLive};
+use crate::live::{Fairness, NamedLiveness};
+use crate::quantified_interaction::Quantifier;
 use crate::rule::{
     Atom, InstanceAtom, Interaction, Ownership, Parameter, Pattern, Predicate, PredicateAtom, PredicateId,
     Rule, RuleId, Variable,
@@ -40,7 +40,7 @@ pub(super) struct Findings<'f, 'a> {
 pub(super) fn finish(
     findings: &Findings,
     named: Vec<NamedError>,
-    lives: Vec<NamedLive>,
+    lives: Vec<NamedLiveness>,
     fairness: Fairness,
     report: &mut Report,
 ) -> Option<System> {
@@ -72,7 +72,7 @@ pub(super) fn finish(
         let predicate: &mut Predicate = &mut predicates[rule.head];
         predicate.rules.push(rules.push(findings.rule(id, rule, label)));
     }
-    findings.refuse_explosions(report);
+    findings.reject_explosions(report);
     if report.has_errors() {
         return None;
     }
@@ -101,7 +101,7 @@ const MAX_COMBINATIONS: usize = 10_000;
 impl Findings<'_, '_> {
     /// Refuses interactions that stand for too many combinations of transitions: each is a transition of
     /// every instance.
-    fn refuse_explosions(&self, report: &mut Report) {
+    fn reject_explosions(&self, report: &mut Report) {
         let types = &self.draft.components.types;
         for (id, rule) in self.draft.rules.enumerate() {
             for interaction in &rule.interactions {

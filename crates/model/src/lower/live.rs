@@ -11,8 +11,8 @@ use super::error::{check_name, check_name_beside, is_reserved};
 use super::names::Report;
 use super::resolve::{find_places, find_type};
 use crate::component::{PortId, StateId, TypeId};
-use crate::live::{Live, NamedLive, Places};
-use crate::syntax::ast::live::{Form, LiveDefinition, States};
+use crate::live::{Liveness, NamedLiveness, Places};
+use crate::syntax::ast::live::{Form, LivenessDefinition, States};
 use crate::syntax::ast::{Item, Model};
 use crate::syntax::print;
 use crate::system::System;
@@ -28,8 +28,8 @@ use paramcheck_text::source::Span;
 /// What is wrong with the definition, places likewise: unknown names, a name that is not free.
 pub fn lower_live(
     system: &System,
-    definition: &LiveDefinition,
-) -> Result<(NamedLive, Vec<Diagnostic>), Vec<Diagnostic>> {
+    definition: &LivenessDefinition,
+) -> Result<(NamedLiveness, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut report = Report::default();
     check_name_beside(system, &definition.name, &mut report);
     match named(&Components::of_system(system), definition, &mut report) {
@@ -41,18 +41,18 @@ pub fn lower_live(
     }
 }
 
-fn definitions(model: &Model) -> impl Iterator<Item = &LiveDefinition> {
-    model.items.iter().filter_map(|item| if let Item::Live(one) = item { Some(one) } else { None })
+fn definitions(model: &Model) -> impl Iterator<Item = &LivenessDefinition> {
+    model.items.iter().filter_map(|item| if let Item::Liveness(one) = item { Some(one) } else { None })
 }
 
 /// Lowers the live properties of a text, in source order; one is missing only if an error is reported.
-pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> Vec<NamedLive> {
+pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> Vec<NamedLiveness> {
     let errors = model.items.iter().filter_map(|item| match item {
         Item::Error(error) => Some((error.name.text.as_str(), error.name.span)),
         _ => None,
     });
     let mut taken: FxHashMap<&str, Span> = errors.chain(draft.groups.groups.iter().copied()).collect();
-    for LiveDefinition { name, .. } in definitions(model) {
+    for LivenessDefinition { name, .. } in definitions(model) {
         check_name(name, report);
         if let Some(other) = taken.insert(&name.text, name.span).filter(|_| !is_reserved(&name.text)) {
             let message = format!("`{}` is defined twice", name.text);
@@ -66,7 +66,11 @@ pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> 
     definitions(model).filter_map(|definition| named(&draft.components, definition, report)).collect()
 }
 
-fn named(components: &Components, definition: &LiveDefinition, report: &mut Report) -> Option<NamedLive> {
+fn named(
+    components: &Components,
+    definition: &LivenessDefinition,
+    report: &mut Report,
+) -> Option<NamedLiveness> {
     if let [States::Named(None, word)] = definition.from.as_slice()
         && word.text == "true"
         && !components.states_named.contains_key("true")
@@ -86,20 +90,20 @@ fn named(components: &Components, definition: &LiveDefinition, report: &mut Repo
         return None;
     }
     let form = match definition.form {
-        Form::Terminates => Live::Terminates,
-        Form::Response => Live::Response { from, to },
+        Form::Terminates => Liveness::Terminates,
+        Form::Response => Liveness::Response { from, to },
         Form::AlwaysEach => {
-            Live::Response { from: types.into_iter().flat_map(|id| all_of(components, id)).collect(), to }
+            Liveness::Response { from: types.into_iter().flat_map(|id| all_of(components, id)).collect(), to }
         }
-        Form::AlwaysSome | Form::LeadsToSome => Live::Recurs(to),
-        Form::EventuallySome => Live::Eventually(to),
-        Form::PossibleEach => Live::PossibleEach(to),
-        Form::PossibleSome => Live::PossibleSome(to),
+        Form::AlwaysSome | Form::LeadsToSome => Liveness::Recurs(to),
+        Form::EventuallySome => Liveness::Eventually(to),
+        Form::PossibleEach => Liveness::PossibleEach(to),
+        Form::PossibleSome => Liveness::PossibleSome(to),
     };
-    Some(NamedLive { name: definition.name.text.clone(), text: print::live(definition), form })
+    Some(NamedLiveness { name: definition.name.text.clone(), text: print::live(definition), form })
 }
 
-fn never_served(component: &str, definition: &LiveDefinition) -> Diagnostic {
+fn never_served(component: &str, definition: &LivenessDefinition) -> Diagnostic {
     let message = format!("`{component}` has a state on the left of `~>` and none on the right");
     Diagnostic::new(&errors::NEVER_SERVED, message, span_of(&definition.from), "where it waits")
         .label(span_of(&definition.to), format!("no state of `{component}`"))
@@ -136,12 +140,12 @@ pub(super) fn warn(model: &Model, system: &System, report: &mut Report) {
 }
 
 fn warn_of(
-    definition: &LiveDefinition,
-    live: &Live,
+    definition: &LivenessDefinition,
+    live: &Liveness,
     entered: &FxHashSet<(TypeId, StateId)>,
     report: &mut Report,
 ) {
-    let Live::Response { from, to } = live else { return };
+    let Liveness::Response { from, to } = live else { return };
     let name = &definition.name.text;
     let help = "it is proved, whatever the system does";
     if from.iter().all(|place| to.binary_search(place).is_ok()) {

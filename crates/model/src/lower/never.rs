@@ -18,8 +18,8 @@ use super::draft::{Draft, QuantifiedDraft, Target};
 use super::names::Report;
 use super::productive::Derivable;
 use super::types::Types;
-use crate::collective::Quantifier;
 use crate::component::{ComponentType, PortId, StateId, TypeId};
+use crate::quantified_interaction::Quantifier;
 use crate::rule::RuleId;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::warnings;
@@ -164,7 +164,7 @@ impl Blocked {
         let (owner, partner) = (type_name(component), &components.types[self.cause.0]);
         let (port, partner_port) = (&components.ports[port], &components.ports[self.cause.1]);
         let message = format!("the port `{port}` of `{owner}` never fires, for its partner is never ready");
-        let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "waits for ever");
+        let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "waits forever");
         for span in places {
             diagnostic = diagnostic.label(span, "so does this one");
         }

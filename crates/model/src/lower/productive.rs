@@ -56,7 +56,7 @@ pub(super) fn reached<I: Iterator<Item = PredicateId>>(
 ///
 /// Components of the call graph are judged bottom up, each as if those below it were fine: so every
 /// predicate that is at fault itself is reported, and no other.
-pub(super) fn analyse(draft: &Draft, report: &mut Report) -> Derivable {
+pub(super) fn analyze(draft: &Draft, report: &mut Report) -> Derivable {
     let components = strong_components(draft);
     let mut is_fine: Predicates = draft.predicates.iter().map(|_| false).collect();
     for members in &components {

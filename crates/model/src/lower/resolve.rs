@@ -8,9 +8,9 @@ use super::draft::{
     Condition, Groups, InteractionDraft, LinkId, Participant, PatternDraft, RegionDraft, VariableDraft,
 };
 use super::names::{Report, counted, listed, with_help};
-use crate::collective::Quantifier;
 use crate::component::{PortId, TypeId};
 use crate::live::Places;
+use crate::quantified_interaction::Quantifier;
 use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;

@@ -27,7 +27,7 @@ pub(super) fn check(system: &System, report: &mut Report) {
     let mut reasons = FxHashMap::default();
     for (mention, span) in std::mem::take(&mut report.mentions) {
         if mention == Mention::Relation(Relation::Left) {
-            refuse_order(system, span, report);
+            reject_order(system, span, report);
         }
         if let Some((message, help)) = reasons.entry(mention).or_insert_with(|| why_empty(system, mention)) {
             let label =
@@ -40,7 +40,7 @@ pub(super) fn check(system: &System, report: &mut Report) {
 }
 
 /// An answer about order would overlook the trees of a rule that was left out.
-fn refuse_order(system: &System, span: Span, report: &mut Report) {
+fn reject_order(system: &System, span: Span, report: &mut Report) {
     if let Some(rule) = &system.reordered_duplicate
         && report.is_first(&errors::ORDER_IGNORED, rule)
     {

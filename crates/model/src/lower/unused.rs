@@ -92,7 +92,7 @@ fn types_never_final(draft: &Draft, derivable: &Derivable, report: &mut Report) 
                     &warnings::NEVER_FINAL,
                     format!("`{}` is never final", declaration.name.text),
                     declaration.name.span,
-                    "has no `final`: where such a component waits for ever is a deadlock",
+                    "has no `final`: where such a component waits forever is a deadlock",
                 )
                 .label(example.name.span, "this one has final states")
                 .help("say where it may rest with `final …;` (`final *;`: anywhere)"),

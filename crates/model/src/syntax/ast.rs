@@ -6,13 +6,13 @@ pub use paramcheck_text::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-pub(crate) mod collective;
 pub mod live;
 pub mod property;
+pub(crate) mod quantified_interaction;
 pub mod structure;
 mod wsks;
 
-pub use collective::{Quantified, Region};
+pub use quantified_interaction::{Quantified, Region};
 pub use wsks::{Order, Quantifier, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation};
 
 /// A whole file: its items in order.
@@ -36,7 +36,7 @@ pub enum Item {
     /// `critical s, t;`
     Critical(Critical),
     /// `live NAME = …;`
-    Live(live::LiveDefinition),
+    Liveness(live::LivenessDefinition),
     /// `fair weak p;`, `fair strong p;`, `unfair p;`
     Fairness(live::FairnessDeclaration),
     /// `system P;`

@@ -96,7 +96,7 @@ const LANGUAGES: [Language; 9] = [
 ];
 
 /// What to say of a text that can't be read, if it is in another language.
-pub(super) fn recognised(text: &str) -> Option<Diagnostic> {
+pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let mut counts = [0_usize; LANGUAGES.len()];
     let mut first = [None; LANGUAGES.len()];
     let (has_peers, mut begin) = (text.contains('@'), 0);

@@ -13,7 +13,7 @@
 
 use nom::Parser;
 
-use crate::syntax::ast::live::LiveDefinition;
+use crate::syntax::ast::live::LivenessDefinition;
 use crate::syntax::ast::property::PropertyDefinition;
 use crate::syntax::ast::{ErrorDefinition, Model};
 use crate::syntax::foreign;
@@ -22,12 +22,12 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{self, Comment};
 
 mod body;
-mod collective;
 mod error;
 mod input;
 mod item;
 mod live;
 mod property;
+mod quantified_interaction;
 mod structure;
 mod wsks;
 
@@ -52,7 +52,7 @@ pub struct Parsed {
 pub fn parse(text: &str) -> Parsed {
     let mut read = reading::read(Rewriting, text, |input| reading::items(input, item::item, next_item));
     if read.diagnostics.iter().any(Diagnostic::is_error)
-        && let Some(other) = foreign::recognised(text)
+        && let Some(other) = foreign::recognized(text)
     {
         read.diagnostics = vec![other];
     }
@@ -68,7 +68,7 @@ pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagn
 
 /// Reads one live property given apart from a model: `NAME = waits ~> holds`, with or without the word `live`
 /// before and `;` behind. It is there if it could be read, even if something was reported.
-pub fn parse_live_definition(text: &str) -> (Option<LiveDefinition>, Vec<Diagnostic>) {
+pub fn parse_live_definition(text: &str) -> (Option<LivenessDefinition>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, live::single_definition)
 }
 

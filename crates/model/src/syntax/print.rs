@@ -10,7 +10,7 @@
 //! be lost, doubled or overtaken by another. Whether a construct is broken depends only on its width and on the
 //! comments before its last piece, so the decision is the same when the output is formatted again.
 
-use crate::syntax::ast::live::LiveDefinition;
+use crate::syntax::ast::live::LivenessDefinition;
 use crate::syntax::ast::{Component, ComponentItem, ErrorExpression, Item, Model};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
@@ -41,7 +41,7 @@ pub(crate) fn expression(expression: &ErrorExpression) -> String {
 }
 
 /// What stands behind the `=` of a live property, in one line.
-pub(crate) fn live(definition: &LiveDefinition) -> String {
+pub(crate) fn live(definition: &LivenessDefinition) -> String {
     itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
 }
 
@@ -79,7 +79,7 @@ fn group(item: &Item) -> u8 {
         Item::Rule(_) => 2,
         Item::Error(_) | Item::Critical(_) => 3,
         Item::System(_) => 4,
-        Item::Live(_) | Item::Fairness(_) => 5,
+        Item::Liveness(_) | Item::Fairness(_) => 5,
     }
 }
 
@@ -90,7 +90,7 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Link(link) => (link.span, pieces::link(link)),
         Item::Error(error) => (error.span, pieces::error(error)),
         Item::Critical(critical) => (critical.span, pieces::critical(critical)),
-        Item::Live(live) => (live.span, pieces::live(live)),
+        Item::Liveness(live) => (live.span, pieces::live(live)),
         Item::Fairness(fairness) => (fairness.span, pieces::fairness(fairness)),
         Item::System(system) => (system.span, pieces::system(system)),
     };

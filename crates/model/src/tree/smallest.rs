@@ -36,7 +36,7 @@ impl Cheapest {
 /// Per predicate its smallest subtree. A subtree costs more than each of its children, so the rules
 /// found don't run in a circle.
 ///
-/// Predicates are settled in the order of their costs (Knuth's generalisation of Dijkstra's algorithm). Among
+/// Predicates are settled in the order of their costs (Knuth's generalization of Dijkstra's algorithm). Among
 /// rules that cost the same, one counts that is known first when all rules are gone through in their order,
 /// again and again.
 pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {

@@ -22,7 +22,7 @@ fn write(instance: &Instance<'_>) -> String {
     let preorder = instance.preorder();
     let heading = instance.heading()
         + "\nA circle is a state of a component, a dot in it where the component starts, a box a transition.\n  \
-         fdp -Tsvg FILE -o net.svg   (neighbours close together; or dot: in layers)\n";
+         fdp -Tsvg FILE -o net.svg   (neighbors close together; or dot: in layers)\n";
     let mut graph = Graph::directed(system.name(), &heading);
     let fonts = [("fontname", "Helvetica"), ("fontsize", "12")];
     graph.defaults(

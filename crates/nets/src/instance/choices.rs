@@ -1,18 +1,18 @@
 //! The choices of a collective, counted and numbered without being listed.
 //!
-//! [`Roles`] is a [`Collective`] component by component: what each may do in it. Components choose
+//! [`Roles`] is a [`QuantifiedInteraction`] component by component: what each may do in it. Components choose
 //! independently, but that each `some` is picked once. So it is enough to know, per component and set of `some`
 //! picked before it, in how many ways the rest can choose. That table is [`Choices`]. It is linear in the number
 //! of components, and gives the number of choices and the choice with any number, however many there are.
 //!
-//! The definition that this is tested against is [`Collective::choices`].
+//! The definition that this is tested against is [`QuantifiedInteraction::choices`].
 
 use itertools::Itertools;
 
-use crate::instance::collective::{Collective, Menu};
 use crate::instance::net::{ComponentId, Marking, Move, NetTransition};
-use paramcheck_model::collective::Quantifier;
+use crate::instance::quantified_interaction::{Menu, QuantifiedInteraction};
 use paramcheck_model::component::StateId;
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{InteractionId, RuleId};
 
 /// A collective that has a choice, component by component.
@@ -64,10 +64,10 @@ impl Role {
 
 impl Roles {
     /// `None` where `collective` has no choice, whatever the marking.
-    pub(super) fn new(collective: &Collective) -> Option<Roles> {
+    pub(super) fn new(quantified_interaction: &QuantifiedInteraction) -> Option<Roles> {
         let mut picks = 0;
         let mut menus: Vec<(Role, &Menu)> = Vec::new();
-        for (position, covered) in collective.quantified.iter().enumerate() {
+        for (position, covered) in quantified_interaction.quantified.iter().enumerate() {
             let is_some = covered.quantifier == Quantifier::Some;
             let role = if is_some { Role::Picked(picks) } else { Role::Covered(position) };
             picks += usize::from(is_some);
@@ -79,9 +79,9 @@ impl Roles {
             moves: own.iter().flat_map(|&(role, menu)| menu.moves.iter().map(move |&m| (role, m))).collect(),
             is_optional: own.iter().all(|(role, _)| role.picks() != 0),
         };
-        let named = collective.named.iter().map(|menu| member(&[(Role::Named, menu)]));
+        let named = quantified_interaction.named.iter().map(|menu| member(&[(Role::Named, menu)]));
         let others = menus.chunk_by(|one, other| one.1.component == other.1.component).map(member);
-        let Collective { node, rule, interaction, .. } = *collective;
+        let QuantifiedInteraction { node, rule, interaction, .. } = *quantified_interaction;
         let roles = Roles { node, rule, interaction, picks, members: named.chain(others).collect() };
         (roles.all().count() > 0).then_some(roles)
     }

@@ -19,8 +19,8 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::instance::structure::Signature;
-use paramcheck_model::collective::Region;
 use paramcheck_model::component::StateId;
+use paramcheck_model::quantified_interaction::Region;
 use paramcheck_model::rule::{PredicateId, Rule, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::smallest::cheapest;

@@ -6,16 +6,16 @@
 //! and the order of the participants don't count), and local patterns to local patterns of the same
 //! group. Collectives go to collectives in which corresponding components have the same roles and moves.
 //! The relations and predicates that the errors of the system speak of are kept too.
-//! So isomorphic nets have the same behaviour and the same errors.
+//! So isomorphic nets have the same behavior and the same errors.
 //!
 //! [`canonical_form`] gives isomorphic nets the same form and others different ones. It is found by
 //! *individualisation and refinement* (McKay and Piperno, *Practical graph isomorphism, II*, 2014), in
-//! three steps: `graph`, the net as a hypergraph on components; `refine`, colours by neighbourhood;
-//! `search`, which breaks ties in all ways that are not known to be the same. Colours are hashes: they
+//! three steps: `graph`, the net as a hypergraph on components; `refine`, colors by neighborhood;
+//! `search`, which breaks ties in all ways that are not known to be the same. Colors are hashes: they
 //! guide the search, and what is compared in the end is exact.
 //!
 //! Rejected: a library. Those that are kept up are bindings to nauty or ports of it under the Apache
-//! licence alone, which a build with MONA can't be linked with.
+//! license alone, which a build with MONA can't be linked with.
 
 use crate::instance::net::Net;
 use crate::instance::structure::Signature;

@@ -1,6 +1,6 @@
 //! Markings of an instance, and which of them are errors.
 //!
-//! A formula over components (`wsks { … }`) is evaluated by how many components are of each of its colours;
+//! A formula over components (`wsks { … }`) is evaluated by how many components are of each of its colors;
 //! where that takes too much work it is *not decided*, and so is what depends on it. Formulas that speak of
 //! structure are left to [`structure`](super::structure), with limits of their own.
 
@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 
 use crate::instance::net::{Net, NetPlaceId};
 use crate::instance::structure::{StructureCheck, ground};
-use paramcheck_model::error::wsks::{ColourId, ComponentFormula};
+use paramcheck_model::error::wsks::{ColorId, ComponentFormula};
 use paramcheck_model::error::{Comparison, ErrorFormula};
 use paramcheck_model::rule::PatternGroupId;
 use paramcheck_model::system::System;
@@ -78,15 +78,15 @@ enum Prepared {
 #[derive(Debug)]
 struct PreparedComponents {
     formula: Arc<ComponentFormula>,
-    /// Per place its colour.
-    colours: IndexVec<NetPlaceId, ColourId>,
+    /// Per place its color.
+    colors: IndexVec<NetPlaceId, ColorId>,
     memory: Mutex<Memory>,
 }
 
 /// What is remembered from one marking to the next.
 #[derive(Clone, Debug)]
 struct Memory {
-    /// What was found out, by the numbers of components per colour: markings share them.
+    /// What was found out, by the numbers of components per color: markings share them.
     known: FxHashMap<Vec<u64>, Option<bool>>,
     /// The work that is left.
     work: u64,
@@ -94,22 +94,22 @@ struct Memory {
 
 impl PreparedComponents {
     fn new(net: &Net, formula: &Arc<ComponentFormula>) -> Self {
-        let mut colours = net.per_place(ColourId::new(0));
+        let mut colors = net.per_place(ColorId::new(0));
         for (id, component) in net.components().enumerate() {
-            for (colour, places) in formula.colours().enumerate() {
+            for (color, places) in formula.colors().enumerate() {
                 for &(_, state) in places.iter().filter(|place| place.0 == component.component_type) {
-                    colours[net.place(id, state)] = colour;
+                    colors[net.place(id, state)] = color;
                 }
             }
         }
         let memory = Mutex::new(Memory { known: FxHashMap::default(), work: MAX_TOTAL_WORK });
-        PreparedComponents { formula: Arc::clone(formula), colours, memory }
+        PreparedComponents { formula: Arc::clone(formula), colors, memory }
     }
 
     fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
-        let mut counts = vec![0; self.formula.colours().len()];
+        let mut counts = vec![0; self.formula.colors().len()];
         for (component, &state) in marking.enumerate() {
-            counts[self.colours[net.place(component, state)].index()] += 1;
+            counts[self.colors[net.place(component, state)].index()] += 1;
         }
         let mut memory = self.memory.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(&known) = memory.known.get(&counts) {

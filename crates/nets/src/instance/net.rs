@@ -15,9 +15,9 @@ use std::marker::PhantomData;
 use std::sync::OnceLock;
 
 use crate::instance::choices::Roles;
-use crate::instance::collective::Collective;
-use paramcheck_model::collective::Quantifier;
+use crate::instance::quantified_interaction::QuantifiedInteraction;
 use paramcheck_model::component::{StateId, TransitionId, TypeId};
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{InteractionId, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -120,7 +120,7 @@ pub struct PatternOccurrence {
 pub struct Net {
     components: IndexVec<ComponentId, Component>,
     transitions: IndexVec<NetTransitionId, NetTransition>,
-    collectives: Vec<Collective>,
+    quantified_interactions: Vec<QuantifiedInteraction>,
     document_order: Vec<ComponentId>,
     /// Made when first asked for: who looks for invariants needs none.
     roles: OnceLock<Vec<Roles>>,
@@ -168,7 +168,7 @@ impl Net {
         Net {
             components,
             transitions,
-            collectives: Vec::new(),
+            quantified_interactions: Vec::new(),
             document_order: Vec::new(),
             roles: OnceLock::new(),
             patterns,
@@ -192,17 +192,17 @@ impl Net {
     }
 
     /// The same net with these collectives.
-    pub(crate) fn with_collectives(
+    pub(crate) fn with_quantified_interactions(
         self,
-        collectives: Vec<Collective>,
+        quantified_interactions: Vec<QuantifiedInteraction>,
         document_order: Vec<ComponentId>,
     ) -> Net {
-        Net { collectives, document_order, ..self }
+        Net { quantified_interactions, document_order, ..self }
     }
 
     /// The collectives, in preorder of the tree. Their choices are not among [`Net::transitions`].
-    pub fn collectives(&self) -> &[Collective] {
-        &self.collectives
+    pub fn quantified_interactions(&self) -> &[QuantifiedInteraction] {
+        &self.quantified_interactions
     }
 
     /// The components from left to right, as regions mean it. Known only where there are collectives.
@@ -212,7 +212,7 @@ impl Net {
 
     /// How many transitions it has, each collective counted as one.
     pub fn transition_count(&self) -> usize {
-        self.transitions.len() + self.collectives.len()
+        self.transitions.len() + self.quantified_interactions.len()
     }
 
     /// The same net without collectives: their choices follow the other transitions.
@@ -235,13 +235,19 @@ impl Net {
     }
 
     /// The collective that an interaction is at a node.
-    pub fn collective_at(&self, node: usize, interaction: Option<InteractionId>) -> Option<&Collective> {
-        self.collectives.iter().find(|one| (one.node, Some(one.interaction)) == (node, interaction))
+    pub fn quantified_at(
+        &self,
+        node: usize,
+        interaction: Option<InteractionId>,
+    ) -> Option<&QuantifiedInteraction> {
+        self.quantified_interactions
+            .iter()
+            .find(|one| (one.node, Some(one.interaction)) == (node, interaction))
     }
 
     /// The collectives that have a choice, component by component.
     pub fn roles(&self) -> &[Roles] {
-        self.roles.get_or_init(|| self.collectives.iter().filter_map(Roles::new).collect())
+        self.roles.get_or_init(|| self.quantified_interactions.iter().filter_map(Roles::new).collect())
     }
 
     /// How many members the collectives have together: a measure of the work that they are.
@@ -339,8 +345,9 @@ impl Net {
 
     /// Whether `step` is one of [`Net::transitions`] or a choice of a collective.
     pub fn has(&self, step: &NetTransition) -> bool {
-        if let Some(collective) = self.collective_at(step.node, step.interaction) {
-            return collective.rule == step.rule && collective.has_choice(&step.moves);
+        if let Some(quantified_interaction) = self.quantified_at(step.node, step.interaction) {
+            return quantified_interaction.rule == step.rule
+                && quantified_interaction.has_choice(&step.moves);
         }
         let first = step.moves.first().filter(|one| self.components.get(one.component).is_some());
         first.is_some_and(|one| {

@@ -19,7 +19,7 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-mod collective;
+mod quantified_interaction;
 #[cfg(test)]
 mod tests;
 
@@ -149,7 +149,7 @@ impl Bindings {
         };
         Bindings {
             variables: layout.slots.iter().map(bound).collect(),
-            document_order: collective::document_order(system, tree, &layout),
+            document_order: quantified_interaction::document_order(system, tree, &layout),
             preorder: layout.preorder,
         }
     }
@@ -264,16 +264,17 @@ impl Layout {
             let rule_id = tree.nodes[node].rule;
             let rule = &system.rules[rule_id];
             for interaction in
-                rule.interactions.indices().filter(|&id| !rule.interactions[id].is_collective())
+                rule.interactions.indices().filter(|&id| !rule.interactions[id].is_quantified())
             {
                 self.add_interaction(system, node, rule_id, interaction, &mut transitions, step)?;
             }
             self.add_internal(system, node, rule_id, &mut transitions);
             patterns.extend(rule.patterns.iter().filter_map(|pattern| self.occurrence(node, pattern)));
         }
-        let (collectives, order) = collective::collectives(system, tree, &self, step)?;
+        let (quantified_interactions, order) =
+            quantified_interaction::quantified_interactions(system, tree, &self, step)?;
         Ok(Net::new(self.components, transitions, patterns, self.first_of_node)
-            .with_collectives(collectives, order)
+            .with_quantified_interactions(quantified_interactions, order)
             .with_tree(tree))
     }
 
@@ -286,11 +287,11 @@ impl Layout {
     ) -> Result<usize, E> {
         let component_type =
             |component: ComponentId| &system.types[self.components[component].component_type];
-        let mut count = collective::size(system, tree, self, step)?;
+        let mut count = quantified_interaction::size(system, tree, self, step)?;
         for &node in &self.preorder {
             step()?;
             let interactions = system.rules[tree.nodes[node].rule].interactions.iter();
-            for interaction in interactions.filter(|one| !one.is_collective()) {
+            for interaction in interactions.filter(|one| !one.is_quantified()) {
                 let choices = interaction.participants.iter().map(|&(port, variable)| {
                     self.component(node, variable)
                         .map_or(0, |c| component_type(c).transitions_on(port).count())

@@ -13,29 +13,29 @@ use crate::system::runs::{
     FIRES, Labels, MAX_OBLIGATIONS, MAX_STEPS, Obligation, ObligationAtoms, Runs, Strengths, trace_of,
 };
 use crate::system::trace::Trace;
-use paramcheck_explore::answer::{Answer, Incomplete, Limits, Order, Run};
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
 use paramcheck_explore::closed::closed_set;
 use paramcheck_explore::fair::fair_cycle;
-use paramcheck_explore::labelled::Labelled;
+use paramcheck_explore::labeled::Labeled;
 use paramcheck_explore::monitor::{Avoids, Marks, Monitor};
 use paramcheck_explore::pack::{Cubes, Layout, Value};
 use paramcheck_explore::product::Product;
+use paramcheck_explore::result::{CheckResult, Incomplete, Limits, Order, Run};
 use paramcheck_explore::stored::Stored;
 use paramcheck_explore::system::Packed;
-use paramcheck_model::live::{Fairness, Live, Places};
+use paramcheck_model::live::{Fairness, Liveness, Places};
 use paramcheck_temporal::letter::holds;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-pub use self::check::{Refusal, check};
+pub use self::check::{Rejection, check};
 
 /// A run that violates a live property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lasso {
     /// Its steps, those of the loop once.
     pub trace: Trace,
-    /// How many steps come before those that repeat for ever. `None` where the run ends; or, of `possible`, where
+    /// How many steps come before those that repeat forever. `None` where the run ends; or, of `possible`, where
     /// it leads to a marking from which the goal can't be reached.
     pub loop_from: Option<usize>,
     /// Who waits in vain, if the property speaks of each component by itself.
@@ -63,7 +63,13 @@ const STORED_BYTES: usize = 16 << 20;
 
 /// Decides `live` on the runs of `net` that `fairness` allows, among about `max_states` markings at most. For
 /// several properties of one net, keep a [`StateSpace`].
-pub fn search(net: &Net, live: &Live, fairness: &Fairness, max_states: usize, budget: &Budget) -> Outcome {
+pub fn search(
+    net: &Net,
+    live: &Liveness,
+    fairness: &Fairness,
+    max_states: usize,
+    budget: &Budget,
+) -> Outcome {
     StateSpace::new(net, max_states).search(live, fairness, budget)
 }
 
@@ -91,11 +97,11 @@ impl<'a> StateSpace<'a> {
     }
 
     /// Decides `live` on the runs that `fairness` allows. The verdict does not depend on earlier calls.
-    pub fn search(&mut self, live: &Live, fairness: &Fairness, budget: &Budget) -> Outcome {
+    pub fn search(&mut self, live: &Liveness, fairness: &Fairness, budget: &Budget) -> Outcome {
         self.deepen(live, fairness, budget).unwrap_or_else(|stop| Outcome::Unknown(stop.into()))
     }
 
-    fn deepen(&mut self, live: &Live, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
+    fn deepen(&mut self, live: &Liveness, fairness: &Fairness, budget: &Budget) -> Result<Outcome, Stop> {
         let (net, max_states, layout) = (self.net, self.max_states, Layout::of_net(self.net));
         let system = &NetSystem::new(net, &layout, budget)?.within(MAX_STEPS);
         let search = Search { system, live, strengths: &Strengths::new(net, fairness), budget };
@@ -137,7 +143,12 @@ impl<'a> StateSpace<'a> {
 }
 
 /// The obligations that `live` consists of.
-fn obligations(net: &Net, layout: &Layout, live: &Live, budget: &Budget) -> Result<Vec<Obligation>, Stop> {
+fn obligations(
+    net: &Net,
+    layout: &Layout,
+    live: &Liveness,
+    budget: &Budget,
+) -> Result<Vec<Obligation>, Stop> {
     let own = |id: ComponentId, places: &Places| -> Vec<_> {
         let states = places.iter().filter(|place| place.0 == net.components()[id].component_type);
         states.map(|place| vec![(id.into(), Value::new(place.1.index()))]).collect()
@@ -156,19 +167,19 @@ fn obligations(net: &Net, layout: &Layout, live: &Live, budget: &Budget) -> Resu
         obligations.collect()
     };
     match live {
-        Live::Terminates => whole(None, &Places::new()),
-        Live::Eventually(goal) | Live::PossibleSome(goal) => whole(None, goal),
+        Liveness::Terminates => whole(None, &Places::new()),
+        Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => whole(None, goal),
         // The empty condition holds in every marking.
-        Live::Recurs(goal) => whole(Some(cubes(vec![Vec::new()])?), goal),
-        Live::Response { from, to } => each(Some(from), to),
-        Live::PossibleEach(goal) => each(None, goal),
+        Liveness::Recurs(goal) => whole(Some(cubes(vec![Vec::new()])?), goal),
+        Liveness::Response { from, to } => each(Some(from), to),
+        Liveness::PossibleEach(goal) => each(None, goal),
     }
 }
 
 /// The search for a violation of one property.
 struct Search<'a> {
     system: &'a NetSystem<'a, Packed>,
-    live: &'a Live,
+    live: &'a Liveness,
     strengths: &'a Strengths<'a>,
     budget: &'a Budget,
 }
@@ -185,7 +196,9 @@ impl Search<'_> {
             } else {
                 self.initial_phases(obligation)
             };
-            if self.run(&runs, ObligationAtoms::at(0), initial, &Limits::new(self.budget))? != Answer::Holds {
+            if self.run(&runs, ObligationAtoms::at(0), initial, &Limits::new(self.budget))?
+                != CheckResult::Holds
+            {
                 let lasso = self.shortest(&obligations[position..], usize::MAX)?;
                 return Ok(lasso.map_or(Outcome::Unknown(Incomplete::Steps), Outcome::Violated));
             }
@@ -203,11 +216,11 @@ impl Search<'_> {
             let stored = Stored::new(&runs, STORED_BYTES);
             for (position, obligation) in group.iter().enumerate() {
                 let atoms = ObligationAtoms::at(position);
-                let answer = match self.run(&stored, atoms, self.initial_phases(obligation), &limits) {
+                let result = match self.run(&stored, atoms, self.initial_phases(obligation), &limits) {
                     Err(_) if best.is_some() => return Ok(best),
-                    answer => answer?,
+                    result => result?,
                 };
-                if let Answer::Violated(run) = answer {
+                if let CheckResult::Violated(run) = result {
                     let both = best.into_iter().chain([self.lasso(obligation, &run)]);
                     best = both.min_by_key(|lasso| lasso.trace.steps.len());
                 }
@@ -235,20 +248,20 @@ impl Search<'_> {
     /// Searches `runs` for a violation of the obligation with these `atoms`.
     fn run(
         &self,
-        runs: &impl Labelled,
+        runs: &impl Labeled,
         atoms: ObligationAtoms,
         initial: Vec<u32>,
         limits: &Limits<'_>,
-    ) -> Result<Answer, Stop> {
+    ) -> Result<CheckResult, Stop> {
         let report = if self.live.is_possibility() {
             closed_set(&Product::new(runs, &Avoids(None)), atoms.goal, limits).report
         } else {
-            let monitor = Starvation { initial, atoms, may_end: *self.live != Live::Terminates };
+            let monitor = Starvation { initial, atoms, may_end: *self.live != Liveness::Terminates };
             fair_cycle(&Product::new(runs, &monitor), limits)
         };
-        match report.answer {
-            Answer::Unknown(Incomplete::Stopped(stop)) => Err(stop),
-            answer => Ok(answer),
+        match report.result {
+            CheckResult::Unknown(Incomplete::Stopped(stop)) => Err(stop),
+            result => Ok(result),
         }
     }
 

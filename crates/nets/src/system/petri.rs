@@ -84,7 +84,7 @@ pub struct NetSystem<'a, S: State> {
     symmetry: Option<Symmetry>,
     /// Whether `stubborn` or `symmetry` is present.
     is_reduced: bool,
-    has_collectives: bool,
+    has_quantified_interactions: bool,
     /// The maximum number of choices of one collective in one state.
     max_choices: usize,
     weight: usize,
@@ -148,7 +148,7 @@ impl<'a, S: State> NetSystem<'a, S> {
             stubborn: None,
             symmetry: None,
             is_reduced: false,
-            has_collectives: !net.roles().is_empty(),
+            has_quantified_interactions: !net.roles().is_empty(),
             max_choices: MAX_CHOICES,
             weight,
             budget: budget.clone(),
@@ -210,7 +210,7 @@ impl<'a, S: State> NetSystem<'a, S> {
         Some(lifted.positions.into_iter().unzip())
     }
 
-    fn collective_actions(&self) -> std::ops::Range<Action> {
+    fn quantified_actions(&self) -> std::ops::Range<Action> {
         self.deltas.len() as Action..(self.deltas.len() + self.net.roles().len()) as Action
     }
 
@@ -220,7 +220,7 @@ impl<'a, S: State> NetSystem<'a, S> {
         self.enabled.holding(state, |transition| actions.push(transition as Action));
         let is_enabled =
             |&action: &Action| self.outcomes(state, action, choices, &mut Expanded::default()) > 0;
-        actions.extend(self.collective_actions().filter(is_enabled));
+        actions.extend(self.quantified_actions().filter(is_enabled));
         if let Some(stubborn) = &self.stubborn {
             stubborn.reduce(self.layout, state, actions, search);
         }
@@ -229,8 +229,10 @@ impl<'a, S: State> NetSystem<'a, S> {
     /// The number of outcomes of an action that is enabled or a collective, which is also added to `expanded`. Those of
     /// a collective are left in `choices`.
     fn outcomes(&self, state: &S, action: Action, choices: &mut Choices, expanded: &mut Expanded) -> usize {
-        let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |collective| {
-            choices.select_enabled(&self.net.roles()[collective], |id| self.layout.state_of(state, id));
+        let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |quantified_interaction| {
+            choices.select_enabled(&self.net.roles()[quantified_interaction], |id| {
+                self.layout.state_of(state, id)
+            });
             choices.count()
         });
         if count > self.max_choices {
@@ -326,10 +328,10 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
             return self.representatives(from, scratch, each);
         }
         let ControlFlow::Continue(count) = self.listed(from, last, each) else { return Expanded::default() };
-        if !self.has_collectives {
+        if !self.has_quantified_interactions {
             return Expanded::complete(count);
         }
-        let expanded = self.fire(from, self.collective_actions(), &mut scratch.choices, each);
+        let expanded = self.fire(from, self.quantified_actions(), &mut scratch.choices, each);
         Expanded { enabled: count + expanded.enabled, ..expanded }
     }
 
@@ -345,7 +347,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
             let groups = (0..self.enabled.groups()).map(|group| self.enabled.holding_in(group, from));
             expanded.enabled = groups.map(|enabled| enabled.count_ones() as usize).sum();
             scratch.actions.clear();
-            scratch.actions.extend(self.collective_actions());
+            scratch.actions.extend(self.quantified_actions());
         }
         for &action in &scratch.actions {
             self.outcomes(from, action, &mut scratch.choices, &mut expanded);
@@ -363,7 +365,7 @@ impl<S: State> TransitionSystem for NetSystem<'_, S> {
 
     fn possible_predecessors(&self, state: &S) -> Option<Vec<S>> {
         // A broadcast may have exponentially many.
-        if self.has_collectives || self.is_reduced {
+        if self.has_quantified_interactions || self.is_reduced {
             return None;
         }
         let marking = self.layout.unpack(state);

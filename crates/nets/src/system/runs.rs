@@ -11,11 +11,11 @@ use crate::system::atoms::Atoms;
 use crate::system::petri::{self, MarkingLayout, NetSystem};
 use crate::system::trace::Trace;
 use itertools::Itertools;
-use paramcheck_explore::answer::{Limits, Report, Run};
 use paramcheck_explore::breadth_first::Reached;
-use paramcheck_explore::labelled::{AtomKind, Labelled, Step, Strength};
+use paramcheck_explore::labeled::{AtomKind, Labeled, Step, Strength};
 use paramcheck_explore::ltl::ltl;
 use paramcheck_explore::pack::{Cubes, Layout};
+use paramcheck_explore::result::{Limits, Report, Run};
 use paramcheck_explore::system::{Action, Expanded, FaultId, Halt, Hints, Packed, State, TransitionSystem};
 use paramcheck_model::live::{self, Fairness};
 use paramcheck_temporal::formula::Atom;
@@ -154,7 +154,7 @@ impl TransitionSystem for Runs<'_> {
     }
 }
 
-impl Labelled for Runs<'_> {
+impl Labeled for Runs<'_> {
     type Unit = Unit;
 
     fn atoms(&self) -> &[AtomKind] {
@@ -279,7 +279,7 @@ impl<'a> Runs<'a> {
 }
 
 /// Decides whether all runs of an instance satisfy an LTL property, if each component has this `strength`. A
-/// [`Fault`](paramcheck_explore::answer::Answer::Fault) is a marking with more than [`MAX_STEPS`] choices. An atom
+/// [`Fault`](paramcheck_explore::result::CheckResult::Fault) is a marking with more than [`MAX_STEPS`] choices. An atom
 /// that is too expensive to evaluate ends the search with [`Stop::Work`], although the budget is not exhausted.
 ///
 /// # Errors

@@ -15,10 +15,10 @@ use crate::system::petri::{MarkingLayout, NetSystem};
 use crate::system::stubborn::Stubborn;
 use crate::system::symmetry::{Family, Symmetry};
 use crate::system::trace::Trace;
-use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::best_first::{Directed, best_first};
 use paramcheck_explore::breadth_first::{End, Step, breadth_first, explore};
 use paramcheck_explore::pack::Layout;
+use paramcheck_explore::result::{Incomplete, Limits};
 use paramcheck_explore::system::{Goal, Packed, State};
 use paramcheck_explore::with_width;
 use paramcheck_model::error::ErrorFormula;
@@ -221,7 +221,7 @@ fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<T
     let steps = actions.zip(markings.windows(2)).map(|(action, pair)| {
         match action.checked_sub(net.transitions().len()) {
             None => Some(net.transitions()[NetTransitionId::new(action)].clone()),
-            Some(collective) => net.roles()[collective].between(&pair[0], &pair[1]),
+            Some(quantified_interaction) => net.roles()[quantified_interaction].between(&pair[0], &pair[1]),
         }
     });
     Some(Trace { steps: steps.collect::<Option<_>>()?, markings })

@@ -173,8 +173,8 @@ impl<'a> Stubborn<'a> {
                     return;
                 }
             }
-            if let Some(collective) = (transition as usize).checked_sub(self.moves.len()) {
-                self.around(&self.net.roles()[collective], layout, state, take);
+            if let Some(quantified_interaction) = (transition as usize).checked_sub(self.moves.len()) {
+                self.around(&self.net.roles()[quantified_interaction], layout, state, take);
             } else if is_enabled[transition as usize] {
                 for place in &self.moves[transition as usize] {
                     take(&self.leaving[place.id]);

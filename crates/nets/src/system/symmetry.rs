@@ -181,7 +181,7 @@ impl<'a> Finder<'a> {
                 pattern.conditions.iter().map(|(id, states)| (*id, numbers(states))).collect(),
             )
         });
-        let collectives = net.roles().iter().map(|roles| {
+        let quantified_interactions = net.roles().iter().map(|roles| {
             let members = roles.members.iter().map(|member| {
                 let moves =
                     member.moves.iter().flat_map(|(role, m)| [role.picks(), m.from.index(), m.to.index()]);
@@ -197,7 +197,7 @@ impl<'a> Finder<'a> {
             )
         });
         let mut items: IndexVec<ItemId, Item> =
-            transitions.chain(patterns).chain(collectives).chain(tuples).collect();
+            transitions.chain(patterns).chain(quantified_interactions).chain(tuples).collect();
         let mut counts = FxHashMap::default();
         let mut items_of: IndexVec<ComponentId, Vec<ItemId>> =
             net.components().iter().map(|_| Vec::new()).collect();

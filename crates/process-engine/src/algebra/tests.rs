@@ -1,6 +1,6 @@
 use super::{Algebra, Arity};
 use paramcheck_emulation::triple::Action;
-use paramcheck_process::model::{LabelId, Synchronisation, System, tau};
+use paramcheck_process::model::{LabelId, Synchronization, System, tau};
 use paramcheck_process::{Language, load, show};
 
 /// The label that is written so.
@@ -12,7 +12,7 @@ fn label(system: &System, text: &str) -> Action {
 /// Whatever the algebra: σ is symmetric, λ goes alone and with nothing, `tau` goes with nothing.
 fn check_laws(system: &System) {
     let complements = system.complements();
-    for kind in &system.synchronisations {
+    for kind in &system.synchronizations {
         let algebra = Algebra::new(system, &complements, kind);
         let all: Vec<Action> =
             system.labels.indices().map(Action::Step).chain([Action::Start, Action::Join]).collect();
@@ -35,7 +35,7 @@ fn actions_and_co_actions_meet_in_ccs() {
     let system = load("system a.0 | 'a.0 | b.0;", Language::Ccs).system.unwrap();
     check_laws(&system);
     let complements = system.complements();
-    let algebra = Algebra::new(&system, &complements, &Synchronisation::Ccs);
+    let algebra = Algebra::new(&system, &complements, &Synchronization::Ccs);
     let [a, co_a, b] = ["a", "'a", "b"].map(|text| label(&system, text));
     assert_eq!(algebra.arity(), Arity::Two);
     assert_eq!(algebra.together(a, co_a), Some(Action::Step(tau())));
@@ -49,7 +49,7 @@ fn hoare_has_all_take_what_is_listed_as_it_is_written() {
     let system = load("system a.'a.0 |[a]| a.b.0;", Language::Ccs).system.unwrap();
     check_laws(&system);
     let complements = system.complements();
-    let kind = system.synchronisations.iter().next().unwrap();
+    let kind = system.synchronizations.iter().next().unwrap();
     let algebra = Algebra::new(&system, &complements, kind);
     let [a, co_a, b] = ["a", "'a", "b"].map(|text| label(&system, text));
     assert_eq!(algebra.arity(), Arity::All);
@@ -64,7 +64,7 @@ fn peers_meet_in_communications_only() {
     let system = load("system a@x; b@[x,y]; c@y;", Language::Chor).system.unwrap();
     check_laws(&system);
     let complements = system.complements();
-    let algebra = Algebra::new(&system, &complements, &Synchronisation::Rendezvous);
+    let algebra = Algebra::new(&system, &complements, &Synchronization::Rendezvous);
     let [a, b, c] = ["a@x", "b@[x,y]", "c@y"].map(|text| label(&system, text));
     assert_eq!(algebra.arity(), Arity::Two);
     assert_eq!(algebra.together(b, b), Some(b));

@@ -1,22 +1,24 @@
 //! What back ends make of the output of tools, without the tools: only a whole and orderly report counts.
 
 use crate::encode;
-use crate::question::question_of_check;
+use crate::query::query_of_check;
 use paramcheck_emulation::Structure;
-use paramcheck_emulation::backend::{ALL, Answer, Command, Counterexample, Next, Output, Unknown, named};
+use paramcheck_emulation::backend::{
+    ALL, CheckResult, Command, Counterexample, Next, Output, Unknown, named,
+};
 use paramcheck_emulation::program::Program;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Queries the check `name` of a system: `a` for ever, or `b` once.
+/// Queries the check `name` of a system: `a` forever, or `b` once.
 fn with<T>(name: &str, schedule: Schedule, work: impl FnOnce(&Program<'_>) -> T) -> T {
     let text = "A = a.A + b.0; system A; check never = always !did b; check comes = eventually did b;";
     let system = load(text, Language::Ccs).system.unwrap();
     let structure: Structure = encode(&system, &Budget::unlimited()).unwrap();
-    let question = question_of_check(system.check_named(name).unwrap()).unwrap();
-    work(&Program { model: "a", structure: &structure, question: &question, schedule })
+    let query = query_of_check(system.check_named(name).unwrap()).unwrap();
+    work(&Program { model: "a", structure: &structure, query: &query, schedule })
 }
 
 fn output(code: i32, stdout: &str) -> Output {
@@ -24,7 +26,7 @@ fn output(code: i32, stdout: &str) -> Output {
 }
 
 /// The answer after these outputs; each but the last must lead to another job.
-fn answer(backend: &str, check: &str, outputs: &[Output]) -> Answer {
+fn result(backend: &str, check: &str, outputs: &[Output]) -> CheckResult {
     let backend = named(backend).unwrap();
     with(check, Schedule::Any, |program| {
         for number in 0..outputs.len() {
@@ -32,14 +34,14 @@ fn answer(backend: &str, check: &str, outputs: &[Output]) -> Answer {
             assert!(matches!(next, Next::Run(_)), "{number}: {next:?}");
         }
         match backend.next(program, outputs, &Budget::unlimited()) {
-            Next::Answer(answer) => answer,
+            Next::CheckResult(result) => result,
             Next::Run(job) => panic!("asks for {job:?}"),
         }
     })
 }
 
-fn has_failed(answer: &Answer) -> bool {
-    matches!(answer, Answer::Unknown(Unknown::Failed(_)))
+fn has_failed(result: &CheckResult) -> bool {
+    matches!(result, CheckResult::Unknown(Unknown::Failed(_)))
 }
 
 #[test]
@@ -67,7 +69,7 @@ fn dialogues_are_functions_of_outputs() {
             for output in [Output::default(), output(0, "\u{0}garbage"), output(1, "")] {
                 assert!(!matches!(
                     backend.next(program, &[output], &Budget::unlimited()),
-                    Next::Answer(Answer::Proved | Answer::Violated(_))
+                    Next::CheckResult(CheckResult::Proved | CheckResult::Violated(_))
                 ));
             }
         }
@@ -81,9 +83,9 @@ const CLEAN: &str = "(Spin Version 6.5.2 -- 6 December 2019)\n\nFull statespace 
 fn spin_is_read() {
     let ok = output(0, "");
     let of = |check: &str, outputs: &[Output]| {
-        answer("spin", check, &[&[ok.clone(), ok.clone()], outputs].concat())
+        result("spin", check, &[&[ok.clone(), ok.clone()], outputs].concat())
     };
-    assert_eq!(of("never", &[output(0, CLEAN)]), Answer::Proved);
+    assert_eq!(of("never", &[output(0, CLEAN)]), CheckResult::Proved);
     // Cut off, ended early, ended badly, or of no search at all.
     let early = CLEAN.replace("\n\nFull", "\nWarning: Search not completed\n\nFull");
     for wrong in [&CLEAN[..100], &early, "errors: 0\n", "", &CLEAN.replace("errors: 0", "errors: none")] {
@@ -91,13 +93,13 @@ fn spin_is_read() {
     }
     assert!(has_failed(&of("never", &[output(1, CLEAN)])));
     assert!(has_failed(&of("never", &[Output { code: None, ..output(0, CLEAN) }])));
-    assert!(has_failed(&answer("spin", "never", &[output(1, "spin: syntax error")])));
-    assert!(has_failed(&answer("spin", "never", &[ok.clone(), output(1, "")])));
+    assert!(has_failed(&result("spin", "never", &[output(1, "spin: syntax error")])));
+    assert!(has_failed(&result("spin", "never", &[ok.clone(), output(1, "")])));
     // Deeper, and then too deep.
     let deep = format!("error: max search depth too small\n{CLEAN}");
-    assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), Answer::Proved);
+    assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), CheckResult::Proved);
     let too_deep = of("comes", &[output(0, &deep), output(0, &deep)]);
-    assert!(matches!(too_deep, Answer::Unknown(Unknown::Inconclusive(_))), "{too_deep:?}");
+    assert!(matches!(too_deep, CheckResult::Unknown(Unknown::Inconclusive(_))), "{too_deep:?}");
     // A run.
     let found =
         output(0, &format!("pan: wrote program.pml.trail\n{}", CLEAN.replace("errors: 0", "errors: 1")));
@@ -105,11 +107,11 @@ fn spin_is_read() {
     let trail = "          step 1: b, A\n  <<<<<START OF CYCLE>>>>>\n          step 0: a, A\nspin: trail ends after 9 \
                  steps\n";
     let expected = Counterexample { steps: vec![Idx::new(1), Idx::new(0)], loop_start: Some(1) };
-    assert_eq!(run(trail), Answer::Violated(Some(expected)));
+    assert_eq!(run(trail), CheckResult::Violated(Some(expected)));
     let ends = "step 1: b\n<<<<<START OF CYCLE>>>>>\nspin: trail ends after 9 steps";
     assert_eq!(
         run(ends),
-        Answer::Violated(Some(Counterexample { steps: vec![Idx::new(1)], loop_start: None }))
+        CheckResult::Violated(Some(Counterexample { steps: vec![Idx::new(1)], loop_start: None }))
     );
     assert!(has_failed(&run("step 1: b")) && has_failed(&run("step one: b\nspin: trail ends after 1 steps")));
 }
@@ -135,22 +137,22 @@ fn only_an_orderly_end_proves() {
     let proofs = proofs();
     assert_eq!(proofs.len(), ALL.len());
     for (name, outputs) in proofs {
-        assert_eq!(answer(name, "never", &outputs), Answer::Proved, "{name}");
+        assert_eq!(result(name, "never", &outputs), CheckResult::Proved, "{name}");
         let (last, before) = outputs.split_last().unwrap();
-        let refused = |changed: Output| {
-            let found = answer(name, "never", &[before, std::slice::from_ref(&changed)].concat());
-            assert!(matches!(found, Answer::Unknown(_)), "{name}: {changed:?}: {found:?}");
+        let rejected = |changed: Output| {
+            let found = result(name, "never", &[before, std::slice::from_ref(&changed)].concat());
+            assert!(matches!(found, CheckResult::Unknown(_)), "{name}: {changed:?}: {found:?}");
         };
-        refused(Output { code: None, signal: Some(11), ..last.clone() });
+        rejected(Output { code: None, signal: Some(11), ..last.clone() });
         for code in [0, 1, 2, 7, 10, 101, 134, 139, 255] {
             if last.code != Some(code) {
-                refused(Output { code: Some(code), ..last.clone() });
+                rejected(Output { code: Some(code), ..last.clone() });
             }
         }
         // Cut off at any letter, with whatever exit code goes with that.
         for end in 0..last.stdout.len() {
             for code in [0, 1] {
-                refused(Output { code: Some(code), ..output(0, &last.stdout[..end]) });
+                rejected(Output { code: Some(code), ..output(0, &last.stdout[..end]) });
             }
         }
     }
@@ -163,7 +165,7 @@ fn nothing_is_written_once_the_budget_has_ended() {
     with("comes", Schedule::Any, |program| {
         for backend in ALL {
             let next = backend.next(program, &[], &budget);
-            let expected = Next::Answer(Answer::Unknown(Unknown::Stopped(Stop::Memory)));
+            let expected = Next::CheckResult(CheckResult::Unknown(Unknown::Stopped(Stop::Memory)));
             assert_eq!(next, expected, "{backend:?}");
         }
     });
@@ -172,60 +174,60 @@ fn nothing_is_written_once_the_budget_has_ended() {
 #[test]
 fn how_it_ended_is_told() {
     let words = |output: Output| match output.failure("it failed") {
-        Answer::Unknown(Unknown::Failed(words)) => words,
+        CheckResult::Unknown(Unknown::Failed(words)) => words,
         other => panic!("{other:?}"),
     };
-    assert_eq!(words(output(7, "no licence")), "it failed: exit code 7: no licence");
+    assert_eq!(words(output(7, "no license")), "it failed: exit code 7: no license");
     let killed = Output { signal: Some(9), ..Output::default() };
     assert_eq!(words(killed), "it failed: ended by signal 9: it says nothing");
 }
 
 #[test]
-fn fairness_is_refused_by_spin_where_it_matters() {
+fn fairness_is_rejected_by_spin_where_it_matters() {
     let spin = named("spin").unwrap();
-    let refuses = |check, schedule| {
+    let rejects = |check, schedule| {
         let begin = |program: &Program<'_>| spin.next(program, &[], &Budget::unlimited());
-        matches!(with(check, schedule, begin), Next::Answer(Answer::Unknown(Unknown::Refused(_))))
+        matches!(with(check, schedule, begin), Next::CheckResult(CheckResult::Unknown(Unknown::Rejected(_))))
     };
-    assert!(refuses("comes", Schedule::WeaklyFair) && refuses("comes", Schedule::StronglyFair));
-    assert!(!refuses("never", Schedule::WeaklyFair) && !refuses("comes", Schedule::RoundRobin));
+    assert!(rejects("comes", Schedule::WeaklyFair) && rejects("comes", Schedule::StronglyFair));
+    assert!(!rejects("never", Schedule::WeaklyFair) && !rejects("comes", Schedule::RoundRobin));
 }
 
 #[test]
 fn nusmv_is_read() {
-    let of = |text: &str| answer("nusmv", "comes", &[output(0, text)]);
-    assert_eq!(of("-- specification  F did = 1  is true\n"), Answer::Proved);
+    let of = |text: &str| result("nusmv", "comes", &[output(0, text)]);
+    assert_eq!(of("-- specification  F did = 1  is true\n"), CheckResult::Proved);
     let printed = "-- specification  F did = 1  is false\n-- Loop starts here\n-> State: 1.1 <-\n  did = 0\n-> Input: 1.2 \
                 <-\n  step = t1\n-> State: 1.2 <-\n";
     let found = of(printed);
     assert!(
-        matches!(&found, Answer::Violated(Some(run)) if run.steps == [Idx::new(1)] && run.loop_start == Some(0))
+        matches!(&found, CheckResult::Violated(Some(run)) if run.steps == [Idx::new(1)] && run.loop_start == Some(0))
     );
     assert!(has_failed(&of(&printed.replace("t1", "t99"))));
     assert!(has_failed(&of("")) && has_failed(&of("-- specification  F did = 1  is false\n")));
-    assert!(has_failed(&answer("nusmv", "comes", &[output(1, "-- specification  F did = 1  is true\n")])));
+    assert!(has_failed(&result("nusmv", "comes", &[output(1, "-- specification  F did = 1  is true\n")])));
 }
 
 #[test]
 fn verifiers_of_c_are_read() {
     let yes = output(0, "VERIFICATION SUCCESSFUL\n");
     let no = output(10, "State 5\n  choice=1u (00000000)\nVERIFICATION FAILED\n");
-    assert_eq!(answer("cbmc", "never", &[yes.clone(), yes.clone()]), Answer::Proved);
-    let violated = |steps: Vec<_>| Answer::Violated(Some(Counterexample { steps, loop_start: None }));
-    assert_eq!(answer("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
-    assert!(has_failed(&answer("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
-    assert!(has_failed(&answer("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));
-    assert_eq!(answer("2ls", "never", std::slice::from_ref(&yes)), Answer::Proved);
-    assert_eq!(answer("2ls", "never", &[no]), Answer::Violated(None));
+    assert_eq!(result("cbmc", "never", &[yes.clone(), yes.clone()]), CheckResult::Proved);
+    let violated = |steps: Vec<_>| CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result("cbmc", "never", &[yes.clone(), no.clone(), no.clone()]), violated(vec![Idx::new(1)]));
+    assert!(has_failed(&result("cbmc", "never", &[output(0, "VERIFICATION FAILED\n")])));
+    assert!(has_failed(&result("cbmc", "never", &[output(6, "VERIFICATION SUCCESSFUL\n")])));
+    assert_eq!(result("2ls", "never", std::slice::from_ref(&yes)), CheckResult::Proved);
+    assert_eq!(result("2ls", "never", &[no]), CheckResult::Violated(None));
     assert!(matches!(
-        answer("2ls", "never", &[output(5, "VERIFICATION INCONCLUSIVE\n")]),
-        Answer::Unknown(Unknown::Inconclusive(_))
+        result("2ls", "never", &[output(5, "VERIFICATION INCONCLUSIVE\n")]),
+        CheckResult::Unknown(Unknown::Inconclusive(_))
     ));
     let says = |word: &str| {
-        answer("cpachecker", "never", &[output(0, &format!("Verification result: {word}. More words.\n"))])
+        result("cpachecker", "never", &[output(0, &format!("Verification result: {word}. More words.\n"))])
     };
-    assert_eq!(says("TRUE"), Answer::Proved);
-    assert_eq!(says("FALSE"), Answer::Violated(None));
-    assert!(matches!(says("UNKNOWN"), Answer::Unknown(Unknown::Inconclusive(_))));
+    assert_eq!(says("TRUE"), CheckResult::Proved);
+    assert_eq!(says("FALSE"), CheckResult::Violated(None));
+    assert!(matches!(says("UNKNOWN"), CheckResult::Unknown(Unknown::Inconclusive(_))));
     assert!(has_failed(&says("TRUEISH")));
 }

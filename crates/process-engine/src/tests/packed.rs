@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::packed::{Linked, PackedTriples};
-use paramcheck_emulation::question::Condition;
+use paramcheck_emulation::query::Condition;
 use paramcheck_explore::system::{Expanded, TransitionSystem};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::{Budget, Stop};

@@ -6,7 +6,7 @@ use std::hash::Hash;
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
-use crate::model::{Label, LabelId, Synchronisation, Term, TermId};
+use crate::model::{Label, LabelId, Synchronization, Term, TermId};
 use paramcheck_text::index::Idx;
 
 /// Distinct values; the id of each is its index.
@@ -22,9 +22,9 @@ pub(crate) fn intern<I: Idx, T: Eq + Hash>(table: &mut Table<T>, value: T) -> I 
 pub(crate) struct Arena {
     pub(crate) labels: Table<Label>,
     pub(crate) terms: Table<Term>,
-    pub(crate) synchronisations: Table<Synchronisation>,
+    pub(crate) synchronizations: Table<Synchronization>,
     pub(crate) restrictions: Table<Vec<LabelId>>,
-    pub(crate) relabellings: Table<BTreeMap<LabelId, LabelId>>,
+    pub(crate) relabelings: Table<BTreeMap<LabelId, LabelId>>,
 }
 
 impl Arena {

@@ -12,7 +12,7 @@ use super::reach::Reach;
 use super::report::Report;
 use super::terms::Terms;
 use crate::Language;
-use crate::model::{Constant, ConstantId, Label, Peer, PeerId, Synchronisation, System, Term, TermId, tau};
+use crate::model::{Constant, ConstantId, Label, Peer, PeerId, Synchronization, System, Term, TermId, tau};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -50,7 +50,7 @@ pub(crate) fn project(
             let projection = projection.unwrap_or_else(|| skip(&mut arena));
             peers.push(Peer { name: name.text.clone(), projection });
         }
-        let rendezvous = intern(&mut arena.synchronisations, Synchronisation::Rendezvous);
+        let rendezvous = intern(&mut arena.synchronizations, Synchronization::Rendezvous);
         let operands = peers.iter().map(|peer: &Peer| peer.projection).collect();
         system_root = arena.term(Term::Parallel(rendezvous, operands));
     }
@@ -60,9 +60,9 @@ pub(crate) fn project(
         peers,
         terms: arena.terms.into_iter().collect(),
         constants,
-        synchronisations: arena.synchronisations.into_iter().collect(),
+        synchronizations: arena.synchronizations.into_iter().collect(),
         restrictions: arena.restrictions.into_iter().collect(),
-        relabellings: arena.relabellings.into_iter().collect(),
+        relabelings: arena.relabelings.into_iter().collect(),
         root: system_root,
         checks: Vec::new(),
     })
@@ -113,13 +113,13 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
                 let part = take(*part).into_iter();
                 part.map(|(peer, part)| (peer, arena.term(Term::Loop(part)))).collect()
             }
-            Term::Parallel(synchronisation, parts) => {
+            Term::Parallel(synchronization, parts) => {
                 let parts = by_peer(parts.iter().copied().map(take)).into_iter();
                 let together = parts.map(|(peer, seen)| match seen.as_slice() {
                     [(_, only)] => (peer, *only),
                     several => {
                         let several = several.iter().map(|(_, part)| *part).collect();
-                        (peer, arena.term(Term::Parallel(*synchronisation, several)))
+                        (peer, arena.term(Term::Parallel(*synchronization, several)))
                     }
                 });
                 together.collect()

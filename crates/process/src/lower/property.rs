@@ -76,12 +76,12 @@ pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report
     system
 }
 
-/// Which labels a part of the system may show: those of prefixes, and what relabellings make of them.
+/// Which labels a part of the system may show: those of prefixes, and what relabelings make of them.
 /// (Restrictions are not considered: a check about a restricted action has a meaning, and `vacuous` warns.)
 pub(crate) fn alphabet(system: &System) -> Vec<bool> {
     let mut occurs = vec![false; system.labels.len()];
     let mut images: Vec<Vec<LabelId>> = vec![Vec::new(); system.labels.len()];
-    for (old, new) in system.relabellings.iter().flatten() {
+    for (old, new) in system.relabelings.iter().flatten() {
         images[old.index()].push(*new);
     }
     // A step together is a `tau` even where none is written.

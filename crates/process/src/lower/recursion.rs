@@ -98,10 +98,10 @@ fn named(construct: Construct) -> (Code, &'static str, &'static str, &'static st
             "under this restriction",
             "restrict where the constant is used",
         ),
-        Construct::Relabelling => (
+        Construct::Relabeling => (
             &codes::RECURSION_UNDER_OPERATOR,
-            "recursion under a relabelling",
-            "under this relabelling",
+            "recursion under a relabeling",
+            "under this relabeling",
             "relabel where the constant is used",
         ),
     }

@@ -11,7 +11,7 @@ use crate::Language;
 use crate::ast::{
     Action, ActionKind, ParallelOperator, Place, Postfix, PostfixKind, Process, ProcessKind, Renaming,
 };
-use crate::model::{Constant, ConstantId, Label, LabelId, RelabellingId, Synchronisation, Term, TermId, tau};
+use crate::model::{Constant, ConstantId, Label, LabelId, RelabelingId, Synchronization, Term, TermId, tau};
 use crate::vocabulary::is_foreign_end;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
@@ -72,7 +72,7 @@ pub(crate) enum Construct {
     Copies,
     LeftOfSequence,
     Restriction,
-    Relabelling,
+    Relabeling,
 }
 
 /// The largest number of copies that all `^ n` of a file may make together.
@@ -170,8 +170,8 @@ impl Lowering<'_, '_> {
             ProcessKind::Parallel(parts, operator) => {
                 let inner = Context { construct: Some((Construct::Parallel, process.span)), ..context };
                 let parts = parts.iter().map(|part| self.process(part, inner)).collect();
-                let synchronisation = self.synchronisation(operator);
-                self.term(Term::Parallel(synchronisation, parts))
+                let synchronization = self.synchronization(operator);
+                self.term(Term::Parallel(synchronization, parts))
             }
             ProcessKind::Postfix(inside, operators) => {
                 let mut inner = context;
@@ -229,18 +229,18 @@ impl Lowering<'_, '_> {
         self.terms.arena.sequence(operands)
     }
 
-    fn synchronisation(&mut self, operator: &ParallelOperator) -> crate::model::SynchronisationId {
-        let synchronisation = match operator {
-            ParallelOperator::Synchronise => Synchronisation::Ccs,
-            ParallelOperator::Interleave => Synchronisation::Hoare(Vec::new()),
+    fn synchronization(&mut self, operator: &ParallelOperator) -> crate::model::SynchronisationId {
+        let synchronization = match operator {
+            ParallelOperator::Synchronize => Synchronization::Ccs,
+            ParallelOperator::Interleave => Synchronization::Hoare(Vec::new()),
             ParallelOperator::Hoare(set) => {
                 let mut labels: Vec<LabelId> = set.iter().map(|action| self.label(action)).collect();
                 labels.sort();
                 labels.dedup();
-                Synchronisation::Hoare(labels)
+                Synchronization::Hoare(labels)
             }
         };
-        intern(&mut self.terms.arena.synchronisations, synchronisation)
+        intern(&mut self.terms.arena.synchronizations, synchronization)
     }
 
     fn postfix(&mut self, inside: TermId, operator: &Postfix) -> TermId {
@@ -256,11 +256,11 @@ impl Lowering<'_, '_> {
                 self.term(Term::Restrict(inside, restriction))
             }
             PostfixKind::Relabel(renamings) => {
-                let relabelling = self.relabelling(renamings);
-                self.term(Term::Relabel(inside, relabelling))
+                let relabeling = self.relabeling(renamings);
+                self.term(Term::Relabel(inside, relabeling))
             }
             PostfixKind::Power(count) => {
-                let synchronisation = intern(&mut self.terms.arena.synchronisations, Synchronisation::Ccs);
+                let synchronization = intern(&mut self.terms.arena.synchronizations, Synchronization::Ccs);
                 self.copies += *count as usize;
                 if self.copies > MAX_COPIES {
                     self.report.push(Diagnostic::new(
@@ -271,12 +271,12 @@ impl Lowering<'_, '_> {
                     ));
                     return inside;
                 }
-                self.term(Term::Parallel(synchronisation, vec![inside; *count as usize]))
+                self.term(Term::Parallel(synchronization, vec![inside; *count as usize]))
             }
         }
     }
 
-    fn relabelling(&mut self, renamings: &[Renaming]) -> RelabellingId {
+    fn relabeling(&mut self, renamings: &[Renaming]) -> RelabelingId {
         let mut map = BTreeMap::new();
         let mut known: FxHashMap<&str, Span> = FxHashMap::default();
         for Renaming { new, old } in renamings {
@@ -284,14 +284,12 @@ impl Lowering<'_, '_> {
                 self.report.push(
                     Diagnostic::new(
                         &codes::RENAMED_TWICE,
-                        format!("`{}` is relabelled twice", old.text),
+                        format!("`{}` is relabeled twice", old.text),
                         old.span,
                         "the second time",
                     )
                     .label(first, "the first time")
-                    .help(
-                        "all pairs apply at once; one relabelling after the other is written `P[b/a][c/b]`",
-                    ),
+                    .help("all pairs apply at once; one relabeling after the other is written `P[b/a][c/b]`"),
                 );
             }
             for is_co in [false, true] {
@@ -299,7 +297,7 @@ impl Lowering<'_, '_> {
                 map.insert(old, new);
             }
         }
-        intern(&mut self.terms.arena.relabellings, map)
+        intern(&mut self.terms.arena.relabelings, map)
     }
 
     fn action(&mut self, name: &Ident, is_co: bool) -> LabelId {
@@ -340,7 +338,7 @@ impl Lowering<'_, '_> {
 fn construct(operator: &Postfix) -> Construct {
     match operator.kind {
         PostfixKind::Restrict(_) => Construct::Restriction,
-        PostfixKind::Relabel(_) => Construct::Relabelling,
+        PostfixKind::Relabel(_) => Construct::Relabeling,
         PostfixKind::Power(_) => Construct::Copies,
     }
 }

@@ -68,7 +68,7 @@ impl Idle<'_, '_> {
                         }
                         PostfixKind::Relabel(renamings) => {
                             for renaming in renamings {
-                                self.name("relabelled", &renaming.old.text, renaming.old.span);
+                                self.name("relabeled", &renaming.old.text, renaming.old.span);
                             }
                         }
                         PostfixKind::Power(_) => {}
@@ -103,7 +103,7 @@ impl Idle<'_, '_> {
         if let ActionKind::Visible { name, is_co, .. } = &action.kind
             && !self.alphabet.contains(&(&name.text, *is_co))
         {
-            self.warn("synchronised", &crate::print::action(action), action.span);
+            self.warn("synchronized", &crate::print::action(action), action.span);
         }
     }
 

@@ -190,7 +190,7 @@ fn bare_action(input: Input<'_>, action: &Action, rest: Input<'_>) -> Diagnostic
     .help(help)
 }
 
-/// Whether `[]` is next, and behind it another operand: CSP's choice, no relabelling of nothing.
+/// Whether `[]` is next, and behind it another operand: CSP's choice, no relabeling of nothing.
 fn is_choice_of_csp(input: Input<'_>) -> bool {
     let behind = input.advance().advance();
     input.at(Symbol::LeftBracket)
@@ -207,7 +207,7 @@ fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
     if input.is_chor() {
         let what = format!("choreographies have no {}", input.found());
         let diagnostic = Diagnostic::new(&codes::OTHER_LANGUAGE, what, start, "");
-        return input.fail(diagnostic.help("restriction, relabelling and copies are in CCS only"));
+        return input.fail(diagnostic.help("restriction, relabeling and copies are in CCS only"));
     }
     let (input, kind) = match input.kind() {
         TokenKind::Symbol(Symbol::Backslash) => restriction(input.advance())?,
@@ -245,7 +245,7 @@ fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
 
 /// `new/old`
 fn renaming(input: Input<'_>) -> ParseResult<'_, Renaming> {
-    const WHY: &str = "a relabelling changes co-actions along with actions";
+    const WHY: &str = "a relabeling changes co-actions along with actions";
     let (input, new) = small_name(without_quote(input, WHY), "an action")?;
     if !input.at(Symbol::Slash) {
         return input.fail(input.mismatch(&codes::UNEXPECTED, "`/`").help("`P[b/a]`: `a` becomes `b`"));
@@ -365,15 +365,15 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
         let after = input.advance();
         if after.at(Symbol::Bar) && after.peek().span.start == span.end {
             let place = span.to(after.peek().span);
-            let message = "interleaving without synchronisation is written `|[]|` here";
+            let message = "interleaving without synchronization is written `|[]|` here";
             input.report(Diagnostic::new(&codes::WRONG_OPERATOR, message, place, "expected `|[]|`"));
             return Ok((after.advance(), ParallelOperator::Hoare(Vec::new())));
         }
         wrong("|");
-        return Ok((input.advance(), ParallelOperator::Synchronise));
+        return Ok((input.advance(), ParallelOperator::Synchronize));
     }
     if !input.is_ahead(1, Symbol::LeftBracket) {
-        return Ok((input.advance(), ParallelOperator::Synchronise));
+        return Ok((input.advance(), ParallelOperator::Synchronize));
     }
     let input = input.advance();
     let open = input.peek().span;
@@ -381,7 +381,7 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
     for tau in set.iter().filter(|action| action.kind == ActionKind::Tau) {
         input.report(Diagnostic::new(
             &codes::MISPLACED_ACTION,
-            "the invisible action can't be synchronised",
+            "the invisible action can't be synchronized",
             tau.span,
             "",
         ));

@@ -61,7 +61,7 @@ pub(crate) fn small_name<'a>(input: Input<'a>, what: &'static str) -> ParseResul
                     "`tau` has no name that could stand here",
                     format!("expected {what}"),
                 )
-                .help("the invisible action can't be restricted, relabelled or synchronised"),
+                .help("the invisible action can't be restricted, relabeled or synchronized"),
         ),
         TokenKind::Keyword(_) => input.report_reserved_word(what),
         TokenKind::Name => input.report(

@@ -1,6 +1,6 @@
 //! Whether the checks of a system hold: `always`, `eventually`, `ltl`, `deadlock`, under a scheduler.
 //!
-//! [`decide`] answers a check from the labelled transition system that `explore` built, with the textbook
+//! [`decide`] answers a check from the labeled transition system that `explore` built, with the textbook
 //! algorithms of the crate `reference`; `docs/processes.md`
 //! defines the answers. A violation comes as a run: steps from the initial state, for infinite runs with the
 //! step that the loop goes back to; [`replay`](fn@replay) executes it again by the rules and looks whether it
@@ -62,18 +62,18 @@ pub fn decide(space: &Space, goal: &Goal, schedule: Schedule, budget: &Budget) -
 /// The result of a check, in states of a labeled transition system.
 pub type Finding = Outcome<Path>;
 
-/// A run through a labelled transition system, from its initial state.
+/// A run through a labeled transition system, from its initial state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Path {
     /// The states; one more than steps.
     pub(crate) states: Vec<u32>,
     /// The steps.
     pub steps: Vec<RunStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat for ever.
+    /// For an infinite run, the number of steps before the loop: all others repeat forever.
     pub loop_start: Option<usize>,
 }
 
-/// Answers a check about any labelled transition system that has the labels and agents of the system.
+/// Answers a check about any labeled transition system that has the labels and agents of the system.
 ///
 /// # Errors
 /// The budget ended before all known states were looked at.

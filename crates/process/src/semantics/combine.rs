@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
 
-use crate::model::{Label, LabelId, Synchronisation, System, tau};
+use crate::model::{Label, LabelId, Synchronization, System, tau};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
@@ -39,7 +39,7 @@ impl<'a> Algebra<'a> {
     /// The budget ended.
     pub(crate) fn combine(
         &self,
-        synchronisation: &Synchronisation,
+        synchronization: &Synchronization,
         labels: &[Vec<LabelId>],
         mut emit: impl FnMut(LabelId, &[Part]),
     ) -> Result<(), Stop> {
@@ -49,21 +49,21 @@ impl<'a> Algebra<'a> {
             emit(label, parts);
             if count % STEPS_PER_CHECK == 0 { self.budget.check() } else { Ok(()) }
         };
-        let alone = |label: LabelId| match synchronisation {
-            Synchronisation::Ccs => true,
-            Synchronisation::Hoare(set) => set.binary_search(&label).is_err(),
-            Synchronisation::Rendezvous => !matches!(self.system.labels[label], Label::Communication { .. }),
+        let alone = |label: LabelId| match synchronization {
+            Synchronization::Ccs => true,
+            Synchronization::Hoare(set) => set.binary_search(&label).is_err(),
+            Synchronization::Rendezvous => !matches!(self.system.labels[label], Label::Communication { .. }),
         };
         for (operand, steps) in labels.iter().enumerate() {
             for (step, label) in steps.iter().enumerate().filter(|(_, label)| alone(**label)) {
                 emit(*label, &[Part { operand, step }])?;
             }
         }
-        match synchronisation {
-            Synchronisation::Ccs => self.pairs(labels, emit),
-            Synchronisation::Hoare(set) if set.is_empty() => Ok(()),
-            Synchronisation::Hoare(set) => together(set, labels, emit),
-            Synchronisation::Rendezvous => self.meetings(labels, emit),
+        match synchronization {
+            Synchronization::Ccs => self.pairs(labels, emit),
+            Synchronization::Hoare(set) if set.is_empty() => Ok(()),
+            Synchronization::Hoare(set) => together(set, labels, emit),
+            Synchronization::Rendezvous => self.meetings(labels, emit),
         }
     }
 

@@ -1,11 +1,11 @@
-//! From a system to its labelled transition system, breadth first.
+//! From a system to its labeled transition system, breadth first.
 //!
 //! A state is one behavior per agent. Where agents take turns, the turn belongs to the state: then only the states
 //! that are reached in turn are explored, which may be far fewer.
 
 use paramcheck_reference::graph::{Graph, Numbering};
 
-use super::behaviour::BehaviourId;
+use super::behavior::BehaviorId;
 use super::combine::Algebra;
 use super::lts::{Lts, Transition};
 use super::network::{Incomplete, Interpreter, Step};
@@ -18,10 +18,10 @@ mod tests;
 
 /// What is known of a system's states.
 pub struct Space {
-    /// The labelled transition system; incomplete where a limit was reached.
+    /// The labeled transition system; incomplete where a limit was reached.
     pub lts: Lts,
     /// The behaviors of the agents, and the turn; that of the first agent where none are taken.
-    states: Numbering<(Vec<BehaviourId>, u32)>,
+    states: Numbering<(Vec<BehaviorId>, u32)>,
 }
 
 /// In which order agents act.
@@ -32,8 +32,8 @@ enum Order {
 }
 
 impl Space {
-    /// The behaviours of the agents in a state.
-    pub(crate) fn state(&self, state: u32) -> &[BehaviourId] {
+    /// The behaviors of the agents in a state.
+    pub(crate) fn state(&self, state: u32) -> &[BehaviorId] {
         &self.states[state as usize].0
     }
 }
@@ -63,7 +63,7 @@ pub fn with_interpreter<T>(
     Ok(work(&mut interpreter))
 }
 
-/// Explores all states with an interpreter, which then knows the behaviours of all states.
+/// Explores all states with an interpreter, which then knows the behaviors of all states.
 pub fn explore_with(
     interpreter: &mut Interpreter<'_>,
     system: &System,
@@ -74,7 +74,7 @@ pub fn explore_with(
 }
 
 /// Explores the states that are reached when agents take turns, each with whose turn it is. Their
-/// transitions are those of whoever has the turn: every run of the labelled transition system is one in turn,
+/// transitions are those of whoever has the turn: every run of the labeled transition system is one in turn,
 /// and the other way round.
 pub fn explore_turns_with(
     interpreter: &mut Interpreter<'_>,
@@ -121,10 +121,10 @@ fn search(
 }
 
 /// The state after a step.
-pub fn after(state: &[BehaviourId], step: &Step) -> Vec<BehaviourId> {
+pub fn after(state: &[BehaviorId], step: &Step) -> Vec<BehaviorId> {
     let mut state = state.to_vec();
-    for (agent, behaviour) in &step.changes {
-        state[*agent as usize] = *behaviour;
+    for (agent, behavior) in &step.changes {
+        state[*agent as usize] = *behavior;
     }
     state
 }

@@ -1,15 +1,15 @@
 //! Parallel compositions within an agent: what stands side by side there, and what comes after.
 //!
-//! From a behaviour to its [`Inner`] structure: whoever wants to see the operands one by one, as a picture
+//! From a behavior to its [`Inner`] structure: whoever wants to see the operands one by one, as a picture
 //! does, need not look at all their interleavings.
 
 use rustc_hash::FxHashSet;
 
-use super::behaviour::{Behaviour, BehaviourId, Behaviours};
-use crate::model::{RelabellingId, RestrictionId, Term, TermId};
+use super::behavior::{Behavior, BehaviorId, Behaviors};
+use crate::model::{RelabelingId, RestrictionId, Term, TermId};
 use paramcheck_text::index::Idx;
 
-/// What a behaviour is made of.
+/// What a behavior is made of.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inner {
     /// It acts by itself: nothing stands side by side in it yet.
@@ -17,9 +17,9 @@ pub enum Inner {
     /// It is a parallel composition, perhaps with something after it.
     Parallel {
         /// What stands side by side, before the operators around the composition apply.
-        operands: Vec<BehaviourId>,
+        operands: Vec<BehaviorId>,
         /// What comes when all operands have terminated.
-        after: BehaviourId,
+        after: BehaviorId,
         /// Whether a restriction stands around the composition.
         is_restricted: bool,
     },
@@ -28,23 +28,23 @@ pub enum Inner {
     Alternative,
 }
 
-/// What stands around the part of a behaviour that acts.
+/// What stands around the part of a behavior that acts.
 enum Around {
-    Before(BehaviourId),
+    Before(BehaviorId),
     Restrict(RestrictionId),
-    Relabel(RelabellingId),
+    Relabel(RelabelingId),
 }
 
-/// What acts in a behaviour.
+/// What acts in a behavior.
 enum Head<'a> {
-    Parallel(Vec<BehaviourId>),
+    Parallel(Vec<BehaviorId>),
     Choice(&'a [TermId]),
     Other,
 }
 
-impl Behaviours<'_> {
-    /// What a behaviour is made of.
-    pub(crate) fn inner(&mut self, id: BehaviourId) -> Inner {
+impl Behaviors<'_> {
+    /// What a behavior is made of.
+    pub(crate) fn inner(&mut self, id: BehaviorId) -> Inner {
         let mut around = Vec::new();
         let operands = match self.head(id, |one| around.push(one)) {
             Head::Parallel(operands) => operands,
@@ -58,32 +58,32 @@ impl Behaviours<'_> {
             after = match operator {
                 Around::Before(next) => self.sequence(after, next),
                 _ if self.is_terminated(after) => after,
-                Around::Restrict(set) => self.intern(Behaviour::Restrict(after, set)),
-                Around::Relabel(map) => self.intern(Behaviour::Relabel(after, map)),
+                Around::Restrict(set) => self.intern(Behavior::Restrict(after, set)),
+                Around::Relabel(map) => self.intern(Behavior::Relabel(after, map)),
             };
         }
         Inner::Parallel { operands, after, is_restricted }
     }
 
-    /// What acts in a behaviour; `visit` gets what stands around it, from the outside.
-    fn head(&self, id: BehaviourId, mut visit: impl FnMut(Around)) -> Head<'_> {
+    /// What acts in a behavior; `visit` gets what stands around it, from the outside.
+    fn head(&self, id: BehaviorId, mut visit: impl FnMut(Around)) -> Head<'_> {
         let mut at = id;
         loop {
             at = match self.get(at) {
-                Behaviour::Sequence(first, second) => {
+                Behavior::Sequence(first, second) => {
                     visit(Around::Before(*second));
                     *first
                 }
-                Behaviour::Restrict(inside, set) => {
+                Behavior::Restrict(inside, set) => {
                     visit(Around::Restrict(*set));
                     *inside
                 }
-                Behaviour::Relabel(inside, map) => {
+                Behavior::Relabel(inside, map) => {
                     visit(Around::Relabel(*map));
                     *inside
                 }
-                Behaviour::Parallel(_, operands) => return Head::Parallel(operands.to_vec()),
-                Behaviour::Term(term) => match &self.system.terms[*term] {
+                Behavior::Parallel(_, operands) => return Head::Parallel(operands.to_vec()),
+                Behavior::Term(term) => match &self.system.terms[*term] {
                     Term::Constant(constant) => self.of_term(self.system.constants[*constant].body),
                     Term::Choice(parts) => return Head::Choice(parts),
                     _ => return Head::Other,

@@ -1,20 +1,20 @@
 //! The system as a network: its agents, and the operators that they stand under.
 //!
 //! Agents are the operands of the outermost parallel compositions, from the left; constants, restrictions and
-//! relabellings are looked through on the way to them. (`(A | B ^ 2) \ {a}` has three agents, `(A | B); C` is
+//! relabelings are looked through on the way to them. (`(A | B ^ 2) \ {a}` has three agents, `(A | B); C` is
 //! one.) The agents of a choreography are its peers. What stands above the agents never changes, so a state
-//! of the system is one behaviour per agent. A step belongs to the agents that take part.
+//! of the system is one behavior per agent. A step belongs to the agents that take part.
 
 use std::rc::Rc;
 
 use rustc_hash::FxHashMap;
 
-use super::behaviour::{BehaviourId, Behaviours, Move};
+use super::behavior::{BehaviorId, Behaviors, Move};
 use super::combine::Algebra;
 use super::inner::Inner;
 
 use crate::model::{
-    LabelId, RelabellingId, RestrictionId, Synchronisation, SynchronisationId, System, Term, TermId, tau,
+    LabelId, RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term, TermId, tau,
 };
 use crate::show;
 use paramcheck_reference::MAX_PROCESSES;
@@ -27,7 +27,7 @@ enum Node {
     Agent(u32),
     Parallel(SynchronisationId, Vec<usize>),
     Restrict(usize, RestrictionId),
-    Relabel(usize, RelabellingId),
+    Relabel(usize, RelabelingId),
 }
 
 /// The agents of a system and what they stand under.
@@ -61,8 +61,8 @@ impl Network {
                         todo.push(Todo::Enter(system.constants[*constant].body));
                         continue;
                     }
-                    Term::Parallel(synchronisation, parts)
-                        if system.synchronisations[*synchronisation] == Synchronisation::Rendezvous =>
+                    Term::Parallel(synchronization, parts)
+                        if system.synchronizations[*synchronization] == Synchronization::Rendezvous =>
                     {
                         let peers = parts
                             .iter()
@@ -72,7 +72,7 @@ impl Network {
                                 network.nodes.len() - 1
                             })
                             .collect();
-                        Node::Parallel(*synchronisation, peers)
+                        Node::Parallel(*synchronization, peers)
                     }
                     term => {
                         let parts: Vec<TermId> = term.parts().collect();
@@ -86,7 +86,7 @@ impl Network {
                     match (&system.terms[id], parts.as_slice()) {
                         (Term::Restrict(_, set), [inside]) => Node::Restrict(*inside, *set),
                         (Term::Relabel(_, map), [inside]) => Node::Relabel(*inside, *map),
-                        (Term::Parallel(synchronisation, _), _) => Node::Parallel(*synchronisation, parts),
+                        (Term::Parallel(synchronization, _), _) => Node::Parallel(*synchronization, parts),
                         // No other term is entered.
                         _ => network.agent(id),
                     }
@@ -104,13 +104,13 @@ impl Network {
     }
 }
 
-/// Whether a parallel composition stands under constants, restrictions and relabellings alone.
+/// Whether a parallel composition stands under constants, restrictions and relabelings alone.
 fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>) -> bool {
     let mut path = Vec::new();
     let mut at = term;
-    let answer = loop {
-        if let Some(answer) = known.get(&at) {
-            break *answer;
+    let result = loop {
+        if let Some(result) = known.get(&at) {
+            break *result;
         }
         path.push(at);
         at = match &system.terms[at] {
@@ -120,13 +120,13 @@ fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>
             _ => break false,
         };
     };
-    known.extend(path.into_iter().map(|term| (term, answer)));
-    answer
+    known.extend(path.into_iter().map(|term| (term, result)));
+    result
 }
 
 /// A step of the system.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Step<T = BehaviourId> {
+pub struct Step<T = BehaviorId> {
     /// Its label.
     pub label: LabelId,
     /// Who takes part, ascending, and what each contributes: what it is afterwards.
@@ -141,7 +141,7 @@ pub struct Interpreter<'a> {
     budget: &'a Budget,
     algebra: &'a Algebra<'a>,
     network: Network,
-    behaviours: Behaviours<'a>,
+    behaviors: Behaviors<'a>,
 }
 
 impl<'a> Interpreter<'a> {
@@ -155,8 +155,8 @@ impl<'a> Interpreter<'a> {
         budget: &'a Budget,
     ) -> Result<Self, Incomplete> {
         let network = Network::new(system, budget)?;
-        let behaviours = Behaviours::new(system, algebra, budget);
-        Ok(Interpreter { system, budget, algebra, network, behaviours })
+        let behaviors = Behaviors::new(system, algebra, budget);
+        Ok(Interpreter { system, budget, algebra, network, behaviors })
     }
 
     /// How many agents there are.
@@ -169,29 +169,29 @@ impl<'a> Interpreter<'a> {
         show::agents(self.system, &self.network.agents)
     }
 
-    /// The first state: a behaviour per agent.
-    pub fn initial(&self) -> Vec<BehaviourId> {
-        self.network.agents.iter().map(|term| self.behaviours.of_term(*term)).collect()
+    /// The first state: a behavior per agent.
+    pub fn initial(&self) -> Vec<BehaviorId> {
+        self.network.agents.iter().map(|term| self.behaviors.of_term(*term)).collect()
     }
 
     /// Whether a state is terminated.
-    pub fn is_terminated(&self, state: &[BehaviourId]) -> bool {
-        state.iter().all(|behaviour| self.behaviours.is_terminated(*behaviour))
+    pub fn is_terminated(&self, state: &[BehaviorId]) -> bool {
+        state.iter().all(|behavior| self.behaviors.is_terminated(*behavior))
     }
 
-    /// A behaviour as it would be written, up to about `limit` bytes.
-    pub fn show(&self, behaviour: BehaviourId, limit: usize) -> String {
-        self.behaviours.show(behaviour, limit)
+    /// A behavior as it would be written, up to about `limit` bytes.
+    pub fn show(&self, behavior: BehaviorId, limit: usize) -> String {
+        self.behaviors.show(behavior, limit)
     }
 
     /// The steps of a state, ascending, each once.
     ///
     /// # Errors
     /// The budget ended.
-    pub fn steps(&mut self, state: &[BehaviourId]) -> Result<Vec<Step>, Stop> {
+    pub fn steps(&mut self, state: &[BehaviorId]) -> Result<Vec<Step>, Stop> {
         let mut moves = Vec::with_capacity(state.len());
-        for behaviour in state {
-            moves.push(self.moves(*behaviour)?.iter().map(|step| (step.label, step.target)).collect());
+        for behavior in state {
+            moves.push(self.moves(*behavior)?.iter().map(|step| (step.label, step.target)).collect());
         }
         let mut steps = self.joint_steps(&moves)?;
         // The way to a `tau` is for the reader: two ways to the same step are one step.
@@ -203,13 +203,13 @@ impl<'a> Interpreter<'a> {
     ///
     /// # Errors
     /// The budget ended.
-    pub fn moves(&mut self, behaviour: BehaviourId) -> Result<Rc<[Move]>, Stop> {
-        self.behaviours.moves(behaviour)
+    pub fn moves(&mut self, behavior: BehaviorId) -> Result<Rc<[Move]>, Stop> {
+        self.behaviors.moves(behavior)
     }
 
     /// What an agent is made of.
-    pub fn inner(&mut self, behaviour: BehaviourId) -> Inner {
-        self.behaviours.inner(behaviour)
+    pub fn inner(&mut self, behavior: BehaviorId) -> Inner {
+        self.behaviors.inner(behavior)
     }
 
     /// The steps of the system where each agent has these moves, a label and whatever it stands for;
@@ -237,17 +237,17 @@ impl<'a> Interpreter<'a> {
                     steps
                 }
                 Node::Relabel(inside, map) => {
-                    let names = &self.system.relabellings[*map];
+                    let names = &self.system.relabelings[*map];
                     let mut steps = take(inside);
                     for step in &mut steps {
                         step.label = names.get(&step.label).copied().unwrap_or(step.label);
                     }
                     steps
                 }
-                Node::Parallel(synchronisation, parts) => {
+                Node::Parallel(synchronization, parts) => {
                     let parts: Vec<Vec<Step<T>>> = parts.iter().map(take).collect();
-                    let synchronisation = &self.system.synchronisations[*synchronisation];
-                    joint(self.algebra, synchronisation, &parts)?
+                    let synchronization = &self.system.synchronizations[*synchronization];
+                    joint(self.algebra, synchronization, &parts)?
                 }
             };
             of_node.push(steps);
@@ -262,13 +262,13 @@ impl<'a> Interpreter<'a> {
 /// The steps of operands side by side.
 fn joint<T: Copy + Ord>(
     algebra: &Algebra<'_>,
-    synchronisation: &Synchronisation,
+    synchronization: &Synchronization,
     parts: &[Vec<Step<T>>],
 ) -> Result<Vec<Step<T>>, Stop> {
     let labels: Vec<Vec<LabelId>> =
         parts.iter().map(|steps| steps.iter().map(|step| step.label).collect()).collect();
     let mut result = Vec::new();
-    algebra.combine(synchronisation, &labels, |label, chosen| {
+    algebra.combine(synchronization, &labels, |label, chosen| {
         let chosen: Vec<&Step<T>> = chosen.iter().map(|part| &parts[part.operand][part.step]).collect();
         let mut changes: Vec<(u32, T)> =
             chosen.iter().flat_map(|step| step.changes.iter().copied()).collect();

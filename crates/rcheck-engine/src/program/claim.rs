@@ -8,7 +8,7 @@
 use itertools::Itertools;
 use paramcheck_explore::automaton::cube::Cube;
 use paramcheck_explore::automaton::normal::Arena;
-use paramcheck_explore::automaton::{Automaton, Refused};
+use paramcheck_explore::automaton::{Automaton, Rejected};
 use paramcheck_rcheck::model::{InstanceId, PropertyId, Spec};
 use paramcheck_reference::Schedule;
 use paramcheck_temporal::formula::Atom;
@@ -49,8 +49,8 @@ impl<'a> Claim<'a> {
         let mut arena = Arena::new();
         let negation = arena.add_negated(property.formula());
         let automaton = Automaton::new(&arena, negation, budget).map_err(|why| match why {
-            Refused::TooLarge => NotProgrammed::Formula,
-            Refused::Stopped(stop) => NotProgrammed::Stopped(stop),
+            Rejected::TooLarge => NotProgrammed::Formula,
+            Rejected::Stopped(stop) => NotProgrammed::Stopped(stop),
         })?;
         Ok(Claim { property, automaton, fairness, is_safety: arena.classes(negation).is_guarantee })
     }

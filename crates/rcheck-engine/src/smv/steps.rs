@@ -146,12 +146,12 @@ impl Writer<'_> {
 
     /// The labels of an instance, of which one was executed.
     fn labels(&self, id: InstanceId, executed: Option<usize>) -> Vec<String> {
-        let labelled = self.commands(id).filter(|(position, _)| self.labels.contains(&(id, *position)));
+        let labeled = self.commands(id).filter(|(position, _)| self.labels.contains(&(id, *position)));
         let bit = |(position, _): (usize, &Command)| {
             let sign = if executed == Some(position) { "" } else { "!" };
             format!("{sign}next({})", self.names.label(id, position))
         };
-        labelled.map(bit).collect()
+        labeled.map(bit).collect()
     }
 
     /// The steps, one after the other: what selects them is an input.

@@ -117,7 +117,7 @@ impl AgentLowering<'_, '_> {
             let ty = self.system.properties[id].ty;
             agent.relabels[id] = Some(self.of(context, &self.scope("`relabel`"), value, ty));
             if let Some(first) = places[id.index()].replace(name.span) {
-                context.report(assigned_twice(name, "relabelled", first));
+                context.report(assigned_twice(name, "relabeled", first));
             }
         }
     }

@@ -86,7 +86,7 @@ impl<'f> Automaton<'f> {
 fn unreachable(syntax: Syntax, rep: Span, behind: &Process) -> Diagnostic {
     let message = "nothing behind `rep …;` is ever reached: `rep` has no way out";
     let diagnostic = Diagnostic::new(&codes::UNREACHABLE, message, behind.span, "this is never reached")
-        .label(rep, "this goes on for ever");
+        .label(rep, "this goes on forever");
     diagnostic.help(match syntax {
         Syntax::Today => {
             "the published tool reads it as `rep (a; b)`: write parentheses if that is intended; a choice, \

@@ -28,8 +28,8 @@ pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &Syste
                     continue;
                 }
                 for id in &mentioned {
-                    let is_relabelled = agent.relabels.get(*id).is_some_and(Option::is_some);
-                    if !is_relabelled && reported.insert((*asked, *id)) {
+                    let is_relabeled = agent.relabels.get(*id).is_some_and(Option::is_some);
+                    if !is_relabeled && reported.insert((*asked, *id)) {
                         missing_relabel(context, names, system, *asked, *id, command.span);
                     }
                 }

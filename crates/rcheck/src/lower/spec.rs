@@ -377,8 +377,8 @@ impl Scope for StateScope<'_, '_> {
             let ty = definition.locals.get(*local)?.ty;
             return Some(Value::atom(StateAtom::Local(instance, *local), ty));
         }
-        let is_labelled = |label: &Option<String>| label.as_deref() == Some(field.text.as_str());
-        let command = definition.commands.iter().position(|command| is_labelled(&command.label));
+        let is_labeled = |label: &Option<String>| label.as_deref() == Some(field.text.as_str());
+        let command = definition.commands.iter().position(|command| is_labeled(&command.label));
         if let Some(command) = command {
             let produces = definition.commands.get(command)?.action.produces();
             let moment = if produces { Moment::Before } else { Moment::After };

@@ -6,7 +6,7 @@ use crate::load;
 use crate::model::Proposition::State;
 use crate::model::{Formula, StateAtom, System, Term};
 use crate::parser::Options;
-use crate::semantics::check::{Answer, Fairness, check};
+use crate::semantics::check::{CheckResult, Fairness, check};
 use crate::semantics::explore::explore;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -57,11 +57,11 @@ fn locations_are_numbered_as_the_tool_does() {
     assert_eq!(of("Ra+b", false), "0a0 0b0 ");
 }
 
-const MODEL: &str = "enum channel {c, d}\nenum colour {red}\nmessage-structure: M : bool, N : 0..3\n\
+const MODEL: &str = "enum channel {c, d}\nenum color {red}\nmessage-structure: M : bool, N : 0..3\n\
     property-variables: p : bool, q : int\nguard both(a : bool, b : bool) := a & b;\n\
     agent A local: x : bool, n : int, to : channel, l : location init: !x & n = 0 & to = c & l = myself\n\
       relabel: p <- x q <- n receive-guard: chan = to repeat: ( s: {x} to! (@p & M)(M := x)[n := n + 1]; r: {both(M, x)} c? [x := M] )\n\
-    agent B local: x : colour relabel: p <- false repeat: ( s: {true} *! (true)()[] )\n\
+    agent B local: x : color relabel: p <- false repeat: ( s: {true} *! (true)()[] )\n\
     system = A(one, true) || A(two, true) || B(three, true)\n";
 
 #[test]
@@ -86,7 +86,7 @@ fn properties_are_checked_for_what_they_name() {
         assert_eq!(of(right), [""; 0], "{right}");
     }
     for (wrong, code) in [
-        // The colour of B and the truth of A.
+        // The color of B and the truth of A.
         ("forall k : A | B . G (k-x = k-x)", "E1007"),
         ("x", "E1002"),
         ("forall k : C . true", "E1004"),
@@ -128,7 +128,7 @@ fn a_quantifier_over_nothing_is_checked_all_the_same() {
                 agent B local: y : bool repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\nSPEC ";
     let made = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
     let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    let holds = |spec| check(&made, &space, &made.specs[spec], Fairness::None) == Answer::Holds;
+    let holds = |spec| check(&made, &space, &made.specs[spec], Fairness::None) == CheckResult::Holds;
     assert!(holds(0) && !holds(1));
     assert_eq!(codes(&format!("{text} forall k : B . k-x")), ["E1006"]);
 }
@@ -154,7 +154,7 @@ fn what_is_nested_as_deep_as_may_be_has_a_meaning() {
     assert!(load(&chain, Options { as_rcheck: true }).diagnostics.iter().all(|one| one.code.id != "E0908"));
     let made = load(&chain, Options::default()).system.unwrap();
     let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    assert_eq!(check(&made, &space, &made.specs[0], Fairness::None), Answer::Holds);
+    assert_eq!(check(&made, &space, &made.specs[0], Fairness::None), CheckResult::Holds);
     let chain = format!("{text}SPEC F one-x{}", " <-> F one-x".repeat(60));
     assert!(load(&chain, Options::default()).system.is_some());
 }

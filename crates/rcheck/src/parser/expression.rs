@@ -12,7 +12,7 @@ use crate::vocabulary::{Keyword, Rcheck, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Start, operators};
-use paramcheck_text::reading::{Failure, Ident, Spelt};
+use paramcheck_text::reading::{Failure, Ident, Spelled};
 use paramcheck_text::source::Span;
 
 /// How high the tree of an expression may be: how many operators that nest may follow one another.
@@ -231,7 +231,7 @@ fn closes(input: Input<'_>, place: Place) -> bool {
                 || matches!(behind.kind(), TokenKind::Keyword(Keyword::Get | Keyword::Supply));
             is_channel
                 && (behind.is_ahead(1, Symbol::Not)
-                    || behind.is_ahead(1, Symbol::Question)
+                    || behind.is_ahead(1, Symbol::Query)
                     || behind.is_ahead(1, Symbol::At))
         }
         _ => false,

@@ -69,10 +69,10 @@ fn repetition<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResu
 
 fn command<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Process> {
     let start = input.peek().span;
-    let is_labelled = input.is_ahead(1, Symbol::Colon)
+    let is_labeled = input.is_ahead(1, Symbol::Colon)
         && matches!(input.kind(), TokenKind::Name | TokenKind::Keyword(_))
         && !input.begins_part();
-    let (rest, label) = match is_labelled {
+    let (rest, label) = match is_labeled {
         true => {
             let (rest, label) = name(input, "a label")?;
             (rest.advance(), Some(label))
@@ -154,7 +154,7 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
                     let (rest, data) = data(rest, names)?;
                     Ok((rest, (Action::Send(channel, guard), data)))
                 }
-                TokenKind::Symbol(Symbol::Question) => {
+                TokenKind::Symbol(Symbol::Query) => {
                     Ok((rest.advance(), (Action::Receive(channel), Vec::new())))
                 }
                 _ => rest.expected("`!` or `?` behind the channel"),

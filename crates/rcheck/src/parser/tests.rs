@@ -132,7 +132,7 @@ fn constructs_of_the_other_syntax_show_their_translation() {
 }
 
 #[test]
-fn what_is_nested_too_deep_is_refused_and_no_less() {
+fn what_is_nested_too_deep_is_rejected_and_no_less() {
     let nested = |open: &str, inner: &str, close: &str, depth: usize| {
         format!("{}{inner}{}", open.repeat(depth), close.repeat(depth))
     };

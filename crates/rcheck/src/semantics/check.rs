@@ -22,7 +22,7 @@ const ATOMS_PER_UNIT: usize = 4;
 
 /// The result of [`check`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum CheckResult {
     /// Every fair run satisfies the property.
     Holds,
     /// This fair run does not. It consists of numbers of states and indices of their transitions.
@@ -34,7 +34,7 @@ pub enum Answer {
 }
 
 /// Decides a property of an explored system. The units of fairness are the instances.
-pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> Answer {
+pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> CheckResult {
     check_within(system, space, spec, fairness, &Budget::unlimited())
 }
 
@@ -45,9 +45,9 @@ pub fn check_within(
     spec: &Spec,
     fairness: Fairness,
     budget: &Budget,
-) -> Answer {
+) -> CheckResult {
     decide(system, space, spec, fairness, budget)
-        .unwrap_or(Answer::Unknown("the property takes too much work"))
+        .unwrap_or(CheckResult::Unknown("the property takes too much work"))
 }
 
 fn decide(
@@ -56,7 +56,7 @@ fn decide(
     spec: &Spec,
     fairness: Fairness,
     budget: &Budget,
-) -> Result<Answer, Incomplete> {
+) -> Result<CheckResult, Incomplete> {
     let property = Property::new(system, spec);
     let alphabet = property.alphabet(Kind::State);
     let mut kripke = Kripke::new(alphabet.clone(), space.initial, vec![fairness; system.instances.len()]);
@@ -82,11 +82,11 @@ fn decide(
     }
     let report = lasso(&kripke, &property.formula, budget)?;
     if let Some((_, error)) = errors.iter().find(|(state, _)| report.unexplored == Some(*state)) {
-        return Ok(Answer::Unknown(error.message()));
+        return Ok(CheckResult::Unknown(error.message()));
     }
     Ok(match report.counterexample {
-        Some(run) => Answer::Violated(run),
-        None if space.fault.is_some() => Answer::Fault,
-        None => Answer::Holds,
+        Some(run) => CheckResult::Violated(run),
+        None if space.fault.is_some() => CheckResult::Fault,
+        None => CheckResult::Holds,
     })
 }

@@ -330,14 +330,14 @@ impl<'a> Now<'a> {
                 return Ok(Role::Stays(Reason::NotConnected));
             }
         }
-        let refuses = if is_broadcast { Role::Stays } else { Role::Blocks };
+        let rejects = if is_broadcast { Role::Stays } else { Role::Blocks };
         let view = View {
             channel: Some(offer.channel),
             addressed: Some((id, self.locals(id))),
             ..self.view(offer.sender.0, &offer.data)
         };
         if view.value(to).map_err(|why| self.fault(offer.sender.0, sender, why))? == 0 {
-            return Ok(refuses(Reason::NotAddressed));
+            return Ok(rejects(Reason::NotAddressed));
         }
         let mut ready = Vec::new();
         let mut others = Vec::new();
@@ -348,7 +348,7 @@ impl<'a> Now<'a> {
                 Some(why) => others.push((position, why)),
             }
         }
-        Ok(if ready.is_empty() { refuses(Reason::NotReady(others)) } else { Role::Receives(ready) })
+        Ok(if ready.is_empty() { rejects(Reason::NotReady(others)) } else { Role::Receives(ready) })
     }
 
     /// Why a command can't receive a message; nothing if it can.

@@ -2,7 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
-use super::check::{Answer, Fairness, check};
+use super::check::{CheckResult, Fairness, check};
 use super::explore::{Space, explore};
 use super::initial::initial_states;
 use super::property::value;
@@ -161,16 +161,16 @@ fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
         let formula = formula(&mut random, 3);
         let system = system(&format!("{TALKERS} SPEC {formula}; SPEC !({formula});"));
         let space = explored(&system);
-        let mut answers = Vec::new();
+        let mut results = Vec::new();
         for spec in &system.specs {
             for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
-                let answer = check(&system, &space, spec, fairness);
-                if let Answer::Violated(lasso) = &answer {
+                let result = check(&system, &space, spec, fairness);
+                if let CheckResult::Violated(lasso) = &result {
                     assert_eq!(satisfies(&system, &space, spec, lasso), Some(false), "{formula}: {lasso:?}");
                 }
-                answers.push(matches!(answer, Answer::Holds));
+                results.push(matches!(result, CheckResult::Holds));
             }
-            if answers[answers.len() - 3] {
+            if results[results.len() - 3] {
                 held += 1;
                 for _ in 0..20 {
                     let lasso = lasso(&mut random, &space);
@@ -181,9 +181,9 @@ fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
             }
         }
         // What holds of all runs holds of the fair ones, and of those fewer still that are strongly fair.
-        assert!(answers[..3].is_sorted() && answers[3..].is_sorted(), "{formula}: {answers:?}");
+        assert!(results[..3].is_sorted() && results[3..].is_sorted(), "{formula}: {results:?}");
         // There is a fair run, which satisfies one of the two.
-        assert!(!(answers[2] && answers[5]), "{formula}");
+        assert!(!(results[2] && results[5]), "{formula}");
     }
     assert!(held > 10 && violated > 10, "{held} {violated}");
 }
@@ -197,7 +197,7 @@ fn strong_fairness_asks_more_than_weak() {
                 system = Door(d, true) || Guest(g, true)\nSPEC F g-in";
     let one = system(text);
     let space = explored(&one);
-    assert_eq!(check(&one, &space, &one.specs[0], Fairness::Weak), Answer::Holds);
+    assert_eq!(check(&one, &space, &one.specs[0], Fairness::Weak), CheckResult::Holds);
     let text = "enum item {key, none}\nmessage-structure: ITEM : item\nproperty-variables: has : item\n\
                 agent Door local: has_ : item init: has_ = key relabel: has <- has_\n\
                   repeat: ( give: {has_ = key} SUPPLY@(any)(ITEM := key)[] + swap: {has_ = key} *! (false)()[has_ := none]\n\
@@ -206,8 +206,8 @@ fn strong_fairness_asks_more_than_weak() {
                 system = Door(d, true) || Guest(g, true)\nSPEC F g-in";
     let other = system(text);
     let space = explored(&other);
-    assert!(matches!(check(&other, &space, &other.specs[0], Fairness::Weak), Answer::Violated(_)));
-    assert_eq!(check(&other, &space, &other.specs[0], Fairness::Strong), Answer::Holds);
+    assert!(matches!(check(&other, &space, &other.specs[0], Fairness::Weak), CheckResult::Violated(_)));
+    assert_eq!(check(&other, &space, &other.specs[0], Fairness::Strong), CheckResult::Holds);
 }
 
 #[test]
@@ -222,7 +222,7 @@ fn an_observation_of_what_a_message_lacks_is_false() {
     let system = system(text);
     let space = explored(&system);
     for spec in &system.specs {
-        assert_eq!(check(&system, &space, spec, Fairness::None), Answer::Holds, "{}", spec.text);
+        assert_eq!(check(&system, &space, spec, Fairness::None), CheckResult::Holds, "{}", spec.text);
     }
     assert_eq!(system.specs.len(), 5);
 }
@@ -236,8 +236,8 @@ fn faults_end_a_run_and_nothing_holds() {
         );
         let system = system(&text);
         let space = explored(&system);
-        let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
-        assert_eq!(answers.collect::<Vec<_>>(), [Answer::Fault, Answer::Fault], "{command}");
+        let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
+        assert_eq!(results.collect::<Vec<_>>(), [CheckResult::Fault, CheckResult::Fault], "{command}");
         space.fault.unwrap().1.message
     };
     assert_eq!(with("{true} c! (true)()[n := n - 1]"), "`n := -1` leaves the range 0..2");

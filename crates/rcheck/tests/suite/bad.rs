@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
+use paramcheck_rcheck::semantics::check::{CheckResult, Fairness, check};
 use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::limits::Budget;
@@ -18,14 +18,14 @@ fn folder() -> PathBuf {
 fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
     let system = load(text, options).system.expect("it has a meaning");
     let space = explore(&system, 1_000, &Budget::unlimited()).expect("it is small");
-    let answers = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
-    let name = |answer| match answer {
-        Answer::Holds => "holds",
-        Answer::Violated(_) => "violated",
-        Answer::Fault => "fault",
-        Answer::Unknown(_) => "unknown",
+    let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
+    let name = |result| match result {
+        CheckResult::Holds => "holds",
+        CheckResult::Violated(_) => "violated",
+        CheckResult::Fault => "fault",
+        CheckResult::Unknown(_) => "unknown",
     };
-    answers.map(name).collect()
+    results.map(name).collect()
 }
 
 #[test]

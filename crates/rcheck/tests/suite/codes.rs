@@ -25,7 +25,7 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
         syntax::TOO_MANY.id,
         meaning::TOO_LARGE.id,
         meaning::NO_START.id,
-        meaning::TOOL_REFUSES.id,
+        meaning::TOOL_REJECTS.id,
         meaning::OTHER_SEMANTICS.id,
     ];
     let all = syntax::ALL.iter().chain(meaning::ALL).filter(|code| !others.contains(&code.id));
@@ -52,7 +52,7 @@ fn after_many_errors_there_is_one_more() {
 }
 
 #[test]
-fn what_becomes_too_large_is_refused() {
+fn what_becomes_too_large_is_rejected() {
     let mut text = "message-structure: M : bool\nguard g0(b : bool) := b & b;\n".to_owned();
     for number in 1..40 {
         let before = number - 1;

@@ -2,7 +2,7 @@
 
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
-use paramcheck_rcheck::semantics::check::{Answer, Fairness, check};
+use paramcheck_rcheck::semantics::check::{CheckResult, Fairness, check};
 use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
 
@@ -19,7 +19,7 @@ fn the_models_of_the_page_mean_what_it_says() {
         let space = explore(&system, 10_000, &Budget::unlimited()).unwrap();
         assert!(space.states.len() > 5 && space.deadlocks().is_empty());
         for spec in &system.specs {
-            assert_eq!(check(&system, &space, spec, Fairness::None), Answer::Holds, "{}", spec.text);
+            assert_eq!(check(&system, &space, spec, Fairness::None), CheckResult::Holds, "{}", spec.text);
             checked += 1;
         }
     }

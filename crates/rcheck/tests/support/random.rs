@@ -1,6 +1,6 @@
 //! Random systems that have a meaning, in today's syntax, with properties.
 //!
-//! Two kinds of agents with a local of each type, all property variables relabelled. What is bounded by
+//! Two kinds of agents with a local of each type, all property variables relabeled. What is bounded by
 //! itself keeps numbers small; a system that is `wild` leaves ranges now and then.
 
 use paramcheck_text::random::Random;
@@ -258,7 +258,7 @@ impl Systems {
             1 => format!("{who}-n {} {}", self.one(&["=", "<", "!="]), self.one(&["0", "1", "2"])),
             2 => format!("{who}-automaton-state = {}", self.one(&["0", "1", "2"])),
             3 => self.one(&["PROGRESS", "true", "u-i = v-i", "w-l != v", "u-h = *"]),
-            // The first command of a kind is not always labelled: `?` is replaced by what is there.
+            // The first command of a kind is not always labeled: `?` is replaced by what is there.
             4 => "?".to_owned(),
             5 => format!("!({})", self.formula(depth - 1)),
             6 => format!("(X ({}))", self.formula(depth - 1)),

@@ -1,7 +1,7 @@
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::random::Random;
-use paramcheck_text::reading::{Codes, Input, ParseResult, Spelt, TokenKind, Vocabulary, read};
+use paramcheck_text::reading::{Codes, Input, ParseResult, Spelled, TokenKind, Vocabulary, read};
 use paramcheck_text::source::SourceFile;
 use pretty_assertions::assert_eq;
 
@@ -18,7 +18,7 @@ enum Sign {
     Any(&'static str),
 }
 
-impl Spelt for Sign {
+impl Spelled for Sign {
     const SPELLINGS: &'static [(&'static str, Sign)] = &[
         ("<->", Sign::Any("<->")),
         ("->", Sign::Any("->")),
@@ -41,7 +41,7 @@ impl Spelt for Sign {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum NoWord {}
 
-impl Spelt for NoWord {
+impl Spelled for NoWord {
     const SPELLINGS: &'static [(&'static str, NoWord)] = &[];
 }
 

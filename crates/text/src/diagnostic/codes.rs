@@ -216,10 +216,10 @@ pub mod process {
             UNGUARDED_RECURSION = Error "E0406" "unguarded recursion";
             RECURSION_THROUGH_PARALLEL = Error "E0407" "recursion through a parallel composition";
             RECURSION_LEFT_OF_SEQUENCE = Error "E0408" "recursion on the left of `;`";
-            RECURSION_UNDER_OPERATOR = Error "E0409" "recursion under a restriction or relabelling";
+            RECURSION_UNDER_OPERATOR = Error "E0409" "recursion under a restriction or relabeling";
             RECURSION_IN_CHOREOGRAPHY = Error "E0410" "recursion in a choreography";
             SELF_COMMUNICATION = Error "E0411" "a peer that communicates with itself";
-            RENAMED_TWICE = Error "E0412" "an action is relabelled twice";
+            RENAMED_TWICE = Error "E0412" "an action is relabeled twice";
             TOO_MANY_PEERS = Error "E0413" "too many peers";
             NO_PEER = Error "E0414" "a choreography without peers";
             UNUSED_CONSTANT = Warning "W0401" "a process is never used";
@@ -296,7 +296,7 @@ pub mod labs {
             ASSIGNED_TWICE = Error "E0708" "variable assigned twice at once";
             WRONG_NUMBER = Error "E0709" "variables and values that differ in number";
             UNSET_LOCAL = Error "E0710" "local read before it is set";
-            NO_BEHAVIOR = Error "E0711" "kind without a behaviour";
+            NO_BEHAVIOR = Error "E0711" "kind without a behavior";
             UNGUARDED_CALL = Error "E0712" "process that calls itself before it acts";
             UNBOUNDED_RECURSION = Error "E0713" "process that leaves more and more to do";
             MISSING_PARAMETER = Error "E0714" "parameter without a value";
@@ -375,7 +375,7 @@ pub mod rcheck {
             READ_OTHERWISE = Warning "W1001" "the published tool reads this otherwise";
             UNREACHABLE = Warning "W1002" "a command that is never reached";
             NO_INITIAL_STATE = Warning "W1003" "no initial state";
-            TOOL_REFUSES = Warning "W1004" "the published tool would refuse this";
+            TOOL_REJECTS = Warning "W1004" "the published tool would refuse this";
             OTHER_SEMANTICS = Warning "W1005" "the published engine gives a different verdict";
             NONSTANDARD_PRECEDENCE = Warning "W1008" "standard LTL reads this property differently";
         }

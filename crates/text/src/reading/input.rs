@@ -13,7 +13,7 @@ use std::cell::{Cell, RefCell};
 use nom::IResult;
 use nom::error::{ErrorKind, ParseError};
 
-use super::token::{Ident, Spelt, Token, TokenKind};
+use super::token::{Ident, Spelled, Token, TokenKind};
 use super::vocabulary::{MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::{Code, Diagnostic};
 use crate::source::Span;

@@ -12,7 +12,7 @@ use nom::sequence::{pair, preceded};
 use nom::{IResult, Parser};
 
 use super::quotes::{Groups, quoted};
-use super::token::{Spelt, Token, TokenKind, shortened};
+use super::token::{Spelled, Token, TokenKind, shortened};
 use super::vocabulary::{Comments, MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::diagnostic::codes::input::TOO_LARGE;

@@ -4,7 +4,7 @@
 //! [`quoted`] finds quotes with names between them in a text; [`Groups`] collects them, and reports.
 
 use super::lexer::{is_junk, is_name_continue, is_name_start};
-use super::token::{Spelt, Token, TokenKind};
+use super::token::{Spelled, Token, TokenKind};
 use super::vocabulary::{MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;

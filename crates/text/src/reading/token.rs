@@ -18,7 +18,7 @@ pub struct Ident {
 }
 
 /// Words or signs with fixed spellings.
-pub trait Spelt: Copy + Eq + Debug + 'static {
+pub trait Spelled: Copy + Eq + Debug + 'static {
     /// All spellings; where one begins with another, the longer one comes first. The first spelling of
     /// each is the canonical one.
     const SPELLINGS: &'static [(&'static str, Self)];

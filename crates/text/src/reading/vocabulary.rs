@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use super::token::{Spelt, Token};
+use super::token::{Spelled, Token};
 use crate::diagnostic::Code;
 
 /// The most diagnostics reported for one text; one more reports that there are others.
@@ -11,9 +11,9 @@ pub const MAX_DIAGNOSTICS: usize = 50;
 /// What lexer and parsers have to know of a language.
 pub trait Vocabulary: Copy + Eq + Debug + 'static {
     /// The reserved words.
-    type Keyword: Spelt;
+    type Keyword: Spelled;
     /// The signs.
-    type Symbol: Spelt;
+    type Symbol: Spelled;
 
     /// The codes of the diagnostics that every language has.
     const CODES: Codes;

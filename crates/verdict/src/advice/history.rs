@@ -7,7 +7,7 @@
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::firing::Alive;
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::outcome::Scout;
+use paramcheck_invariants::outcome::BoundedExplorer;
 use paramcheck_invariants::strategy::InvariantChoice;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::error::NamedError;
@@ -15,7 +15,7 @@ use paramcheck_model::history::{History, WithHistory, with_history};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use crate::scout::Explorer;
+use crate::bounded_exploration::Explorer;
 
 /// How many histories are tried.
 const MAX_HISTORIES: usize = 16;
@@ -119,8 +119,9 @@ pub(super) fn proved(
     budget: &Budget,
 ) -> Option<Vec<InvariantKind>> {
     let engine = Direct::within(system, budget).ok()?.with_effort(effort);
-    let mut scout = SeesFirings(Explorer::new(system, error, 1, budget));
-    let Outcome::Proved { invariants, .. } = engine.decide(error, choice, &mut scout, budget) else {
+    let mut bounded_exploration = SeesFirings(Explorer::new(system, error, 1, budget));
+    let Outcome::Proved { invariants, .. } = engine.decide(error, choice, &mut bounded_exploration, budget)
+    else {
         return None;
     };
     Some(invariants)
@@ -140,7 +141,7 @@ pub(super) fn memorable(system: &System, error: &NamedError) -> Vec<(TypeId, Vec
 /// Looks which interactions fire, and for nothing else: that the error is not near is known.
 struct SeesFirings<'a>(Explorer<'a>);
 
-impl Scout for SeesFirings<'_> {
+impl BoundedExplorer for SeesFirings<'_> {
     fn alive(&mut self) -> Alive {
         self.0.alive()
     }

@@ -56,7 +56,7 @@ fn partners(rule: &Rule, variable: VariableId, port: PortId) -> Vec<VariableId> 
     let mut met: Vec<(PortId, VariableId)> = Vec::new();
     for one in rule.interactions.indices().map(|id: InteractionId| &rule.interactions[id]) {
         let other = match one.participants[..] {
-            _ if one.is_collective() => continue,
+            _ if one.is_quantified() => continue,
             [one, other] if one == (port, variable) => other,
             [other, one] if one == (port, variable) => other,
             _ => continue,

@@ -18,7 +18,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
 use super::history::proved;
-use crate::scout::{each_net, see_firings};
+use crate::bounded_exploration::{each_net, see_firings};
 use crate::vacuity::simple_after;
 
 /// Markings visited to see what fires.

@@ -35,7 +35,7 @@ fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Seen, Bu
     compare(system, verdict, &sweep(system, &errors(system), &plan, &budget), position, &plan, &budget)
 }
 
-fn answer(system: &System, position: usize) -> Verdict {
+fn result(system: &System, position: usize) -> Verdict {
     decide(system, &errors(system)[position], &Tuning::default()).expect("no bug")
 }
 
@@ -93,26 +93,26 @@ fn limits_end_exploration_where_they_come() {
 }
 
 #[test]
-fn right_answers_agree() {
+fn right_results_agree() {
     let system = system();
     let never = Seen { holds_up_to: 5, smallest: None };
     let reached = Seen { holds_up_to: 2, smallest: Some((3, 0)) };
-    assert_eq!(judge(&system, &answer(&system, LOST), LOST), Ok(never));
-    assert_eq!(judge(&system, &answer(&system, TWO), TWO), Ok(reached));
+    assert_eq!(judge(&system, &result(&system, LOST), LOST), Ok(never));
+    assert_eq!(judge(&system, &result(&system, TWO), TWO), Ok(reached));
     // Nothing larger than what the verdict shows was explored.
     let small = plan(2);
     let budget = Budget::unlimited();
     let seen = sweep(&system, &errors(&system), &small, &budget);
-    let beyond = compare(&system, &answer(&system, TWO), &seen, TWO, &small, &budget);
+    let beyond = compare(&system, &result(&system, TWO), &seen, TWO, &small, &budget);
     assert_eq!(beyond, Ok(Seen { holds_up_to: 2, smallest: None }));
     // An instance larger than need be is none the less a violation.
-    let mut larger = answer(&system, TWO);
+    let mut larger = result(&system, TWO);
     let tree = trees(&system, 4).last().expect("a ring with three tokens");
     let Status::Violated(violated) = &mut larger.status else { panic!("violated") };
     violated.tree = tree;
     assert_eq!(judge(&system, &larger, TWO), Ok(reached));
     let open = |position, up_to_size| {
-        let verdict = Verdict { status: unknown(up_to_size), ..answer(&system, position) };
+        let verdict = Verdict { status: unknown(up_to_size), ..result(&system, position) };
         judge(&system, &verdict, position)
     };
     assert_eq!(open(LOST, 7), Ok(never));
@@ -128,34 +128,34 @@ fn lies_are_found_out() {
         assert_eq!(judge(&system, verdict, position).unwrap_err().message, expected);
     };
     // What is proved of another error.
-    let proved = Verdict { error: errors[TWO].clone(), ..answer(&system, LOST) };
+    let proved = Verdict { error: errors[TWO].clone(), ..result(&system, LOST) };
     assert_rejected(&proved, TWO, "`two` is proved, but exploration finds a counterexample of size 3");
     // A violation of another error.
-    let violated = Verdict { error: errors[LOST].clone(), ..answer(&system, TWO) };
+    let violated = Verdict { error: errors[LOST].clone(), ..result(&system, TWO) };
     assert_rejected(
         &violated,
         LOST,
         "`lost` is violated at size 3, but exploration finds no such counterexample",
     );
     // A violation by an instance that has only one token.
-    let mut elsewhere = answer(&system, TWO);
+    let mut elsewhere = result(&system, TWO);
     let Status::Violated(violated) = &mut elsewhere.status else { panic!("violated") };
     violated.tree = trees(&system, 3).next().expect("a ring with one token");
     assert_rejected(&elsewhere, TWO, "the instance of the counterexample does not reach `two`");
     // A way longer than need be.
-    let mut longer = answer(&system, TWO);
+    let mut longer = result(&system, TWO);
     let Status::Violated(violated) = &mut longer.status else { panic!("violated") };
     let step = violated.net.transitions().iter().next().expect("a transition").clone();
     violated.trace.steps.push(step);
     assert_rejected(&longer, TWO, "the trace to `two` has length 1 instead of 0");
     // Sizes that are reported as explored.
-    let explored = Verdict { status: unknown(3), ..answer(&system, TWO) };
+    let explored = Verdict { status: unknown(3), ..result(&system, TWO) };
     assert_rejected(&explored, TWO, "`two` is said to hold up to size 3, but it is violated at size 3");
     // Another smallest instance, larger or smaller than the real one.
-    let mut larger = answer(&system, LOST);
+    let mut larger = result(&system, LOST);
     larger.smallest = trees(&system, 3).next().expect("a ring");
     assert_rejected(&larger, LOST, "the smallest size is said to be 3, but size 2 has 1 instances");
-    let mut smaller = answer(&system, LOST);
+    let mut smaller = result(&system, LOST);
     smaller.smallest.nodes[1].initial.pop();
     assert_rejected(&smaller, LOST, "the smallest size is said to be 1, but size 1 has 0 instances");
 }
@@ -167,10 +167,10 @@ fn lies_of_exploration_are_found_out() {
     let (plan, budget) = (plan(4), Budget::unlimited());
     let mut seen = sweep(&system, &errors(&system), &plan, &budget);
     seen.smallest[LOST] = seen.smallest[TWO].clone();
-    let found = compare(&system, &answer(&system, LOST), &seen, LOST, &plan, &budget);
+    let found = compare(&system, &result(&system, LOST), &seen, LOST, &plan, &budget);
     assert!(found.unwrap_err().message.ends_with("is invalid: it does not end in the error"));
     let trace = &mut seen.smallest[TWO].as_mut().expect("reached").trace;
     trace.markings.pop();
-    let found = compare(&system, &answer(&system, TWO), &seen, TWO, &plan, &budget);
+    let found = compare(&system, &result(&system, TWO), &seen, TWO, &plan, &budget);
     assert!(found.unwrap_err().message.starts_with("the trace by which exploration reaches `two`"));
 }

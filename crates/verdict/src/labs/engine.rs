@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use paramcheck_explore::answer::{Incomplete, Limits};
 use paramcheck_explore::cluster::Job;
+use paramcheck_explore::result::{Incomplete, Limits};
 use paramcheck_interface::{Bug, Choice, Options, Reason, Unknown};
 use paramcheck_labs::model::{Expr, Modality, Property, System};
 use paramcheck_labs::number::Fault;

@@ -67,8 +67,8 @@ impl Translation<'_> {
 
     /// A program as the writers and back ends take it. The schedule is already encoded in its variables.
     pub fn sequential<'p>(&'p self, program: &'p AgentProgram) -> Program<'p> {
-        let AgentProgram { structure, question, .. } = program;
-        Program { model: &self.source.name, structure, question, schedule: Schedule::Any }
+        let AgentProgram { structure, query, .. } = program;
+        Program { model: &self.source.name, structure, query, schedule: Schedule::Any }
     }
 
     /// Runs a verifier, first on runtime errors and then on each property.

@@ -6,16 +6,16 @@
 use rustc_hash::FxHashSet;
 
 use paramcheck_interface::Bug;
-use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::live::{Fairness, NamedLiveness};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::enumerate::{Trees, trees_within};
 use paramcheck_nets::instance::unfold::{MAX_TRANSITIONS, try_unfold};
 use paramcheck_nets::system::fair::{Outcome, StateSpace};
 
-use super::LiveViolated;
+use super::LivenessViolated;
 use super::instance::recheck;
-use crate::scout::{STATES_PER_INSTANCE, Sizes};
+use crate::bounded_exploration::{STATES_PER_INSTANCE, Sizes};
 use crate::{Explored, Tuning};
 
 /// A marking with more steps, or more components, counts for several.
@@ -24,11 +24,11 @@ const PER_STATE: usize = 16;
 /// A search in progress.
 pub(super) struct Search<'a> {
     system: &'a System,
-    live: &'a NamedLive,
+    live: &'a NamedLiveness,
     options: &'a Tuning,
     fairness: Fairness,
     /// The smallest violation under that fairness that was found.
-    found: Option<LiveViolated>,
+    found: Option<LivenessViolated>,
     /// Single instances that have the property.
     holding: FxHashSet<RewritingTree>,
     sizes: Sizes<'a>,
@@ -41,7 +41,7 @@ pub(super) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    pub(super) fn new(system: &'a System, live: &'a NamedLive, options: &'a Tuning) -> Self {
+    pub(super) fn new(system: &'a System, live: &'a NamedLiveness, options: &'a Tuning) -> Self {
         Search {
             system,
             live,
@@ -67,7 +67,7 @@ impl<'a> Search<'a> {
     }
 
     /// Takes the violation that was found, once it is rechecked.
-    pub(super) fn violation(&mut self) -> Result<Option<LiveViolated>, Bug> {
+    pub(super) fn violation(&mut self) -> Result<Option<LivenessViolated>, Bug> {
         let Some(found) = self.found.take() else { return Ok(None) };
         let Tuning { budget, .. } = self.options;
         let checked = recheck(self.system, &found.net, self.live, &self.fairness, &found.lasso, budget)?;
@@ -134,7 +134,7 @@ impl<'a> Search<'a> {
                 return Some((space.states(), work + STATES_PER_INSTANCE + net.member_count()));
             }
             Outcome::Violated(lasso) => {
-                self.found = Some(LiveViolated { tree: tree.clone(), net, lasso, more: None })
+                self.found = Some(LivenessViolated { tree: tree.clone(), net, lasso, more: None })
             }
             Outcome::Unknown(_) => {}
         }

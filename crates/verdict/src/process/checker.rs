@@ -36,7 +36,7 @@ pub struct ProcessChecker<'a> {
     pub budget: &'a Budget,
 }
 
-type Answered = Rechecked<Execution>;
+type Decided = Rechecked<Execution>;
 
 impl<'a> ProcessChecker<'a> {
     /// A checker with the default [`ProcessChecker::max_lts_states`].
@@ -110,11 +110,11 @@ impl<'a> ProcessChecker<'a> {
         goals: &[Goal],
         explored: Explored,
         unseen: Option<&Unseen>,
-        answer: &dyn Fn(usize, &Budget) -> Result<Answered, Stop>,
+        result: &dyn Fn(usize, &Budget) -> Result<Decided, Stop>,
     ) -> Findings {
-        let answers = self.answers(explored.incomplete, answer).into_iter();
+        let results = self.results(explored.incomplete, result).into_iter();
         let checks =
-            answers.map(|status| Finding { states: explored.states, ..Finding::new(status) }).collect();
+            results.map(|status| Finding { states: explored.states, ..Finding::new(status) }).collect();
         let never_offered =
             unseen.map_or_else(|| vec![Vec::new(); goals.len()], |unseen| never_offered(goals, unseen));
         Findings { explored, checks, never_offered }
@@ -123,20 +123,20 @@ impl<'a> ProcessChecker<'a> {
     /// Answers all checks. Where the budget ends on the way, the rest is answered from the states found, for
     /// a violation among them should not be lost: each check may take its share of a moment, unless it has
     /// taken as long already. What takes most memory, *eventually* and *ltl*, comes last.
-    fn answers(
+    fn results(
         &self,
         incomplete: Option<Incomplete>,
-        answer: &dyn Fn(usize, &Budget) -> Result<Answered, Stop>,
-    ) -> Vec<Answered> {
+        result: &dyn Fn(usize, &Budget) -> Result<Decided, Stop>,
+    ) -> Vec<Decided> {
         let (checks, budget) = (self.process.checks, self.budget);
-        let mut answers: Vec<Option<Answered>> = checks.iter().map(|_| None).collect();
+        let mut results: Vec<Option<Decided>> = checks.iter().map(|_| None).collect();
         let mut late: Vec<(usize, Duration)> = Vec::new();
-        let conclude = |check: usize, status: Answered| {
+        let conclude = |check: usize, status: Decided| {
             Some(status.inspect(|status| status.record(&checks[check].name, budget)))
         };
-        for (check, slot) in answers.iter_mut().enumerate() {
+        for (check, slot) in results.iter_mut().enumerate() {
             let begin = Instant::now();
-            let status = budget.check().and_then(|()| answer(check, budget));
+            let status = budget.check().and_then(|()| result(check, budget));
             match status {
                 Ok(status) => *slot = conclude(check, status),
                 Err(_) => late.push((check, begin.elapsed())),
@@ -153,14 +153,14 @@ impl<'a> ProcessChecker<'a> {
                 Some(share) => Some(all.within(share)),
                 None => Some(all.clone()),
             };
-            let found = own.and_then(|own| answer(check, &own).ok());
+            let found = own.and_then(|own| result(check, &own).ok());
             let status = found.unwrap_or_else(|| {
                 let stop = budget.check().err().unwrap_or(Stop::Time);
                 let incomplete = incomplete.unwrap_or(Incomplete::Stopped(stop));
                 Ok(Status::Unknown(unknown(incomplete)))
             });
-            answers[check] = conclude(check, status);
+            results[check] = conclude(check, status);
         }
-        answers.into_iter().flatten().collect()
+        results.into_iter().flatten().collect()
     }
 }

@@ -5,7 +5,7 @@
 //! that take part.
 //!
 //! 1. *Shape*: the counters and the start and join triples of a structure belong to one agent each, and a
-//!    step is made of one part per participant. So an agent by itself is a labelled transition system: of its
+//!    step is made of one part per participant. So an agent by itself is a labeled transition system: of its
 //!    parts by the definition of a structure, and of its moves by the rules.
 //! 2. *Agents*: for each agent the two are strongly bisimilar, with termination.
 //! 3. *Together*: the steps are exactly those combinations of parts that the operators above the agents
@@ -26,7 +26,7 @@ use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, LocationId, OfferId, Triple, TripleId,
 };
 use paramcheck_process::model::{LabelId, tau};
-use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::behavior::BehaviorId;
 use paramcheck_process::semantics::bisimulation::are_bisimilar;
 use paramcheck_process::semantics::lts::{Lts, Transition};
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
@@ -281,14 +281,14 @@ fn agents_by_rules(
 fn agent_by_rules(
     interpreter: &mut Interpreter<'_>,
     labels: &IndexVec<LabelId, String>,
-    initial: BehaviourId,
+    initial: BehaviorId,
     is_useful: impl Fn(LabelId) -> bool,
     max_states: usize,
     budget: &Budget,
 ) -> Result<Option<Lts>, Stop> {
     let mut lts = Lts::new(labels.clone(), vec![String::new()]);
     let alone = lts.agent_set(&[0]);
-    let mut ids: FxHashMap<BehaviourId, u32> = FxHashMap::default();
+    let mut ids: FxHashMap<BehaviorId, u32> = FxHashMap::default();
     let mut states = vec![initial];
     ids.insert(initial, lts.add_state(interpreter.is_terminated(&[initial])));
     let mut next = 0;

@@ -23,7 +23,7 @@ use rustc_hash::FxHashSet;
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::{Evolution, Scratch, State};
 use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::question::{Condition, Moment};
+use paramcheck_emulation::query::{Condition, Moment};
 use paramcheck_emulation::triple::TripleId;
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::system::{self, Packed, TransitionSystem};

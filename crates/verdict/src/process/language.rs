@@ -9,7 +9,7 @@ use paramcheck_process::semantics::check::{Execution, Mismatch, RunStep, Schedul
 use paramcheck_process::semantics::explore::with_interpreter;
 use paramcheck_process::semantics::network::{Incomplete, Interpreter};
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::faithful::is_faithful;
@@ -43,10 +43,10 @@ impl ProcessChecks<'_> {
                 Ok(structure) => structure,
                 Err(why) => return Finding::unknown(not_encoded(*why)),
             };
-            let Some(question) = &question_of_check(check) else {
+            let Some(query) = &query_of_check(check) else {
                 return Finding::unsupported("LTL properties are not written for other verifiers");
             };
-            let program = Program { model: self.name, structure, question, schedule };
+            let program = Program { model: self.name, structure, query, schedule };
             let finding = verifier.decide(&program, budget, |run| {
                 let steps = run_steps(structure, &run.steps);
                 let found =

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::question::Condition;
+use paramcheck_emulation::query::Condition;
 use paramcheck_emulation::triple::TripleId;
-use paramcheck_explore::answer::{self, Limits};
 use paramcheck_explore::breadth_first::{Reached, breadth_first};
+use paramcheck_explore::result::{self, Limits};
 use paramcheck_explore::system::Goal;
 use paramcheck_reference::{Incomplete, Schedule};
 use paramcheck_text::limits::{Phase, Stop};
@@ -151,11 +151,11 @@ impl<'a> Task<'a, '_> {
 }
 
 /// The reason why a search of triples is incomplete, with the state limit that the user set.
-pub(super) fn incomplete(reason: answer::Incomplete, max_states: usize) -> Incomplete {
+pub(super) fn incomplete(reason: result::Incomplete, max_states: usize) -> Incomplete {
     match reason {
-        answer::Incomplete::Stopped(stop) => stop.into(),
-        answer::Incomplete::Formula => Incomplete::Formula,
-        answer::Incomplete::States | answer::Incomplete::Steps | answer::Incomplete::NoRoom => {
+        result::Incomplete::Stopped(stop) => stop.into(),
+        result::Incomplete::Formula => Incomplete::Formula,
+        result::Incomplete::States | result::Incomplete::Steps | result::Incomplete::NoRoom => {
             Incomplete::States(max_states)
         }
     }

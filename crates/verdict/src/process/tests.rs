@@ -4,17 +4,17 @@
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::packed::PackedTriples;
-use paramcheck_emulation::question::{Condition, Demand};
+use paramcheck_emulation::query::{Condition, Demand};
 use paramcheck_emulation::triple::{Action, TripleId};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::cluster::{self, Cluster, Job, simulate};
+use paramcheck_explore::result::Limits;
 use paramcheck_explore::system::{Packed, State, TransitionSystem};
 use paramcheck_interface::Options;
 use paramcheck_process::Language::Ccs;
 use paramcheck_process::model::System;
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::demand_of;
+use paramcheck_process_engine::query::demand_of;
 use paramcheck_reference::graph::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -263,7 +263,7 @@ const OF_ALL_KINDS: &str =
 fn several_processes_decide_as_one_does() {
     let text = scheduler(5) + OF_ALL_KINDS;
     for max_lts_states in [10, MAX_LTS_STATES] {
-        let answers = |cluster: Option<&dyn Cluster>| {
+        let results = |cluster: Option<&dyn Cluster>| {
             let found = decide(cluster, &text, &Setup { max_lts_states, ..Setup::default() });
             let alone: Vec<bool> = found.checks.iter().map(|checked| checked.is_alone).collect();
             assert!(cluster.is_none() || alone == [false, false, false, true, false]);
@@ -273,7 +273,7 @@ fn several_processes_decide_as_one_does() {
             let Explored { states, transitions, .. } = found.explored;
             format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
         };
-        assert_eq!(simulate(3, 2, |cluster| answers(Some(cluster))), vec![answers(None); 3]);
+        assert_eq!(simulate(3, 2, |cluster| results(Some(cluster))), vec![results(None); 3]);
     }
 }
 
@@ -296,7 +296,7 @@ fn nothing_is_decided_once_a_process_has_ended() {
 }
 
 #[test]
-fn answers_do_not_depend_on_threads() {
+fn results_do_not_depend_on_threads() {
     let text = scheduler(8)
         + "check order = always !(did a1 & can a1); check deadlock; check none = always !did b3;";
     let with = |max_lts_states, threads| {
@@ -339,7 +339,7 @@ fn turns_are_taken_while_exploring() {
 
 /// However the states are found, round-robin has the same answers.
 #[test]
-fn round_robin_has_one_answer_however_states_are_found() {
+fn round_robin_has_one_result_however_states_are_found() {
     let mut kinds = [0, 0];
     for goal in
         ["always !did b3", "always (!can a1 | !did a1)", "eventually did a4", "eventually (did b2 & did a1)"]

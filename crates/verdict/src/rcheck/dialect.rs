@@ -4,7 +4,7 @@
 //! second time, and there is no warning if the verdicts agree. Both semantics have the same steps unless an
 //! out-of-range assignment is reachable, which has a warning of its own.
 
-use paramcheck_explore::answer::{Answer, Limits};
+use paramcheck_explore::result::{CheckResult, Limits};
 use paramcheck_rcheck::dialect::{Translation, fault_warning, translate};
 use paramcheck_rcheck::model::{Spec, System};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -29,9 +29,9 @@ impl Decider<'_> {
                     };
                     let Spec { formula, observations, .. } = &translation.spec;
                     let theirs = match self.reducer.check(formula, observations, fairness, &limits) {
-                        Answer::Holds => Some(true),
-                        Answer::Violated(_) => Some(false),
-                        Answer::Fault(_) | Answer::Unknown(_) => None,
+                        CheckResult::Holds => Some(true),
+                        CheckResult::Violated(_) => Some(false),
+                        CheckResult::Fault(_) | CheckResult::Unknown(_) => None,
                     };
                     let agree = theirs == Some(matches!(ours, Status::Proved(_)));
                     *warning = (!agree).then(|| translation.warning(theirs.is_some()));

@@ -57,9 +57,9 @@ impl Foreign<'_> {
             Ok(made) if matches!(goal, Goal::Fault) && !made.may_fail => return self.verifier.proved(),
             Ok(made) => made,
         };
-        let Sequential { structure, question, .. } = &made;
+        let Sequential { structure, query, .. } = &made;
         let (verifier, program) =
-            (self.verifier, Program { model: self.name, structure, question, schedule: Schedule::Any });
+            (self.verifier, Program { model: self.name, structure, query, schedule: Schedule::Any });
         verifier.decide(&program, budget, |run| Ok(self.violation(goal, &made, run)?))
     }
 

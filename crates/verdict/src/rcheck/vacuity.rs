@@ -1,7 +1,7 @@
 //! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
 //! after never holds.
 
-use paramcheck_explore::answer::{Answer, Limits};
+use paramcheck_explore::result::{CheckResult, Limits};
 use paramcheck_rcheck::model::Proposition::{self, State};
 use paramcheck_rcheck::model::{Formula, Spec, Term};
 use paramcheck_rcheck_engine::Reducer;
@@ -20,7 +20,7 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
     let limits = Limits { max_states: MAX_STATES, ..Limits::new(budget) };
     let mut never = |formula: &Formula| {
         let formula = formula.clone().globally();
-        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == Answer::Holds
+        reducer.check(&formula, &spec.observations, Fairness::None, &limits) == CheckResult::Holds
     };
     let all = |formulas: Vec<Formula>, never: &mut dyn FnMut(&Formula) -> bool| {
         !formulas.is_empty() && formulas.iter().all(never)

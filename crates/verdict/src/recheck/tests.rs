@@ -1,7 +1,7 @@
 //! A trace that is changed in any way is no violation.
 
 use super::recheck;
-use paramcheck_explore::answer::Limits;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;

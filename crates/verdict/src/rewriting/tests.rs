@@ -5,8 +5,8 @@ use paramcheck_invariants::outcome::{Outcome, Unfinished};
 use paramcheck_model::lower::load;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Question, engine_budget};
-use crate::scout::Explorer;
+use super::{Query, engine_budget};
+use crate::bounded_exploration::Explorer;
 use crate::{Decider, Status, Tuning};
 
 /// A ring with a token, which reaches its error with three nodes at the least.
@@ -49,8 +49,8 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let outcome =
         Outcome::<()>::Stopped { reason: Unfinished::Stopped(stop), candidate: None, tried, dropped: vec![] };
     let shared = Decider::new(&system);
-    let question = Question { shared: &shared, system: &system, error: &error, options: &options };
-    question.settle(outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
+    let query = Query { shared: &shared, system: &system, error: &error, options: &options };
+    query.settle(outcome, explorer, |()| Ok(Ok(None))).expect("no bug")
 }
 
 #[test]

@@ -52,7 +52,7 @@ fn properties(system: &System) -> Vec<Property> {
 }
 
 #[test]
-fn no_answer_is_at_odds_with_its_recheck() {
+fn no_result_is_at_odds_with_its_recheck() {
     let (mut proved, mut values, mut closed) = (0, 0, 0);
     for seed in seeds(10, 80) {
         let text = random::system(seed);
@@ -127,8 +127,8 @@ fn temporal_formulas_agree_with_other_modalities_and_the_rules() {
         let options = Options { max_states: Some(5_000), reduction, ..Options::default() };
         let Ok(decision) = decide(&system, &system.properties, rules(seed), &options) else { continue };
         for (number, pair) in decision.results.chunks(2).enumerate() {
-            let holds = [&pair[0], &pair[1]].map(|answer| {
-                match answer.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
+            let holds = [&pair[0], &pair[1]].map(|result| {
+                match result.status.as_ref().unwrap_or_else(|bug| panic!("{what}pair {number}: {bug:?}")) {
                     Status::Proved(_) => Some(true),
                     Status::Violated(_) => Some(false),
                     Status::Unknown(_) => None,

@@ -17,7 +17,7 @@ fn system(text: &str, as_rcheck: bool) -> Option<System> {
 
 /// The outcomes for the specifications of a system, and for its runtime errors.
 struct Decision {
-    answers: Vec<Outcome>,
+    results: Vec<Outcome>,
     fault: Outcome,
 }
 
@@ -25,17 +25,17 @@ fn within(system: &System, fairness: Fairness, max_states: usize) -> Result<Deci
     let specs = (0..system.specs.len()).map(|position| Goal::Spec(position, fairness));
     let goals: Vec<Goal> = [Goal::Deadlock, Goal::Fault].into_iter().chain(specs).collect();
     let options = Options { max_states: Some(max_states), ..Options::default() };
-    let mut answers = decide(system, &goals, &options, &Budget::unlimited())?;
-    assert!(answers.iter().all(|answer| answer.status.is_ok()), "{answers:?}");
-    Ok(Decision { answers: answers.split_off(2), fault: answers.remove(1) })
+    let mut results = decide(system, &goals, &options, &Budget::unlimited())?;
+    assert!(results.iter().all(|result| result.status.is_ok()), "{results:?}");
+    Ok(Decision { results: results.split_off(2), fault: results.remove(1) })
 }
 
 fn decided(system: &System, fairness: Fairness) -> Decision {
     within(system, fairness, 1_000_000).unwrap()
 }
 
-fn word(answer: &Outcome) -> &'static str {
-    match answer.status.as_ref().unwrap() {
+fn word(result: &Outcome) -> &'static str {
+    match result.status.as_ref().unwrap() {
         Status::Proved(_) => "holds",
         Status::Violated(_) => "violated",
         Status::Unknown(_) => "unknown",
@@ -51,16 +51,16 @@ fn evidence_about_random_systems_stands_up() {
         let system = system(&text, as_rcheck).unwrap();
         for fairness in [Fairness::None, Fairness::Weak, Fairness::Strong] {
             let Ok(decision) = within(&system, fairness, 3_000) else { continue };
-            for (answer, spec) in decision.answers.iter().zip(&system.specs) {
-                if let Ok(Status::Violated(found)) = &answer.status {
+            for (result, spec) in decision.results.iter().zip(&system.specs) {
+                if let Ok(Status::Violated(found)) = &result.status {
                     assert_eq!(truth(&system, spec, &found.run), Ok(Some(false)), "seed {seed}:\n{text}");
                     assert_eq!(starved(&system, fairness, &found.run), None, "seed {seed}:\n{text}");
                     assert!(prefixes_agree(&system, &found.run), "seed {seed}:\n{text}");
                 }
-                violated += usize::from(word(answer) == "violated");
-                proved += usize::from(word(answer) == "holds");
+                violated += usize::from(word(result) == "violated");
+                proved += usize::from(word(result) == "holds");
                 let is_fault = word(&decision.fault) == "violated";
-                assert!(!is_fault || word(answer) != "holds", "seed {seed}:\n{text}");
+                assert!(!is_fault || word(result) != "holds", "seed {seed}:\n{text}");
             }
         }
     }
@@ -86,9 +86,9 @@ fn a_large_property_of_few_states_is_not_checked_again() {
     let specs = "SPEC exists k : A . G (k-x -> F !k-x); SPEC exists k : A . G F k-x";
     let text = format!("{agent} system = {} {specs}", instances.join(" || "));
     let decision = decided(&system(&text, false).unwrap(), Fairness::None);
-    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Explored))));
+    assert!(matches!(decision.results[0].status, Ok(Status::Proved(Proof::Explored))));
     // Recurrences are conditions on cycles, and do not enlarge the automaton.
-    assert!(matches!(decision.answers[1].status, Ok(Status::Proved(Proof::Rechecked))));
+    assert!(matches!(decision.results[1].status, Ok(Status::Proved(Proof::Rechecked))));
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn an_implication_between_conditions_may_be_vacuous() {
     let decision =
         decided(&one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", specs), Fairness::None);
     assert_eq!(
-        decision.answers.iter().map(|one| !one.remarks.is_empty()).collect::<Vec<_>>(),
+        decision.results.iter().map(|one| !one.remarks.is_empty()).collect::<Vec<_>>(),
         [true, true, false]
     );
 }
@@ -115,10 +115,10 @@ fn nothing_is_proved_of_a_model_with_an_error() {
     let specs = "SPEC F one-n = 1; SPEC G one-n = 0; SPEC G one-n < 5";
     let system = one("n : 0..2", "n = 0", "{true} c! (true)()[n := n + 1]", specs);
     let decision = decided(&system, Fairness::None);
-    let words: Vec<_> = decision.answers.iter().map(word).collect();
+    let words: Vec<_> = decision.results.iter().map(word).collect();
     assert_eq!(words, ["unknown", "violated", "unknown"]);
     assert!(
-        matches!(&decision.answers[0].status, Ok(Status::Unknown(why)) if why.reason == Reason::RuntimeError)
+        matches!(&decision.results[0].status, Ok(Status::Unknown(why)) if why.reason == Reason::RuntimeError)
     );
     let Ok(Status::Violated(found)) = decision.fault.status else { panic!() };
     assert_eq!((found.run.steps.len(), found.run.end), (2, End::Open));
@@ -129,7 +129,7 @@ fn nothing_is_proved_of_a_model_with_an_error() {
 fn a_proof_about_few_states_is_rechecked() {
     let system = one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", "SPEC G F one-n = 2");
     let decision = decided(&system, Fairness::None);
-    assert!(matches!(decision.answers[0].status, Ok(Status::Proved(Proof::Rechecked))));
+    assert!(matches!(decision.results[0].status, Ok(Status::Proved(Proof::Rechecked))));
     assert_eq!(word(&decision.fault), "holds");
 }
 
@@ -156,24 +156,24 @@ fn a_violation_comes_before_a_missing_value_in_any_order() {
         let choice = format!("{{n = 1}} c! (true)()[n := {first}] + {{n = 1}} c! (true)()[n := {second}]");
         let specs = "SPEC G (2 / one-n) != 1; SPEC G (2 / one-n) > 0";
         let decision = decided(&one("n : 0..2", "n = 1", &choice, specs), Fairness::None);
-        assert_eq!(decision.answers.iter().map(word).collect::<Vec<_>>(), ["violated", "unknown"]);
+        assert_eq!(decision.results.iter().map(word).collect::<Vec<_>>(), ["violated", "unknown"]);
     }
 }
 
 #[test]
-fn limits_are_answers() {
+fn limits_are_results() {
     let system =
         one("n : int", "n = 0", "{true} c! (true)()[n := n + 1]", "SPEC G one-n >= 0; SPEC G one-n < 9");
     let decision = within(&system, Fairness::None, 100).unwrap();
-    let words: Vec<_> = decision.answers.iter().map(word).collect();
+    let words: Vec<_> = decision.results.iter().map(word).collect();
     assert_eq!(words, ["unknown", "violated"]);
     assert!(
-        matches!(&decision.answers[0].status, Ok(Status::Unknown(why)) if *why == Unknown::state_limit(100))
+        matches!(&decision.results[0].status, Ok(Status::Unknown(why)) if *why == Unknown::state_limit(100))
     );
 }
 
 #[test]
-fn without_initial_states_there_is_no_answer() {
+fn without_initial_states_there_is_no_result() {
     let system = one("n : 0..2", "n = 0 & n = 1", "{true} c! (true)()[]", "SPEC F false");
     assert!(matches!(within(&system, Fairness::None, 100), Err(Failure::Input(_))));
 }

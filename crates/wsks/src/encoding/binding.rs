@@ -221,7 +221,7 @@ impl Encoder<'_> {
                 .copied()
                 .collect();
             let inside = self.store.member(self.node, set);
-            let allowed = self.labelled_any(self.node, rules);
+            let allowed = self.labeled_any(self.node, rules);
             let formula = self.store.implies(inside, allowed);
             parts.push(self.everywhere(formula));
         }
@@ -249,7 +249,7 @@ impl Encoder<'_> {
 
     /// ∀x. U_r(x) ⇒ (L(τ) ⇔ value)
     fn link(&mut self, rule: RuleId, node: TermId, set: SetVariable, value: FormulaId) -> FormulaId {
-        let here = self.labelled(self.node, rule);
+        let here = self.labeled(self.node, rule);
         let inside = self.store.member(node, set);
         let same = self.store.iff(inside, value);
         let formula = self.store.implies(here, same);

@@ -5,18 +5,18 @@
 //!
 //! A region is followed by two sets that are functions of the tree and y: *Up*, the nodes from y upwards above
 //! which the region goes on, and *Down*, the nodes whose whole subtree is in it. Both skip the nodes that
-//! κ-normalisation has added, so document order is that of the rules as written.
+//! κ-normalization has added, so document order is that of the rules as written.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::encoding::Encoder;
 use crate::encoding::binding::{Needed, Property};
-use crate::flow::collective::{CollectiveFiring, Role};
+use crate::flow::quantified_interaction::{QuantifiedFiring, Role};
 use crate::formula::{FormulaId, SetVariable};
 use crate::normalize::Seat;
-use paramcheck_model::collective::print::print_interaction;
-use paramcheck_model::collective::{Beyond, Region};
 use paramcheck_model::component::TypeId;
+use paramcheck_model::quantified_interaction::print::print_interaction;
+use paramcheck_model::quantified_interaction::{Beyond, Region};
 use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_text::index::Idx;
 
@@ -26,7 +26,7 @@ pub(super) type Group = BTreeMap<usize, SetVariable>;
 /// The participants of a collective.
 #[derive(Clone, Debug)]
 pub(super) struct Cast {
-    /// P, in the order of `CollectiveFiring::menus`.
+    /// P, in the order of `QuantifiedFiring::menus`.
     pub(super) groups: Vec<Group>,
     /// Cast(U, P).
     pub(super) formula: FormulaId,
@@ -66,9 +66,9 @@ impl Encoder<'_> {
         let y = self.store.new_node("y");
         let node = self.store.node(y);
         let site = Site { rule, is_here: self.store.equal(self.node, node) };
-        let mut parts = vec![self.rtree(), self.labelled(node, rule)];
+        let mut parts = vec![self.rtree(), self.labeled(node, rule)];
         let (mut groups, mut singles) = (Vec::new(), Vec::new());
-        for (role, menu) in CollectiveFiring::new(self.system, rule, interaction).menus {
+        for (role, menu) in QuantifiedFiring::new(self.system, rule, interaction).menus {
             let types: BTreeSet<TypeId> = menu.iter().map(|case| case.component).collect();
             let (group, formula) = match role {
                 Role::Named(variable) => self.named(site, variable, &types),
@@ -174,7 +174,7 @@ impl Encoder<'_> {
         for &j in group.keys() {
             let mut ways = Vec::new();
             for atom in atoms.iter().filter(|atom| atom.1 == j) {
-                let here = self.labelled(self.node, atom.0);
+                let here = self.labeled(self.node, atom.0);
                 ways.push(self.store.and([here, extent.covers[atom]]));
             }
             let is_taken = self.is_among_any(singles, j);
@@ -226,7 +226,7 @@ impl Encoder<'_> {
                 if let Seat::Component(j) = seat {
                     extent.covers.insert((rule, *j), is_covered);
                 } else {
-                    let (here, is_down) = (self.labelled(self.node, rule), self.begins_in(seat, down));
+                    let (here, is_down) = (self.labeled(self.node, rule), self.begins_in(seat, down));
                     let same = self.store.iff(is_down, is_covered);
                     let link = self.store.implies(here, same);
                     extent.links.push(self.everywhere(link));
@@ -244,7 +244,7 @@ impl Encoder<'_> {
             if beyond.above(self.rule(rule).head).is_some() {
                 let below: Vec<_> =
                     self.normalized.seats(rule).iter().map(|seat| self.begins_in(seat, up)).collect();
-                let parts = [self.labelled(self.node, rule), self.store.or(below)];
+                let parts = [self.labeled(self.node, rule), self.store.or(below)];
                 ways.push(self.store.and(parts));
             }
         }
@@ -260,7 +260,7 @@ impl Encoder<'_> {
         let down = self.store.new_set("Down");
         let root = self.store.root();
         let (at_root, is_down) = (self.store.member(root, down), self.store.member(self.node, down));
-        let is_original = self.labelled_any(self.node, self.original_rules());
+        let is_original = self.labeled_any(self.node, self.original_rules());
         let confined = self.store.implies(is_down, is_original);
         extent.links.extend([self.store.not(at_root), self.everywhere(confined)]);
         extent.sets.push(down);

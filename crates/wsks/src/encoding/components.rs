@@ -250,7 +250,7 @@ impl Encoder<'_> {
     /// The node has a j-th component.
     fn has_component(&mut self, node: TermId, j: usize) -> FormulaId {
         let rules = self.rules_with(j, StateId::new(0));
-        self.labelled_any(node, rules)
+        self.labeled_any(node, rules)
     }
 
     /// A component, which exists, is in the set of a variable.
@@ -288,7 +288,7 @@ impl Encoder<'_> {
                 }
             }
         }
-        let mut ways = vec![self.labelled_any(node, whole)];
+        let mut ways = vec![self.labeled_any(node, whole)];
         for (state, rules) in partly.into_iter().enumerate() {
             let Some(&track) = self.tracks.marking.get(j).and_then(|tracks| tracks.get(state)) else {
                 continue;
@@ -296,7 +296,7 @@ impl Encoder<'_> {
             if rules.is_empty() {
                 continue;
             }
-            let here = self.labelled_any(node, rules);
+            let here = self.labeled_any(node, rules);
             let marked = self.store.member(node, track);
             ways.push(self.store.and([here, marked]));
         }

@@ -46,8 +46,8 @@ impl Encoder<'_> {
             let firing = self.firings.alive[position].clone();
             parts.push(self.disabled(&firing));
         }
-        for firing in self.firings.collectives.clone() {
-            let enabled = self.collective_enabled(&firing, None);
+        for firing in self.firings.quantified_interactions.clone() {
+            let enabled = self.quantified_enabled(&firing, None);
             parts.push(self.store.not(enabled));
         }
         let formula = self.store.and(parts);
@@ -65,8 +65,8 @@ impl Encoder<'_> {
             let firing = self.firings.dropped[position].clone();
             parts.push(self.disabled(&firing));
         }
-        for name in self.firings.dropped_collectives.clone() {
-            let enabled = self.collective_fires(&name);
+        for name in self.firings.dropped_quantified_interactions.clone() {
+            let enabled = self.quantified_fires(&name);
             parts.push(self.store.not(enabled));
         }
         self.store.and(parts)
@@ -76,7 +76,7 @@ impl Encoder<'_> {
     fn unfinished(&mut self) -> FormulaId {
         let mut parts = Vec::new();
         for (rule, j, atom) in self.instances() {
-            let here = self.labelled(self.node, rule);
+            let here = self.labeled(self.node, rule);
             let mut states = Vec::new();
             for (state, s) in self.system.types[atom.component].states.enumerate() {
                 if !s.is_final
@@ -95,8 +95,8 @@ impl Encoder<'_> {
 
     /// At some node all pre-places of a combination of an interaction are marked by X.
     pub fn fires(&mut self, name: &InteractionFiring) -> FormulaId {
-        if self.rule(name.rule).interactions[name.interaction].is_collective() {
-            return self.collective_fires(name);
+        if self.rule(name.rule).interactions[name.interaction].is_quantified() {
+            return self.quantified_fires(name);
         }
         let all = self.firings.alive.iter().chain(&self.firings.dropped);
         let same = all.filter(|f| f.rule == name.rule && f.interaction == Some(name.interaction));
@@ -131,7 +131,7 @@ impl Encoder<'_> {
 
     /// The transition of one family at node x exists and is enabled in X.
     fn enabled_here(&mut self, firing: &Firing, needed: &mut Needed) -> FormulaId {
-        let mut parts = vec![self.labelled(self.node, firing.rule)];
+        let mut parts = vec![self.labeled(self.node, firing.rule)];
         for m in &firing.moves {
             let property = Property::is_in(&self.tracks.marking, m, |case| case.from);
             parts.push(self.property_of(&property, firing.rule, m.variable, needed));
@@ -148,7 +148,7 @@ impl Encoder<'_> {
                     && let Some(&track) =
                         self.tracks.marking.get(j).and_then(|tracks| tracks.get(state.index()))
                 {
-                    let here = self.labelled(self.node, rule);
+                    let here = self.labeled(self.node, rule);
                     let inside = self.store.member(self.node, track);
                     conditions.push((weight, self.store.and([here, inside])));
                 }
@@ -177,7 +177,7 @@ impl Encoder<'_> {
             let rule = self.tracks.labels[position].0;
             for pattern in self.rule(rule).patterns.iter().filter(|pattern| pattern.group == group) {
                 let mut needed = Needed::default();
-                let mut parts = vec![self.labelled(self.node, rule)];
+                let mut parts = vec![self.labeled(self.node, rule)];
                 for (variable, places) in &pattern.conditions {
                     let property = Property::IsIn(self.tracks.marking.clone(), places.clone());
                     parts.push(self.property_of(&property, rule, *variable, &mut needed));

@@ -62,8 +62,8 @@ impl Encoder<'_> {
             let firing = self.firings.alive[position].clone();
             parts.push(self.admits(kind, theta, &firing)?);
         }
-        for firing in self.firings.collectives.clone() {
-            parts.push(self.admits_collective(kind, theta, &firing)?);
+        for firing in self.firings.quantified_interactions.clone() {
+            parts.push(self.admits_quantified(kind, theta, &firing)?);
         }
         let formula = self.store.and(parts);
         Ok(self.define(
@@ -95,7 +95,7 @@ impl Encoder<'_> {
             return Ok(self.store.truth());
         }
         let condition = self.admits_counts(kind, Counted::AtNode, &pre, &post)?;
-        let here = self.labelled(self.node, firing.rule);
+        let here = self.labeled(self.node, firing.rule);
         types.insert(0, here);
         let applies = self.store.and(types);
         let formula = self.store.implies(applies, condition);

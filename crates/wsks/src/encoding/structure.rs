@@ -142,7 +142,7 @@ impl Encoder<'_> {
             Set::Variable(variable) => self.is_in_variable(scope, *variable, component),
             Set::States(states) => self.is_in_states(states, component),
             Set::CreatedBy(predicate) => {
-                self.labelled_any(component.0, self.rules_of(*predicate).iter().copied())
+                self.labeled_any(component.0, self.rules_of(*predicate).iter().copied())
             }
         }
     }
@@ -155,7 +155,7 @@ impl Encoder<'_> {
             let mut ways = vec![self.store.equal(self.node, start)];
             for call in 0..self.kappa {
                 let child = self.child(call.into());
-                let is_last = self.labelled_any(child, last.iter().copied());
+                let is_last = self.labeled_any(child, last.iter().copied());
                 let goes_on = [self.store.member(child, up), self.store.not(is_last)];
                 ways.push(self.store.and(goes_on));
             }
@@ -172,7 +172,7 @@ impl Encoder<'_> {
     fn left(&mut self, [x, y]: [Component; 2], up: [SetVariable; 2]) -> FormulaId {
         let mut ways = Vec::new();
         for rule in self.original_rules() {
-            let here = self.labelled(self.node, rule);
+            let here = self.labeled(self.node, rule);
             let mut is_earlier = self.store.falsity();
             for seat in self.normalized.seats(rule) {
                 let [has_x, has_y] = [(x, up[0]), (y, up[1])].map(|((node, j), up)| match seat {
@@ -202,7 +202,7 @@ impl Encoder<'_> {
         up: [SetVariable; 2],
         rules: &[RuleId],
     ) -> FormulaId {
-        let mut parts = vec![self.labelled_any(self.node, rules.iter().copied())];
+        let mut parts = vec![self.labeled_any(self.node, rules.iter().copied())];
         parts.extend(up.map(|up| self.store.member(self.node, up)));
         let here = self.store.and(parts);
         let part = self.somewhere(here);
@@ -243,7 +243,7 @@ impl Encoder<'_> {
                 ways.push(self.store.and(both));
             }
         }
-        let mut parts = vec![self.labelled(self.node, rule), self.store.or(ways)];
+        let mut parts = vec![self.labeled(self.node, rule), self.store.or(ways)];
         let types = &self.system.types;
         for &(port, variable) in &interaction.participants {
             let offering = types.indices().filter(|&kind| types[kind].transitions_on(port).next().is_some());

@@ -33,7 +33,7 @@ impl Encoder<'_> {
         let mut parts = Vec::new();
         for (position, &one) in rules.iter().enumerate() {
             for &two in rules.iter().skip(position + 1) {
-                let (one, two) = (self.labelled(self.node, one), self.labelled(self.node, two));
+                let (one, two) = (self.labeled(self.node, one), self.labeled(self.node, two));
                 let both = self.store.and([one, two]);
                 parts.push(self.store.not(both));
             }
@@ -45,17 +45,17 @@ impl Encoder<'_> {
     /// Line (8), second half: the root has a rule of the system's predicate.
     fn rtree_root(&mut self) -> FormulaId {
         let root = self.store.root();
-        self.labelled_any(root, self.rules_of(self.system.root).iter().copied())
+        self.labeled_any(root, self.rules_of(self.system.root).iter().copied())
     }
 
     /// Line (9): the parent of a node is a node.
     fn rtree_prefix_closed(&mut self) -> FormulaId {
         let rules: Vec<RuleId> = self.rules();
-        let here = self.labelled_any(self.node, rules.iter().copied());
+        let here = self.labeled_any(self.node, rules.iter().copied());
         let parts: Vec<FormulaId> = (0..usize::from(self.kappa))
             .map(|call| {
                 let child = self.child(call);
-                let below = self.labelled_any(child, rules.iter().copied());
+                let below = self.labeled_any(child, rules.iter().copied());
                 self.store.implies(below, here)
             })
             .collect();
@@ -66,7 +66,7 @@ impl Encoder<'_> {
     /// Lines (10) and (11) for one rule: its nodes have a child for every predicate atom, with a rule of
     /// that predicate, and no others.
     fn rtree_children(&mut self, rule: RuleId) -> FormulaId {
-        let here = self.labelled(self.node, rule);
+        let here = self.labeled(self.node, rule);
         let rules: Vec<RuleId> = self.rules();
         let predicates: Vec<_> = self.rule(rule).predicate_atoms().map(|atom| atom.predicate).collect();
         let parts: Vec<FormulaId> = (0..usize::from(self.kappa))
@@ -75,10 +75,10 @@ impl Encoder<'_> {
                 match predicates.get(call) {
                     Some(&predicate) => {
                         let rules = self.rules_of(predicate).iter().copied();
-                        self.labelled_any(child, rules)
+                        self.labeled_any(child, rules)
                     }
                     None => {
-                        let any = self.labelled_any(child, rules.iter().copied());
+                        let any = self.labeled_any(child, rules.iter().copied());
                         self.store.not(any)
                     }
                 }
@@ -96,7 +96,7 @@ impl Encoder<'_> {
             for (s, &track) in tracks.iter().enumerate() {
                 let rules = self.rules_with(j, StateId::new(s));
                 let inside = self.store.member(self.node, track);
-                let exists = self.labelled_any(self.node, rules);
+                let exists = self.labeled_any(self.node, rules);
                 parts.push(self.store.implies(inside, exists));
             }
         }
@@ -116,7 +116,7 @@ impl Encoder<'_> {
             let states: Vec<FormulaId> =
                 tracks.iter().map(|&track| self.store.member(self.node, track)).collect();
             let rules = self.rules_with(j, StateId::new(0));
-            let exists = self.labelled_any(self.node, rules);
+            let exists = self.labeled_any(self.node, rules);
             let any = self.store.or(states.iter().copied());
             let some = self.store.implies(exists, any);
             let only = self.at_most_one_of(&states);
@@ -159,7 +159,7 @@ impl Encoder<'_> {
                         *number == j && atom.initial.len() > 1 && atom.initial.contains(&StateId::new(s))
                     })
                     .map(|(rule, ..)| *rule);
-                let allowed = self.labelled_any(self.node, rules);
+                let allowed = self.labeled_any(self.node, rules);
                 let formula = self.store.implies(inside, allowed);
                 parts.push(self.everywhere(formula));
             }
@@ -167,7 +167,7 @@ impl Encoder<'_> {
                 .iter()
                 .filter(|(_, number, atom)| *number == j && atom.initial.len() > 1)
                 .map(|i| i.0);
-            let needed = self.labelled_any(self.node, rules);
+            let needed = self.labeled_any(self.node, rules);
             let any = self.store.or(chosen.iter().copied());
             let some = self.store.implies(needed, any);
             let only = self.at_most_one_of(&chosen);
@@ -186,7 +186,7 @@ impl Encoder<'_> {
             .iter()
             .filter(|(_, number, atom)| *number == j && atom.initial == [StateId::new(s)])
             .map(|(rule, ..)| *rule);
-        let fixed = self.labelled_any(self.node, fixed);
+        let fixed = self.labeled_any(self.node, fixed);
         let chosen = match self.tracks.choices.get(j).and_then(|tracks| tracks.get(s)).copied().flatten() {
             Some(choice) => self.store.member(self.node, choice),
             None => self.store.falsity(),

@@ -76,13 +76,13 @@ pub(crate) fn query<T>(
     let lines = listen(output);
     let errors = listen(errors);
     let mut words = String::new();
-    let answer = loop {
+    let result = loop {
         match lines.recv_timeout(LOOK) {
             Ok(line) => match serde_json::from_str(&line) {
-                Ok(Message::Refused(why)) => break Err(MonaFailure::Refused(why)),
+                Ok(Message::Rejected(why)) => break Err(MonaFailure::Rejected(why)),
                 Ok(message) => {
-                    if let Some(answer) = hear(message) {
-                        break Ok(answer);
+                    if let Some(result) = hear(message) {
+                        break Ok(result);
                     }
                 }
                 Err(_) => keep(&mut words, &line),
@@ -96,7 +96,7 @@ pub(crate) fn query<T>(
     };
     drop(child);
     drop(hold);
-    answer
+    result
 }
 
 /// Lines as they come.

@@ -1,8 +1,8 @@
 //! From a question to an answer: plan, child, witness.
 
-use super::message::{Labelling, Message, Request};
+use super::message::{Labeling, Message, Request};
 use super::plan::{Lowered, TooManyTracks, lower};
-use super::{Answer, Built, Decision, Means, Question, Undecided, Value, Witness, child};
+use super::{Built, CheckResult, Decision, Means, Query, Undecided, Value, Witness, child};
 use crate::formula::Variable;
 use paramcheck_invariants::outcome::MonaFailure;
 
@@ -14,51 +14,51 @@ mod tests;
 /// # Errors
 ///
 /// If no answer was found: see [`MonaFailure`].
-pub fn decide(question: &Question<'_>, means: &Means) -> Result<Decision, Undecided> {
+pub fn decide(query: &Query<'_>, means: &Means) -> Result<Decision, Undecided> {
     let early = |what, at| Undecided { what, at, built: Vec::new() };
-    if !(1..=2).contains(&question.successors) {
-        return Err(early(MonaFailure::Successors(question.successors), None));
+    if !(1..=2).contains(&query.successors) {
+        return Err(early(MonaFailure::Successors(query.successors), None));
     }
-    let lowered = match lower(question.store, question.formula, question.successors) {
+    let lowered = match lower(query.store, query.formula, query.successors) {
         Ok(lowered) => lowered,
         Err(TooManyTracks(at)) => return Err(early(MonaFailure::Tracks(super::plan::MAX_TRACKS), Some(at))),
     };
     if lowered.impossible {
-        return Ok(Decision { answer: Answer::Unsatisfiable, built: Vec::new() });
+        return Ok(Decision { result: CheckResult::Unsatisfiable, built: Vec::new() });
     }
     if lowered.plan.conjuncts.is_empty() {
-        let witness = witness(&lowered.variables, Labelling::default());
-        return Ok(Decision { answer: Answer::Satisfiable(witness), built: Vec::new() });
+        let witness = witness(&lowered.variables, Labeling::default());
+        return Ok(Decision { result: CheckResult::Satisfiable(witness), built: Vec::new() });
     }
     let Lowered { plan, sources, variables, .. } = lowered;
-    let request = Request { successors: question.successors, memory: means.memory, plan };
+    let request = Request { successors: query.successors, memory: means.memory, plan };
     let source = |step: Option<u32>| step.and_then(|step| sources.get(step as usize).copied());
     let mut at = None;
     let mut built = Vec::new();
-    let answer = child::query(&means.worker, &request, &means.budget, |message| {
+    let result = child::query(&means.worker, &request, &means.budget, |message| {
         match message {
-            Message::Begin(step) => at = Some(source(step).unwrap_or(question.formula)),
+            Message::Begin(step) => at = Some(source(step).unwrap_or(query.formula)),
             Message::End { step, states, nodes, micros } => {
                 means.budget.progress.set(built.len() as u64 + 1);
                 built.push(Built { formula: source(step), states, nodes, micros });
             }
-            Message::Unsatisfiable => return Some(Answer::Unsatisfiable),
-            Message::Satisfiable(labelling) => {
-                return Some(Answer::Satisfiable(witness(&variables, labelling)));
+            Message::Unsatisfiable => return Some(CheckResult::Unsatisfiable),
+            Message::Satisfiable(labeling) => {
+                return Some(CheckResult::Satisfiable(witness(&variables, labeling)));
             }
-            Message::Refused(_) => {}
+            Message::Rejected(_) => {}
         }
         None
     });
-    match answer {
-        Ok(answer) => Ok(Decision { answer, built }),
+    match result {
+        Ok(result) => Ok(Decision { result, built }),
         Err(what) => Err(Undecided { what, at, built }),
     }
 }
 
-/// The values in a labelling of the variables that own its tracks.
-fn witness(variables: &[Variable], labelling: Labelling) -> Witness {
-    let Labelling { mut nodes, tracks } = labelling;
+/// The values in a labeling of the variables that own its tracks.
+fn witness(variables: &[Variable], labeling: Labeling) -> Witness {
+    let Labeling { mut nodes, tracks } = labeling;
     if nodes.is_empty() {
         nodes.push(None);
     }

@@ -8,7 +8,7 @@ use std::collections::BinaryHeap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::message::Labelling;
+use super::message::Labeling;
 use super::run::Decider;
 use mona_sys::{Automaton, Node, Shape, Status, Tree, Word};
 
@@ -41,7 +41,7 @@ fn leaves(node: Node<'_>) -> Vec<(u32, Vec<u16>)> {
 }
 
 impl Decider for Word {
-    fn example(&self, tracks: usize) -> Option<Labelling> {
+    fn example(&self, tracks: usize) -> Option<Labeling> {
         // Breadth first over the states that some letter leads to: a word has one letter at least,
         // which belongs to no position.
         let mut from: FxHashMap<u32, (u32, Vec<u16>)> = FxHashMap::default();
@@ -68,7 +68,7 @@ impl Decider for Word {
             state = *before;
         }
         letters.reverse();
-        let mut example = Labelling { nodes: Vec::new(), tracks: vec![Vec::new(); tracks] };
+        let mut example = Labeling { nodes: Vec::new(), tracks: vec![Vec::new(); tracks] };
         for (position, bits) in (0_u32..).zip(letters) {
             example.nodes.push(position.checked_sub(1).map(|before| (before, 1)));
             mark(&mut example, position, bits);
@@ -85,7 +85,7 @@ struct Way {
 }
 
 impl Decider for Tree {
-    fn example(&self, tracks: usize) -> Option<Labelling> {
+    fn example(&self, tracks: usize) -> Option<Labeling> {
         // As in a search for shortest paths: states leave the queue by the size of their smallest
         // tree, and are then combined with all that left before.
         let mut ways: FxHashMap<u32, (u64, Option<Way>)> = FxHashMap::default();
@@ -116,7 +116,7 @@ impl Decider for Tree {
                 }
             }
         };
-        let mut example = Labelling { nodes: Vec::new(), tracks: vec![Vec::new(); tracks] };
+        let mut example = Labeling { nodes: Vec::new(), tracks: vec![Vec::new(); tracks] };
         let mut open = vec![(root, None)];
         while let Some((state, parent)) = open.pop() {
             if let Some((_, Some(way))) = ways.get(&state) {
@@ -131,7 +131,7 @@ impl Decider for Tree {
     }
 }
 
-fn mark(example: &mut Labelling, node: u32, bits: &[u16]) {
+fn mark(example: &mut Labeling, node: u32, bits: &[u16]) {
     for &track in bits {
         if let Some(nodes) = example.tracks.get_mut(usize::from(track)) {
             nodes.push(node);

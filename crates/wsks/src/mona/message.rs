@@ -35,14 +35,14 @@ pub(crate) enum Message {
     /// No word or tree is accepted by all conjuncts.
     Unsatisfiable,
     /// This one is.
-    Satisfiable(Labelling),
+    Satisfiable(Labeling),
     /// The request was no request (a bug), with what was wrong.
-    Refused(String),
+    Rejected(String),
 }
 
 /// A finite tree and, per track, where it has its bit.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Labelling {
+pub(crate) struct Labeling {
     /// Per node, parents first, its parent and which of its children it is, counted from 1; `None` for
     /// the root, the first. No node at all: an empty tree.
     pub(crate) nodes: Vec<Option<(u32, u8)>>,

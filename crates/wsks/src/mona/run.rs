@@ -6,7 +6,7 @@
 
 use std::time::Instant;
 
-use super::message::{Labelling, Message};
+use super::message::{Labeling, Message};
 use super::plan::{Operand, Plan, Relation, Step};
 use mona_sys::{Automaton, Mona, Status};
 
@@ -25,7 +25,7 @@ pub(crate) enum Failure {
 /// An automaton that has an example of what it accepts.
 pub(crate) trait Decider: Automaton {
     /// A small accepted word or tree, with its labels on the first `tracks` tracks.
-    fn example(&self, tracks: usize) -> Option<Labelling>;
+    fn example(&self, tracks: usize) -> Option<Labeling>;
 }
 
 /// Carries out `plan`, reporting each step to `report`; the result is the last report.
@@ -61,11 +61,11 @@ pub(crate) fn run<A: Decider>(
             return report(&Message::Unsatisfiable).map_err(|_| Failure::Output);
         }
     }
-    let answer = match &whole {
-        None => Message::Satisfiable(Labelling { nodes: Vec::new(), tracks: Vec::new() }),
+    let result = match &whole {
+        None => Message::Satisfiable(Labeling { nodes: Vec::new(), tracks: Vec::new() }),
         Some(whole) => whole.example(width).map_or(Message::Unsatisfiable, Message::Satisfiable),
     };
-    report(&answer).map_err(|_| Failure::Output)
+    report(&result).map_err(|_| Failure::Output)
 }
 
 fn end<A: Automaton>(

@@ -36,7 +36,7 @@ pub fn serve(
         Err(_) => None,
     };
     let Some(request) = request else {
-        let _ = send(&mut output, &Message::Refused("the request cannot be read".to_owned()));
+        let _ = send(&mut output, &Message::Rejected("the request cannot be read".to_owned()));
         return ExitCode::FAILURE;
     };
     drop(line);
@@ -57,11 +57,11 @@ pub fn serve(
 }
 
 fn work(request: &Request, output: &mut impl Write) -> Result<(), ()> {
-    let refuse = |output: &mut _, why: &str| {
-        let _ = send(output, &Message::Refused(why.to_owned()));
+    let reject = |output: &mut _, why: &str| {
+        let _ = send(output, &Message::Rejected(why.to_owned()));
         Err(())
     };
-    let Some(mona) = Mona::take() else { return refuse(output, "MONA is in use in this process") };
+    let Some(mona) = Mona::take() else { return reject(output, "MONA is in use in this process") };
     let mut report = |message: &Message| send(output, message);
     let result = match request.successors {
         1 => run::<Word>(&mona, &request.plan, &mut report),
@@ -70,7 +70,7 @@ fn work(request: &Request, output: &mut impl Write) -> Result<(), ()> {
     };
     match result {
         Ok(()) => Ok(()),
-        Err(Failure::NoPlan(why)) => refuse(output, why),
+        Err(Failure::NoPlan(why)) => reject(output, why),
         Err(Failure::Output) => Err(()),
     }
 }

@@ -6,7 +6,7 @@
 //! for more tracks, and a fee per step. Rules of thumb, seen in what MONA built for Table 1:
 //! - a product of automata that share tracks is hardly larger than the larger one, for each holds the
 //!   other down; without a common track the sizes multiply;
-//! - ∃X makes an automaton larger before minimisation helps, the more so after a negation that follows
+//! - ∃X makes an automaton larger before minimization helps, the more so after a negation that follows
 //!   another ∃X (an alternation); ∃x does not;
 //! - negation is free.
 //!

@@ -68,7 +68,7 @@ fn examples(folder: &str, extension: &str) -> Vec<String> {
 }
 
 #[test]
-fn examples_of_labs_have_the_same_answers() {
+fn examples_of_labs_have_the_same_results() {
     for path in examples("examples/labs", ".labs") {
         assert_same(&["check", &path]);
         assert_same(&["explore", &path, "--max-states", "50000"]);
@@ -76,7 +76,7 @@ fn examples_of_labs_have_the_same_answers() {
 }
 
 #[test]
-fn examples_of_rcheck_have_the_same_answers() {
+fn examples_of_rcheck_have_the_same_results() {
     for path in examples("examples/rcheck", ".rcp") {
         assert_same(&["check", &path]);
         assert_same(&["check", &path, "--error", "deadlock"]);

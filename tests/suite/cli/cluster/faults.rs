@@ -50,7 +50,7 @@ fn assert_undecided(runs: &[Run], code: i32, text: &str) {
 
 /// All answer [`SMALL`] as one process does without a cluster.
 #[track_caller]
-fn assert_answered(runs: &[Run]) {
+fn assert_decided(runs: &[Run]) {
     assert_says(runs, 1, ", level 8");
     let expected = run(&SMALL).output;
     runs.iter().for_each(|run| assert_eq!(run.output, expected));
@@ -95,16 +95,16 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
 }
 
 #[test]
-fn a_run_killed_at_any_moment_is_resumed_to_the_same_answer() {
+fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
     for attempt in 0..scale::count(1, 12) as usize {
         let (folder, moment) = (folder("cluster-killed"), (attempt % 3, rand::random_range(0..=8)));
         let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
         for run in wait(others) {
             // The kill may have come too late.
-            if run.code == 1 { assert_answered(&[run]) } else { assert_undecided(&[run], 3, "broke off") }
+            if run.code == 1 { assert_decided(&[run]) } else { assert_undecided(&[run], 3, "broke off") }
         }
         wait([victim]);
-        assert_answered(&together(&resuming(&SMALL, &folder), 3, 1));
+        assert_decided(&together(&resuming(&SMALL, &folder), 3, 1));
     }
 }
 
@@ -113,7 +113,7 @@ fn a_slow_process_does_no_harm() {
     let (slow, others) = disturbed(&SMALL, &folder("cluster-slow"), (2, 0), Signal::STOP);
     sleep(Duration::from_millis(scale::count(300, 1000)));
     kill_process(Pid::from_child(&slow), Signal::CONT).unwrap();
-    assert_answered(&wait(others.into_iter().chain([slow])));
+    assert_decided(&wait(others.into_iter().chain([slow])));
 }
 
 #[test]
@@ -167,7 +167,7 @@ fn a_run_goes_on_with_a_higher_limit_and_keeps_what_it_has() {
     assert_undecided(&together(&[&call[..], &["--max-states", "300", "--quiet"]].concat(), 2, 2), 3, "");
     let written = || kept(&folder, 1, 2).unwrap().metadata().unwrap().modified().unwrap();
     let before = written();
-    assert_answered(&together(&call, 2, 2));
+    assert_decided(&together(&call, 2, 2));
     assert_eq!(written(), before);
 }
 
@@ -175,7 +175,7 @@ fn a_run_goes_on_with_a_higher_limit_and_keeps_what_it_has() {
 fn a_damaged_checkpoint_is_named_and_can_be_removed() {
     let folder = folder("cluster-damaged");
     let call = resuming(&SMALL, &folder);
-    assert_answered(&together(&call, 2, 1));
+    assert_decided(&together(&call, 2, 1));
     let damaged = kept(&folder, 1, 4).unwrap();
     let mut bytes = fs::read(&damaged).unwrap();
     bytes[200] ^= 1;
@@ -184,16 +184,16 @@ fn a_damaged_checkpoint_is_named_and_can_be_removed() {
     assert_undecided(&runs[..1], 3, &message);
     assert_undecided(&runs[1..], 2, &message);
     fs::remove_file(damaged).unwrap();
-    assert_answered(&together(&call, 2, 1));
+    assert_decided(&together(&call, 2, 1));
     fs::write(folder.join("process-0/manifest.json"), "{").unwrap();
     assert_says(&together(&call, 2, 1), 2, "manifest.json` is damaged");
 }
 
 #[test]
-fn the_checkpoints_of_another_run_are_refused_and_kept() {
+fn the_checkpoints_of_another_run_are_rejected_and_kept() {
     let folder = folder("cluster-another");
     let call = resuming(&SMALL, &folder);
-    assert_answered(&[run(&call)]);
+    assert_decided(&[run(&call)]);
     assert_says(&[run(&call[..call.len() - 1])], 2, "checkpoints of an earlier run");
     let model = file(&folder, "model.rs", fs::read_to_string(SMALL[1]).unwrap() + "\n");
     for (index, other, what) in [(1, &*model, "the model"), (3, "12", "--size")] {
@@ -203,5 +203,5 @@ fn the_checkpoints_of_another_run_are_refused_and_kept() {
     }
     assert_says(&together(&call, 2, 2), 2, "differs in: --workers, the number of processes\n");
     assert!(kept(&folder, 0, 8).is_some());
-    assert_answered(&[run(&call)]);
+    assert_decided(&[run(&call)]);
 }

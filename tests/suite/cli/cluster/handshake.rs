@@ -43,7 +43,7 @@ fn either_may_come_first_and_strangers_are_ignored() {
 }
 
 #[test]
-fn all_refuse_one_that_differs() {
+fn all_reject_one_that_differs() {
     let model = file(&folder("cluster-differs"), "ring.rs", RING);
     for (odd, what) in [
         (vec!["explore", &model, "--size", "4"], "the model"),
@@ -63,7 +63,7 @@ fn all_refuse_one_that_differs() {
 }
 
 #[test]
-fn another_executable_is_refused() {
+fn another_executable_is_rejected() {
     let (hosts, copy) = (Hosts::new(2), folder("cluster-executable").join("paramcheck"));
     let usual = hosts.command(&CALL, 1);
     // By a shell: a file that this process writes may be open in another test's child, and then can't be run.
@@ -76,7 +76,7 @@ fn another_executable_is_refused() {
 }
 
 #[test]
-fn a_number_given_twice_is_refused() {
+fn a_number_given_twice_is_rejected() {
     // The second can't listen, and tries to tell the first for a part of its patience only.
     let (hosts, call) = (Hosts::new(2), call(&["--patience", "3600"]));
     let first = hosts.start(&call, 0);
@@ -92,7 +92,7 @@ fn the_wait_for_the_others_ends() {
 }
 
 #[test]
-fn wrong_calls_are_refused() {
+fn wrong_calls_are_rejected() {
     let folder = folder("cluster-calls");
     let (good, bad) = (file(&folder, "good", "a:1\nb:1\n"), file(&folder, "bad", "a:1\nb\n"));
     for (call, message) in [

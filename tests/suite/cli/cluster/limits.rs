@@ -26,9 +26,9 @@ system = A(a, true) || A(b, true) || A(c, true) || A(d, true)
 SPEC G a-x = 0;
 SPEC G (a-x = 1 -> X a-x = 1);";
 
-type Answers = fn(&dyn Cluster, Option<u64>, Budget) -> Vec<&'static str>;
+type Results = fn(&dyn Cluster, Option<u64>, Budget) -> Vec<&'static str>;
 
-const LANGUAGES: [Answers; 2] = [labs_answers, rcheck_answers];
+const LANGUAGES: [Results; 2] = [labs_results, rcheck_results];
 const RIGHT: [&str; 2] = ["violated", "proved"];
 
 fn word<P, V>(status: Result<Status<P, V, Unknown>, Bug>) -> &'static str {
@@ -44,7 +44,7 @@ fn load_labs(text: &str) -> paramcheck_labs::model::System {
     paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap()
 }
 
-fn labs_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
+fn labs_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
     let (system, options) =
         (load_labs(LABS), Options { memory, cluster: Some(cluster), ..Options::default() });
     let goals: Vec<labs::Goal<'_>> = system.properties.iter().map(labs::Goal::from).collect();
@@ -52,7 +52,7 @@ fn labs_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> V
     found.results.into_iter().map(|finding| word(finding.status)).collect()
 }
 
-fn rcheck_answers(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
+fn rcheck_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) -> Vec<&'static str> {
     let system = paramcheck_rcheck::load(RCHECK, Default::default()).system.unwrap();
     let options = Options { memory, cluster: Some(cluster), ..Options::default() };
     let goals = [0, 1].map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
@@ -109,13 +109,13 @@ impl Cluster for Filling {
 #[test]
 fn a_limit_after_any_round_is_named_by_all() {
     let mut breaks = 0;
-    for answers in LANGUAGES {
+    for results in LANGUAGES {
         let whole = Dataflow::local(1);
-        assert_eq!(answers(&whole, None, Budget::unlimited()), RIGHT);
+        assert_eq!(results(&whole, None, Budget::unlimited()), RIGHT);
         for rounds in scale::every(7, 1, 1..whole.summary().rounds as isize) {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
-                (answers(&cluster, None, Budget::unlimited()), cluster.0.summary().broke_off)
+                (results(&cluster, None, Budget::unlimited()), cluster.0.summary().broke_off)
             });
             for (found, broke_off) in &all {
                 let is_right =
@@ -155,14 +155,14 @@ fn a_limit_before_the_first_round_is_named_by_all() {
 
 #[test]
 fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
-    for answers in LANGUAGES {
-        let with = |workers, bytes| answers(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
+    for results in LANGUAGES {
+        let with = |workers, bytes| results(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
         // So few states do not spread evenly.
         assert!(with(16, enough).contains(&"memory-limit"));
         assert_eq!(with(16, 16 * enough), RIGHT);
         let all =
-            in_three(|process, cluster| answers(&cluster, (process == 1).then_some(1), Budget::unlimited()));
+            in_three(|process, cluster| results(&cluster, (process == 1).then_some(1), Budget::unlimited()));
         assert_eq!(all, [["memory-limit"; 2]; 3]);
     }
 }

@@ -1,7 +1,7 @@
 //! Bounded model checking by ESBMC: it finds errors at the distance that the plain search finds, and none
 //! nearer.
 
-use paramcheck_emulation::question::{Demand, Question};
+use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::limits::Budget;
@@ -13,10 +13,10 @@ use crate::suite::support::tools::Session;
 const SETTINGS: [&str; 2] = ["--boolector", "--no-library"];
 
 /// Whether ESBMC reaches an error within the given number of steps.
-pub(super) fn is_reached(subject: &Subject, question: &Question, schedule: Schedule, steps: u32) -> bool {
+pub(super) fn is_reached(subject: &Subject, query: &Query, schedule: Schedule, steps: u32) -> bool {
     let target = Target::Verifier(Verifier::Esbmc);
     let options = Options { target, shape: Shape::Base(steps), liveness: Liveness::Safety };
-    let text = c(&subject.program(question, schedule), options, &Budget::unlimited()).unwrap();
+    let text = c(&subject.program(query, schedule), options, &Budget::unlimited()).unwrap();
     let mut session = Session::new();
     session.write("program.c", &text);
     let said = session.output("esbmc", &[&["program.c"][..], &SETTINGS].concat());
@@ -35,19 +35,19 @@ fn esbmc_finds_what_is_near_and_nothing_nearer() {
     let (mut near, mut far) = (0, 0);
     for subject in &subjects {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {
-            for question in &subject.questions {
-                let Demand::Never(condition) = &question.demand else { continue };
+            for query in &subject.queries {
+                let Demand::Never(condition) = &query.demand else { continue };
                 let plain = Plain::new(&subject.structure, schedule);
                 let bound = match plain.search(condition).0 {
                     Some(distance) => {
-                        assert!(is_reached(subject, question, schedule, distance));
+                        assert!(is_reached(subject, query, schedule, distance));
                         near += 1;
                         distance
                     }
                     None => 4,
                 };
                 if bound > 0 {
-                    assert!(!is_reached(subject, question, schedule, bound - 1));
+                    assert!(!is_reached(subject, query, schedule, bound - 1));
                     far += 1;
                 }
             }

@@ -2,7 +2,7 @@
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{
     Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple,
 };
@@ -190,15 +190,15 @@ fn structure() -> Structure {
 }
 
 /// The queries on it.
-pub(super) fn questions() -> Vec<Question> {
+pub(super) fn queries() -> Vec<Query> {
     let not = |condition| Condition::Not(Box::new(condition));
     let label = LabelId::new;
-    let question = |name: &str, demand| Question { name: name.to_owned(), demand };
+    let query = |name: &str, demand| Query { name: name.to_owned(), demand };
     vec![
-        question("resets", Demand::Never(Condition::Did(vec![label(0), label(1), label(5)]))),
-        question("ends", Demand::Eventually(Condition::Terminated)),
-        question("stuck", Demand::Never(Condition::And(vec![Condition::Stuck, not(Condition::Terminated)]))),
-        question(
+        query("resets", Demand::Never(Condition::Did(vec![label(0), label(1), label(5)]))),
+        query("ends", Demand::Eventually(Condition::Terminated)),
+        query("stuck", Demand::Never(Condition::And(vec![Condition::Stuck, not(Condition::Terminated)]))),
+        query(
             "left",
             Demand::Eventually(Condition::Or(vec![
                 Condition::Did(vec![label(3)]),
@@ -213,5 +213,5 @@ pub(super) fn questions() -> Vec<Question> {
 
 /// The structure with its questions.
 pub(super) fn subjects() -> Vec<Subject> {
-    vec![Subject { name: "data /* \\".to_owned(), structure: structure(), questions: questions() }]
+    vec![Subject { name: "data /* \\".to_owned(), structure: structure(), queries: queries() }]
 }

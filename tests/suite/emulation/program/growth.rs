@@ -6,7 +6,7 @@ use paramcheck_emulation::writers::chc::{Encoding, Options as ClauseOptions, chc
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
 use paramcheck_process_engine::encode;
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::{Subject, instances};
@@ -39,7 +39,7 @@ fn scheduler(cells: usize) -> Subject {
     Subject {
         name: format!("scheduler of {cells} cells"),
         structure: encode(&model, &Budget::unlimited()).unwrap(),
-        questions: model.checks.iter().filter_map(question_of_check).collect(),
+        queries: model.checks.iter().filter_map(query_of_check).collect(),
     }
 }
 
@@ -59,7 +59,7 @@ fn horn_clauses_are_linear() {
             let options = ClauseOptions { encoding, with_proof: false };
             let [less, more] = [&small, &large].map(|subject| {
                 let text =
-                    chc(&subject.program(&subject.questions[0], schedule), options, &Budget::unlimited())
+                    chc(&subject.program(&subject.queries[0], schedule), options, &Budget::unlimited())
                         .unwrap();
                 text.len() as f64 / size(&subject.structure) as f64
             });
@@ -78,12 +78,9 @@ fn programs_in_c_are_linear() {
                 for target in [Target::Standalone, Target::Verifier(Verifier::Esbmc)] {
                     let options = Options { target, shape, liveness: Liveness::Safety };
                     let [small, large] = [&small, &large].map(|subject| {
-                        let text = c(
-                            &subject.program(&subject.questions[0], schedule),
-                            options,
-                            &Budget::unlimited(),
-                        )
-                        .unwrap();
+                        let text =
+                            c(&subject.program(&subject.queries[0], schedule), options, &Budget::unlimited())
+                                .unwrap();
                         text.len() as f64 / size(&subject.structure) as f64
                     });
                     // Numbers have more digits, and what all programs have weighs less.

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use paramcheck_emulation::question::{Condition, Demand, Question};
+use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::{CounterId, LocationId};
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Limits;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::trees;
@@ -15,7 +15,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_nets::system::search::{ErrorReach, NetExploration, Reduction, Until, explore_net, reachable};
 use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::question::question_of_error;
+use paramcheck_nets_export::query::query_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -28,7 +28,7 @@ use crate::suite::support::{case, errors, system};
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 4;
 /// The same where everybody takes part: programs grow with the square of the size.
-const MAX_WITH_COLLECTIVES: usize = 3;
+const MAX_WITH_QUANTIFIED_INTERACTIONS: usize = 3;
 /// What is further away than that, only errors are looked for.
 const MAX_STEPS: u32 = 12;
 
@@ -51,7 +51,11 @@ pub(super) fn explored() -> Vec<Explored> {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
         let model = system(&fs::read_to_string(path).unwrap());
         let smallest = (1..).find(|size| trees(&model, *size).next().is_some()).unwrap();
-        let most = if model.has_collectives() { MAX_WITH_COLLECTIVES } else { MAX_COMPONENTS };
+        let most = if model.has_quantified_interactions() {
+            MAX_WITH_QUANTIFIED_INTERACTIONS
+        } else {
+            MAX_COMPONENTS
+        };
         // Where all are larger, the smallest.
         let mut sizes = (smallest..=most.max(smallest)).rev();
         let (size, tree) =
@@ -95,28 +99,28 @@ impl Explored {
         let formulas: Vec<_> = errors.iter().map(|error| &error.formula).collect();
         let found = explore(&name, model, net, &formulas);
         let distance = |error: &ErrorReach| error.trace.as_ref().map(|trace| trace.steps.len() as u32);
-        let questions = errors.iter().map(|error| question_of_error(model, net, error).unwrap());
+        let queries = errors.iter().map(|error| query_of_error(model, net, error).unwrap());
         Explored {
             distances: found.errors.iter().map(distance).collect(),
             depth: found.depth as u32,
             at_last: at_last(net),
-            subject: Subject { name, structure: encode(model, net).unwrap(), questions: questions.collect() },
+            subject: Subject { name, structure: encode(model, net).unwrap(), queries: queries.collect() },
         }
     }
 
-    fn hold(&self, question: &Question, steps: u32, expected: bool) {
-        let found = is_reached(&self.subject, question, Schedule::Any, steps);
-        assert_eq!(found, expected, "{}: {question:?} within {steps} steps", self.subject.name);
+    fn hold(&self, query: &Query, steps: u32, expected: bool) {
+        let found = is_reached(&self.subject, query, Schedule::Any, steps);
+        assert_eq!(found, expected, "{}: {query:?} within {steps} steps", self.subject.name);
     }
 
     /// ESBMC finds each error as near as it is and no nearer, and nothing where there is none; and it gets as
     /// far as the explorer does, so that finding nothing means something.
     fn check(&self) {
         let mut absent: BTreeMap<u32, Vec<Condition>> = BTreeMap::new();
-        for (question, distance) in self.subject.questions.iter().zip(&self.distances) {
-            let Demand::Never(condition) = &question.demand else { panic!("{question:?}") };
+        for (query, distance) in self.subject.queries.iter().zip(&self.distances) {
+            let Demand::Never(condition) = &query.demand else { panic!("{query:?}") };
             if let Some(distance) = distance {
-                self.hold(question, *distance, true);
+                self.hold(query, *distance, true);
             }
             let within = distance.map_or(Some(self.depth.min(MAX_STEPS)), |found| found.checked_sub(1));
             if let Some(within) = within {
@@ -133,8 +137,8 @@ impl Explored {
     }
 }
 
-fn never(name: &str, condition: Condition) -> Question {
-    Question { name: name.to_owned(), demand: Demand::Never(condition) }
+fn never(name: &str, condition: Condition) -> Query {
+    Query { name: name.to_owned(), demand: Demand::Never(condition) }
 }
 
 #[test]
@@ -152,7 +156,7 @@ fn esbmc_agrees_on_the_examples() {
 
 #[test]
 #[ignore = "runs ESBMC"]
-fn esbmc_agrees_on_collectives() {
+fn esbmc_agrees_on_quantified_interactions() {
     for name in ["coin-toss", "illinois"] {
         let model = case(&format!("collectives/{name}.rs"));
         let net = unfold_within(&model, &trees(&model, 3).next().unwrap(), 20_000).unwrap();

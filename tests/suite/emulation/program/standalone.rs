@@ -3,11 +3,11 @@
 use std::fs;
 use std::process::Command;
 
-use paramcheck_emulation::question::Demand;
+use paramcheck_emulation::query::Demand;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, c};
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_process::{Language, load};
-use paramcheck_process_engine::question::question_of_check;
+use paramcheck_process_engine::query::query_of_check;
 use paramcheck_text::limits::Budget;
 
 use super::{Plain, Subject, data, encode_process, examples, instances, nothing, process, triple};
@@ -106,23 +106,23 @@ fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
     let mut cases = Vec::new();
     let nothing = nothing();
     for subject in subjects {
-        for (position, question) in subject.questions.iter().chain([&nothing]).enumerate() {
+        for (position, query) in subject.queries.iter().chain([&nothing]).enumerate() {
             for schedule in [Schedule::Any, Schedule::RoundRobin] {
-                let text = c(&subject.program(question, schedule), STANDALONE, &Budget::unlimited()).unwrap();
+                let text = c(&subject.program(query, schedule), STANDALONE, &Budget::unlimited()).unwrap();
                 let file = format!("p{}.c", files.len());
                 fs::write(folder.path().join(&file), text).unwrap();
                 files.push(file);
-                cases.push((subject, question, schedule, position < subject.questions.len()));
+                cases.push((subject, query, schedule, position < subject.queries.len()));
             }
         }
     }
     compile(&folder, &files);
     let mut runs = 0;
-    for (file, (subject, question, schedule, asks)) in files.iter().zip(cases) {
+    for (file, (subject, query, schedule, asks)) in files.iter().zip(cases) {
         let plain = Plain::new(&subject.structure, schedule);
         for seed in 0..seeds {
             let (said, code) = run(&folder, file, seed, steps);
-            replay(&plain, &question.demand, asks, steps, &said, code);
+            replay(&plain, &query.demand, asks, steps, &said, code);
             runs += 1;
         }
     }
@@ -146,7 +146,7 @@ fn what_has_no_choice_runs_too() {
         Subject {
             name: system.to_owned(),
             structure: encode_process(&model, &Budget::unlimited()).unwrap(),
-            questions: model.checks.iter().filter_map(question_of_check).collect(),
+            queries: model.checks.iter().filter_map(query_of_check).collect(),
         }
     };
     let subjects: Vec<Subject> = BARREN.into_iter().step_by(count(4, 1) as usize).map(subject).collect();

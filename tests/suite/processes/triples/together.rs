@@ -1,10 +1,10 @@
 //! Differential tests on random systems: a cluster against one machine, and tables against the interpreter.
 
-use paramcheck_emulation::question::Demand;
-use paramcheck_explore::answer::Limits;
+use paramcheck_emulation::query::Demand;
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::cluster::{Cluster, simulate};
-use paramcheck_process_engine::question::demand_of;
+use paramcheck_explore::result::Limits;
+use paramcheck_process_engine::query::demand_of;
 
 use super::*;
 
@@ -25,7 +25,7 @@ fn several_processes_take_turns_as_one_does() {
                     budget,
                 };
                 let found = checker.decide();
-                let answers =
+                let results =
                     found.checks.into_iter().zip(found.never_offered).map(|(checked, never_offered)| {
                         assert!(cluster.is_none() || !checked.is_alone);
                         match checked.status.unwrap() {
@@ -33,14 +33,14 @@ fn several_processes_take_turns_as_one_does() {
                             status => (matches!(status, Status::Proved(_)), None, never_offered),
                         }
                     });
-                (answers.collect::<Vec<_>>(), (found.explored.states, found.explored.transitions))
+                (results.collect::<Vec<_>>(), (found.explored.states, found.explored.transitions))
             };
             let (right, counts) = decide(None);
             for found in simulate(1 + seed as usize % 3, 2, |cluster| decide(Some(cluster))) {
                 assert_eq!(found.0, right, "{seed}");
                 assert_eq!(found.1, counts, "{seed}");
             }
-            right.iter().for_each(|answer| kinds[usize::from(answer.0)] += 1);
+            right.iter().for_each(|result| kinds[usize::from(result.0)] += 1);
         }
     });
     assert!(kinds.iter().all(|count| *count > 100), "{kinds:?}");

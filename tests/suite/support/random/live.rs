@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use paramcheck_model::live::{Fairness, Live, NamedLive, Places, Strength};
+use paramcheck_model::live::{Fairness, Liveness, NamedLiveness, Places, Strength};
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
@@ -40,7 +40,7 @@ fn kind(random: &mut Random, number: usize) -> Kind {
     }
 }
 
-/// Like components in a usual shape, each transition of which has a partner at a neighbour: much goes on in them.
+/// Like components in a usual shape, each transition of which has a partner at a neighbor: much goes on in them.
 fn protocol(random: &mut Random) -> String {
     let Kind { states, transitions, .. } = kind(random, 0);
     let count = transitions.len();
@@ -106,7 +106,7 @@ pub(crate) fn net(seed: u64) -> (String, System) {
 }
 
 /// A fairness, and a property of each form.
-pub(crate) fn questions(system: &System, seed: u64) -> (Fairness, Vec<NamedLive>) {
+pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLiveness>) {
     use Strength::{Progress, Strong, Unfair, Weak};
     let mut random = Random::new(!seed);
     let mut fairness = Fairness { otherwise: *random.pick(&[Progress, Weak, Strong]), ..Fairness::default() };
@@ -131,15 +131,15 @@ pub(crate) fn questions(system: &System, seed: u64) -> (Fairness, Vec<NamedLive>
         .take(1 + seed as usize / 6 % 2)
         .collect();
     let forms = [
-        Live::Terminates,
-        Live::Response { from, to },
-        Live::Recurs(place()),
-        Live::Eventually(place()),
-        Live::PossibleSome(place()),
-        Live::PossibleEach(place()),
+        Liveness::Terminates,
+        Liveness::Response { from, to },
+        Liveness::Recurs(place()),
+        Liveness::Eventually(place()),
+        Liveness::PossibleSome(place()),
+        Liveness::PossibleEach(place()),
     ];
     (
         fairness,
-        forms.map(|form| NamedLive { name: "random".to_owned(), text: format!("{form:?}"), form }).into(),
+        forms.map(|form| NamedLiveness { name: "random".to_owned(), text: format!("{form:?}"), form }).into(),
     )
 }

@@ -7,14 +7,15 @@ use itertools::Itertools;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
-use super::{Random, collective};
+use super::{Random, quantified_interaction};
 
 /// The random system of `seed`, with its text. All its errors speak of structure.
 pub(crate) fn system(seed: u64) -> (String, System) {
     let mut random = Random::new(seed ^ 0x5712_0c70);
     loop {
         let inner = random.next();
-        let plain = if seed % 3 == 2 { Some(collective::system(inner)) } else { super::system(inner) };
+        let plain =
+            if seed % 3 == 2 { Some(quantified_interaction::system(inner)) } else { super::system(inner) };
         let Some((text, plain)) = plain else { continue };
         let kept = text.lines().filter(|line| !line.starts_with("error ") && !line.starts_with("critical "));
         let mut writer = Writer { random: &mut random, system: &plain, components: 0, has_set: false };

@@ -202,7 +202,7 @@ fn unsupported_formulas() {
         let body = builder.add(Part::And(vec![inside, whole]));
         whole = builder.add(Part::Quantified { quantifier, variable, name: "x".to_owned(), body });
     }
-    // Thirty different colours, each counted up to thirty.
+    // Thirty different colors, each counted up to thirty.
     let state = |index: usize| State { name: format!("s{index}"), is_final: false };
     let states = (0..30).map(state).collect();
     let sets: Vec<_> = (0..30)

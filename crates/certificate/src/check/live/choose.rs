@@ -9,7 +9,7 @@ use super::claims::Unions;
 use super::cut::{Context, Junction};
 use super::graph::{Edges, only, states_in};
 use super::outline::{Motion, Outline, Slot, Tuple};
-use super::question::{Bound, Question, hold};
+use super::query::{Bound, Query, hold};
 use super::steps::{self, Step};
 use crate::check::rejection::Rejection;
 use crate::data::live::Precision;
@@ -67,7 +67,7 @@ fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
 
 /// What all choices at one junction have in common.
 pub(super) struct Chooser<'a> {
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
     steps: Vec<Placed>,
     /// The internal transitions of the participants, to look ahead.
     internal: Vec<Placed>,
@@ -82,20 +82,20 @@ pub(super) struct Chooser<'a> {
 impl<'a> Chooser<'a> {
     /// `contexts` are those of the result.
     pub(super) fn new(
-        question: &'a Question<'a>,
+        query: &'a Query<'a>,
         junction: &Junction<'_>,
         steps: &[Step],
         unions: &Unions<'_>,
         contexts: &[Context],
     ) -> Result<Self, Rejection> {
-        let (system, rule) = (question.system, &question.system.rules[junction.rule]);
-        question.spend(question.never.len())?;
-        let never = question.never.iter().filter(|one| {
+        let (system, rule) = (query.system, &query.system.rules[junction.rule]);
+        query.spend(query.never.len())?;
+        let never = query.never.iter().filter(|one| {
             one.rule == junction.rule && one.places.iter().all(|place| junction.variables.contains(&place.0))
         });
         let types = junction.variables.iter().map(|it| &rule.variables[*it].types);
         let mut chooser = Chooser {
-            question,
+            query,
             steps: Vec::new(),
             internal: Vec::new(),
             never: never.map(|one| by_slots(junction, &one.places)).collect(),
@@ -105,12 +105,12 @@ impl<'a> Chooser<'a> {
                 .into_iter()
                 .zip(contexts.iter().map(Context::is_closed))
                 .collect(),
-            keeps_tuples: question.precision == Precision::Tuples,
+            keeps_tuples: query.precision == Precision::Tuples,
         };
         for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
             for (component, edges) in &mut chooser.outside[*slot] {
                 let open = system.types[*component].transitions.iter().filter(|one| context.may_fire(one));
-                *edges |= open.fold(0, |all, one| all | question.graphs[*component].edge(one.from, one.to));
+                *edges |= open.fold(0, |all, one| all | query.graphs[*component].edge(one.from, one.to));
             }
         }
         let mut first = BTreeMap::new();
@@ -131,8 +131,8 @@ impl<'a> Chooser<'a> {
     }
 
     fn place(&self, junction: &Junction<'_>, step: &Step) -> Result<Placed, Rejection> {
-        let Question { graphs, fairness, preferred, .. } = self.question;
-        self.question.spend(self.never.len() + preferred.len())?;
+        let Query { graphs, fairness, preferred, .. } = self.query;
+        self.query.spend(self.never.len() + preferred.len())?;
         let taken = step.before();
         let (before, after) = (by_slots(junction, &taken), by_slots(junction, &step.after()));
         let is_never =
@@ -154,7 +154,7 @@ impl<'a> Chooser<'a> {
 
     /// All choices, given what the parts know together.
     pub(super) fn choices(&self, mut outline: Outline) -> Result<BTreeSet<Choice>, Rejection> {
-        self.question.spend(WORK_PER_CHOICE + outline.size() + self.steps.len() + self.never.len())?;
+        self.query.spend(WORK_PER_CHOICE + outline.size() + self.steps.len() + self.never.len())?;
         let outside = outline
             .slots
             .iter()
@@ -181,7 +181,7 @@ impl<'a> Chooser<'a> {
             let is_possible =
                 |outline: &Outline| self.is_possible(outline, firing[0].iter().map(|it| it.0), edges);
             for (mut outline, fired) in std::mem::take(&mut choices) {
-                self.question.spend(WORK_PER_CHOICE + outline.size())?;
+                self.query.spend(WORK_PER_CHOICE + outline.size())?;
                 hold(choices.len(), outline.size())?;
                 let with = self.fire(outline.clone(), step, firing);
                 if is_possible(&with) {
@@ -246,7 +246,7 @@ impl<'a> Chooser<'a> {
     ) -> bool {
         let can_go_round = |at: usize| {
             let Slot { component, visited, avoided, touched, .. } = outline.slots[at];
-            self.question.graphs[component].has_tour(touched | to_come[at], visited, avoided)
+            self.query.graphs[component].has_tour(touched | to_come[at], visited, avoided)
         };
         slots.all(|at| !outline.slots[at].is_moving() || can_go_round(at)) && !outline.has_clash()
     }
@@ -255,7 +255,7 @@ impl<'a> Chooser<'a> {
     /// are found to; none if one of them can't.
     fn look_ahead(&self, outline: &mut Outline) -> Result<Option<BTreeSet<usize>>, Rejection> {
         let mut forced = BTreeSet::new();
-        if !self.question.form.is_possibility() {
+        if !self.query.form.is_possibility() {
             return Ok(Some(forced));
         }
         let start: Vec<_> = outline.slots.iter().map(Slot::marked).collect();
@@ -266,7 +266,7 @@ impl<'a> Chooser<'a> {
         let mut reached: BTreeSet<_> = newest.iter().cloned().collect();
         for _ in 0..MAX_AHEAD {
             for marking in std::mem::take(&mut newest) {
-                self.question.spend(self.steps.len() + self.internal.len())?;
+                self.query.spend(self.steps.len() + self.internal.len())?;
                 hold(reached.len(), start.len())?;
                 for (at, step) in self.steps.iter().chain(&self.internal).enumerate() {
                     if step

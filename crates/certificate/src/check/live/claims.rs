@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::cut::{Context, Junction};
 use super::outline::Slot;
-use super::question::{Question, hold};
+use super::query::{Query, hold};
 use super::steps::Step;
 use crate::check::base::{Interner, Part};
 use crate::check::kind::Kind;
@@ -98,7 +98,7 @@ impl Claims {
     }
 
     /// Whether a ranking falls that no context can raise.
-    pub(super) fn falls_for_ever(&self) -> bool {
+    pub(super) fn falls_forever(&self) -> bool {
         self.values(BLANK).any(|value| value == 1)
     }
 
@@ -127,7 +127,7 @@ pub(super) struct Unions<'a> {
 impl<'a> Unions<'a> {
     /// `sets` are those of all symbols, `contexts` those of the result.
     pub(super) fn of(
-        question: &Question<'_>,
+        query: &Query<'_>,
         junction: &Junction<'_>,
         steps: &[Step],
         sets: &'a [Sets],
@@ -138,16 +138,16 @@ impl<'a> Unions<'a> {
             junction.parts.get(1).map_or(vec![None], |part| sets[part.symbol].iter().map(Some).collect());
         let (mut by_left, mut count) = (Vec::new(), 0);
         for left in sets[junction.parts[0].symbol].iter() {
-            question.spend(rights.len())?;
+            query.spend(rights.len())?;
             let agrees = |right: &Set| {
                 left.kind == right.kind
                     && shared.iter().all(|&[own, its]| left.slots[own] == right.slots[its])
             };
             let mut unions = Vec::new();
             for (right, other) in (0..).zip(&rights).filter(|(_, other)| other.is_none_or(agrees)) {
-                question.spend(steps.len() + junction.variables.len())?;
+                query.spend(steps.len() + junction.variables.len())?;
                 if let Some((set, signs)) = unite(junction, steps, left, *other)
-                    && let Some(result) = results.find(&set.shown(question.system, contexts))
+                    && let Some(result) = results.find(&set.shown(query.system, contexts))
                 {
                     count += 1 + signs.len() / size_of::<Union>();
                     hold(count, 0)?;
@@ -167,7 +167,7 @@ impl<'a> Unions<'a> {
     /// The claims that follow from those of the parts, if the steps that go on firing do to rankings what these do.
     pub(super) fn follow(
         &self,
-        question: &Question<'_>,
+        query: &Query<'_>,
         left: &Claims,
         right: Option<&Claims>,
         fired: &BTreeSet<usize>,
@@ -185,10 +185,10 @@ impl<'a> Unions<'a> {
                     None => all.extend(sum(0)),
                 }
             }
-            question.spend(self.by_left[set as usize].len())?;
+            query.spend(self.by_left[set as usize].len())?;
             hold(all.len(), 0)?;
         }
-        question.spend(all.len())?;
+        query.spend(all.len())?;
         Ok(Claims::new(self.results, all))
     }
 }

@@ -14,7 +14,7 @@ use super::claims::{Claims, Sets, Unions};
 use super::cut::{Adds, Grammar, Junction};
 use super::graph::{only, states_in};
 use super::outline::{Exact, Motion, Outline, Slot};
-use super::question::{Question, hold};
+use super::query::{Query, hold};
 use super::read::Listed;
 use super::{safety, steps};
 use crate::check::base::Interner;
@@ -39,14 +39,14 @@ impl Table {
     /// Whether one of its rows follows from this one.
     fn covers(
         &self,
-        question: &Question<'_>,
+        query: &Query<'_>,
         sets: &Sets,
         outline: &Outline,
         claims: &Claims,
     ) -> Result<bool, Rejection> {
         for row in self.0.get(&outline.exact()).into_iter().flatten() {
             let is_implied = outline.implies(&row.0);
-            question.spend(if is_implied { row.1.size() / 8 } else { 0 })?;
+            query.spend(if is_implied { row.1.size() / 8 } else { 0 })?;
             if is_implied && claims.implies(&row.1, sets) {
                 return Ok(true);
             }
@@ -73,15 +73,11 @@ impl Table {
 }
 
 /// Checks that no infinite run violates the property, provided that what is listed as never together is so.
-pub(super) fn check(
-    question: &Question<'_>,
-    grammar: &Grammar<'_>,
-    listed: &Listed,
-) -> Result<(), Rejection> {
-    let system = question.system;
+pub(super) fn check(query: &Query<'_>, grammar: &Grammar<'_>, listed: &Listed) -> Result<(), Rejection> {
+    let system = query.system;
     let mut tables: Vec<Table> = listed.sets.iter().map(|_| Table::default()).collect();
     for (configuration, (symbol, outline, claims)) in listed.configurations.iter().enumerate() {
-        let is_whole = outline.activity % 2 == 1 && (outline.waits || !question.has_waiter());
+        let is_whole = outline.activity % 2 == 1 && (outline.waits || !query.has_waiter());
         if *symbol == system.root.index() && is_whole && !claims.refutes(&listed.sets[*symbol]) {
             return Err(Rejection::LimitNotRefuted { configuration });
         }
@@ -91,15 +87,15 @@ pub(super) fn check(
     for junction in &grammar.junctions {
         if let Adds::Leaf(atom) = junction.adds {
             let bare = junction.parts[0].symbol;
-            tables[bare] = guesses(question, junction, atom, &listed.sets[bare])?;
+            tables[bare] = guesses(query, junction, atom, &listed.sets[bare])?;
         }
         let (result, mut made) = (junction.result.symbol, Table::default());
         let sets = &listed.sets[result];
-        join(question, grammar, junction, &tables, &listed.sets, &mut |outline, claims| {
-            if is_listed(result) && !tables[result].covers(question, sets, outline, claims)? {
+        join(query, grammar, junction, &tables, &listed.sets, &mut |outline, claims| {
+            if is_listed(result) && !tables[result].covers(query, sets, outline, claims)? {
                 return Err(not_covered(system, junction, outline));
             }
-            if !is_listed(result) && !made.covers(question, sets, outline, claims)? {
+            if !is_listed(result) && !made.covers(query, sets, outline, claims)? {
                 made.weaken(sets, outline, claims);
             }
             Ok(())
@@ -116,7 +112,7 @@ pub(super) fn check(
 
 /// All that a bare component may do: that of an instance atom, or a borrowed one.
 fn guesses(
-    question: &Question<'_>,
+    query: &Query<'_>,
     leaf: &Junction<'_>,
     atom: Option<&InstanceAtom>,
     sets: &Sets,
@@ -125,25 +121,25 @@ fn guesses(
     if let Some(atom) = atom {
         for waits in [false, true] {
             let role = if waits { safety::Role::Starving } else { safety::Role::Any };
-            let domain = safety::domain(question, leaf.rule, atom, role);
+            let domain = safety::domain(query, leaf.rule, atom, role);
             cases.extend(atom.initial.iter().map(|start| (atom.component, Some(*start), waits, domain)));
         }
     } else {
-        let types = &question.system.rules[leaf.rule].variables[leaf.variables[0]].types;
-        cases.extend(types.iter().map(|it| (*it, None, false, question.graphs[*it].states)));
+        let types = &query.system.rules[leaf.rule].variables[leaf.variables[0]].types;
+        cases.extend(types.iter().map(|it| (*it, None, false, query.graphs[*it].states)));
     }
     let (mut table, mut held) = (Table::default(), 0);
     for (component, start, waits, domain) in cases {
         let mut slots = Vec::new();
         for state in states_in(domain) {
-            let marked = (question.precision > Precision::Moves).then_some(state);
-            let (visited, avoided) = (marked.map_or(0, only), question.graphs[component].states & !domain);
+            let marked = (query.precision > Precision::Moves).then_some(state);
+            let (visited, avoided) = (marked.map_or(0, only), query.graphs[component].states & !domain);
             slots.push(Slot::bare(component, Motion::Stays(state)));
             slots.push(Slot { visited, avoided, ..Slot::bare(component, Motion::Moves(marked)) });
         }
         for slot in slots {
             let claims = Claims::of_component(sets, &slot, start);
-            question.spend(sets.iter().count())?;
+            query.spend(sets.iter().count())?;
             held += claims.size();
             hold(held, 0)?;
             table.push(&Outline { slots: vec![slot], waits, ..Outline::default() }, &claims);
@@ -155,21 +151,21 @@ fn guesses(
 /// Shows `visit` each row, once, that a junction makes of rows of its parts; but none in which a ranking falls for
 /// ever. Facts are joined once for all claims that go with them, and claims once for all facts.
 fn join(
-    question: &Question<'_>,
+    query: &Query<'_>,
     grammar: &Grammar<'_>,
     junction: &Junction<'_>,
     tables: &[Table],
     sets: &[Sets],
     visit: &mut dyn FnMut(&Outline, &Claims) -> Result<(), Rejection>,
 ) -> Result<(), Rejection> {
-    let rule = &question.system.rules[junction.rule];
+    let rule = &query.system.rules[junction.rule];
     let steps = match junction.adds {
-        Adds::Leaf(Some(atom)) => steps::internal(question.system, atom.variable, atom.component).collect(),
-        _ => steps::of_interactions(question, rule, junction.interactions().iter().copied())?,
+        Adds::Leaf(Some(atom)) => steps::internal(query.system, atom.variable, atom.component).collect(),
+        _ => steps::of_interactions(query, rule, junction.interactions().iter().copied())?,
     };
     let contexts = &grammar.contexts[junction.result.symbol];
-    let unions = Unions::of(question, junction, &steps, sets, contexts)?;
-    let chooser = Chooser::new(question, junction, &steps, &unions, contexts)?;
+    let unions = Unions::of(query, junction, &steps, sets, contexts)?;
+    let chooser = Chooser::new(query, junction, &steps, &unions, contexts)?;
     let mut given = Interner::default();
     let parts: Vec<_> =
         junction.parts.iter().map(|part| tables[part.symbol].by_outline(&mut given)).collect();
@@ -178,7 +174,7 @@ fn join(
     let (mut followed, mut visited) = (FxHashMap::default(), FxHashSet::default());
     for_agreeing(junction, &parts, &mut |both, lefts, rights| {
         for (outline, fired) in chooser.choices(both)? {
-            question.spend(lefts.len() * rights.len())?;
+            query.spend(lefts.len() * rights.len())?;
             let (outline, fired) = (outlines.intern(outline), all_fired.intern(fired));
             hold(outline as usize, outlines.get(outline).size())?;
             for (left, right) in lefts.iter().flat_map(|left| rights.iter().map(|right| (*left, *right))) {
@@ -187,7 +183,7 @@ fn join(
                     Entry::Vacant(new) => {
                         let (left, right) = (*given.get(left), right.map(|right| *given.get(right)));
                         *new.insert(all_claims.intern(unions.follow(
-                            question,
+                            query,
                             left,
                             right,
                             all_fired.get(fired),
@@ -196,7 +192,7 @@ fn join(
                 };
                 let claims = all_claims.get(number);
                 hold(followed.len().max(visited.len()), 0).and(hold(number as usize, claims.size() / 4))?;
-                if !claims.falls_for_ever() && visited.insert((outline, number)) {
+                if !claims.falls_forever() && visited.insert((outline, number)) {
                     visit(outlines.get(outline), claims)?;
                 }
             }

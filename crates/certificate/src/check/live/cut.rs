@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::question::{Question, hold, malformed};
+use super::query::{Query, hold, malformed};
 use crate::check::base::{Names, unpassed_parameters};
 use crate::check::rejection::{Rejection, Section};
 use crate::data::live::{Cut, RulePart, Symbol};
@@ -103,23 +103,23 @@ pub(super) struct Grammar<'a> {
 }
 
 impl<'a> Grammar<'a> {
-    pub(super) fn of(question: &Question<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
+    pub(super) fn of(query: &Query<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
         let mut grammar = Grammar::default();
-        for predicate in question.system.predicates.iter() {
+        for predicate in query.system.predicates.iter() {
             let slots = predicate.parameters.iter().map(|one| one.ownership == Ownership::Borrowed);
             grammar.symbol(Some(Symbol::Predicate(predicate.name.clone())), slots);
         }
         let mut cuts =
             Section::Main.read_each("cuts", cuts, |cut| Ok((names.rule(&cut.rule)?, &cut.order)))?;
         cuts.sort_unstable();
-        if !cuts.iter().map(|(rule, _)| rule).eq(&question.rules) {
+        if !cuts.iter().map(|(rule, _)| rule).eq(&query.rules) {
             return Err(malformed("cuts", "each rule that occurs in an instance needs exactly one"));
         }
         for (rule, order) in cuts {
-            let parts = grammar.parts(question, rule, order)?;
-            grammar.join(question, rule, &parts)?;
+            let parts = grammar.parts(query, rule, order)?;
+            grammar.join(query, rule, &parts)?;
         }
-        while grammar.hand_down(question)? {}
+        while grammar.hand_down(query)? {}
         Ok(grammar)
     }
 
@@ -132,14 +132,9 @@ impl<'a> Grammar<'a> {
     }
 
     /// The parts of a rule in this order, with a junction for each leaf.
-    fn parts(
-        &mut self,
-        question: &Question<'a>,
-        id: RuleId,
-        order: &[RulePart],
-    ) -> Result<Vec<Piece>, Rejection> {
-        let rule = &question.system.rules[id];
-        let unpassed = unpassed_parameters(question.system, rule).map(|it| RulePart::Parameter(it.index()));
+    fn parts(&mut self, query: &Query<'a>, id: RuleId, order: &[RulePart]) -> Result<Vec<Piece>, Rejection> {
+        let rule = &query.system.rules[id];
+        let unpassed = unpassed_parameters(query.system, rule).map(|it| RulePart::Parameter(it.index()));
         let mut given = order.to_vec();
         given.sort_unstable();
         if given.is_empty() || !(0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed).eq(given) {
@@ -170,8 +165,8 @@ impl<'a> Grammar<'a> {
     }
 
     /// The junctions that make a rule's head of its parts.
-    fn join(&mut self, question: &Question<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
-        let rule = &question.system.rules[id];
+    fn join(&mut self, query: &Query<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
+        let rule = &query.system.rules[id];
         let mut waiting: Vec<&Interaction> = rule.interactions.iter().collect();
         let mut result = all[0].clone();
         for count in 2..=all.len().max(2) {
@@ -182,7 +177,7 @@ impl<'a> Grammar<'a> {
             {
                 *is_borrowed.entry(*variable).or_insert(true) &= context.is_owner;
             }
-            question.spend(all.len() + waiting.len())?;
+            query.spend(all.len() + waiting.len())?;
             hold(count, is_borrowed.len())?;
             let is_here =
                 |one: &mut &Interaction| one.participants.iter().all(|it| is_borrowed.contains_key(&it.1));
@@ -209,10 +204,10 @@ impl<'a> Grammar<'a> {
     }
 
     /// The context of a part is that of the result, the interactions, and the other part. Whether that was news.
-    fn hand_down(&mut self, question: &Question<'_>) -> Result<bool, Rejection> {
+    fn hand_down(&mut self, query: &Query<'_>) -> Result<bool, Rejection> {
         let mut is_news = false;
         for junction in self.junctions.iter().rev() {
-            question.spend(junction.variables.len())?;
+            query.spend(junction.variables.len())?;
             let mut around = vec![Context::default(); junction.variables.len()];
             for (slot, above) in
                 junction.slots(&junction.result).into_iter().zip(&self.contexts[junction.result.symbol])

@@ -6,15 +6,15 @@ use super::claims::{Claims, Set, Sets};
 use super::cut::{Adds, Context, Grammar, SymbolId};
 use super::graph::{Graph, States, only};
 use super::outline::{Motion, Outline, Slot, Tuple};
-use super::question::{Together, malformed};
+use super::query::{Together, malformed};
 use crate::check::base::{self, Names, Part};
 use crate::check::kind::Kind;
 use crate::check::rejection::{Rejection, Section};
 use crate::check::resolve;
 use crate::data::ParameterSet;
-use crate::data::live::{self as data, Claim, LiveCertificate, RANK, Word};
+use crate::data::live::{self as data, Claim, LivenessCertificate, RANK, Word};
 use paramcheck_model::component::{StateId, TypeId};
-use paramcheck_model::live::{Fairness, Live, Strength};
+use paramcheck_model::live::{Fairness, Liveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -57,7 +57,7 @@ impl Reader<'_> {
     /// What the proof assumes. Where something is no longer possible, a run that is fair to everything does without it.
     pub(super) fn fairness(
         &self,
-        form: &Live,
+        form: &Liveness,
         given: Option<&data::Fairness>,
     ) -> Result<Fairness, Rejection> {
         let given = match (given, form.is_possibility()) {
@@ -107,7 +107,7 @@ impl Reader<'_> {
     pub(super) fn listed(
         &self,
         grammar: &Grammar<'_>,
-        certificate: &LiveCertificate,
+        certificate: &LivenessCertificate,
     ) -> Result<Listed, Rejection> {
         let mut sets: Vec<Sets> = grammar.contexts.iter().map(|_| Sets::default()).collect();
         for (sets, slots) in sets.iter_mut().zip(&grammar.contexts) {

@@ -4,12 +4,12 @@
 //! Each is an error of the same system with other patterns. System and error are made here, never read.
 
 use super::graph::{States, only, states_in};
-use super::question::{Bound, Question, malformed};
+use super::query::{Bound, Query, malformed};
 use super::steps;
 use crate::check::{self, rejection::Rejection};
 use crate::data::Certificate;
 use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::live::{Live, Places, Strength};
+use paramcheck_model::live::{Liveness, Places, Strength};
 use paramcheck_model::rule::{InstanceAtom, Pattern, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
@@ -24,74 +24,73 @@ pub(super) enum Role {
 }
 
 /// The states in which the component of an instance atom may be, late in a run that violates the property.
-pub(super) fn domain(question: &Question<'_>, rule: RuleId, atom: &InstanceAtom, role: Role) -> States {
-    let graph = &question.graphs[atom.component];
+pub(super) fn domain(query: &Query<'_>, rule: RuleId, atom: &InstanceAtom, role: Role) -> States {
+    let graph = &query.graphs[atom.component];
     let those = |is_in: &dyn Fn(_) -> bool| states_in(graph.states).filter(|it| is_in(*it)).map(only).sum();
     let among = |places: &Places| -> States { those(&|state| places.contains(&(atom.component, state))) };
     let never = those(&|state| {
-        question
+        query
             .never
             .iter()
             .any(|one| one.rule == rule && one.places == [(atom.variable, atom.component, state)])
     });
     let start = those(&|state| atom.initial.contains(&state));
     let reached = graph.reached(start, never);
-    match (question.form, role) {
-        (Live::Terminates | Live::Response { .. } | Live::PossibleEach(_), Role::Any) => reached,
-        (Live::Recurs(goal) | Live::PossibleSome(goal), Role::Any) => reached & !among(goal),
-        (Live::Eventually(goal), Role::Any) => graph.reached(start, never | among(goal)),
-        (Live::Response { from, to }, Role::Starving) => {
+    match (query.form, role) {
+        (Liveness::Terminates | Liveness::Response { .. } | Liveness::PossibleEach(_), Role::Any) => reached,
+        (Liveness::Recurs(goal) | Liveness::PossibleSome(goal), Role::Any) => reached & !among(goal),
+        (Liveness::Eventually(goal), Role::Any) => graph.reached(start, never | among(goal)),
+        (Liveness::Response { from, to }, Role::Starving) => {
             graph.reached(reached & among(from), never | among(to))
         }
-        (Live::PossibleEach(goal), Role::Starving) if among(goal) != 0 => reached & !among(goal),
+        (Liveness::PossibleEach(goal), Role::Starving) if among(goal) != 0 => reached & !among(goal),
         (_, Role::Starving) => 0,
     }
 }
 
 /// No reachable marking has, at any node, places that are listed as never together.
-pub(super) fn check_never(question: &Question<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
-    if question.never.is_empty() {
+pub(super) fn check_never(query: &Query<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
+    if query.never.is_empty() {
         return needless("never_proof", proof);
     }
-    let mut system = without_errors(question.system);
+    let mut system = without_errors(query.system);
     let group = system.pattern_groups.push("never".to_owned());
-    for one in &question.never {
+    for one in &query.never {
         system.rules[one.rule].patterns.push(all_marked(group, &one.places));
     }
     let error = NamedError { name: "never".to_owned(), formula: ErrorFormula::Pattern(group) };
-    check_proof(question, "never_proof", &system, &error, proof)
+    check_proof(query, "never_proof", &system, &error, proof)
 }
 
 /// Each reachable marking is *excused* from being the end of a violation: it enables a transition that is not unfair,
 /// or has somebody outside the domain. Or a violation needs somebody who waits, and nobody does.
-pub(super) fn check_ending(question: &Question<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
-    if *question.form == Live::Terminates {
+pub(super) fn check_ending(query: &Query<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
+    if *query.form == Liveness::Terminates {
         return needless("ending", proof);
     }
-    let mut system = without_errors(question.system);
+    let mut system = without_errors(query.system);
     let [excused, waits] = ["excused", "waits"].map(|name| system.pattern_groups.push(name.to_owned()));
-    let goes_on = |step: &steps::Step| step.strength(&question.fairness) > Strength::Unfair;
-    for &id in &question.rules {
-        let (rule, patterns) = (&question.system.rules[id], &mut system.rules[id].patterns);
-        let steps = steps::of_interactions(question, rule, &rule.interactions)?;
+    let goes_on = |step: &steps::Step| step.strength(&query.fairness) > Strength::Unfair;
+    for &id in &query.rules {
+        let (rule, patterns) = (&query.system.rules[id], &mut system.rules[id].patterns);
+        let steps = steps::of_interactions(query, rule, &rule.interactions)?;
         patterns.extend(steps.into_iter().filter(goes_on).map(|step| all_marked(excused, &step.before())));
         for atom in rule.instance_atoms() {
-            question.spend(question.never.len())?;
-            let mut excusing =
-                question.graphs[atom.component].states & !domain(question, id, atom, Role::Any);
-            for step in steps::internal(question.system, atom.variable, atom.component).filter(goes_on) {
+            query.spend(query.never.len())?;
+            let mut excusing = query.graphs[atom.component].states & !domain(query, id, atom, Role::Any);
+            for step in steps::internal(query.system, atom.variable, atom.component).filter(goes_on) {
                 excusing |= only(step.0[0].from);
             }
             patterns.extend(one_marked(excused, atom, excusing));
-            patterns.extend(one_marked(waits, atom, domain(question, id, atom, Role::Starving)));
+            patterns.extend(one_marked(waits, atom, domain(query, id, atom, Role::Starving)));
         }
     }
     let is_end = ErrorFormula::Not(Box::new(ErrorFormula::Pattern(excused)));
-    let formula = match question.has_waiter() {
+    let formula = match query.has_waiter() {
         true => ErrorFormula::And(vec![is_end, ErrorFormula::Pattern(waits)]),
         false => is_end,
     };
-    check_proof(question, "ending", &system, &NamedError { name: "ending".to_owned(), formula }, proof)
+    check_proof(query, "ending", &system, &NamedError { name: "ending".to_owned(), formula }, proof)
 }
 
 fn without_errors(system: &System) -> System {
@@ -118,14 +117,14 @@ fn needless(field: &str, proof: Option<&Certificate>) -> Result<(), Rejection> {
 }
 
 fn check_proof(
-    question: &Question<'_>,
+    query: &Query<'_>,
     field: &'static str,
     system: &System,
     error: &NamedError,
     proof: Option<&Certificate>,
 ) -> Result<(), Rejection> {
     let proof = proof.ok_or_else(|| malformed(field, "it is missing"))?;
-    check::check(system, error, proof, question.budget).map_err(|reason| match reason {
+    check::check(system, error, proof, query.budget).map_err(|reason| match reason {
         Rejection::Stopped(_) => reason,
         _ => Rejection::Safety { field, reason: Box::new(reason) },
     })

@@ -1,6 +1,6 @@
 //! The net transitions that rules stand for, and how much a run owes each.
 
-use super::question::{Bound, Question};
+use super::query::{Bound, Query};
 use crate::check::rejection::Rejection;
 use paramcheck_model::component::{StateId, Transition, TransitionId, TypeId};
 use paramcheck_model::live::{Fairness, Strength};
@@ -72,7 +72,7 @@ pub(super) fn internal(
 
 /// Interactions of a rule, in every combination of types and transitions.
 pub(super) fn of_interactions<'a>(
-    question: &Question<'_>,
+    query: &Query<'_>,
     rule: &Rule,
     interactions: impl IntoIterator<Item = &'a Interaction>,
 ) -> Result<Vec<Step>, Rejection> {
@@ -82,7 +82,7 @@ pub(super) fn of_interactions<'a>(
         for &(port, variable) in &interaction.participants {
             let mut moves = Vec::new();
             for &component in &rule.variables[variable].types {
-                let transitions = question.system.types[component].transitions_on(port);
+                let transitions = query.system.types[component].transitions_on(port);
                 moves.extend(transitions.map(|(id, ends)| Move::new(variable, component, id, ends)));
             }
             if begun.len().saturating_mul(moves.len()) > MAX_STEPS {
@@ -92,7 +92,7 @@ pub(super) fn of_interactions<'a>(
                 .iter()
                 .flat_map(|first| moves.iter().map(|one| [&first[..], &[*one]].concat()))
                 .collect();
-            question.spend(begun.len())?;
+            query.spend(begun.len())?;
         }
         for moves in &mut begun {
             moves.sort_by_key(|one| one.variable);
@@ -104,13 +104,12 @@ pub(super) fn of_interactions<'a>(
 
 /// The proof may assume of no net transition more than is granted. Comparing item by item would not do: one that
 /// is named takes `*` away from its partners, and one that is no longer named gets it.
-pub(super) fn check_fairness(question: &Question<'_>, granted: &Fairness) -> Result<(), Rejection> {
-    let system = question.system;
-    for rule in question.rules.iter().map(|id| &system.rules[*id]) {
-        let mut steps = of_interactions(question, rule, &rule.interactions)?;
+pub(super) fn check_fairness(query: &Query<'_>, granted: &Fairness) -> Result<(), Rejection> {
+    let system = query.system;
+    for rule in query.rules.iter().map(|id| &system.rules[*id]) {
+        let mut steps = of_interactions(query, rule, &rule.interactions)?;
         steps.extend(rule.instance_atoms().flat_map(|atom| internal(system, atom.variable, atom.component)));
-        if let Some(step) =
-            steps.iter().find(|step| step.strength(&question.fairness) > step.strength(granted))
+        if let Some(step) = steps.iter().find(|step| step.strength(&query.fairness) > step.strength(granted))
         {
             return Err(Rejection::Fairness { rule: rule.label.clone(), transition: step.describe(system) });
         }

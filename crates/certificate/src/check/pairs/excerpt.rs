@@ -14,7 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::view::{Class, Relation, View};
 use crate::check::base::Meter;
 use crate::check::premises::occurring_rules;
-use paramcheck_model::collective::{Beyond, Quantifier};
+use paramcheck_model::quantified_interaction::{Beyond, Quantifier};
 use paramcheck_model::rule::{Atom, Interaction, InteractionId, PredicateId, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;

@@ -11,8 +11,8 @@ use super::excerpt::{Excerpt, Finder, Link, Name, Standing, alike};
 use super::view::{Class, MAX_WIDTH, Relation, View};
 use crate::check::base::{Choice, Combination, Meter};
 use crate::check::rejection::Rejection;
-use paramcheck_model::collective::Quantifier;
 use paramcheck_model::component::{PortId, StateId};
+use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::Interaction;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
@@ -125,12 +125,12 @@ impl Case<'_> {
                 .instance_atoms()
                 .any(|it| it.variable == variable && it.initial.contains(state))
         };
-        let refuse = |index, problem: &str| Err(Rejection::View { index, problem: problem.to_owned() });
+        let reject = |index, problem: &str| Err(Rejection::View { index, problem: problem.to_owned() });
         for (tuple, group) in self.tuples.iter().flatten() {
             let initial =
                 group.iter().filter(|(states, _)| tuple.iter().zip(states.iter().flatten()).all(starts));
             if let Some(index) = initial.map(|(_, index)| *index).min() {
-                return refuse(index, "the components may start there");
+                return reject(index, "the components may start there");
             }
         }
         for (at, mover) in listed.iter().enumerate() {
@@ -138,7 +138,7 @@ impl Case<'_> {
             let internal = self.system.types[mover.standing.class.2].internal_transitions();
             moves[at] = internal.map(|(_, transition)| (transition.from, transition.to)).collect();
             if let Some(index) = self.made(&moves, None, |_| false, meter)? {
-                return refuse(index, "an internal transition leads there, and no view excludes it");
+                return reject(index, "an internal transition leads there, and no view excludes it");
             }
         }
         Ok(())

@@ -1,4 +1,4 @@
-//! How the closure check recognises markings that have a used view.
+//! How the closure check recognizes markings that have a used view.
 //!
 //! A `bound` view is [`Excluded`] in its rule. For the others there is an [`Extension`]: the note of a marking lists
 //! the pieces that each of its atoms has ([`Seen`]). When the rule ends, these are concatenated in the order of the
@@ -11,7 +11,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::view::{Relation, View};
 use crate::check::base::Interner;
 use crate::check::extension::{BLANK, Context, End, Extension, Extensions, Join, Marking, Note, Noted, Site};
-use crate::check::question::Excluded;
+use crate::check::query::Excluded;
 use crate::check::rejection::{Rejection, Section};
 use crate::data::{Proof, pairs::Piece};
 use paramcheck_model::rule::{Atom, PredicateId};
@@ -135,7 +135,7 @@ impl Recognizer<'_> {
 impl Extension<Marking> for Recognizer<'_> {
     fn enter(&mut self, context: &mut Context<'_>, site: &Site<'_>, marking: &Marking, below: Note) -> Noted {
         let Some(at) = site.atom else { return Ok(Some(BLANK)) };
-        let seen = match &context.question.system.rules[site.rule].atoms[at] {
+        let seen = match &context.query.system.rules[site.rule].atoms[at] {
             Atom::Instance(atom) => {
                 let own = [((site.rule, atom.variable, atom.component), marking.places[0].1)];
                 let pieces = self.used.pieces.iter().zip(0..).filter(|(piece, _)| piece.places == own);
@@ -159,12 +159,12 @@ impl Extension<Marking> for Recognizer<'_> {
             self.notes.intern(self.notes.get(left) | self.notes.get(right))
         };
         // More atoms take no view away.
-        Ok(self.of_node(context.question.system.rules[join.rule].head, both).map(|_| both))
+        Ok(self.of_node(context.query.system.rules[join.rule].head, both).map(|_| both))
     }
 
     fn end(&mut self, context: &mut Context<'_>, end: End, _: &mut Marking, note: Note) -> Noted {
         Ok(match end {
-            End::Rule(rule) => self.of_node(context.question.system.rules[rule].head, note),
+            End::Rule(rule) => self.of_node(context.query.system.rules[rule].head, note),
             End::Instance => Some(note),
         })
     }

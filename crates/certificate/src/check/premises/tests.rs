@@ -19,7 +19,7 @@ fn system() -> System {
     load(text).system.unwrap()
 }
 
-fn refused(change: impl FnOnce(&mut System)) -> String {
+fn rejected(change: impl FnOnce(&mut System)) -> String {
     let mut broken = system();
     change(&mut broken);
     match check(&broken) {
@@ -35,43 +35,43 @@ fn what_is_lowered_is_trusted() {
 }
 
 #[test]
-fn broken_models_are_refused() {
+fn broken_models_are_rejected() {
     let (star, leaves) = (RuleId::new(0), RuleId::new(1));
     let (hub, leaf) = (TypeId::new(0), TypeId::new(1));
     let (root, predicate) = (PredicateId::new(0), PredicateId::new(1));
     let texts = [
-        (refused(|s| s.root = predicate), "Leaves: the system has parameters"),
+        (rejected(|s| s.root = predicate), "Leaves: the system has parameters"),
         (
-            refused(|s| {
+            rejected(|s| {
                 s.rules[star].atoms.remove(0);
             }),
             "Star.1: the variable `h` has 0 owners",
         ),
         (
-            refused(|s| {
+            rejected(|s| {
                 let atom = s.rules[star].atoms[0].clone();
                 s.rules[star].atoms.push(atom);
             }),
             "Star.1: the variable `h` has 2 owners",
         ),
         (
-            refused(|s| s.predicates[predicate].parameters[0].ownership = Ownership::Owned),
+            rejected(|s| s.predicates[predicate].parameters[0].ownership = Ownership::Owned),
             "Star.1: the variable `h` has 2 owners",
         ),
         (
-            refused(|s| s.predicates[predicate].parameters[0].types = vec![leaf]),
+            rejected(|s| s.predicates[predicate].parameters[0].types = vec![leaf]),
             "Star.1: the proof does not allow for `h` being a `Hub`",
         ),
         (
-            refused(|s| s.rules[leaves].variables[VariableId::new(0)].types = vec![leaf]),
+            rejected(|s| s.rules[leaves].variables[VariableId::new(0)].types = vec![leaf]),
             "Leaves.1: the proof does not allow for `h` being a `Hub`",
         ),
         (
-            refused(|s| s.rules[leaves].variables[VariableId::new(1)].types = vec![hub]),
+            rejected(|s| s.rules[leaves].variables[VariableId::new(1)].types = vec![hub]),
             "Leaves.1: the proof does not allow for `x` being a `Leaf`",
         ),
         (
-            refused(|s| {
+            rejected(|s| {
                 if let Atom::Predicate(call) = &mut s.rules[star].atoms[1] {
                     call.arguments.clear();
                 }
@@ -79,13 +79,13 @@ fn broken_models_are_refused() {
             "Star.1: the arguments of `Leaves` do not fit",
         ),
         (
-            refused(|s| {
+            rejected(|s| {
                 let interaction = &mut s.rules[leaves].interactions.iter_mut().next().unwrap();
                 interaction.participants[1].1 = interaction.participants[0].1;
             }),
             "Leaves.1: a component takes part twice in interaction 0",
         ),
-        (refused(|s| s.rules[leaves].head = root), "Leaves.1: 1 parameters instead of 0"),
+        (rejected(|s| s.rules[leaves].head = root), "Leaves.1: 1 parameters instead of 0"),
     ];
     for (found, expected) in texts {
         assert_eq!(found, expected);

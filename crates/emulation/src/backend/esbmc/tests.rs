@@ -1,10 +1,10 @@
 use super::Esbmc;
 use crate::Structure;
 use crate::backend::induction::STEPS;
-use crate::backend::{Answer, Backend, Counterexample, Next, Output, Unknown};
+use crate::backend::{Backend, CheckResult, Counterexample, Next, Output, Unknown};
 use crate::expression::Expression;
 use crate::program::Program;
-use crate::question::{Condition, Demand, Question};
+use crate::query::{Condition, Demand, Query};
 use crate::triple::{Action, Agent, Counter, CounterId, Location, LocationId, OfferId, Triple, TripleId};
 use paramcheck_reference::LabelId;
 use paramcheck_reference::Schedule;
@@ -43,14 +43,14 @@ pub(in crate::backend) fn round() -> Structure {
 }
 
 /// That it never, or always some time, comes to the last place.
-pub(in crate::backend) fn question(is_never: bool, location: usize) -> Question {
+pub(in crate::backend) fn query(is_never: bool, location: usize) -> Query {
     let at = Condition::At(CounterId::new(0), vec![LocationId::new(location)]);
     let demand = if is_never {
         Demand::Never(at)
     } else {
         Demand::Eventually(Condition::And(vec![at.clone(), Condition::Not(Box::new(at))]))
     };
-    Question { name: "last".to_owned(), demand }
+    Query { name: "last".to_owned(), demand }
 }
 
 fn printed(stderr: &str, code: i32) -> Output {
@@ -62,9 +62,9 @@ fn printed(stderr: &str, code: i32) -> Output {
     }
 }
 
-fn answer(question: &Question, done: &[Output]) -> Next {
+fn result(query: &Query, done: &[Output]) -> Next {
     let structure = round();
-    let program = Program { model: "round", structure: &structure, question, schedule: Schedule::Any };
+    let program = Program { model: "round", structure: &structure, query, schedule: Schedule::Any };
     Esbmc.next(&program, done, &Budget::unlimited())
 }
 
@@ -94,24 +94,27 @@ VERIFICATION FAILED
 
 #[test]
 fn base_and_step_together_are_a_proof() {
-    let never = question(true, 2);
-    let Next::Run(base) = answer(&never, &[]) else { panic!() };
+    let never = query(true, 2);
+    let Next::Run(base) = result(&never, &[]) else { panic!() };
     assert_eq!(base.arguments[..2], ["base2.c", "--boolector"]);
     assert!(base.files[0].1.contains("step_number < 2"));
-    let Next::Run(step) = answer(&never, &[printed(SUCCESS, 0)]) else { panic!() };
+    let Next::Run(step) = result(&never, &[printed(SUCCESS, 0)]) else { panic!() };
     assert_eq!(step.arguments[0], "step2.c");
-    assert_eq!(answer(&never, &[printed(SUCCESS, 0), printed(SUCCESS, 0)]), Next::Answer(Answer::Proved));
+    assert_eq!(
+        result(&never, &[printed(SUCCESS, 0), printed(SUCCESS, 0)]),
+        Next::CheckResult(CheckResult::Proved)
+    );
     // No induction yet: more steps.
-    let Next::Run(more) = answer(&never, &[printed(SUCCESS, 0), printed(TRACE, 1)]) else { panic!() };
+    let Next::Run(more) = result(&never, &[printed(SUCCESS, 0), printed(TRACE, 1)]) else { panic!() };
     assert_eq!(more.arguments[0], "base4.c");
 }
 
 #[test]
 fn traces_are_read() {
-    let never = question(true, 2);
+    let never = query(true, 2);
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = Answer::Violated(Some(Counterexample { steps, loop_start: None }));
-    assert_eq!(answer(&never, &[printed(TRACE, 1)]), Next::Answer(expected));
+    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result(&never, &[printed(TRACE, 1)]), Next::CheckResult(expected));
     // A lasso: the state was saved after the first step.
     let round = [
         "saves = 7",
@@ -125,14 +128,14 @@ fn traces_are_read() {
     ];
     let round: String = round.iter().map(|line| format!("  {line} (00000000)\n")).collect();
     let steps = [0, 1, 2, 0].map(TripleId::new).to_vec();
-    let expected = Answer::Violated(Some(Counterexample { steps, loop_start: Some(1) }));
+    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: Some(1) }));
     let outputs = [printed(&format!("{round}VERIFICATION FAILED\n"), 1)];
-    assert_eq!(answer(&question(false, 2), &outputs), Next::Answer(expected));
+    assert_eq!(result(&query(false, 2), &outputs), Next::CheckResult(expected));
 }
 
 #[test]
 fn what_is_no_verdict_is_none() {
-    let never = question(true, 2);
+    let never = query(true, 2);
     for (words, code) in [
         ("error: unknown type name\nERROR: PARSING ERROR\n", 6),
         ("VERIFICATION SUCCESSFUL\n", 1),
@@ -141,10 +144,16 @@ fn what_is_no_verdict_is_none() {
         ("VERIFICATION UNKNOWN\n", 0),
         ("", 139),
     ] {
-        let answer = answer(&never, &[printed(words, code)]);
-        assert!(matches!(answer, Next::Answer(Answer::Unknown(Unknown::Failed(_)))), "{words}: {answer:?}");
+        let result = result(&never, &[printed(words, code)]);
+        assert!(
+            matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))),
+            "{words}: {result:?}"
+        );
     }
     let open: Vec<Output> = STEPS.iter().flat_map(|_| [printed(SUCCESS, 0), printed(TRACE, 1)]).collect();
-    let answer = answer(&never, &open);
-    assert!(matches!(answer, Next::Answer(Answer::Unknown(Unknown::Inconclusive(_)))), "{answer:?}");
+    let result = result(&never, &open);
+    assert!(
+        matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(_)))),
+        "{result:?}"
+    );
 }

@@ -1,20 +1,20 @@
 use super::{ATTEMPTS, Z3};
-use crate::backend::esbmc::tests::{question, round};
-use crate::backend::{Answer, Backend, Counterexample, Next, Output, Unknown};
+use crate::backend::esbmc::tests::{query, round};
+use crate::backend::{Backend, CheckResult, Counterexample, Next, Output, Unknown};
 use crate::program::Program;
-use crate::question::Question;
+use crate::query::Query;
 use crate::triple::TripleId;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-fn answer(question: &Question, stdout: &str) -> Next {
-    answer_ending(question, stdout, 0)
+fn result(query: &Query, stdout: &str) -> Next {
+    result_ending(query, stdout, 0)
 }
 
-fn answer_ending(question: &Question, stdout: &str, code: i32) -> Next {
+fn result_ending(query: &Query, stdout: &str, code: i32) -> Next {
     let structure = round();
-    let program = Program { model: "round", structure: &structure, question, schedule: Schedule::Any };
+    let program = Program { model: "round", structure: &structure, query, schedule: Schedule::Any };
     let Next::Run(job) = Z3.next(&program, &[], &Budget::unlimited()) else { panic!() };
     assert_eq!(job.arguments.last().unwrap(), "program.smt2");
     let output = Output { code: Some(code), stdout: stdout.to_owned(), ..Output::default() };
@@ -37,14 +37,14 @@ const REFUTATION: &str = "unsat
 #[test]
 fn refutations_are_read() {
     let steps = [0, 1].map(TripleId::new).to_vec();
-    let expected = Answer::Violated(Some(Counterexample { steps, loop_start: None }));
-    assert_eq!(answer(&question(true, 2), REFUTATION), Next::Answer(expected));
+    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
+    assert_eq!(result(&query(true, 2), REFUTATION), Next::CheckResult(expected));
     // A loop is found among the states, too.
     let states =
         "unsat\n(reach 1 false 0) (reach 0 false 0) (reach 2 true 1) (reach 0 true 1) (reach 1 true 1)";
     let steps = [0, 1, 2].map(TripleId::new).to_vec();
-    let expected = Answer::Violated(Some(Counterexample { steps, loop_start: Some(0) }));
-    assert_eq!(answer(&question(false, 2), states), Next::Answer(expected));
+    let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: Some(0) }));
+    assert_eq!(result(&query(false, 2), states), Next::CheckResult(expected));
     // Without the states there are no steps.
     for text in [
         "unsat\n",
@@ -53,15 +53,15 @@ fn refutations_are_read() {
         // No number, or two: no state.
         "unsat\n(reach true false false) (reach false false false) (reach true true false) (reach false false true)",
     ] {
-        assert_eq!(answer(&question(true, 2), text), Next::Answer(Answer::Violated(None)), "{text}");
+        assert_eq!(result(&query(true, 2), text), Next::CheckResult(CheckResult::Violated(None)), "{text}");
     }
 }
 
 #[test]
 fn verdicts_are_read() {
-    let never = question(true, 2);
+    let never = query(true, 2);
     let proof = "sat\n(error \"line 40 column 10: proof is not available\")\n";
-    assert_eq!(answer_ending(&never, proof, 1), Next::Answer(Answer::Proved));
+    assert_eq!(result_ending(&never, proof, 1), Next::CheckResult(CheckResult::Proved));
     // What else Z3 may have called an error, before the answer or after it.
     for wrong in [
         "sat\n",
@@ -71,24 +71,23 @@ fn verdicts_are_read() {
         &format!("(error \"line 3 column 1: overflow\")\n{proof}"),
     ] {
         for code in [0, 1] {
-            let answer = answer_ending(&never, wrong, code);
+            let result = result_ending(&never, wrong, code);
             assert!(
-                matches!(answer, Next::Answer(Answer::Unknown(Unknown::Failed(_)))),
-                "{wrong}: {answer:?}"
+                matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))),
+                "{wrong}: {result:?}"
             );
         }
     }
     for text in ["", "(error \"line 1 column 2: unexpected\")\nsat\n"] {
-        let answer = answer(&never, text);
-        assert!(matches!(answer, Next::Answer(Answer::Unknown(Unknown::Failed(_)))), "{text}");
+        let result = result(&never, text);
+        assert!(matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))), "{text}");
     }
 }
 
 #[test]
-fn what_is_not_answered_is_asked_again_by_another_seed() {
-    let (structure, question) = (round(), question(true, 2));
-    let program =
-        Program { model: "round", structure: &structure, question: &question, schedule: Schedule::Any };
+fn what_is_not_decided_is_asked_again_by_another_seed() {
+    let (structure, query) = (round(), query(true, 2));
+    let program = Program { model: "round", structure: &structure, query: &query, schedule: Schedule::Any };
     let printed = |stdout: &str| Output { code: Some(1), stdout: stdout.to_owned(), ..Output::default() };
     let unknown = printed("unknown\n(error \"line 40 column 10: proof is not available\")\n");
     let mut done = Vec::new();
@@ -102,8 +101,11 @@ fn what_is_not_answered_is_asked_again_by_another_seed() {
         done.push(if number % 2 == 0 { unknown.clone() } else { printed("timeout\n") });
     }
     let given_up = Z3.next(&program, &done, &Budget::unlimited());
-    assert!(matches!(given_up, Next::Answer(Answer::Unknown(Unknown::Inconclusive(_)))), "{given_up:?}");
+    assert!(
+        matches!(given_up, Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(_)))),
+        "{given_up:?}"
+    );
     // The last answer counts.
     done[ATTEMPTS - 1] = printed("sat\n(error \"line 40 column 10: proof is not available\")\n");
-    assert_eq!(Z3.next(&program, &done, &Budget::unlimited()), Next::Answer(Answer::Proved));
+    assert_eq!(Z3.next(&program, &done, &Budget::unlimited()), Next::CheckResult(CheckResult::Proved));
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use super::expression::SYNTAX;
 use super::state::{any_of, saved};
 use super::{Mode, SAVES, Writer, function};
-use crate::question::{Condition, Term};
+use crate::query::{Condition, Term};
 use crate::writers::condition::infix;
 use crate::writers::notation::Notation;
 use crate::writers::{NotWritable, Ranges};
@@ -16,7 +16,7 @@ use paramcheck_text::index::Idx;
 
 impl Writer<'_> {
     /// `holds`, `check` and all they call.
-    pub(super) fn question(&self, text: &mut String) -> Result<(), NotWritable> {
+    pub(super) fn query(&self, text: &mut String) -> Result<(), NotWritable> {
         let structure = self.program.structure;
         if self.needs.stuck {
             let may: Vec<String> =
@@ -33,8 +33,8 @@ impl Writer<'_> {
             let parts = if parts.is_empty() { "1".to_owned() } else { parts.join("\n        && ") };
             function(text, "int", "terminated", &format!("    return {parts};\n"));
         }
-        let holds = self.holds(self.program.question.demand.condition())?;
-        let what = format!("the condition of {}", self.program.question.name);
+        let holds = self.holds(self.program.query.demand.condition())?;
+        let what = format!("the condition of {}", self.program.query.name);
         let _ = write!(text, "\n{}", remark(&what));
         function(text, "int", "holds", &format!("    return {holds};\n"));
         match self.mode {

@@ -50,7 +50,7 @@ impl Verifier {
 impl Writer<'_> {
     /// How the text is to be read and called.
     pub(super) fn usage(&self) -> String {
-        let name = &self.program.question.name;
+        let name = &self.program.query.name;
         let what = match (self.mode, self.options.shape) {
             (Mode::Standalone, _) => {
                 return "Runs one random schedule and prints it:\n  gcc -std=c11 -Wall -Wextra -Wpedantic FILE -o \

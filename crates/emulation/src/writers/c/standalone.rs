@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{CHOICE, Writer, function};
-use crate::question::{Condition, Demand};
+use crate::query::{Condition, Demand};
 use paramcheck_text::index::Idx;
 
 /// The longest label that is printed, in bytes as C has them. (C promises literals of 4,095 characters.)
@@ -73,12 +73,12 @@ impl Writer<'_> {
     }
 
     pub(super) fn standalone_main(&self, text: &mut String) {
-        let name = literal(&self.program.question.name);
-        let demand = &self.program.question.demand;
-        let has_question =
+        let name = literal(&self.program.query.name);
+        let demand = &self.program.query.demand;
+        let has_query =
             *demand.condition() != Condition::Constant(false) || matches!(demand, Demand::Eventually(_));
         let is_never = matches!(demand, Demand::Never(_));
-        let (looks, ends) = match (has_question, is_never) {
+        let (looks, ends) = match (has_query, is_never) {
             (false, _) => (String::new(), ""),
             (true, true) => (
                 format!(
@@ -103,7 +103,7 @@ impl Writer<'_> {
         let show = self.show(text);
         let [show_first, show_next] = ["    ", "        "]
             .map(|indent| if show.is_empty() { String::new() } else { format!("{indent}{show}") });
-        let unused = if has_question { "" } else { "    (void)holds();\n" };
+        let unused = if has_query { "" } else { "    (void)holds();\n" };
         text.push_str(&format!(
             "
 static int read_number(const char *text, unsigned long *number)

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use super::cell::{Cell, functions, integer};
 use super::expression::DIVISION;
 use super::{NotWritable, Options, Writer, all_of, any_of};
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::triple::{Triple, TripleId};
 use crate::writers::condition::data_guard;
 use crate::writers::notation::Notation;
@@ -147,7 +147,7 @@ impl Writer<'_> {
 
     /// That the condition of an "eventually" does not hold; `None` for other questions.
     fn avoids(&self) -> Result<Option<String>, NotWritable> {
-        match &self.program.question.demand {
+        match &self.program.query.demand {
             Demand::Never(_) | Demand::Recoverable { .. } => Ok(None),
             Demand::Eventually(condition) => Ok(Some(format!("(not {})", self.holds(condition)?))),
         }
@@ -360,7 +360,7 @@ impl Writer<'_> {
                     .extend(self.flags.iter().map(|[acted, other]| any_of(&[acted.is(1), other.is(wanted)])));
                 inner.push(any_of(&["stuck".to_owned(), all_of(&lasso)]));
             }
-            _ => inner.push(self.holds(self.program.question.demand.condition())?),
+            _ => inner.push(self.holds(self.program.query.demand.condition())?),
         }
         let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
         // What steps rely on is proved together with the question: so nothing is trusted, and Spacer is much

@@ -1,7 +1,7 @@
 //! Conditions in SMT-LIB, about the state and the names of a clause.
 
 use super::{Writer, all_of, any_of};
-use crate::question::{Condition, Term};
+use crate::query::{Condition, Term};
 use crate::triple::TripleId;
 use crate::writers::notation::Notation;
 use crate::writers::{NotWritable, Ranges};

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use super::Writer;
-use crate::question::Demand;
+use crate::query::Demand;
 use crate::writers::NotWritable;
 use paramcheck_text::comment::remark;
 
@@ -15,15 +15,14 @@ impl Writer<'_> {
             Some(_) if self.terms.plan.has_choice => format!(" && {} != 3", self.phase),
             _ => String::new(),
         };
-        for (question, claim) in self.terms.plan.questions.iter().zip(&self.claims) {
-            let holds =
-                self.terms.holds(question.demand.condition(), &|id, triple| self.takes(id, triple))?;
-            let body = match question.demand {
+        for (query, claim) in self.terms.plan.queries.iter().zip(&self.claims) {
+            let holds = self.terms.holds(query.demand.condition(), &|id, triple| self.takes(id, triple))?;
+            let body = match query.demand {
                 Demand::Recoverable { .. } => return Err(NotWritable::Branching),
                 Demand::Never(_) => format!("  do\n  :: {now}({holds}) -> break\n  :: else\n  od"),
                 Demand::Eventually(_) => format!("accept:\n  do\n  :: !({now}({holds})){is_run}\n  od"),
             };
-            let _ = writeln!(text, "\n{}\nnever {claim} {{\n{body}\n}}", remark(&question.name));
+            let _ = writeln!(text, "\n{}\nnever {claim} {{\n{body}\n}}", remark(&query.name));
         }
         Ok(())
     }

@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 
 use super::Search;
 use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK};
-use crate::breadth_first::visited::Refused;
+use crate::breadth_first::visited::Rejected;
 use crate::system::TransitionSystem;
 use paramcheck_text::limits::Stop;
 
@@ -34,16 +34,16 @@ impl<T: TransitionSystem> Search<'_, T> {
             && !self.found.is_cut
         {
             let mut seen = Seen::new(self.goals.len());
-            let refused = self.expand_some(&mut seen);
+            let rejected = self.expand_some(&mut seen);
             self.found.add(self.level, seen);
             self.found.peak_bytes = self.found.peak_bytes.max(self.found.visited.bytes());
             self.budget.progress.set(self.found.visited.len() as u64);
             if !self.found.visited.keep(self.limits.max_states) {
                 return Ok(false);
             }
-            match refused.map_err(End::Stopped)? {
-                Some(Refused::Memory) => return Err(End::Stopped(Stop::Memory)),
-                Some(Refused::States) => return Ok(false),
+            match rejected.map_err(End::Stopped)? {
+                Some(Rejected::Memory) => return Err(End::Stopped(Stop::Memory)),
+                Some(Rejected::States) => return Ok(false),
                 None => {}
             }
             self.found.visited.divide_if_crowded();
@@ -52,7 +52,7 @@ impl<T: TransitionSystem> Search<'_, T> {
     }
 
     /// Makes the successors of some states.
-    fn expand_some(&mut self, seen: &mut Seen<T::State>) -> Result<Option<Refused>, Stop> {
+    fn expand_some(&mut self, seen: &mut Seen<T::State>) -> Result<Option<Rejected>, Stop> {
         let Search { system, goals, limits, budget, level, expanded, made, scratch, found, .. } = self;
         let memory = limits.memory.unwrap_or(usize::MAX);
         let mut intake = found.visited.intake(*level, limits.max_states, memory);
@@ -72,10 +72,10 @@ impl<T: TransitionSystem> Search<'_, T> {
             *expanded += 1;
             work += weight + steps.enabled + 1;
             seen.look(goals, &state, steps);
-            if intake.refused().is_some() || steps.is_cut() {
+            if intake.rejected().is_some() || steps.is_cut() {
                 break;
             }
         }
-        Ok(intake.refused())
+        Ok(intake.rejected())
     }
 }

@@ -303,7 +303,7 @@ fn the_limit_of_states_is_exact_and_may_be_raised() {
 }
 
 #[test]
-fn levels_that_were_kept_change_no_answer_within_a_lower_limit() {
+fn levels_that_were_kept_change_no_result_within_a_lower_limit() {
     let stores = Default::default();
     let states = resumed(&stores, Options::default()).0.states;
     for max_states in (0..12).chain((12..states).step_by(states / 10)) {
@@ -393,7 +393,7 @@ fn successors_left_out_in_one_process_end_all_and_are_not_kept() {
 }
 
 #[test]
-fn different_jobs_get_no_answer_and_end_what_follows() {
+fn different_jobs_get_no_result_and_end_what_follows() {
     let all = simulate(3, 1, |cluster| {
         let (job, budget) = (Job::of(cluster).part(cluster.shape().process == 2), Budget::unlimited());
         (explore_on(Some(job), &small(), &goals(), &Options::default(), &budget).end, budget.check())

@@ -8,7 +8,7 @@ use crate::system::State;
 
 /// Why states were not taken in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::breadth_first) enum Refused {
+pub(in crate::breadth_first) enum Rejected {
     /// There are more than allowed.
     States,
     /// They would take more bytes than allowed.
@@ -24,13 +24,13 @@ pub(in crate::breadth_first) struct Intake<'a, S> {
     memory: usize,
     /// With fewer states than that nothing need be checked.
     room: usize,
-    refused: Option<Refused>,
+    rejected: Option<Rejected>,
 }
 
 impl<'a, S: State> Intake<'a, S> {
     pub(super) fn new(shard: &'a mut Shard<S>, level: usize, most: usize, memory: usize) -> Self {
         let level = shard.level(level);
-        Intake { shard, level, most: most.min(MAX_ENTRIES), memory, room: 0, refused: None }
+        Intake { shard, level, most: most.min(MAX_ENTRIES), memory, room: 0, rejected: None }
     }
 
     /// The next state of the level that is gone through, and an action that leads there.
@@ -47,8 +47,8 @@ impl<'a, S: State> Intake<'a, S> {
     }
 
     /// Why something was refused, if it was.
-    pub(in crate::breadth_first) fn refused(&self) -> Option<Refused> {
-        self.refused
+    pub(in crate::breadth_first) fn rejected(&self) -> Option<Rejected> {
+        self.rejected
     }
 
     /// Takes in a state that the action leads to, if it is new and there is room.
@@ -62,18 +62,18 @@ impl<'a, S: State> Intake<'a, S> {
 
     #[cold]
     fn has_room(&mut self) -> bool {
-        if self.refused.is_none() {
+        if self.rejected.is_none() {
             let states = self.shard.states.len();
             // At least until something grows.
             let more = grown_states(states) - states;
             if states > self.most {
-                self.refused = Some(Refused::States);
+                self.rejected = Some(Rejected::States);
             } else if self.shard.bytes_with(more) > self.memory {
-                self.refused = Some(Refused::Memory);
+                self.rejected = Some(Rejected::Memory);
             } else {
                 self.room = (states + more).min(self.most + 1);
             }
         }
-        self.refused.is_none()
+        self.rejected.is_none()
     }
 }

@@ -16,7 +16,7 @@ use crate::direct::error::ErrorAutomaton;
 use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::pairs::{self, Precision, view::View};
-use crate::strategy::{Answer, Prover};
+use crate::strategy::{CheckResult, Prover};
 
 impl Session<'_, '_> {
     /// See [`Prover::ask_in_rounds`]. The suspects of all rounds share `effort`.
@@ -25,10 +25,10 @@ impl Session<'_, '_> {
         mut suspects: Vec<InteractionFiring>,
         kinds: &[InvariantKind],
         effort: u64,
-    ) -> Result<Answer<Proof>, Stop> {
+    ) -> Result<CheckResult<Proof>, Stop> {
         let (system, budget) = (self.learner.engine.system, self.learner.budget);
         let effort = effort.min(self.learner.engine.max_effort);
-        let (mut left, mut answer) = (effort, Answer::Exhausted);
+        let (mut left, mut result) = (effort, CheckResult::Exhausted);
         for precision in [Precision::Relations, Precision::Triples] {
             // The question was put with the table of the whole system before.
             let Some(mut views) = self.table(precision, effort)? else { break };
@@ -43,11 +43,11 @@ impl Session<'_, '_> {
                 }
                 suspects = self.exclude(suspects, &views, kinds, &mut left)?;
                 if has_changed || self.dropped.len() > before {
-                    answer = self.for_each_case(|learner, case| {
+                    result = self.for_each_case(|learner, case| {
                         learner.by_views(case, &views, precision, kinds, effort)
                     })?;
-                    if matches!(answer, Answer::Proved(_)) {
-                        return Ok(answer);
+                    if matches!(result, CheckResult::Proved(_)) {
+                        return Ok(result);
                     }
                 }
                 if self.dropped.len() == before {
@@ -55,7 +55,7 @@ impl Session<'_, '_> {
                 }
             }
         }
-        Ok(answer)
+        Ok(result)
     }
 
     /// Drops the suspects that no marking without these views enables, and returns the others.
@@ -99,12 +99,12 @@ impl Session<'_, '_> {
     ) -> Result<Option<(Proof, Vec<usize>)>, Stop> {
         let learner = &mut self.learner;
         let (spent, mut selection) = (learner.spent, Selection::new(learner.engine, views));
-        let mut question = learner.question(Some(suspect), ErrorAutomaton::suspect());
+        let mut query = learner.query(Some(suspect), ErrorAutomaton::suspect());
         let effort = MAX_ALONE.min(*left);
-        let answer = learner.refine(Some(suspect), &mut question, &mut selection, kinds, effort)?;
+        let result = learner.refine(Some(suspect), &mut query, &mut selection, kinds, effort)?;
         learner.known.exclusive = Rc::default();
         *left = left.saturating_sub(learner.spent - spent);
-        let Answer::Proved(proof) = answer else { return Ok(None) };
+        let CheckResult::Proved(proof) = result else { return Ok(None) };
         Ok(Some((proof, selection.used.into_iter().collect())))
     }
 }

@@ -1,6 +1,6 @@
 //! The outlines that parts of limits have, numbered, and what productions make of them.
 //!
-//! None of this depends on what has been learnt. So the fixpoints of one attempt share it, as those about an error
+//! None of this depends on what has been learned. So the fixpoints of one attempt share it, as those about an error
 //! share a [frame](crate::direct::frame).
 
 use std::ops::Range;
@@ -15,7 +15,7 @@ use paramcheck_text::index::IndexVec;
 use super::graph::{States, members};
 use super::junction::{Fired, Junction};
 use super::outline::{Motion, Outline, Slot};
-use super::question::{Question, Setting};
+use super::query::{Query, Setting};
 use crate::direct::grammar::{ProductionId, SymbolId, SymbolKind};
 use crate::intern::Numbered;
 use crate::meter::Meter;
@@ -44,7 +44,7 @@ pub(super) struct Leaf {
 
 /// The cells of one attempt.
 pub(super) struct Cells<'q> {
-    pub(super) question: &'q Question<'q>,
+    pub(super) query: &'q Query<'q>,
     pub(super) productions: IndexVec<ProductionId, Junction>,
     pub(super) at_leaves: FxHashMap<SymbolId, Junction>,
     pub(super) leaves: Vec<Leaf>,
@@ -58,18 +58,14 @@ pub(super) struct Cells<'q> {
 
 impl<'q> Cells<'q> {
     /// Those of the leaves.
-    pub(super) fn new(
-        question: &'q Question<'q>,
-        setting: &Setting,
-        effort: &mut Meter<'_>,
-    ) -> Result<Self, Halt> {
-        let (system, grammar) = (question.engine.system, &question.engine.grammar);
+    pub(super) fn new(query: &'q Query<'q>, setting: &Setting, effort: &mut Meter<'_>) -> Result<Self, Halt> {
+        let (system, grammar) = (query.engine.system, &query.engine.grammar);
         let productions = grammar.productions.iter().map(|production| {
-            let junction = Junction::of_production(question, setting, production);
+            let junction = Junction::of_production(query, setting, production);
             effort.spend(junction.steps.len()).map(|()| junction)
         });
         let mut cells = Cells {
-            question,
+            query,
             productions: productions.collect::<Result<_, _>>()?,
             at_leaves: FxHashMap::default(),
             leaves: Vec::new(),
@@ -89,19 +85,19 @@ impl<'q> Cells<'q> {
                 SymbolKind::Predicate(_) | SymbolKind::Prefix => continue,
             };
             let junction =
-                Junction::of_leaf(question, setting, symbol, rule, variable, atom.map(|it| it.component));
+                Junction::of_leaf(query, setting, symbol, rule, variable, atom.map(|it| it.component));
             let domains = if let Some(atom) = atom {
-                let domain = question.domain(&setting.never, rule, atom);
+                let domain = query.domain(&setting.never, rule, atom);
                 vec![(atom.component, domain.waiting, true), (atom.component, domain.anybody, false)]
             } else {
                 let types = system.rules[rule].variables[variable].types.iter();
-                types.map(|&component| (component, question.graphs[component].states, false)).collect()
+                types.map(|&component| (component, query.graphs[component].states, false)).collect()
             };
             for (component, states, waits) in domains {
                 for slot in cells.guesses(component, states, setting.precision) {
                     let has_tuples = setting.precision == Precision::Tuples;
                     let outline = Outline { slots: vec![slot], waits, has_tuples, ..Outline::default() };
-                    let choices = cells.add(made(&junction, question, outline, effort)?);
+                    let choices = cells.add(made(&junction, query, outline, effort)?);
                     cells.leaves.push(Leaf { symbol, slot, choices });
                 }
             }
@@ -112,7 +108,7 @@ impl<'q> Cells<'q> {
 
     /// What a component may do that keeps to `states`.
     fn guesses(&self, component: TypeId, states: States, precision: Precision) -> Vec<Slot> {
-        let avoided = self.question.graphs[component].states & !states;
+        let avoided = self.query.graphs[component].states & !states;
         let marked =
             if precision == Precision::Moves { vec![None] } else { members(states).map(Some).collect() };
         let moving =
@@ -132,7 +128,7 @@ impl<'q> Cells<'q> {
         if let Some(known) = self.joined.get(&key) {
             return Ok(known.clone());
         }
-        let engine = self.question.engine;
+        let engine = self.query.engine;
         let (production, left) = (&engine.grammar.productions[id], self.outlines.get(left));
         let both = match right {
             Some(right) => left.beside(self.outlines.get(right), &production.shared),
@@ -146,7 +142,7 @@ impl<'q> Cells<'q> {
                 .zip(&production.variables)
                 .all(|(slot, &it)| variables[it].types.contains(&slot.component))
         };
-        let found = both.filter(fits).map(|both| made(&self.productions[id], self.question, both, effort));
+        let found = both.filter(fits).map(|both| made(&self.productions[id], self.query, both, effort));
         let choices = self.add(found.transpose()?.unwrap_or_default());
         self.joined.insert(key, choices.clone());
         Ok(choices)
@@ -172,10 +168,10 @@ impl<'q> Cells<'q> {
 /// The choices of a junction: outline, effects, steps.
 fn made(
     junction: &Junction,
-    question: &Question<'_>,
+    query: &Query<'_>,
     outline: Outline,
     effort: &mut Meter<'_>,
 ) -> Result<Vec<(Outline, Fired, Fired)>, Halt> {
-    let choices = junction.choices(question, outline, effort)?.into_iter();
+    let choices = junction.choices(query, outline, effort)?.into_iter();
     Ok(choices.map(|(outline, fired)| (outline, junction.effects(&fired), fired)).collect_vec())
 }

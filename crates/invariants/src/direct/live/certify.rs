@@ -4,7 +4,7 @@ use itertools::Itertools;
 
 use paramcheck_certificate::check::FORMAT;
 use paramcheck_certificate::data::VERSION;
-use paramcheck_certificate::data::live::{self as data, Claim, LiveCertificate, RulePart, Symbol, Word};
+use paramcheck_certificate::data::live::{self as data, Claim, LivenessCertificate, RulePart, Symbol, Word};
 use paramcheck_model::component::StateId;
 use paramcheck_model::live::{Fairness, Strength};
 use paramcheck_model::system::System;
@@ -13,7 +13,7 @@ use paramcheck_text::index::IndexVec;
 use super::fixpoint::Fixpoint;
 use super::graph::members;
 use super::outline::{Motion, Outline, Slot, Tuple};
-use super::question::{Question, Setting, Together};
+use super::query::{Query, Setting, Together};
 use super::ranks::Trend;
 use crate::direct::certify::named_move;
 use crate::direct::grammar::{SymbolId, SymbolKind};
@@ -21,10 +21,10 @@ use crate::direct::{Direct, level};
 use crate::summary::Site;
 
 /// The certificate, without its proofs of safety.
-pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> LiveCertificate {
-    let Question { engine, live, fairness, .. } = fixpoint.cells.question;
+pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> LivenessCertificate {
+    let Query { engine, live, fairness, .. } = fixpoint.cells.query;
     let system = engine.system;
-    let mut certificate = LiveCertificate {
+    let mut certificate = LivenessCertificate {
         format: FORMAT.to_owned(),
         version: VERSION,
         system: system.name().to_owned(),
@@ -47,11 +47,11 @@ pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> Liv
     }
     for one in fixpoint.configurations.iter().filter(|one| !one.is_dropped) {
         let SymbolKind::Predicate(predicate) = engine.grammar.symbols[one.symbol].kind else { continue };
-        let (learnt, first): (_, usize) = (&fixpoint.sets.symbols[one.symbol], first[one.symbol]);
-        let marked = learnt.elements_in(fixpoint.elements.get(one.elements)).map(|(set, count)| {
-            Claim::Marked { set: first + set, marked: level::claim(learnt.states[set].kind, count) }
+        let (learned, first): (_, usize) = (&fixpoint.sets.symbols[one.symbol], first[one.symbol]);
+        let marked = learned.elements_in(fixpoint.elements.get(one.elements)).map(|(set, count)| {
+            Claim::Marked { set: first + set, marked: level::claim(learned.states[set].kind, count) }
         });
-        let trends = (first + learnt.states.len()..).zip(&fixpoint.trends.get(one.trends)[1..]);
+        let trends = (first + learned.states.len()..).zip(&fixpoint.trends.get(one.trends)[1..]);
         let kept = trends.filter(|(_, trend)| **trend != Trend::Lost);
         let falls = kept.map(|(set, trend)| Claim::Falls { set, strict: *trend == Trend::Falls });
         let Outline { slots, waits, activity, seen, owed, .. } = fixpoint.cells.outlines.get(one.choice.cell);
@@ -61,7 +61,7 @@ pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> Liv
         let tuples = |all: &[Tuple]| all.iter().map(|tuple| tuple.iter().map(place).collect()).collect();
         certificate.configurations.push(data::Configuration {
             predicate: system.predicates[predicate].name.clone(),
-            places: slots.iter().map(|one| slot(fixpoint.cells.question, one)).collect(),
+            places: slots.iter().map(|one| slot(fixpoint.cells.query, one)).collect(),
             waits: *waits,
             activity: *activity,
             seen: tuples(seen),
@@ -132,7 +132,7 @@ fn symbols(Direct { system, grammar, .. }: &Direct<'_>) -> IndexVec<SymbolId, Sy
 
 /// The sets of a symbol, then its rankings but the one without weights.
 fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at: &Symbol) -> Vec<data::Set> {
-    let system = cells.question.engine.system;
+    let system = cells.query.engine.system;
     let invariants = sets.symbols[id].states.iter().map(|state| data::Set {
         at: at.clone(),
         kind: state.kind.to_string(),
@@ -152,8 +152,8 @@ fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at
     invariants.chain(rankings).collect()
 }
 
-fn slot(question: &Question<'_>, slot: &Slot) -> data::Slot {
-    let component = &question.engine.system.types[slot.component];
+fn slot(query: &Query<'_>, slot: &Slot) -> data::Slot {
+    let component = &query.engine.system.types[slot.component];
     let name = |state: StateId| component.states[state].name.clone();
     data::Slot {
         component: component.name.clone(),
@@ -165,7 +165,7 @@ fn slot(question: &Question<'_>, slot: &Slot) -> data::Slot {
         visited: members(slot.visited).map(name).collect(),
         avoided: members(slot.avoided).map(name).collect(),
         ahead: members(slot.ahead).map(name).collect(),
-        touched: question.graphs[slot.component]
+        touched: query.graphs[slot.component]
             .ends(slot.touched)
             .map(|(from, to)| (name(from), name(to)))
             .collect(),

@@ -1,6 +1,6 @@
 //! What the context of a symbol can still do to the components in its slots.
 //!
-//! A component that moves for ever goes round in circles. A part of a limit is given up as soon as no context
+//! A component that moves forever goes round in circles. A part of a limit is given up as soon as no context
 //! can close them, and a ranking is complete as soon as no context can raise it.
 
 use std::collections::BTreeSet;

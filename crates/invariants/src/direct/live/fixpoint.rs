@@ -1,6 +1,6 @@
 //! Configurations of limits, from the leaves up, small ones first, as an antichain.
 //!
-//! A configuration is a [cell](super::cells) with the learnt sets and rankings that could still refute it. What
+//! A configuration is a [cell](super::cells) with the learned sets and rankings that could still refute it. What
 //! goes out are configurations of the root that nothing refutes; none: there is no limit.
 
 use std::cmp::Reverse;
@@ -53,7 +53,7 @@ struct Queued {
     id: u32,
 }
 
-/// One computation, with what has been learnt so far.
+/// One computation, with what has been learned so far.
 pub(super) struct Fixpoint<'f, 'q> {
     pub(super) cells: &'f mut Cells<'q>,
     pub(super) sets: &'f Sets<'q>,
@@ -120,7 +120,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
     }
 
     fn leaf(&mut self, position: usize, effort: &mut Meter<'_>) -> Result<(), Halt> {
-        let (engine, leaf) = (self.cells.question.engine, &self.cells.leaves[position]);
+        let (engine, leaf) = (self.cells.query.engine, &self.cells.leaves[position]);
         let (symbol, slot, choices) = (leaf.symbol, leaf.slot, leaf.choices.clone());
         let atom = match engine.grammar.symbols[symbol].kind {
             SymbolKind::Instance { rule, atom, .. } => {
@@ -131,7 +131,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());
         let combinations = self.ranks.of_leaf(self.cells, symbol);
         for (initial, start) in (0..).zip(starts) {
-            // Sets are learnt only where markings are followed.
+            // Sets are learned only where markings are followed.
             let state = slot.motion.state();
             let bits = state.map(|state| self.sets.leaf_elements(symbol, slot.component, start, state));
             let elements = self.elements.number(bits.unwrap_or_default());
@@ -260,7 +260,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         let outline = self.cells.outlines.get(one.choice.cell);
         one.symbol == self.sets.grammar().root
             && outline.activity % 2 == 1
-            && (outline.waits || !self.cells.question.is_about_each())
+            && (outline.waits || !self.cells.query.is_about_each())
             && !self.sets.refutes(self.elements.get(one.elements))
     }
 }

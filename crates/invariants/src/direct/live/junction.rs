@@ -13,7 +13,7 @@ use paramcheck_model::rule::{RuleId, VariableId};
 
 use super::graph::{Edges, bit, members};
 use super::outline::{Outline, Tuples};
-use super::question::{Question, Setting};
+use super::query::{Query, Setting};
 use crate::direct::grammar::{Production, SymbolId};
 use crate::firing::firings;
 use crate::meter::Meter;
@@ -80,22 +80,22 @@ pub(super) struct Junction {
 
 impl Junction {
     /// That of a production.
-    pub(super) fn of_production(question: &Question<'_>, setting: &Setting, production: &Production) -> Self {
+    pub(super) fn of_production(query: &Query<'_>, setting: &Setting, production: &Production) -> Self {
         let (system, at) =
-            (question.engine.system, Scope { rule: production.rule, variables: &production.variables });
+            (query.engine.system, Scope { rule: production.rule, variables: &production.variables });
         let parties =
             production.interactions.iter().map(|one| one.participants.iter().map(|it| it.slot).collect_vec());
         let parties = parties.collect_vec();
         let mut junction = Self::empty(setting, at, &parties, production.result, production.output.clone());
         for (interaction, slots) in production.interactions.iter().zip(&parties) {
             for firing in firings(system, production.rule, interaction.id) {
-                junction.steps.push(junction.step(question, setting, at, slots, &firing.combination));
+                junction.steps.push(junction.step(query, setting, at, slots, &firing.combination));
             }
         }
-        for &slot in parties.iter().flatten().unique().filter(|_| question.live.form.is_possibility()) {
+        for &slot in parties.iter().flatten().unique().filter(|_| query.live.form.is_possibility()) {
             for &component in &system.rules[production.rule].variables[at.variables[slot]].types {
                 for (id, _) in system.types[component].internal_transitions() {
-                    junction.internal.push(junction.step(question, setting, at, &[slot], &[(component, id)]));
+                    junction.internal.push(junction.step(query, setting, at, &[slot], &[(component, id)]));
                 }
             }
         }
@@ -104,7 +104,7 @@ impl Junction {
 
     /// That of a leaf, which `creates` a component of some type, or borrows one.
     pub(super) fn of_leaf(
-        question: &Question<'_>,
+        query: &Query<'_>,
         setting: &Setting,
         leaf: SymbolId,
         rule: RuleId,
@@ -114,8 +114,8 @@ impl Junction {
         let at = Scope { rule, variables: &[variable] };
         let mut junction = Self::empty(setting, at, &[vec![0]], leaf, vec![0]);
         if let Some(component) = creates {
-            for (id, _) in question.engine.system.types[component].internal_transitions() {
-                junction.steps.push(junction.step(question, setting, at, &[0], &[(component, id)]));
+            for (id, _) in query.engine.system.types[component].internal_transitions() {
+                junction.steps.push(junction.step(query, setting, at, &[0], &[(component, id)]));
             }
         }
         junction
@@ -144,15 +144,15 @@ impl Junction {
     /// The step that would come next.
     fn step(
         &self,
-        question: &Question<'_>,
+        query: &Query<'_>,
         setting: &Setting,
         Scope { rule, variables }: Scope<'_>,
         slots: &[usize],
         parts: &[(TypeId, TransitionId)],
     ) -> Step {
         let moves = slots.iter().zip(parts).map(|(&slot, &(component, id))| {
-            let one = &question.engine.system.types[component].transitions[id];
-            Move { slot, component, from: one.from, to: one.to, edge: question.graphs[component].edge(one) }
+            let one = &query.engine.system.types[component].transitions[id];
+            Move { slot, component, from: one.from, to: one.to, edge: query.graphs[component].edge(one) }
         });
         let moves = moves.collect_vec();
         let is_never = |state: fn(&Move) -> StateId| {
@@ -166,7 +166,7 @@ impl Junction {
         let alike =
             self.steps.iter().position(|it| it.moves.iter().filter(changes).eq(moves.iter().filter(changes)));
         Step {
-            strength: question.fairness.of(parts.iter().copied()),
+            strength: query.fairness.of(parts.iter().copied()),
             is_excluded: is_never(|one| one.from) || is_never(|one| one.to),
             priority: preferred.map_or(1, |position| position as u32 + 2),
             effect: moves.iter().find(changes).map(|_| alike.unwrap_or(self.steps.len()) as u32),
@@ -177,12 +177,11 @@ impl Junction {
     /// All that the result can show, each with steps that fire for it: once per set of their effects at least.
     pub(super) fn choices(
         &self,
-        question: &Question<'_>,
+        query: &Query<'_>,
         mut outline: Outline,
         effort: &mut Meter<'_>,
     ) -> Result<Vec<(Outline, Fired)>, Halt> {
-        let Some(forced) =
-            self.keep_apart(&mut outline).and_then(|()| self.look_ahead(question, &mut outline))
+        let Some(forced) = self.keep_apart(&mut outline).and_then(|()| self.look_ahead(query, &mut outline))
         else {
             return Ok(Vec::new());
         };
@@ -195,8 +194,8 @@ impl Junction {
             let slot = &outline.slots[at];
             let later = allowed[next..].iter().flat_map(|(_, step)| &step.moves).filter(|one| one.slot == at);
             !slot.moves() || {
-                let edges = later.fold(self.above(question, at, slot.component), |all, one| all | one.edge);
-                question.graphs[slot.component].has_tour(slot.visited, slot.touched | edges, slot.avoided)
+                let edges = later.fold(self.above(query, at, slot.component), |all, one| all | one.edge);
+                query.graphs[slot.component].has_tour(slot.visited, slot.touched | edges, slot.avoided)
             }
         };
         if others.iter().any(|(_, step)| outline.neglect(step).is_none())
@@ -223,7 +222,7 @@ impl Junction {
                 choices.retain(|(outline, fired)| known.insert((outline.clone(), self.effects(fired))));
             }
         }
-        let is_closed = |at: usize| question.contexts[self.result][at].is_closed();
+        let is_closed = |at: usize| query.contexts[self.result][at].is_closed();
         Ok(choices
             .into_iter()
             .map(|(outline, fired)| (outline.keeping(&self.output, is_closed), fired))
@@ -236,10 +235,9 @@ impl Junction {
     }
 
     /// The edges along which the context of the result may take the component in a slot.
-    fn above(&self, question: &Question<'_>, slot: usize, component: TypeId) -> Edges {
-        match self.output.iter().position(|&kept| kept == slot).map(|at| &question.contexts[self.result][at])
-        {
-            Some(open) if open.is_borrowed => question.graphs[component].edges,
+    fn above(&self, query: &Query<'_>, slot: usize, component: TypeId) -> Edges {
+        match self.output.iter().position(|&kept| kept == slot).map(|at| &query.contexts[self.result][at]) {
+            Some(open) if open.is_borrowed => query.graphs[component].edges,
             Some(open) => open.by_ports[component],
             None => 0,
         }
@@ -256,9 +254,9 @@ impl Junction {
 
     /// The steps that must fire because the marking enables them soon. What stays possible is judged in a part of
     /// the state space that no step leaves, and all steps of which fire.
-    fn look_ahead(&self, question: &Question<'_>, outline: &mut Outline) -> Option<Fired> {
+    fn look_ahead(&self, query: &Query<'_>, outline: &mut Outline) -> Option<Fired> {
         let mut forced = Fired::new();
-        if !question.live.form.is_possibility() {
+        if !query.live.form.is_possibility() {
             return Some(forced);
         }
         let mut markings: Vec<SmallVec<[_; 6]>> =
@@ -296,7 +294,7 @@ impl Junction {
             }
         }
         for marking in &markings {
-            let kept = self.output.iter().zip(&question.contexts[self.result]);
+            let kept = self.output.iter().zip(&query.contexts[self.result]);
             let moved = kept.filter(|&(&at, open)| !open.is_closed() && marking[at] != markings[0][at]);
             if let Ok((&at, _)) = moved.exactly_one() {
                 outline.slots[at].ahead |= marking[at].map_or(0, bit);

@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use paramcheck_certificate::data::live::{LiveCertificate, Precision};
+use paramcheck_certificate::data::live::{LivenessCertificate, Precision};
 use paramcheck_nets::instance::marking;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Stop;
@@ -10,7 +10,7 @@ use paramcheck_text::limits::Stop;
 use super::cells::Cells;
 use super::certify;
 use super::fixpoint::Fixpoint;
-use super::question::{Limit, MAX_INSTANCE, Question, Setting};
+use super::query::{Limit, MAX_INSTANCE, Query, Setting};
 use super::ranks::Ranks;
 use crate::direct::dead::DeadInteractions;
 use crate::direct::derivation::{Derivation, component};
@@ -32,16 +32,16 @@ struct Failure {
 
 /// Learns until no limit is left, or one that nothing refutes. The certificate lacks its proofs of safety.
 pub(super) fn settle(
-    question: &Question<'_>,
+    query: &Query<'_>,
     setting: &Setting,
     joins: u64,
-) -> Result<Result<LiveCertificate, Limit>, Halt> {
-    let engine = question.engine;
-    let effort = &mut Meter::new(joins.min(engine.max_effort), JOINS_PER_CHECK, question.budget);
-    let mut cells = Cells::new(question, setting, effort)?;
+) -> Result<Result<LivenessCertificate, Limit>, Halt> {
+    let engine = query.engine;
+    let effort = &mut Meter::new(joins.min(engine.max_effort), JOINS_PER_CHECK, query.budget);
+    let mut cells = Cells::new(query, setting, effort)?;
     let mut sets =
         Sets::new(engine.system, &engine.grammar, DeadInteractions::default(), Interned::default());
-    let mut ranks = Ranks::new(question);
+    let mut ranks = Ranks::new(query);
     loop {
         let mut fixpoint = Fixpoint::new(&mut cells, &sets, &ranks);
         let failing = fixpoint.run(effort)?;
@@ -51,9 +51,9 @@ pub(super) fn settle(
         let failures: Vec<_> = failing.into_iter().map(|root| Failure::new(&fixpoint, root)).try_collect()?;
         for (position, failure) in failures.into_iter().enumerate() {
             effort.spend(failure.net.place_count())?;
-            let mut is_new = failure.learn_ranking(question, &mut ranks)?;
+            let mut is_new = failure.learn_ranking(query, &mut ranks)?;
             if is_new.is_none() && setting.precision > Precision::Moves {
-                is_new = failure.learn_set(question, &mut sets)?;
+                is_new = failure.learn_set(query, &mut sets)?;
             }
             // The first has something to teach. Were that ever wrong, an open question is better than no end.
             debug_assert!(position > 0 || is_new != Some(false));
@@ -66,13 +66,12 @@ pub(super) fn settle(
 
 impl Failure {
     fn new(fixpoint: &Fixpoint<'_, '_>, root: u32) -> Result<Self, Halt> {
-        let (cells, question) = (&fixpoint.cells, fixpoint.cells.question);
+        let (cells, query) = (&fixpoint.cells, fixpoint.cells.query);
         if fixpoint.get(root).size as usize > MAX_INSTANCE {
             return Err(Halt::Effort);
         }
-        let derivation =
-            Derivation::new(question.engine, |_, id| fixpoint.get(id).origin, root, question.budget)?;
-        let net = question.unfold(question.engine.system, &derivation.tree)?;
+        let derivation = Derivation::new(query.engine, |_, id| fixpoint.get(id).origin, root, query.budget)?;
+        let net = query.unfold(query.engine.system, &derivation.tree)?;
         let marking = marking::from_tree(&net, &derivation.marking).ok_or(Halt::Effort)?;
         let mut limit =
             Limit { tree: derivation.tree.clone(), marking, recurring: Vec::new(), waiting: None };
@@ -108,28 +107,25 @@ impl Failure {
     }
 
     /// Whether a ranking that refutes the limit is new; `None` if there is none.
-    fn learn_ranking(&self, question: &Question<'_>, ranks: &mut Ranks) -> Result<Option<bool>, Stop> {
+    fn learn_ranking(&self, query: &Query<'_>, ranks: &mut Ranks) -> Result<Option<bool>, Stop> {
         let Failure { derivation, net, limit } = self;
-        let Some(weights) = ranking(net, &limit.recurring, question.budget)? else { return Ok(None) };
+        let Some(weights) = ranking(net, &limit.recurring, query.budget)? else { return Ok(None) };
         let mut is_new = false;
         for (symbol, slots) in derivation.slots() {
             let parts = slots.iter().map(|&owner| Part::of(net, &weights, component(net, owner)));
-            is_new |= ranks.learn(question, symbol, parts.collect());
+            is_new |= ranks.learn(query, symbol, parts.collect());
         }
         Ok(Some(is_new))
     }
 
     /// The same for a set that refutes its marking.
-    fn learn_set(&self, question: &Question<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
-        let (Failure { derivation, net, limit }, system, budget) =
-            (self, question.engine.system, question.budget);
+    fn learn_set(&self, query: &Query<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
+        let (Failure { derivation, net, limit }, system, budget) = (self, query.engine.system, query.budget);
         if derivation.is_refuted(system, sets, budget)? {
             return Ok(Some(false));
         }
         let joins = derivation.joins(net);
-        for kind in
-            question.invariants.kinds().into_iter().chain(question.invariants.last_resort.iter().copied())
-        {
+        for kind in query.invariants.kinds().into_iter().chain(query.invariants.last_resort.iter().copied()) {
             let Some(set) =
                 refute::find(net, &joins, &DeadInteractions::default(), kind, &limit.marking, budget)?
             else {

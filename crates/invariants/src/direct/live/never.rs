@@ -1,7 +1,7 @@
 //! Places that are never marked together: of one component, of two that an interaction names, or all that a
 //! transition takes.
 //!
-//! Nothing else refutes "this philosopher eats for ever, and the fork is free now and then". Whatever exploration
+//! Nothing else refutes "this philosopher eats forever, and the fork is free now and then". Whatever exploration
 //! does not meet is asked as one error. What a candidate has is given up, and the rest is asked again (Flanagan and
 //! Leino, *Houdini*, 2001).
 
@@ -20,7 +20,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::system::search::reachable;
 use paramcheck_text::index::Idx;
 
-use super::question::{Limit, Question, Together};
+use super::query::{Limit, Query, Together};
 use super::safety::{Safety, with_patterns};
 use crate::firing::firings;
 use crate::outcome::Halt;
@@ -33,7 +33,7 @@ const MAX_MARKINGS: usize = 500;
 /// How many lists of places may be suspected.
 const MAX_SUSPECTS: usize = 20_000;
 
-impl Question<'_> {
+impl Query<'_> {
     /// What these invariants prove never to be together, with the proof; `None` if that is nothing.
     pub(super) fn never_together(
         &self,

@@ -1,4 +1,4 @@
-//! What a part of a limit shows its context, whatever has been learnt; and what it means for that part that a
+//! What a part of a limit shows its context, whatever has been learned; and what it means for that part that a
 //! transition goes on firing, or does not.
 //!
 //! Of a component it is only guessed whether it stays or moves. The states that it visits are those of the
@@ -17,9 +17,9 @@ use crate::direct::grammar::SharedSlot;
 /// What is guessed of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Motion {
-    /// It stays there for ever.
+    /// It stays there forever.
     Stays(StateId),
-    /// It moves for ever; its state in the marking that recurs, if that is followed.
+    /// It moves forever; its state in the marking that recurs, if that is followed.
     Moves(Option<StateId>),
     /// No context has anything to do with it.
     Closed,

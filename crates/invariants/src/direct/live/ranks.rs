@@ -1,7 +1,7 @@
 //! Rankings across all instances: weights of places that nothing in a limit raises, and something lowers.
 //!
-//! As with [sets](crate::direct::sets), what a ranking of one instance shows at each symbol is learnt, and every
-//! combination of what was learnt counts. It shows the weights of those slots whose weight the context can
+//! As with [sets](crate::direct::sets), what a ranking of one instance shows at each symbol is learned, and every
+//! combination of what was learned counts. It shows the weights of those slots whose weight the context can
 //! change. One that shows none, and has fallen, refutes the limit in every context.
 
 use itertools::Itertools;
@@ -10,7 +10,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 use super::cells::Cells;
 use super::junction::{Fired, Junction};
-use super::question::Question;
+use super::query::Query;
 use crate::direct::grammar::{ProductionId, SymbolId};
 use crate::direct::sets::Part;
 use crate::intern::Numbered;
@@ -31,7 +31,7 @@ pub(super) enum Trend {
     Falls,
 }
 
-/// What has been learnt.
+/// What has been learned.
 pub(super) struct Ranks {
     pub(super) parts: Numbered<Part>,
     /// Per symbol; the first shows nothing.
@@ -49,8 +49,8 @@ pub(super) struct Combination {
 }
 
 impl Ranks {
-    pub(super) fn new(question: &Question<'_>) -> Self {
-        let symbols = &question.engine.grammar.symbols;
+    pub(super) fn new(query: &Query<'_>) -> Self {
+        let symbols = &query.engine.grammar.symbols;
         Ranks {
             parts: Numbered::default(),
             shown: symbols.iter().map(|symbol| Numbered::starting_with(vec![None; symbol.slots])).collect(),
@@ -59,17 +59,17 @@ impl Ranks {
     }
 
     /// Learns that a ranking has these weights at the slots of a symbol. `false` if that was known.
-    pub(super) fn learn(&mut self, question: &Question<'_>, symbol: SymbolId, parts: Vec<Part>) -> bool {
+    pub(super) fn learn(&mut self, query: &Query<'_>, symbol: SymbolId, parts: Vec<Part>) -> bool {
         let count =
             |ranks: &Ranks| ranks.shown[symbol].values().len() + ranks.at_leaves[symbol].values().len();
         let before = count(self);
         let number =
             |part: Part| part.weights.iter().any(|&weight| weight != 0).then(|| self.parts.number(part));
         let parts: Shown = parts.into_iter().map(number).collect();
-        if question.engine.grammar.symbols[symbol].made_by.is_empty() {
+        if query.engine.grammar.symbols[symbol].made_by.is_empty() {
             self.at_leaves[symbol].number(parts[0]);
         }
-        let shown = self.showing(question, symbol, parts.into_iter());
+        let shown = self.showing(query, symbol, parts.into_iter());
         self.shown[symbol].number(shown);
         count(self) > before
     }
@@ -77,13 +77,13 @@ impl Ranks {
     /// Without the weights that no port changes which the context may use.
     fn showing(
         &self,
-        question: &Question<'_>,
+        query: &Query<'_>,
         symbol: SymbolId,
         parts: impl Iterator<Item = Option<u32>>,
     ) -> Shown {
-        let slots = parts.zip(&question.contexts[symbol]).map(|(part, open)| {
+        let slots = parts.zip(&query.contexts[symbol]).map(|(part, open)| {
             let Part { component, weights } = self.parts.get(part?);
-            let mut edges = question.graphs[*component].ends(open.by_ports[*component]);
+            let mut edges = query.graphs[*component].ends(open.by_ports[*component]);
             part.filter(|_| edges.any(|(from, to)| weights[from.index()] != weights[to.index()]))
         });
         slots.collect()
@@ -97,7 +97,7 @@ impl Ranks {
         effort: &mut Meter<'_>,
     ) -> Result<Vec<Combination>, Halt> {
         let (production, nothing) =
-            (&cells.question.engine.grammar.productions[id], Numbered::starting_with(Vec::new()));
+            (&cells.query.engine.grammar.productions[id], Numbered::starting_with(Vec::new()));
         let rights = production.right.map_or(&nothing, |symbol| &self.shown[symbol]).values();
         let lefts = self.shown[production.left].values();
         effort.spend(lefts.len() * rights.len())?;
@@ -108,7 +108,7 @@ impl Ranks {
             let both = [&x[..], y].concat();
             let kept = production.output.iter().map(|&slot| both[slot]);
             let result = self.shown[production.result].values().get_index_of(&self.showing(
-                cells.question,
+                cells.query,
                 production.result,
                 kept,
             ))?;
@@ -122,7 +122,7 @@ impl Ranks {
     pub(super) fn of_leaf(&self, cells: &Cells<'_>, leaf: SymbolId) -> Vec<Combination> {
         let combine = |&part: &Option<u32>| {
             let result = self.shown[leaf].values().get_index_of(&self.showing(
-                cells.question,
+                cells.query,
                 leaf,
                 [part].into_iter(),
             ))?;

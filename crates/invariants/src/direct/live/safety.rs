@@ -6,7 +6,7 @@
 
 use paramcheck_certificate::data::Certificate;
 use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::live::{Live, Places, Strength};
+use paramcheck_model::live::{Liveness, Places, Strength};
 use paramcheck_model::rule::{InstanceAtom, Pattern, PatternGroupId, RuleId};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
@@ -14,10 +14,10 @@ use paramcheck_nets::instance::marking;
 use paramcheck_text::index::{Idx, IndexVec};
 
 use super::graph::{States, members, set_of};
-use super::question::{Limit, Question, Together};
+use super::query::{Limit, Query, Together};
 use crate::direct::{Direct, Outcome};
 use crate::firing::firings;
-use crate::outcome::{Halt, NoScout, Unfinished};
+use crate::outcome::{Halt, NoExplorer, Unfinished};
 use crate::strategy::InvariantChoice;
 
 /// The states that the component of an instance atom may be in, late in a run that violates the property.
@@ -50,7 +50,7 @@ pub(super) fn with_patterns(
     system
 }
 
-impl Question<'_> {
+impl Query<'_> {
     pub(super) fn domain(&self, never: &[Together], rule: RuleId, atom: &InstanceAtom) -> Domain {
         let graph = &self.graphs[atom.component];
         let own = |places: &Places| set_of(places.iter().filter(|it| it.0 == atom.component).map(|it| it.1));
@@ -65,11 +65,11 @@ impl Question<'_> {
         let start = set_of(atom.initial.iter().copied());
         let reached = graph.reach(start, never);
         let (anybody, waiting) = match &self.live.form {
-            Live::Terminates => (reached, 0),
-            Live::Response { from, to } => (reached, graph.reach(reached & own(from), never | own(to))),
-            Live::Recurs(goal) | Live::PossibleSome(goal) => (reached & !own(goal), 0),
-            Live::Eventually(goal) => (graph.reach(start, never | own(goal)), 0),
-            Live::PossibleEach(goal) => (reached, if own(goal) == 0 { 0 } else { reached & !own(goal) }),
+            Liveness::Terminates => (reached, 0),
+            Liveness::Response { from, to } => (reached, graph.reach(reached & own(from), never | own(to))),
+            Liveness::Recurs(goal) | Liveness::PossibleSome(goal) => (reached & !own(goal), 0),
+            Liveness::Eventually(goal) => (graph.reach(start, never | own(goal)), 0),
+            Liveness::PossibleEach(goal) => (reached, if own(goal) == 0 { 0 } else { reached & !own(goal) }),
         };
         Domain { anybody, waiting }
     }
@@ -134,7 +134,7 @@ impl Question<'_> {
         match engine.decide(
             &NamedError { name: name.to_owned(), formula },
             invariants,
-            &mut NoScout,
+            &mut NoExplorer,
             self.budget,
         ) {
             Outcome::Proved { evidence, .. } => Ok(Safety::Proved(evidence)),

@@ -1,12 +1,12 @@
 //! In which order a live property is tried: coarse limits first, and finer ones where a limit is left.
 
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::live::{LiveCertificate, Precision};
-use paramcheck_model::live::{Live, Strength};
+use paramcheck_certificate::data::live::{LivenessCertificate, Precision};
+use paramcheck_model::live::{Liveness, Strength};
 use paramcheck_text::limits::Stop;
 
 use super::learn;
-use super::question::{Limit, LiveOutcome, Question, Setting};
+use super::query::{Limit, LivenessOutcome, Query, Setting};
 use crate::kind::InvariantKind;
 use crate::meter::within_effort;
 use crate::strategy::InvariantChoice;
@@ -22,7 +22,7 @@ const MAX_PREFERRED: usize = 6;
 
 /// A question in progress.
 struct Attempts<'q> {
-    question: &'q Question<'q>,
+    query: &'q Query<'q>,
     is_real: &'q mut dyn FnMut(&Limit) -> bool,
     setting: Setting,
     never_proof: Option<Certificate>,
@@ -31,20 +31,20 @@ struct Attempts<'q> {
     is_violated: bool,
 }
 
-pub(super) fn run(question: &Question<'_>, is_real: &mut dyn FnMut(&Limit) -> bool) -> LiveOutcome {
+pub(super) fn run(query: &Query<'_>, is_real: &mut dyn FnMut(&Limit) -> bool) -> LivenessOutcome {
     let setting = Setting { precision: Precision::Moves, never: Vec::new(), preferred: Vec::new() };
     let mut attempts =
-        Attempts { question, is_real, setting, never_proof: None, left: None, is_violated: false };
+        Attempts { query, is_real, setting, never_proof: None, left: None, is_violated: false };
     match attempts.all() {
-        Ok(Some(certificate)) => LiveOutcome::Proved(Box::new(certificate)),
-        Ok(None) => LiveOutcome::Open { limit: attempts.left, stopped: None },
-        Err(stop) => LiveOutcome::Open { limit: attempts.left, stopped: Some(stop) },
+        Ok(Some(certificate)) => LivenessOutcome::Proved(Box::new(certificate)),
+        Ok(None) => LivenessOutcome::Open { limit: attempts.left, stopped: None },
+        Err(stop) => LivenessOutcome::Open { limit: attempts.left, stopped: Some(stop) },
     }
 }
 
 impl Attempts<'_> {
-    fn all(&mut self) -> Result<Option<LiveCertificate>, Stop> {
-        let chosen = self.question.invariants;
+    fn all(&mut self) -> Result<Option<LivenessCertificate>, Stop> {
+        let chosen = self.query.invariants;
         let is_simple = |kind: &InvariantKind| kind.cost() < InvariantKind::Parity.cost();
         let simple = InvariantChoice::only(chosen.kinds().into_iter().filter(is_simple));
         let with_pairs = InvariantChoice { exclusive: chosen.exclusive, ..simple.clone() };
@@ -59,7 +59,7 @@ impl Attempts<'_> {
             if self.is_violated {
                 break;
             }
-            match within_effort(self.question.never_together(invariants, MAX_SAFETY))?.flatten() {
+            match within_effort(self.query.never_together(invariants, MAX_SAFETY))?.flatten() {
                 Some((never, proof)) if never != self.setting.never => {
                     (self.setting.never, self.never_proof) = (never, Some(proof));
                 }
@@ -74,8 +74,8 @@ impl Attempts<'_> {
         Ok(None)
     }
 
-    fn finer_and_finer(&mut self) -> Result<Option<LiveCertificate>, Stop> {
-        let fairness = &self.question.fairness;
+    fn finer_and_finer(&mut self) -> Result<Option<LivenessCertificate>, Stop> {
+        let fairness = &self.query.fairness;
         let has_strong =
             fairness.named.values().chain([&fairness.otherwise]).any(|one| *one == Strength::Strong);
         (self.setting.precision, self.setting.preferred) = (Precision::Moves, Vec::new());
@@ -88,7 +88,7 @@ impl Attempts<'_> {
                 *precision = Precision::Marking;
                 continue;
             }
-            let mut unlikely = within_effort(self.question.unlikely(limit))?.into_iter().flatten();
+            let mut unlikely = within_effort(self.query.unlikely(limit))?.into_iter().flatten();
             match unlikely.find(|one| !preferred.contains(one)) {
                 Some(one) if preferred.len() < MAX_PREFERRED => preferred.push(one),
                 _ if has_strong && *precision == Precision::Marking => {
@@ -101,23 +101,23 @@ impl Attempts<'_> {
     }
 
     /// The proof that no infinite run violates the property, if there is one; `None` if the joins are too few.
-    fn limits(&mut self, joins: u64) -> Result<Option<Option<LiveCertificate>>, Stop> {
-        let settled = within_effort(learn::settle(self.question, &self.setting, joins))?;
+    fn limits(&mut self, joins: u64) -> Result<Option<Option<LivenessCertificate>>, Stop> {
+        let settled = within_effort(learn::settle(self.query, &self.setting, joins))?;
         Ok(settled.map(|settled| settled.map_err(|limit| self.note(limit)).ok()))
     }
 
     /// Adds the proofs of safety to one about infinite runs; whether it is whole then.
     fn complete(
         &mut self,
-        proof: &mut Option<LiveCertificate>,
+        proof: &mut Option<LivenessCertificate>,
         invariants: &InvariantChoice,
     ) -> Result<bool, Stop> {
         let Some(certificate) = proof.as_mut().filter(|_| !self.is_violated) else { return Ok(false) };
         certificate.never_proof = self.never_proof.clone();
-        if self.question.live.form == Live::Terminates {
+        if self.query.live.form == Liveness::Terminates {
             return Ok(true);
         }
-        let ending = within_effort(self.question.ending(&self.setting.never, invariants, MAX_SAFETY))?;
+        let ending = within_effort(self.query.ending(&self.setting.never, invariants, MAX_SAFETY))?;
         certificate.ending = ending.and_then(|ending| ending.map_err(|limit| self.note(limit)).ok());
         Ok(certificate.ending.is_some())
     }

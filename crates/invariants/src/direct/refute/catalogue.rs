@@ -56,11 +56,11 @@ impl Catalogue {
         let mut sets: Vec<Vec<i8>> = Vec::new();
         while sets.len() <= MAX_SETS {
             encoder.check()?;
-            let answer = encoder.solver.solve_limited(&[]);
-            if answer != lbool::TRUE {
+            let result = encoder.solver.solve_limited(&[]);
+            if result != lbool::TRUE {
                 budget.check()?;
                 sets.sort_by_cached_key(|set| set.iter().filter(|&&weight| weight != 0).count());
-                return Ok((answer == lbool::FALSE).then_some(Catalogue { kind, sets }));
+                return Ok((result == lbool::FALSE).then_some(Catalogue { kind, sets }));
             }
             let set: Vec<i8> =
                 members.iter().map(|&one| (encoder.solver.value_lit(one) == lbool::TRUE).into()).collect();

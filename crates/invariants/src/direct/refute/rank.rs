@@ -18,7 +18,7 @@ pub const MAX_WEIGHT: usize = 3;
 const MAX_LOOKS_PER_TRANSITION: u64 = 500;
 
 /// Weights of the places of `net`, by [`Net::place`], that none of `transitions` raises and one lowers: so they
-/// can't all fire for ever, if no others do. The weights are minimal, from 0 to [`MAX_WEIGHT`]. `None`: none
+/// can't all fire forever, if no others do. The weights are minimal, from 0 to [`MAX_WEIGHT`]. `None`: none
 /// were found.
 ///
 /// # Errors

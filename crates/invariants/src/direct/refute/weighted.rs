@@ -16,7 +16,7 @@ use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Encoder, Joins, collective, is_dead};
+use super::{Encoder, Joins, is_dead, quantified_interaction};
 
 /// As [`super::find`], for weighted kinds.
 pub(super) fn find(
@@ -55,9 +55,13 @@ pub(super) fn find(
         clauses.grows(kind.cap().into(), joins, change);
     }
     let Weighted { mut encoder, weights } = clauses;
-    collective::keep(&mut encoder, net, &dead.collectives_left(net), kind, |place, weight| {
-        lacks(&weights[place], weight)
-    })?;
+    quantified_interaction::keep(
+        &mut encoder,
+        net,
+        &dead.quantified_interactions_left(net),
+        kind,
+        |place, weight| lacks(&weights[place], weight),
+    )?;
     let found = encoder.minimal()?;
     Ok(found.map(|members| {
         let mut rest = members.into_iter();

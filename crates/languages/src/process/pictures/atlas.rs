@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paramcheck_picture::automata::JOIN;
 use paramcheck_picture::key;
 use paramcheck_process::model::System;
-use paramcheck_process::semantics::behaviour::BehaviourId;
+use paramcheck_process::semantics::behavior::BehaviorId;
 use paramcheck_process::semantics::inner::Inner;
 use paramcheck_process::semantics::network::{Interpreter, Step};
 use paramcheck_process::show;
@@ -30,7 +30,7 @@ impl Atlas {
     /// Builds the atlas. If the system is too large to draw, it has no keys.
     pub(in crate::process) fn new(system: &System, interpreter: &mut Interpreter<'_>) -> Self {
         let (_, parts) = build(system, interpreter).unwrap_or_default();
-        let position = |first: &BehaviourId| parts.iter().position(|parts| parts[0].states[0] == *first);
+        let position = |first: &BehaviorId| parts.iter().position(|parts| parts[0].states[0] == *first);
         Atlas { agents: interpreter.initial().iter().map(position).collect(), parts }
     }
 
@@ -42,7 +42,7 @@ impl Atlas {
     pub(in crate::process) fn locations(
         &self,
         interpreter: &mut Interpreter<'_>,
-        state: &[BehaviourId],
+        state: &[BehaviorId],
     ) -> Vec<String> {
         let mut keys = Vec::new();
         for (agent, &behavior) in state.iter().enumerate() {
@@ -58,7 +58,7 @@ impl Atlas {
         &self,
         system: &System,
         interpreter: &mut Interpreter<'_>,
-        from: &[BehaviourId],
+        from: &[BehaviorId],
         step: &Step,
     ) -> Vec<String> {
         let action = edge_label(show::label(system, step.via.unwrap_or(step.label)));
@@ -104,7 +104,7 @@ fn locate(
     interpreter: &mut Interpreter<'_>,
     parts: &[Part],
     index: usize,
-    behavior: BehaviourId,
+    behavior: BehaviorId,
 ) -> Option<Vec<Location>> {
     let part = &parts[index];
     let mut exact = part.states.iter().position(|&state| state == behavior);

@@ -5,14 +5,14 @@
 //! is rechecked; a proof is the explorer's word.
 
 use paramcheck_driver::text::plural;
-use paramcheck_explore::answer::Incomplete;
 use paramcheck_explore::breadth_first::End;
+use paramcheck_explore::result::Incomplete;
 use paramcheck_interface::{
-    Answer, Bug, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId, Reason,
-    Scope, Status, Trace, Unknown,
+    Bug, CheckResult, CheckedBy, Checker, Decided, Detail, Failure, Options, Proof, Property, PropertyId,
+    Reason, Scope, Status, Trace, Unknown,
 };
 use paramcheck_model::error::{ErrorFormula, NamedError};
-use paramcheck_model::live::{Fairness, NamedLive};
+use paramcheck_model::live::{Fairness, NamedLiveness};
 use paramcheck_model::property::{Atom, Property as LtlProperty};
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::system::Reach;
@@ -90,7 +90,7 @@ impl<'a> Engine<'a, InstanceModel> {
         let core = &self.model.core;
         let (property, goal) = core.get(id)?;
         let weaker = match goal {
-            Goal::Live(live) if !live.form.is_possibility() => {
+            Goal::Liveness(live) if !live.form.is_possibility() => {
                 below(core.settings.fairness, &core.system.fairness)
             }
             _ => Vec::new(),
@@ -119,7 +119,7 @@ impl<'a> Engine<'a, InstanceModel> {
         for task in tasks.iter_mut().filter(|task| task.is_open()) {
             let finding = match task.goal {
                 Goal::Error(_) | Goal::Marking(_) => continue,
-                Goal::Live(live) => {
+                Goal::Liveness(live) => {
                     let space =
                         space.get_or_insert_with(|| StateSpace::new(&instance.net, self.graph_limit()));
                     self.check_liveness(task, live, instance, space, budget)
@@ -201,7 +201,7 @@ impl<'a> Engine<'a, InstanceModel> {
     fn check_liveness(
         &self,
         task: &mut Task<'_>,
-        live: &NamedLive,
+        live: &NamedLiveness,
         instance: &Instance,
         space: &mut StateSpace<'_>,
         budget: &Budget,
@@ -255,7 +255,7 @@ impl<'a> Engine<'a, InstanceModel> {
             Ok(Finding::Violated(trace)) => {
                 budget.progress.record(&task.property.name, limits::Outcome::Violated);
                 let scope = instance.scope(&self.model.core);
-                task.result = Some(Ok(self.answer(task, scope, Status::Violated { trace })));
+                task.result = Some(Ok(self.result(task, scope, Status::Violated { trace })));
             }
             // Another instance may still have a counterexample.
             Ok(Finding::Unknown(unknown)) if unknown.reason == Reason::Inconclusive => {
@@ -273,11 +273,11 @@ impl<'a> Engine<'a, InstanceModel> {
         if let Some(covered) = covered {
             limit.text += &format!("; no counterexample with up to {}", plural(covered, "component"));
         }
-        let mut answer = self.answer(task, self.model.scope(), limit.into());
-        answer.details.extend(
+        let mut result = self.result(task, self.model.scope(), limit.into());
+        result.details.extend(
             covered.map(|size| Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)),
         );
-        task.result = Some(Ok(answer));
+        task.result = Some(Ok(result));
     }
 
     /// The result of a task after the last instance.
@@ -286,7 +286,7 @@ impl<'a> Engine<'a, InstanceModel> {
             return result;
         }
         if let Some(doubt) = task.doubt.take() {
-            return Ok(self.answer(&task, self.model.scope(), doubt.into()));
+            return Ok(self.result(&task, self.model.scope(), doubt.into()));
         }
         let method = match (task.instances, task.states) {
             (0, _) => return Err(Bug::new("no instance of the selected sizes was enumerated")),
@@ -295,26 +295,28 @@ impl<'a> Engine<'a, InstanceModel> {
             (instances, states) => format!("{}, {}", plural(instances, "instance"), plural(states, "state")),
         };
         budget.progress.record(&task.property.name, limits::Outcome::Proved);
-        Ok(self.answer(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
+        Ok(self.result(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
     }
 
     /// Builds a result whose scope has the fairness that applies to the task's property.
-    fn answer(&self, task: &Task<'_>, mut scope: Scope, status: Status) -> Answer {
+    fn result(&self, task: &Task<'_>, mut scope: Scope, status: Status) -> CheckResult {
         let core = &self.model.core;
         scope.settings.fairness = match task.goal {
-            Goal::Live(live) if !live.form.is_possibility() => {
+            Goal::Liveness(live) if !live.form.is_possibility() => {
                 let needed = task.weaker.first().filter(|_| matches!(status, Status::Proved { .. }));
                 Some(level(strongest(needed.unwrap_or(&core.fairness()))))
             }
             Goal::Ltl(_) => core.settings.fairness,
-            Goal::Error(_) | Goal::Marking(_) | Goal::Live(_) => None,
+            Goal::Error(_) | Goal::Marking(_) | Goal::Liveness(_) => None,
         };
-        let mut answer =
-            Answer { remarks: task.remarks.clone(), ..Answer::new(task.property.clone(), scope, status) };
-        if self.options.cluster.is_some() && matches!(task.goal, Goal::Live(_) | Goal::Ltl(_)) {
-            answer.details.push(Detail::not_distributed());
+        let mut result = CheckResult {
+            remarks: task.remarks.clone(),
+            ..CheckResult::new(task.property.clone(), scope, status)
+        };
+        if self.options.cluster.is_some() && matches!(task.goal, Goal::Liveness(_) | Goal::Ltl(_)) {
+            result.details.push(Detail::not_distributed());
         }
-        answer
+        result
     }
 }
 
@@ -338,6 +340,6 @@ fn conditions(goal: &Goal) -> Vec<&ErrorFormula> {
                 .filter_map(|atom| if let Atom::Error(formula) = atom { Some(formula) } else { None })
                 .collect()
         }
-        Goal::Live(_) | Goal::Marking(_) => Vec::new(),
+        Goal::Liveness(_) | Goal::Marking(_) => Vec::new(),
     }
 }

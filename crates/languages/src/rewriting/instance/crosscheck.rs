@@ -2,7 +2,7 @@
 
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
-    Answer, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Verdict,
+    CheckResult, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Verdict,
 };
 use paramcheck_nets::sweep::SizeTotal;
 use paramcheck_nets::system::Reach;
@@ -19,7 +19,7 @@ const DEFAULT_MAX_STATES: usize = 1_000_000;
 /// Implements [`paramcheck_interface::Family::crosscheck`].
 pub(in crate::rewriting) fn crosscheck(
     core: &Core,
-    answers: &[Answer],
+    results: &[CheckResult],
     max_size: usize,
     options: &Options<'_>,
     budget: &Budget,
@@ -27,7 +27,7 @@ pub(in crate::rewriting) fn crosscheck(
     let system = &core.system;
     let max_states = options.max_states.unwrap_or(DEFAULT_MAX_STATES);
     let plan = Plan { max_size, max_states, threads: options.threads };
-    let errors = answers.iter().filter_map(|answer| match Evidence::of(answer)? {
+    let errors = results.iter().filter_map(|result| match Evidence::of(result)? {
         Evidence::Safety(verdict) => Some(verdict.error.clone()),
         Evidence::Liveness(_) => None,
     });
@@ -40,8 +40,8 @@ pub(in crate::rewriting) fn crosscheck(
     let mut incomplete = limit(seen.end, max_states);
     let mut comparisons = Vec::new();
     let mut position = 0;
-    for answer in answers {
-        let (outcome, by_size) = match Evidence::of(answer) {
+    for result in results {
+        let (outcome, by_size) = match Evidence::of(result) {
             Some(Evidence::Safety(verdict)) => {
                 let outcome = compare(system, verdict, &seen, position, &plan, budget);
                 let by_size = by_size(&|total| match total.reached.get(position) {
@@ -50,7 +50,7 @@ pub(in crate::rewriting) fn crosscheck(
                     Some(Reach::Undecided) | None => Verdict::Unknown,
                 });
                 position += 1;
-                (outcome.map(|seen| describe(answer, seen)), by_size)
+                (outcome.map(|seen| describe(result, seen)), by_size)
             }
             Some(Evidence::Liveness(verdict)) => {
                 let outcome = compare_liveness(system, verdict, &plan, budget);
@@ -62,17 +62,17 @@ pub(in crate::rewriting) fn crosscheck(
                     Ok(Seen { smallest: Some((size, _)), .. }) if total.size == size => Verdict::Violated,
                     _ => Verdict::Unknown,
                 });
-                (outcome.map(|seen| describe(answer, seen)), by_size)
+                (outcome.map(|seen| describe(result, seen)), by_size)
             }
             None => {
-                let text = format!("`{}` has no result for all sizes to compare", answer.property.name);
+                let text = format!("`{}` has no result for all sizes to compare", result.property.name);
                 incomplete.get_or_insert(Unknown::new(Reason::Unsupported, text));
                 (Ok("not compared".to_owned()), by_size(&|_| Verdict::Unknown))
             }
         };
         comparisons.push(Comparison {
-            property: answer.property.name.clone(),
-            verdict: answer.verdict(),
+            property: result.property.name.clone(),
+            verdict: result.verdict(),
             by_size,
             agrees: outcome.is_ok(),
             text: outcome.unwrap_or_else(|contradiction| contradiction.message),
@@ -88,13 +88,13 @@ pub(in crate::rewriting) fn crosscheck(
 }
 
 /// The phrase for a result that is consistent with exploration.
-fn describe(answer: &Answer, seen: Seen) -> String {
+fn describe(result: &CheckResult, seen: Seen) -> String {
     let components = |size: usize| plural(size, "component");
-    let (verdict, violation) = match (&answer.scope.extent, answer.trace()) {
+    let (verdict, violation) = match (&result.scope.extent, result.trace()) {
         (&Extent::Instance { size, .. }, Some(trace)) => {
             (format!("violated with {}", components(size)), Some((size, trace.steps.len())))
         }
-        _ => (answer.verdict().name().to_owned(), None),
+        _ => (result.verdict().name().to_owned(), None),
     };
     let steps = |count: usize| plural(count, "step");
     match (violation, seen.smallest) {

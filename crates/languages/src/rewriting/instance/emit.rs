@@ -6,11 +6,11 @@ use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_emulation::{dot, table};
 use paramcheck_interface::{About, Failure, Output};
-use paramcheck_model::collective::print::print_interaction;
 use paramcheck_model::error::NamedError;
+use paramcheck_model::quantified_interaction::print::print_interaction;
 use paramcheck_nets_export::emit::{self, MAX_EXPANDED, NotEmitted};
 use paramcheck_nets_export::instance::encode;
-use paramcheck_nets_export::question::question_of_error;
+use paramcheck_nets_export::query::query_of_error;
 use paramcheck_process::semantics::check::Schedule;
 use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::limits::Budget;
@@ -74,19 +74,16 @@ pub(super) fn emit(
         "promela" => emit::promela(&subject).map_err(explain),
         "smv" => emit::smv(&subject).map_err(explain),
         _ if export::is_program(format) => {
-            let question = match &errors[..] {
-                _ if format == export::C_STANDALONE.name && about.properties.is_empty() => {
-                    export::no_question()
-                }
-                [error] => question_of_error(system, net, error).map_err(export::not_writable)?,
+            let query = match &errors[..] {
+                _ if format == export::C_STANDALONE.name && about.properties.is_empty() => export::no_query(),
+                [error] => query_of_error(system, net, error).map_err(export::not_writable)?,
                 _ => {
                     let names = itertools::join(errors.iter().map(|error| format!("`{}`", error.name)), ", ");
                     let message = format!("`--as {format}` needs exactly one property");
                     return Err(Failure::invalid(message, format!("select one of {names} with --property")));
                 }
             };
-            let program =
-                Program { model, structure: &structure()?, question: &question, schedule: Schedule::Any };
+            let program = Program { model, structure: &structure()?, query: &query, schedule: Schedule::Any };
             export::program(format, &program, Shape::Loop, about.engine, budget)
         }
         _ if export::is_lts(format) => {

@@ -3,9 +3,9 @@
 use std::time::Instant;
 
 use itertools::Itertools;
-use paramcheck_explore::answer::Limits;
 use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::cluster::Job;
+use paramcheck_explore::result::Limits;
 use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;

@@ -1,6 +1,6 @@
 //! Other verifiers as engines for instances. They decide error conditions, one instance at a time.
 
-use paramcheck_interface::{Answer, Bug, Decided, PropertyId, Reason, Unknown};
+use paramcheck_interface::{Bug, CheckResult, Decided, PropertyId, Reason, Unknown};
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Finding;
@@ -8,7 +8,7 @@ use paramcheck_verdict::instance::ask;
 use paramcheck_verdict::verifiers::Verifier;
 
 use super::InstanceModel;
-use crate::concrete::answer;
+use crate::concrete::result;
 use crate::rewriting::loaded::Goal;
 
 impl InstanceModel {
@@ -17,7 +17,7 @@ impl InstanceModel {
         let (core, (property, goal)) = (&self.core, self.core.get(id)?);
         let Goal::Error(error) = goal else {
             let text = "only the engine `explicit` checks this property of an instance";
-            return Ok(Answer::new(
+            return Ok(CheckResult::new(
                 property.clone(),
                 self.scope(),
                 Unknown::new(Reason::Unsupported, text).into(),
@@ -28,17 +28,17 @@ impl InstanceModel {
         while let Some(instance) = instances.next(budget).transpose() {
             let instance = match instance {
                 Ok(instance) => instance,
-                Err(limit) => return Ok(Answer::new(property.clone(), self.scope(), limit.into())),
+                Err(limit) => return Ok(CheckResult::new(property.clone(), self.scope(), limit.into())),
             };
             last = ask(verifier, &core.source.name, &core.system, &instance.net, error, budget);
             if last.violation().is_some() {
                 let trace = |sequence| instance.recorder(core).error(property, &error.formula, &sequence);
-                return answer(last, property, instance.scope(core), budget, trace);
+                return result(last, property, instance.scope(core), budget, trace);
             } else if !last.is_proved() {
                 break;
             }
         }
-        answer(last, property, self.scope(), budget, |_| {
+        result(last, property, self.scope(), budget, |_| {
             Err(Bug::new("a counterexample belongs to no instance"))
         })
     }

@@ -78,12 +78,13 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
         let (rule, label) = (&system.rules[transition.rule].label, net.step_name(system, transition));
         format!("{rule}: {label}  ({})", words::moves(system, net, transition))
     });
-    let mut quantified = net.collectives().iter().map(|collective| {
-        let mut participants = collective.participants(system).map(|(quantifier, port, members)| {
-            let members = members.iter().map(|menu| name(menu.component)).join(", ");
-            format!("{}({members})", words::participant(quantifier, &system.ports[port]))
-        });
-        format!("{}: {}", system.rules[collective.rule].label, participants.join(" "))
+    let mut quantified = net.quantified_interactions().iter().map(|quantified_interaction| {
+        let mut participants =
+            quantified_interaction.participants(system).map(|(quantifier, port, members)| {
+                let members = members.iter().map(|menu| name(menu.component)).join(", ");
+                format!("{}({members})", words::participant(quantifier, &system.ports[port]))
+            });
+        format!("{}: {}", system.rules[quantified_interaction.rule].label, participants.join(" "))
     });
     let mut patterns = net.patterns().iter().map(|pattern| {
         let mut conditions = pattern.conditions.iter().map(|(id, states)| {
@@ -104,7 +105,7 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
     let sections = [
         section("components", net.components().len(), &mut components),
         section("transitions", net.transitions().len(), &mut transitions),
-        section("quantified-interactions", net.collectives().len(), &mut quantified),
+        section("quantified-interactions", net.quantified_interactions().len(), &mut quantified),
         section("error-patterns", net.patterns().len(), &mut patterns),
     ];
     sections.into_iter().flatten().collect()

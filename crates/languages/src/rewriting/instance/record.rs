@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_interface::{Bug, End, Extent, Property, Run, Settings, Trace};
 use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::live::{Live, NamedLive};
+use paramcheck_model::live::{Liveness, NamedLiveness};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
@@ -81,14 +81,14 @@ impl Recorder<'_> {
 }
 
 /// A sentence on how a lasso violates its property.
-pub(in crate::rewriting) fn starvation(live: &NamedLive, net: &Net, lasso: &Lasso) -> String {
+pub(in crate::rewriting) fn starvation(live: &NamedLiveness, net: &Net, lasso: &Lasso) -> String {
     let since = match lasso.waits_from {
         0 => "from the start".to_owned(),
         step => format!("after step {step}"),
     };
     let end = if lasso.loop_from.is_some() { "" } else { ", and the run can end here" };
     match (&live.form, lasso.component.map(|id| &net.components()[id].name)) {
-        (Live::Terminates, _) => "the run never ends".to_owned(),
+        (Liveness::Terminates, _) => "the run never ends".to_owned(),
         (form, Some(name)) if form.is_possibility() => format!("{name} cannot reach the goal {since}"),
         (form, None) if form.is_possibility() => format!("no component can reach the goal {since}"),
         (_, Some(name)) => format!("{name} starves {since}{end}"),

@@ -11,11 +11,11 @@ use paramcheck_interface::{
     Truth, Value, Variable,
 };
 use paramcheck_model::component::{ComponentType, StateId};
-use paramcheck_model::live::{Live, Places};
+use paramcheck_model::live::{Liveness, Places};
 use paramcheck_nets::instance::marking::{ErrorCheck, Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Move, NetTransition};
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::system::fair::{self, Lasso, Refusal};
+use paramcheck_nets::system::fair::{self, Lasso, Rejection};
 use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -131,7 +131,7 @@ impl<'a> Reference<'a> {
                 self.checks.entry(property).or_insert_with(prepare).holds(net, state)
             }
             Goal::Marking(target) => Some(target.marking == *state),
-            Goal::Live(_) | Goal::Ltl(_) => Some(false),
+            Goal::Liveness(_) | Goal::Ltl(_) => Some(false),
         })
     }
 
@@ -162,11 +162,13 @@ impl<'a> Reference<'a> {
 
     /// Judges a run against a liveness property. A trace does not record since when a component starves, so each
     /// component is tried from the first possible position.
-    fn judge_liveness(&self, live: &Live, mut lasso: Lasso, budget: &Budget) -> Result<Truth, Halt> {
+    fn judge_liveness(&self, live: &Liveness, mut lasso: Lasso, budget: &Budget) -> Result<Truth, Halt> {
         let Recorder { system, net, settings, .. } = self.instance;
         let fairness = granted(settings.fairness, &system.fairness);
         let components = match live {
-            Live::Response { .. } | Live::PossibleEach(_) => net.components().indices().map(Some).collect(),
+            Liveness::Response { .. } | Liveness::PossibleEach(_) => {
+                net.components().indices().map(Some).collect()
+            }
             _ => vec![None],
         };
         let mut truth =
@@ -177,9 +179,9 @@ impl<'a> Reference<'a> {
             (lasso.component, lasso.waits_from) = (component, waits_from);
             match fair::check(system, net, live, &fairness, &lasso, MAX_JUDGED_STATES, budget) {
                 Ok(()) => return Ok(Truth::Violated),
-                Err(Refusal::Stopped(stop)) => return Err(stop.into()),
+                Err(Rejection::Stopped(stop)) => return Err(stop.into()),
                 Err(why) if why.is_undecided() => truth = Truth::Undecided(why.to_string()),
-                Err(Refusal::Component | Refusal::Served(_)) => {}
+                Err(Rejection::Component | Rejection::Served(_)) => {}
                 Err(_) if matches!(truth, Truth::Undecided(_)) => {}
                 Err(why) => truth = Truth::NotViolated(why.to_string()),
             }
@@ -188,7 +190,7 @@ impl<'a> Reference<'a> {
     }
 
     /// The first position from which `component`, or else the whole instance, waits for the goal until the end.
-    fn waits_from(&self, live: &Live, lasso: &Lasso, component: Option<ComponentId>) -> Option<usize> {
+    fn waits_from(&self, live: &Liveness, lasso: &Lasso, component: Option<ComponentId>) -> Option<usize> {
         let (components, states) = (self.instance.net.components(), &lasso.trace.markings);
         let is_in = |state: &Marking, places: &Places| {
             let is_there = |id: ComponentId| places.contains(&(components[id].component_type, state[id]));
@@ -197,10 +199,10 @@ impl<'a> Reference<'a> {
         let after_last =
             |goal| states.iter().rposition(|state| is_in(state, goal)).map_or(0, |last| last + 1);
         match live {
-            Live::Terminates | Live::Eventually(_) => Some(0),
-            Live::PossibleSome(_) | Live::PossibleEach(_) => Some(lasso.trace.steps.len()),
-            Live::Recurs(goal) => (after_last(goal)..states.len()).next(),
-            Live::Response { from, to } => {
+            Liveness::Terminates | Liveness::Eventually(_) => Some(0),
+            Liveness::PossibleSome(_) | Liveness::PossibleEach(_) => Some(lasso.trace.steps.len()),
+            Liveness::Recurs(goal) => (after_last(goal)..states.len()).next(),
+            Liveness::Response { from, to } => {
                 (after_last(to)..states.len()).find(|&at| is_in(&states[at], from))
             }
         }
@@ -291,11 +293,14 @@ impl Semantics for Reference<'_> {
         let moves = self.moves(state, wanted).unwrap_or_default();
         let Some(first) = moves.first() else { return Ok(Vec::new()) };
         let listed = net.transitions_of(first.component).iter().map(|&id| &net.transitions()[id]);
-        let quantified = net.collectives().iter().filter(|collective| collective.has_choice(&moves));
-        let quantified = quantified.map(|collective| NetTransition {
-            node: collective.node,
-            rule: collective.rule,
-            interaction: Some(collective.interaction),
+        let quantified = net
+            .quantified_interactions()
+            .iter()
+            .filter(|quantified_interaction| quantified_interaction.has_choice(&moves));
+        let quantified = quantified.map(|quantified_interaction| NetTransition {
+            node: quantified_interaction.node,
+            rule: quantified_interaction.rule,
+            interaction: Some(quantified_interaction.interaction),
             moves: moves.clone(),
         });
         Ok(listed.filter(|transition| transition.moves == moves).cloned().chain(quantified).collect())
@@ -334,7 +339,7 @@ impl Semantics for Reference<'_> {
         let loop_from = if let End::Loop { from } = run.end { Some(from) } else { None };
         match self.goal(property)? {
             Goal::Error(_) | Goal::Marking(_) => self.judge_safety(property, &trace.markings, budget),
-            Goal::Live(live) => self.judge_liveness(
+            Goal::Liveness(live) => self.judge_liveness(
                 &live.form,
                 Lasso { trace, loop_from, component: None, waits_from: 0 },
                 budget,

@@ -1,8 +1,8 @@
 //! Architectures and rewriting trees in the DOT language.
 
 use itertools::Itertools;
-use paramcheck_model::collective::Quantifier;
-use paramcheck_model::collective::print::print_interaction;
+use paramcheck_model::quantified_interaction::Quantifier;
+use paramcheck_model::quantified_interaction::print::print_interaction;
 use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_picture::dot::{BOX, FONT};
 use paramcheck_picture::palette;
@@ -39,11 +39,11 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
             graph.edge(node(id), &junction, &[("taillabel", &ports(end)), ("len", "1")]);
         }
     }
-    for (number, collective) in net.collectives().iter().enumerate() {
-        let (diamond, rule) = (format!("k{number}"), &system.rules[collective.rule]);
-        let tooltip = print_interaction(system, rule, &rule.interactions[collective.interaction]);
+    for (number, quantified_interaction) in net.quantified_interactions().iter().enumerate() {
+        let (diamond, rule) = (format!("k{number}"), &system.rules[quantified_interaction.rule]);
+        let tooltip = print_interaction(system, rule, &rule.interactions[quantified_interaction.interaction]);
         graph.node(&diamond, &[("shape", "diamond"), ("label", &rule.label), ("tooltip", &tooltip)]);
-        for (quantifier, port, members) in collective.participants(system) {
+        for (quantifier, port, members) in quantified_interaction.participants(system) {
             let label = words::participant(quantifier, &system.ports[port]);
             let style = match quantifier {
                 None => "bold",

@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
 use paramcheck_explanation::{Set, ShownSet};
-use paramcheck_interface::{About, Answer, Failure, Selection, Verdict};
+use paramcheck_interface::{About, CheckResult, Failure, Selection, Verdict};
 use paramcheck_invariants::direct::live::Limit;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::error::{Comparison, ErrorFormula, NamedError};
-use paramcheck_model::live::NamedLive;
+use paramcheck_model::live::NamedLiveness;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Net};
@@ -117,7 +117,7 @@ fn weighted_places(
 /// Draws a potential counterexample to a liveness property: a recurring state, and the steps that recur with it.
 pub(in crate::rewriting) fn limit(
     system: &System,
-    live: &NamedLive,
+    live: &NamedLiveness,
     limit: &Limit,
     is_full: bool,
 ) -> Result<String, TooLarge> {
@@ -143,22 +143,22 @@ pub(in crate::rewriting) fn limit(
     architecture::draw(Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking }, &view)
 }
 
-fn answer<'a>(about: &About<'a>) -> Result<&'a Answer, Failure> {
+fn result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
     about
-        .answer
+        .result
         .ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
 }
 
 /// Draws the picture `limit`.
 pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, Failure> {
-    let answer = answer(about)?;
-    if let Some(Evidence::Liveness(verdict)) = Evidence::of(answer)
+    let result = result(about)?;
+    if let Some(Evidence::Liveness(verdict)) = Evidence::of(result)
         && let Status::Unknown(unknown) = &verdict.status
         && let Some(found) = &unknown.limit
     {
         return Ok(limit(system, &verdict.live, found, about.is_full)?);
     }
-    let (name, verdict) = (&answer.property.name, answer.verdict().name());
+    let (name, verdict) = (&result.property.name, result.verdict().name());
     Err(undrawable(
         format!("there is no limit to draw for `{name}`, whose verdict is {verdict}"),
         "a limit is a potential counterexample to a liveness property; `draw --trace PATH` draws a real one",
@@ -181,9 +181,9 @@ pub(super) fn draw_proof(
     budget: &Budget,
 ) -> Result<String, Failure> {
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
-    let answer = answer(about)?;
-    let name = &answer.property.name;
-    let (Some(Evidence::Safety(verdict)), Verdict::Proved) = (Evidence::of(answer), answer.verdict()) else {
+    let result = result(about)?;
+    let name = &result.property.name;
+    let (Some(Evidence::Safety(verdict)), Verdict::Proved) = (Evidence::of(result), result.verdict()) else {
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
         return Err(undrawable(message, "only the invariants of such a proof can be drawn"));
     };

@@ -16,10 +16,10 @@
 //! a, b ≤ t, which does not depend on n: were both parts smaller than t, n would be less than 2t; and (a, t)
 //! is seen at k = a for a < t, as then n − k > t, and (t, t) at k = t. Universal quantifiers are negations.
 //!
-//! So with T = t of the whole, the formula is a function of the counts of all colours that some component can
-//! have, each capped at T: of (T + 1)^(number of colours) cases. Each is evaluated once, and the table
-//! becomes a decision diagram over the colours, whose equal branches are one; its branches are comparisons
-//! `#colour >= k`.
+//! So with T = t of the whole, the formula is a function of the counts of all colors that some component can
+//! have, each capped at T: of (T + 1)^(number of colors) cases. Each is evaluated once, and the table
+//! becomes a decision diagram over the colors, whose equal branches are one; its branches are comparisons
+//! `#color >= k`.
 //!
 //! The cases are limited: where there are too many, there is no reduction, and never a wrong one.
 
@@ -46,12 +46,12 @@ const MAX_COMPARISONS: usize = 4_096;
 pub enum NotCounting {
     /// There are too many cases to distinguish.
     #[error(
-        "a formula over components tells {colours} classes of states apart, each counted up to {threshold}: \
+        "a formula over components tells {colors} classes of states apart, each counted up to {threshold}: \
          more than {MAX_CASES} cases"
     )]
     Cases {
-        /// Colours.
-        colours: usize,
+        /// Colors.
+        colors: usize,
         /// The number up to which they are counted.
         threshold: u64,
     },
@@ -114,7 +114,7 @@ impl ErrorFormula {
 }
 
 impl ComponentFormula {
-    /// The number up to which components of one colour have to be counted: t of the module's text.
+    /// The number up to which components of one color have to be counted: t of the module's text.
     pub fn threshold(&self) -> u64 {
         let mut thresholds: IndexVec<PartId, u64> = IndexVec::new();
         for part in self.parts.iter() {
@@ -142,32 +142,32 @@ impl ComponentFormula {
     pub(crate) fn counting(&self) -> Result<ErrorFormula, NotCounting> {
         let threshold = self.threshold();
         // No component ever has one of the others.
-        let colours = self.occurring.len();
-        let too_many = NotCounting::Cases { colours, threshold };
+        let colors = self.occurring.len();
+        let too_many = NotCounting::Cases { colors, threshold };
         let values = threshold.checked_add(1).ok_or(too_many)?;
         let mut cases: u64 = 1;
-        // A threshold of 0 has one case, however many colours there are.
-        for _ in 0..if threshold > 0 { colours } else { 0 } {
+        // A threshold of 0 has one case, however many colors there are.
+        for _ in 0..if threshold > 0 { colors } else { 0 } {
             cases = cases.saturating_mul(values);
             if cases > MAX_CASES {
                 return Err(too_many);
             }
         }
         let mut evaluation = Evaluation::new(self, MAX_WORK);
-        let mut counts = vec![0_u64; self.colours.len()];
+        let mut counts = vec![0_u64; self.colors.len()];
         let mut table = Vec::new();
         for case in 0..cases {
             let mut rest = case;
-            // The last colour changes fastest.
-            for &colour in self.occurring.iter().rev() {
-                counts[colour.index()] = rest % values;
+            // The last color changes fastest.
+            for &color in self.occurring.iter().rev() {
+                counts[color.index()] = rest % values;
                 rest /= values;
             }
             table.push(evaluation.whole(&counts)?);
         }
         let mut diagram = Diagram::new();
         let root = diagram.of_table(&table, usize::try_from(values).unwrap_or(usize::MAX));
-        let places: Vec<_> = self.occurring.iter().map(|&colour| &self.colours[colour]).collect();
+        let places: Vec<_> = self.occurring.iter().map(|&color| &self.colors[color]).collect();
         diagram.formula(root, &places)
     }
 }
@@ -175,9 +175,9 @@ impl ComponentFormula {
 /// A node of a decision diagram: 0 is false, 1 is true, the others are in [`Diagram::nodes`].
 type DiagramNode = usize;
 
-/// A reduced decision diagram over the counts of colours.
+/// A reduced decision diagram over the counts of colors.
 struct Diagram {
-    /// A colour, and per count the node to go on with. Those of 0 and 1 are empty.
+    /// A color, and per count the node to go on with. Those of 0 and 1 are empty.
     nodes: Vec<(usize, Vec<DiagramNode>)>,
     known: FxHashMap<(usize, Vec<DiagramNode>), DiagramNode>,
 }
@@ -187,31 +187,31 @@ impl Diagram {
         Diagram { nodes: vec![(0, Vec::new()), (0, Vec::new())], known: FxHashMap::default() }
     }
 
-    /// The diagram of a table that has one entry per case, the last colour's count changing fastest; each
+    /// The diagram of a table that has one entry per case, the last color's count changing fastest; each
     /// count has `values` values.
     fn of_table(&mut self, table: &[bool], values: usize) -> DiagramNode {
         let mut row: Vec<DiagramNode> = table.iter().map(|&value| usize::from(value)).collect();
-        // How many colours there are, from the number of cases: the last one first.
-        let mut colour = 0;
+        // How many colors there are, from the number of cases: the last one first.
+        let mut color = 0;
         let mut cases = row.len();
         while values > 1 && cases > 1 {
             cases /= values;
-            colour += 1;
+            color += 1;
         }
-        while row.len() > 1 && colour > 0 {
-            colour -= 1;
-            row = row.chunks(values).map(|children| self.node(colour, children)).collect();
+        while row.len() > 1 && color > 0 {
+            color -= 1;
+            row = row.chunks(values).map(|children| self.node(color, children)).collect();
         }
         row[0]
     }
 
-    fn node(&mut self, colour: usize, children: &[DiagramNode]) -> DiagramNode {
+    fn node(&mut self, color: usize, children: &[DiagramNode]) -> DiagramNode {
         if let Some((&first, rest)) = children.split_first()
             && rest.iter().all(|&child| child == first)
         {
             return first;
         }
-        let key = (colour, children.to_vec());
+        let key = (color, children.to_vec());
         if let Some(&known) = self.known.get(&key) {
             return known;
         }
@@ -224,13 +224,13 @@ impl Diagram {
     fn formula(
         &self,
         root: DiagramNode,
-        colours: &[&Vec<(TypeId, StateId)>],
+        colors: &[&Vec<(TypeId, StateId)>],
     ) -> Result<ErrorFormula, NotCounting> {
         // Children have smaller numbers than their parents. Per node its formula and its comparisons.
         let mut formulas: Vec<(ErrorFormula, usize)> =
             vec![(ErrorFormula::Or(Vec::new()), 0), (ErrorFormula::And(Vec::new()), 0)];
-        for (colour, children) in self.nodes.iter().skip(2) {
-            let places = colours[*colour];
+        for (color, children) in self.nodes.iter().skip(2) {
+            let places = colors[*color];
             let mut size = 0_usize;
             let mut ways = Vec::new();
             let mut from = 0;

@@ -1,6 +1,6 @@
-//! The truth of a formula, by the numbers of components of each colour.
+//! The truth of a formula, by the numbers of components of each color.
 //!
-//! What a formula can see of the components is a multiset of *cells*: colour, which of the set variables in
+//! What a formula can see of the components is a multiset of *cells*: color, which of the set variables in
 //! scope contain it, and how many components are so; a component that a variable is bound to is a cell of its
 //! own. A component variable is bound to one component of some cell: which one makes no difference. A set
 //! variable takes some number of components out of each cell, again no matter which. So there are
@@ -18,7 +18,7 @@ use paramcheck_text::index::Idx;
 pub struct TooMuchWork;
 
 impl ComponentFormula {
-    /// Whether the formula holds where `counts` components are of each colour, in at most `work` steps.
+    /// Whether the formula holds where `counts` components are of each color, in at most `work` steps.
     ///
     /// # Errors
     /// It takes more steps.
@@ -37,7 +37,7 @@ impl ComponentFormula {
 /// Components that look alike to the variables in scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Cell {
-    colour: usize,
+    color: usize,
     /// The set variables that contain them.
     sets: u64,
     /// The component variables bound to the component; where there is one, it is alone.
@@ -45,7 +45,7 @@ struct Cell {
     count: u64,
 }
 
-/// Cells in ascending order, none empty, anonymous ones different in colour or sets.
+/// Cells in ascending order, none empty, anonymous ones different in color or sets.
 type State = Vec<Cell>;
 
 /// Evaluates one formula, perhaps for several counts.
@@ -61,10 +61,9 @@ impl<'a> Evaluation<'a> {
         Evaluation { formula, known: FxHashMap::default(), work }
     }
 
-    /// Whether the formula holds for these numbers of components per colour.
+    /// Whether the formula holds for these numbers of components per color.
     pub(super) fn whole(&mut self, counts: &[u64]) -> Result<bool, TooMuchWork> {
-        let cells =
-            counts.iter().enumerate().map(|(colour, &count)| Cell { colour, sets: 0, names: 0, count });
+        let cells = counts.iter().enumerate().map(|(color, &count)| Cell { color, sets: 0, names: 0, count });
         let state: State = cells.filter(|cell| cell.count > 0).collect();
         self.part(self.formula.whole(), &state)
     }
@@ -191,7 +190,7 @@ impl<'a> Evaluation<'a> {
     fn is_in(&self, cell: &Cell, set: SetTerm) -> bool {
         match set {
             SetTerm::Variable(variable) => cell.sets & variable.bit() != 0,
-            SetTerm::States(set) => self.formula.sets[set].colours.iter().any(|c| c.index() == cell.colour),
+            SetTerm::States(set) => self.formula.sets[set].colors.iter().any(|c| c.index() == cell.color),
         }
     }
 
@@ -216,7 +215,7 @@ fn restricted(state: &State, free: u64) -> State {
     for cell in cells {
         match merged.last_mut() {
             Some(last)
-                if cell.names == 0 && (last.colour, last.sets, last.names) == (cell.colour, cell.sets, 0) =>
+                if cell.names == 0 && (last.color, last.sets, last.names) == (cell.color, cell.sets, 0) =>
             {
                 last.count += cell.count;
             }

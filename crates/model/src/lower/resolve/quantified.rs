@@ -3,10 +3,10 @@
 use itertools::Itertools;
 
 use super::{Resolver, Scope};
-use crate::collective::{MAX_PICKED, MAX_QUANTIFIED, Quantifier};
 use crate::component::PortId;
 use crate::lower::draft::{QuantifiedDraft, RegionDraft};
 use crate::lower::names::{Report, listed, with_help};
+use crate::quantified_interaction::{MAX_PICKED, MAX_QUANTIFIED, Quantifier};
 use crate::rule::PredicateId;
 use crate::syntax::ast;
 use paramcheck_text::diagnostic::Diagnostic;

@@ -101,16 +101,16 @@ fn an_error_given_beside_the_text_may_name_those_in_it() {
         print_formula(&system, &error.formula),
         "#Node.busy + #Holder.hbusy >= 2 & pattern near | !(deadlock) & #Node.idle + #Node.busy <= 1"
     );
-    let refused = |text| {
+    let rejected = |text| {
         let found = lower_given(&system, text).unwrap_err();
         found.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>()
     };
-    assert_eq!(refused("both = deadlock"), ["E0201"]);
-    assert_eq!(refused("deadlock = deadlock"), ["E0206"]);
-    assert_eq!(refused("forbidden = deadlock"), ["E0206"]);
-    assert_eq!(refused("extra = extra"), ["E0205"]);
+    assert_eq!(rejected("both = deadlock"), ["E0201"]);
+    assert_eq!(rejected("deadlock = deadlock"), ["E0206"]);
+    assert_eq!(rejected("forbidden = deadlock"), ["E0206"]);
+    assert_eq!(rejected("extra = extra"), ["E0205"]);
     assert_eq!(
-        refused("extra = nea | #bussy == 1 | #Nod.busy == 1 | #Node.hbusy == 1"),
+        rejected("extra = nea | #bussy == 1 | #Nod.busy == 1 | #Node.hbusy == 1"),
         ["E0205", "E0204", "E0202", "E0204"]
     );
     // A warning does not refuse it.

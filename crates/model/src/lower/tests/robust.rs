@@ -177,7 +177,7 @@ fn one_rule_of_many_variables() {
 
 #[test]
 #[ignore = "reaches the limit of type inference, which takes millions of steps"]
-fn slow_many_types_of_many_variables_are_refused() {
+fn slow_many_types_of_many_variables_are_rejected() {
     // 1,500 types at each of 1,500 predicates, and as often at their rules.
     let count = 1_500;
     let mut text = String::new();
@@ -214,7 +214,7 @@ fn empty_parts_from_elsewhere() {
 
 /// An interaction with far too many combinations is refused, not expanded.
 #[test]
-fn interactions_that_explode_are_refused() {
+fn interactions_that_explode_are_rejected() {
     let model = |participants: usize| {
         let variables: Vec<String> = (0..participants).map(|i| format!("x{i}")).collect();
         let ports: Vec<String> = variables.iter().map(|x| format!("p({x})")).collect();
@@ -246,12 +246,12 @@ fn labels_count_rules_that_are_left_out() {
 /// Rules that double: too many nodes, too many components, more than can be counted.
 #[test]
 fn the_smallest_instance_is_bounded() {
-    let is_refused = |depth: usize, leaf: &str| {
+    let is_rejected = |depth: usize, leaf: &str| {
         let rules: String = (1..=depth).map(|at| format!("P{}() <- (P{at}(), P{at}());", at - 1)).collect();
         codes(&format!("component N {{ states a; init a; a -> a; }} {rules} P{depth}() <- {leaf};"))
             .contains(&"E0229")
     };
     let (one, four) = ("new x . N(x)", "new w, x, y, z . (N(w), N(x), N(y), N(z))");
-    assert!(!is_refused(18, one) && !is_refused(17, four));
-    assert!(is_refused(19, one) && is_refused(18, four) && is_refused(70, one));
+    assert!(!is_rejected(18, one) && !is_rejected(17, four));
+    assert!(is_rejected(19, one) && is_rejected(18, four) && is_rejected(70, one));
 }

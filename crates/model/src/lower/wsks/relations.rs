@@ -6,12 +6,12 @@ use itertools::Itertools;
 
 use super::resolved::{Members, Resolved};
 use super::{Lowerer, Meaning};
-use crate::collective::Side;
 use crate::component::PortId;
 use crate::error::structure::Relation;
 use crate::error::wsks::{Order, Quantifier, SetTerm, Variable};
 use crate::lower::names::{listed, with_help};
 use crate::lower::structure::Mention;
+use crate::quantified_interaction::Side;
 use crate::rule::PredicateId;
 use crate::syntax::ast::WsksName;
 use crate::syntax::ast::structure::{self as ast, Arrangement, Position, StructuralAtom};

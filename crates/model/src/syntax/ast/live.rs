@@ -7,7 +7,7 @@ use paramcheck_text::source::Span;
 
 /// `live NAME = …;`
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LiveDefinition {
+pub struct LivenessDefinition {
     /// Its name.
     pub name: Ident,
     /// What it demands.
@@ -94,7 +94,7 @@ pub enum Strength {
     /// The run does not end while it is enabled.
     #[default]
     Progress,
-    /// It is not enabled for ever, from some point on, without firing.
+    /// It is not enabled forever, from some point on, without firing.
     Weak,
     /// If it is enabled infinitely often, it fires infinitely often.
     Strong,

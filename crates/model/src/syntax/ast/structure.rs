@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::WsksName;
-use super::collective::Side;
+use super::quantified_interaction::Side;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 

@@ -5,7 +5,7 @@ use nom::combinator::cut;
 
 use super::input::{Input, ParseResult, arguments, keyword, name, names, symbol};
 use super::item::{begins_item, qualified, state_set};
-use super::{collective, while_at};
+use super::{quantified_interaction, while_at};
 use crate::syntax::ast::{Atom, Body, Forbid, Interaction, PortAtom};
 use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -217,8 +217,8 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     let start = input.peek().span;
     let (mut atoms, mut quantified) = (Vec::new(), Vec::new());
     loop {
-        input = if let Some(quantifier) = collective::quantifier(input) {
-            let (rest, next) = collective::quantified(quantifier, input)?;
+        input = if let Some(quantifier) = quantified_interaction::quantifier(input) {
+            let (rest, next) = quantified_interaction::quantified(quantifier, input)?;
             quantified.push(next);
             rest
         } else {

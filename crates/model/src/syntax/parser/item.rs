@@ -4,12 +4,12 @@ use nom::Parser;
 use nom::combinator::cut;
 
 use super::body::{body, forbids, group};
-use super::collective::{begins_guard, guard};
 use super::error::definition;
 use super::input::{
     Input, ParseResult, SyntaxError, arguments, keyword, list, name, names, semicolon, symbol,
 };
 use super::live;
+use super::quantified_interaction::{begins_guard, guard};
 use crate::syntax::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };

@@ -8,7 +8,9 @@ use nom::combinator::cut;
 use super::input::{Input, ParseResult, list, name, semicolon};
 use super::item::{equals, qualified};
 use crate::syntax::ast::Item;
-use crate::syntax::ast::live::{FairnessDeclaration, Form, LiveDefinition, States, Strength, Transitions};
+use crate::syntax::ast::live::{
+    FairnessDeclaration, Form, LivenessDefinition, States, Strength, Transitions,
+};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax as codes;
@@ -40,7 +42,7 @@ pub(super) fn begins_item(input: Input<'_>) -> bool {
 /// `live …;`, `fair …;` or `unfair …;`
 pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, item) = if input.word() == "live" {
-        cut(|rest| named_form(input.peek().span, rest)).map(Item::Live).parse(input.advance())?
+        cut(|rest| named_form(input.peek().span, rest)).map(Item::Liveness).parse(input.advance())?
     } else {
         cut(fairness).map(Item::Fairness).parse(input)?
     };
@@ -49,7 +51,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
 }
 
 /// `NAME = …` and nothing else; `live` and `;` may be there.
-pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LiveDefinition> {
+pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LivenessDefinition> {
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
     let (input, definition) = named_form(start, if has_word { input.advance() } else { input })?;
@@ -57,7 +59,7 @@ pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LiveDefinit
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
-fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LiveDefinition> {
+fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LivenessDefinition> {
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
@@ -77,7 +79,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LiveDefinition> 
         return input
             .fail(no_form(input, "a live property has one form: give each part a `live` of its own"));
     }
-    Ok((input, LiveDefinition { name, form, from, to, span: input.span_from(start) }))
+    Ok((input, LivenessDefinition { name, form, from, to, span: input.span_from(start) }))
 }
 
 fn is_terminates(input: Input<'_>) -> bool {

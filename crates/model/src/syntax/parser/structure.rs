@@ -10,7 +10,7 @@ use nom::combinator::cut;
 use super::input::{Input, ParseResult, name};
 use super::item::qualified;
 use crate::syntax::ast::WsksName;
-use crate::syntax::ast::collective::Side;
+use crate::syntax::ast::quantified_interaction::Side;
 use crate::syntax::ast::structure::{Arrangement, Position, Relation, StructuralAtom};
 use crate::syntax::vocabulary::{Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;

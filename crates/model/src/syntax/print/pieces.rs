@@ -4,7 +4,7 @@
 
 use itertools::Itertools;
 
-use crate::syntax::ast::live::{FairnessDeclaration, LiveDefinition, States, declaration};
+use crate::syntax::ast::live::{FairnessDeclaration, LivenessDefinition, States, declaration};
 use crate::syntax::ast::{
     Atom, Body, ComponentItem, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid,
     Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition,
@@ -121,7 +121,7 @@ pub(crate) fn critical(item: &Critical) -> Construct {
 }
 
 /// A live property.
-pub(crate) fn live(definition: &LiveDefinition) -> Construct {
+pub(crate) fn live(definition: &LivenessDefinition) -> Construct {
     let piece = |states: &States| Piece::new(states.span().start, states.to_string());
     let [mut pieces, mut to] =
         [&definition.from, &definition.to].map(|side| with_commas(side.iter().map(piece).collect()));

@@ -3,7 +3,7 @@
 use pretty_assertions::assert_eq;
 
 use super::{Keyword, Rewriting, Symbol, TokenKind};
-use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelt};
+use paramcheck_text::reading::{Lexed, MAX_DIAGNOSTICS, Spelled};
 
 fn lex(text: &str) -> Lexed<Rewriting> {
     paramcheck_text::reading::lex(Rewriting, text)

@@ -17,7 +17,7 @@
 //! component starts in the first state allowed.
 //!
 //! No trees are listed. Here, from callees to callers, it is found out which heights of stretches go with which
-//! extents of parts, per predicate and size. [`plan`] then minimises the squares, for those predicates and
+//! extents of parts, per predicate and size. [`plan`] then minimizes the squares, for those predicates and
 //! sizes that may occur. For rules of two predicate atoms the time is quadratic in the size, once per height
 //! and extent that is possible.
 

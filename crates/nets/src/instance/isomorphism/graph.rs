@@ -16,7 +16,7 @@ define_index! {
     pub(super) struct LabelId;
 }
 
-/// A good mixture of all bits (the finaliser of splitmix64).
+/// A good mixture of all bits (the finalizer of splitmix64).
 pub(super) fn mix(word: u64) -> u64 {
     let mut z = word.wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -24,7 +24,7 @@ pub(super) fn mix(word: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// A net as a hypergraph with labelled ends.
+/// A net as a hypergraph with labeled ends.
 pub(super) struct Graph {
     /// Per vertex a number for what it is: equal for equal types and initial states, and ordinals
     /// of twins (see [`Graph::new`]).
@@ -54,8 +54,8 @@ type RawEnd = (ComponentId, Vec<u32>);
 impl Graph {
     /// The hypergraph of `net` with these tuples of its relations.
     ///
-    /// Vertices with the same neighbourhood (*twins*, such as the leaves of a star) are numbered within
-    /// their class, and the number becomes part of their colour. Twins can be swapped whatever the rest
+    /// Vertices with the same neighborhood (*twins*, such as the leaves of a star) are numbered within
+    /// their class, and the number becomes part of their color. Twins can be swapped whatever the rest
     /// does, so it does not matter which gets which number; and the search need not try.
     pub(crate) fn new(net: &Net, tuples: &[(SymbolId, Tuple)]) -> Graph {
         let kinds: IndexVec<ComponentId, [u32; 2]> = net
@@ -79,7 +79,7 @@ impl Graph {
             let ends = pattern.conditions.iter().map(|(component, matching)| (*component, states(matching)));
             (1 + pattern.group.index() as u32, ends.collect())
         });
-        let collectives = net.roles().iter().map(|roles| {
+        let quantified_interactions = net.roles().iter().map(|roles| {
             let ends = roles.members.iter().map(|member| {
                 let moves = member.moves.iter();
                 let label = moves.flat_map(|(role, m)| [role.picks() as u32, m.transition.index() as u32]);
@@ -92,7 +92,7 @@ impl Graph {
             (u32::MAX - 1 - relation.index() as u32, ends.collect())
         });
         let raw: Vec<(u32, Vec<RawEnd>)> =
-            transitions.chain(patterns).chain(collectives).chain(tuples).collect();
+            transitions.chain(patterns).chain(quantified_interactions).chain(tuples).collect();
         for (kind, ends) in &raw {
             for (_, label) in ends {
                 known.entry((*kind, label.clone())).or_insert(LabelId::new(0));
@@ -135,7 +135,7 @@ impl Graph {
             .collect();
         let mut sorted = keys.clone();
         sorted.sort_unstable();
-        // A colour is the number of vertices with smaller ones.
+        // A color is the number of vertices with smaller ones.
         let color = |key| sorted.partition_point(|other| other < key) as u32;
         keys.iter().map(color).collect()
     }
@@ -205,7 +205,7 @@ impl Graph {
         form
     }
 
-    /// The hash of an edge by the colours of its ends, whatever their order.
+    /// The hash of an edge by the colors of its ends, whatever their order.
     pub(crate) fn edge_hash(&self, edge: &Edge, colors: &[u32]) -> u64 {
         let ends = edge
             .ends

@@ -1,14 +1,14 @@
-//! Colour refinement: colours by neighbourhood, until they distinguish no more vertices.
+//! Color refinement: colors by neighborhood, until they distinguish no more vertices.
 //!
-//! A *colouring* gives each vertex a number: how many vertices have a smaller one. So vertices with a
-//! colour of their own have the position they will have in a form. Everything here depends on a graph only
+//! A *coloring* gives each vertex a number: how many vertices have a smaller one. So vertices with a
+//! color of their own have the position they will have in a form. Everything here depends on a graph only
 //! up to isomorphism.
 
 use super::graph::{EdgeId, Graph, mix};
 use crate::instance::net::ComponentId;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// Refines `colors` as far as neighbourhoods distinguish vertices. The result is a hash of what was seen on
+/// Refines `colors` as far as neighborhoods distinguish vertices. The result is a hash of what was seen on
 /// the way: other graphs, or vertices that were individualised, nearly always have another. `work` grows by
 /// the number of ends visited; `None` where it grows beyond `limit`.
 pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u64) -> Option<u64> {
@@ -48,7 +48,7 @@ pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u
     }
 }
 
-/// Gives `vertex` a colour of its own, before those of the colour it had.
+/// Gives `vertex` a color of its own, before those of the color it had.
 pub(super) fn individualize(colors: &mut [u32], vertex: ComponentId) {
     let Some(&own) = colors.get(vertex.index()) else { return };
     for (other, color) in colors.iter_mut().enumerate() {
@@ -58,7 +58,7 @@ pub(super) fn individualize(colors: &mut [u32], vertex: ComponentId) {
     }
 }
 
-/// How many colours there are.
+/// How many colors there are.
 fn distinct(colors: &[u32]) -> usize {
     let mut is_used = vec![false; colors.len()];
     for &color in colors {
@@ -69,7 +69,7 @@ fn distinct(colors: &[u32]) -> usize {
     is_used.into_iter().filter(|used| *used).count()
 }
 
-/// The smallest set of vertices that share a colour, of several the one with the smallest colour; `None`
+/// The smallest set of vertices that share a color, of several the one with the smallest color; `None`
 /// where each has its own.
 pub(super) fn target_cell(colors: &[u32]) -> Option<Vec<ComponentId>> {
     let mut sizes = vec![0_usize; colors.len()];

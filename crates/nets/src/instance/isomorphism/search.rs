@@ -1,6 +1,6 @@
 //! The least form over all ways to break ties, without those that are known to be the same.
 //!
-//! A node of the search tree is a refined colouring; below it, each vertex of one cell gets a colour of its
+//! A node of the search tree is a refined coloring; below it, each vertex of one cell gets a color of its
 //! own. At a leaf every vertex has its own, which is a form. Paths are compared by what refinement saw on
 //! them, then by their forms; the least wins. Two leaves with one form show an *automorphism*, a way to
 //! map the graph to itself: what is below its images need not be seen again.

@@ -233,12 +233,12 @@ fn renamed_nets_have_the_same_form() {
 }
 
 #[test]
-fn nets_that_colours_cannot_tell_apart_have_different_forms() {
+fn nets_that_colors_cannot_tell_apart_have_different_forms() {
     let two = |one: Vec<_>, other: Vec<_>| [one, other].concat();
     let pairs = [
         (6, cycle(0..6), two(cycle(0..3), cycle(3..6))),
         (12, cycle(0..12), two(cycle(0..4), cycle(4..12))),
-        // A prism and the complete bipartite graph: every vertex has three neighbours.
+        // A prism and the complete bipartite graph: every vertex has three neighbors.
         (
             6,
             two(two(cycle(0..3), cycle(3..6)), vec![(0, 3), (1, 4), (2, 5)]),

@@ -124,7 +124,7 @@ fn deep_and_large_terms_need_no_deep_stack() {
 }
 
 #[test]
-fn any_change_of_a_term_is_a_tree_or_refused_in_place() {
+fn any_change_of_a_term_is_a_tree_or_rejected_in_place() {
     let system = model();
     let original = "Sys.1(Tree.1[busy](Tree.2, Tree.2), Chain.3[busy]^2(Chain.1(Chain.2[busy, off])))";
     let pieces = ["", "(", ")", "[", "]", ",", "^", ".", "1", "2", "idle", "Chain", "Tree.2", "é", " ", "/*"];

@@ -12,13 +12,13 @@ use super::Lasso;
 use crate::instance::net::{ComponentId, Marking, Net, NetTransition};
 use crate::system::runs::{MAX_STEPS, strength};
 use crate::system::trace::{ReplayError, replay};
-use paramcheck_model::live::{Fairness, Live, Places, Strength};
+use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
 /// Why a lasso is not accepted. Steps count from 1; transitions are given by name.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum Refusal {
+pub enum Rejection {
     /// Its steps are none of the net.
     #[error(transparent)]
     Steps(#[from] ReplayError),
@@ -57,10 +57,10 @@ pub enum Refusal {
     Stopped(Stop),
 }
 
-impl Refusal {
+impl Rejection {
     /// Whether a limit ended the check: the lasso may be right.
     pub fn is_undecided(&self) -> bool {
-        matches!(self, Refusal::StateLimit | Refusal::Stopped(_))
+        matches!(self, Rejection::StateLimit | Rejection::Stopped(_))
     }
 }
 
@@ -72,26 +72,28 @@ impl Refusal {
 pub fn check(
     system: &System,
     net: &Net,
-    live: &Live,
+    live: &Liveness,
     fairness: &Fairness,
     lasso: &Lasso,
     max_states: usize,
     budget: &Budget,
-) -> Result<(), Refusal> {
+) -> Result<(), Rejection> {
     let last = replay(net, &lasso.trace)?;
     let Lasso { trace, loop_from, .. } = lasso;
     if loop_from.is_some_and(|from| from >= trace.steps.len() || trace.markings[from] != last) {
-        return Err(Refusal::OpenLoop);
+        return Err(Rejection::OpenLoop);
     }
     let judge = Judge { system, net, fairness, lasso, budget };
     judge.waiting(live)?;
     match (live, *loop_from) {
-        (Live::PossibleSome(goal) | Live::PossibleEach(goal), _) => judge.lost(last, goal, max_states),
+        (Liveness::PossibleSome(goal) | Liveness::PossibleEach(goal), _) => {
+            judge.lost(last, goal, max_states)
+        }
         (_, Some(from)) => judge.fair_loop(from),
-        (Live::Terminates, None) => Err(Refusal::Ends),
+        (Liveness::Terminates, None) => Err(Rejection::Ends),
         (_, None) => match judge.steps(&last)?.find(|step| strength(net, fairness, step) != Strength::Unfair)
         {
-            Some(step) => Err(Refusal::GoesOn(net.step_name(system, &step))),
+            Some(step) => Err(Rejection::GoesOn(net.step_name(system, &step))),
             None => Ok(()),
         },
     }
@@ -113,45 +115,47 @@ impl Judge<'_> {
         self.lasso.component.map_or_else(|| marking.enumerate().any(|(id, _)| is_there(id)), is_there)
     }
 
-    fn steps(&self, marking: &Marking) -> Result<impl Iterator<Item = Cow<'_, NetTransition>>, Refusal> {
-        self.budget.check().map_err(Refusal::Stopped)?;
+    fn steps(&self, marking: &Marking) -> Result<impl Iterator<Item = Cow<'_, NetTransition>>, Rejection> {
+        self.budget.check().map_err(Rejection::Stopped)?;
         (self.net.step_count(marking) - self.net.enabled(marking).count() <= MAX_STEPS)
             .then(|| self.net.steps(marking))
-            .ok_or(Refusal::StateLimit)
+            .ok_or(Rejection::StateLimit)
     }
 
     /// The waiting begins where the lasso says, and never ends.
-    fn waiting(&self, live: &Live) -> Result<(), Refusal> {
+    fn waiting(&self, live: &Liveness) -> Result<(), Rejection> {
         let Lasso { ref trace, loop_from, component, waits_from } = *self.lasso;
         let fits = match live {
-            Live::Response { from: places, .. } | Live::PossibleEach(places) => component
+            Liveness::Response { from: places, .. } | Liveness::PossibleEach(places) => component
                 .and_then(|id| self.net.components().get(id))
                 .is_some_and(|one| places.iter().any(|&(own, _)| own == one.component_type)),
             _ => component.is_none(),
         };
         if !fits {
-            return Err(Refusal::Component);
+            return Err(Rejection::Component);
         }
-        let first = trace.markings.get(waits_from).ok_or(Refusal::NotWaiting(waits_from))?;
+        let first = trace.markings.get(waits_from).ok_or(Rejection::NotWaiting(waits_from))?;
         let (begins, goal) = match live {
-            Live::Terminates => (waits_from == 0, &Places::new()),
-            Live::Response { from, to } => (self.is_in(first, from), to),
-            Live::Recurs(goal) => (true, goal),
-            Live::Eventually(goal) => (waits_from == 0, goal),
-            Live::PossibleSome(goal) | Live::PossibleEach(goal) => (waits_from == trace.steps.len(), goal),
+            Liveness::Terminates => (waits_from == 0, &Places::new()),
+            Liveness::Response { from, to } => (self.is_in(first, from), to),
+            Liveness::Recurs(goal) => (true, goal),
+            Liveness::Eventually(goal) => (waits_from == 0, goal),
+            Liveness::PossibleSome(goal) | Liveness::PossibleEach(goal) => {
+                (waits_from == trace.steps.len(), goal)
+            }
         };
         if !begins {
-            return Err(Refusal::NotWaiting(waits_from));
+            return Err(Rejection::NotWaiting(waits_from));
         }
         // The whole loop comes again, also what of it lies before the waiting.
         let mut later = waits_from.min(loop_from.unwrap_or(waits_from))..trace.markings.len();
         later
             .find(|&step| self.is_in(&trace.markings[step], goal))
-            .map_or(Ok(()), |step| Err(Refusal::Served(step)))
+            .map_or(Ok(()), |step| Err(Rejection::Served(step)))
     }
 
     /// The loop is fair to every transition. Two with the same effect count as one: a run can alternate.
-    fn fair_loop(&self, from: usize) -> Result<(), Refusal> {
+    fn fair_loop(&self, from: usize) -> Result<(), Rejection> {
         let effect = |step: &NetTransition| {
             step.moves.iter().map(|one| (one.component, one.from, one.to)).sorted().collect_vec()
         };
@@ -163,9 +167,9 @@ impl Judge<'_> {
                 let enables = |other: &Marking| step.moves.iter().all(|one| other[one.component] == one.from);
                 let name = || self.net.step_name(self.system, &step);
                 match strength(self.net, self.fairness, &step) {
-                    Strength::Strong => return Err(Refusal::Strong(name(), from + position + 1)),
+                    Strength::Strong => return Err(Rejection::Strong(name(), from + position + 1)),
                     Strength::Weak if position == 0 && markings.iter().all(enables) => {
-                        return Err(Refusal::Weak(name()));
+                        return Err(Rejection::Weak(name()));
                     }
                     Strength::Weak | Strength::Progress | Strength::Unfair => {}
                 }
@@ -175,15 +179,15 @@ impl Judge<'_> {
     }
 
     /// No marking in `goal` is reached from `last`.
-    fn lost(&self, last: Marking, goal: &Places, max_states: usize) -> Result<(), Refusal> {
+    fn lost(&self, last: Marking, goal: &Places, max_states: usize) -> Result<(), Rejection> {
         let mut seen = FxHashSet::from_iter([last.clone()]);
         let mut open = vec![last];
         while let Some(marking) = open.pop() {
             if self.is_in(&marking, goal) {
-                return Err(Refusal::StillPossible);
+                return Err(Rejection::StillPossible);
             }
             if seen.len() > max_states {
-                return Err(Refusal::StateLimit);
+                return Err(Rejection::StateLimit);
             }
             let next = self.steps(&marking)?.map(|step| step.after(&marking));
             open.extend(next.filter(|next| seen.insert(next.clone())));

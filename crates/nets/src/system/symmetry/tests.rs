@@ -60,7 +60,7 @@ fn subtrees_are_exchanged_and_their_leaves_within() {
 }
 
 #[test]
-fn neighbours_in_a_chain_are_not_interchangeable() {
+fn neighbors_in_a_chain_are_not_interchangeable() {
     let chain = format!(
         "{TYPES} S() <- new x . (C(x)); C(x) <- new y . <enter(x) leave(y)> (Leaf(x), C(y)) | (Leaf(x));"
     );

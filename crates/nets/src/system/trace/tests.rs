@@ -6,7 +6,7 @@ use crate::instance::tests::token_ring;
 use crate::instance::unfold::unfold;
 
 #[test]
-fn wrong_traces_are_refused() {
+fn wrong_traces_are_rejected() {
     let system = token_ring();
     let net = unfold(&system, &trees(&system, 3).next().unwrap());
     let listed = net.transitions().as_slice();
@@ -21,7 +21,7 @@ fn wrong_traces_are_refused() {
     };
     let initial = &net.initial();
     assert_eq!(replay(&net, &trace(&[0, 1], &[initial, &first, &second])), Ok(second.clone()));
-    let refused = [
+    let rejected = [
         (trace(&[0], &[&first, &first]), ReplayError::OtherMarking { step: 0 }),
         (trace(&[0, 1], &[initial, &first, &first]), ReplayError::OtherMarking { step: 2 }),
         (trace(&[0, 2], &[initial, &first, &second]), ReplayError::NotEnabled { step: 2 }),
@@ -29,7 +29,7 @@ fn wrong_traces_are_refused() {
         (trace(&[0], &[initial]), ReplayError::OtherMarking { step: 1 }),
         (trace(&[0], &[initial, &first, &second]), ReplayError::OtherMarking { step: 2 }),
     ];
-    for (trace, error) in refused {
+    for (trace, error) in rejected {
         assert_eq!(replay(&net, &trace), Err(error));
     }
 }

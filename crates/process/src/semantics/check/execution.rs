@@ -15,7 +15,7 @@ pub struct Execution {
     pub initial: Vec<String>,
     /// The steps.
     pub steps: Vec<ExecutionStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat for ever.
+    /// For an infinite run, the number of steps before the loop: all others repeat forever.
     pub loop_start: Option<usize>,
     /// How a finite run ends.
     pub end: Option<RunEnd>,
@@ -65,11 +65,11 @@ impl Execution {
             participants: step
                 .changes
                 .iter()
-                .map(|(agent, behaviour)| (*agent, interpreter.show(*behaviour, MAX_SHOWN)))
+                .map(|(agent, behavior)| (*agent, interpreter.show(*behavior, MAX_SHOWN)))
                 .collect(),
         };
         Execution {
-            initial: first.iter().map(|behaviour| interpreter.show(*behaviour, MAX_SHOWN)).collect(),
+            initial: first.iter().map(|behavior| interpreter.show(*behavior, MAX_SHOWN)).collect(),
             steps: evidence.steps.iter().enumerate().map(step).collect(),
             loop_start: run.loop_start,
             end,

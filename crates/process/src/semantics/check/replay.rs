@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use super::atoms::{Atoms, holds};
 use super::trace::Run;
 use crate::model::{Formula, Goal, LabelId};
-use crate::semantics::behaviour::BehaviourId;
+use crate::semantics::behavior::BehaviorId;
 use crate::semantics::explore::after;
 use crate::semantics::network::{Interpreter, Step};
 use paramcheck_reference::Schedule;
@@ -96,7 +96,7 @@ pub fn replay(
     let moments = Moments { interpreter, run, possible: &possible, turns: turns.as_deref() };
     let last = run.steps.len();
     match goal {
-        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => wrong("it goes on for ever"),
+        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => wrong("it goes on forever"),
         Goal::NoDeadlock if !possible[last].is_empty() || interpreter.is_terminated(&state) => {
             wrong("it does not end in a deadlock")
         }
@@ -134,7 +134,7 @@ pub fn replay(
     }
 }
 
-/// That a run goes round for ever from `start` on, in turn and fairly.
+/// That a run goes round forever from `start` on, in turn and fairly.
 fn goes_round(
     schedule: Schedule,
     run: &Run,
@@ -194,7 +194,7 @@ impl Moments<'_, '_> {
     }
 
     fn holds(&self, formula: &Formula, moment: usize) -> bool {
-        let state: &[BehaviourId] = &self.run.states[moment];
+        let state: &[BehaviorId] = &self.run.states[moment];
         holds(formula, self.last(moment), self.interpreter.is_terminated(state), &|labels| {
             self.can(labels, moment)
         })

@@ -12,7 +12,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::replay::{Evidence, Mismatch, replay, whose_turn};
 use super::{Run, RunStep, Schedule};
 use crate::model::Goal;
-use crate::semantics::behaviour::BehaviourId;
+use crate::semantics::behavior::BehaviorId;
 use crate::semantics::explore::after;
 use crate::semantics::network::Interpreter;
 
@@ -22,7 +22,7 @@ const MAX_PATHS: usize = 10_000;
 const MAX_ROUNDS: usize = 64;
 
 /// A state and whose turn it is.
-type Node = (Vec<BehaviourId>, u32);
+type Node = (Vec<BehaviorId>, u32);
 
 /// Which paths with the same steps are treated as one.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -87,7 +87,7 @@ fn the_known_part_may_be_enough() {
 }
 
 #[test]
-fn a_forged_run_is_refused() {
+fn a_forged_run_is_rejected() {
     let text = format!("{TWO} check c = eventually did b;");
     with_outcome(&text, Schedule::WeaklyFair, 1000, |system, interpreter, _, outcome| {
         let Outcome::Violated(run) = outcome else { panic!("it is violated") };
@@ -113,7 +113,7 @@ fn a_forged_run_is_refused() {
         ));
         // It begins with B's step, and A has the turn.
         assert!(!check(Schedule::RoundRobin, &run));
-        // A alone for ever is a run, but not a fair one.
+        // A alone forever is a run, but not a fair one.
         let alone = forged(&|run| {
             run.steps = vec![run.steps[1].clone()];
             run.states = vec![run.states[0].clone(); 2];

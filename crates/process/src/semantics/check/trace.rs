@@ -1,17 +1,17 @@
 //! The run of a counterexample.
 
 use crate::model::LabelId;
-use crate::semantics::behaviour::BehaviourId;
+use crate::semantics::behavior::BehaviorId;
 use crate::semantics::network::Step;
 
 /// A run of a system from its initial state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The states; one more than steps. Of an infinite run, the last is where the loop began.
-    pub(crate) states: Vec<Vec<BehaviourId>>,
+    pub(crate) states: Vec<Vec<BehaviorId>>,
     /// The steps.
     pub(crate) steps: Vec<RunStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat for ever.
+    /// For an infinite run, the number of steps before the loop: all others repeat forever.
     pub loop_start: Option<usize>,
 }
 

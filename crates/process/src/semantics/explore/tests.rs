@@ -1,4 +1,4 @@
-//! Tests of the rules on small systems, and of large ones: nothing recurses, nothing goes on for ever.
+//! Tests of the rules on small systems, and of large ones: nothing recurses, nothing goes on forever.
 
 use std::time::Duration;
 
@@ -55,7 +55,7 @@ fn hoare_takes_all_or_none() {
 }
 
 #[test]
-fn relabelling_is_seen_from_outside() {
+fn relabeling_is_seen_from_outside() {
     let text = "A = a.tau.'b.0; system A[b/a, a/b];";
     assert_eq!(
         transitions(text, Ccs),

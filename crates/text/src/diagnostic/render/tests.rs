@@ -1,4 +1,4 @@
-//! Tests of rendering: places that do not fit the text, odd texts, colour, size of the output.
+//! Tests of rendering: places that do not fit the text, odd texts, color, size of the output.
 
 use pretty_assertions::assert_eq;
 
@@ -117,12 +117,12 @@ fn parts_of_lines_have_dots_where_they_are_cut() {
 }
 
 #[test]
-fn colour_adds_only_escape_sequences() {
+fn color_adds_only_escape_sequences() {
     let file = SourceFile::new("m.rs", "a b c\n");
-    let coloured = render_as(&file, &diagnostic(&[(2, 3)]), Severity::Error, Color::On);
-    assert!(coloured.contains('\u{1b}'));
+    let colored = render_as(&file, &diagnostic(&[(2, 3)]), Severity::Error, Color::On);
+    assert!(colored.contains('\u{1b}'));
     let mut plain = String::new();
-    let mut rest = coloured.as_str();
+    let mut rest = colored.as_str();
     while let Some((before, after)) = rest.split_once('\u{1b}') {
         plain.push_str(before);
         rest = after.split_once('m').unwrap().1;

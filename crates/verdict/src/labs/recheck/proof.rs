@@ -7,7 +7,7 @@
 
 use paramcheck_interface::Bug;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
-use paramcheck_labs::semantics::check::{Answer, decide};
+use paramcheck_labs::semantics::check::{CheckResult, decide};
 use paramcheck_labs::semantics::domain::Domain;
 use paramcheck_labs::semantics::explore::{FaultyStep, Space, explore_by, holds_in};
 use paramcheck_labs::semantics::inductive::implies;
@@ -79,9 +79,9 @@ impl<'a> Rechecks<'a> {
             return Err(Bug::new(format!("by the rules a run leaves the language: {fault}")));
         }
         match decide(system, space, property, &rules) {
-            Ok(Answer::Holds) => {}
-            Ok(Answer::Violated(_)) => return Err(Bug::new("by the rules a run violates it")),
-            Ok(Answer::TooLarge) => return Ok(Proof::Explored),
+            Ok(CheckResult::Holds) => {}
+            Ok(CheckResult::Violated(_)) => return Err(Bug::new("by the rules a run violates it")),
+            Ok(CheckResult::TooLarge) => return Ok(Proof::Explored),
             Err(_) if is_temporal => return Ok(Proof::Explored),
             Err(halt) => return Err(Bug::new(format!("by the rules its formula has no value: {halt:?}"))),
         }

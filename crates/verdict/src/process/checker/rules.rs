@@ -11,7 +11,7 @@ use paramcheck_process::semantics::network::Interpreter;
 use paramcheck_reference::{Incomplete, Lts, Schedule};
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Answered, ProcessChecker};
+use super::{Decided, ProcessChecker};
 use crate::process::offered::Unseen;
 use crate::process::{Explored, Findings, unknown};
 use crate::{Proof, Status};
@@ -101,7 +101,7 @@ impl ProcessChecker<'_> {
         steps: &[RunStep],
         loop_start: Option<usize>,
         budget: &Budget,
-    ) -> Result<Answered, Stop> {
+    ) -> Result<Decided, Stop> {
         match self.process.retrace(goal, self.schedule, steps, loop_start, budget) {
             Ok(violation) => Ok(Ok(Status::Violated(violation))),
             Err(Mismatch::Stopped(stop)) => Err(stop),
@@ -113,7 +113,7 @@ impl ProcessChecker<'_> {
     }
 
     /// Decides one check from the beginning.
-    pub(super) fn by_rules(&self, goal: &Goal, budget: &Budget) -> Result<Answered, Stop> {
+    pub(super) fn by_rules(&self, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         let max_states = self.options.state_limit();
         let found = self.process.interpret(budget, |interpreter| {
             let (space, schedule) =

@@ -7,22 +7,22 @@ use std::cell::OnceCell;
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::packed::{Observed, PackedTriples};
-use paramcheck_emulation::question::{Condition, Demand};
-use paramcheck_explore::answer::{Answer, Limits, Order};
+use paramcheck_emulation::query::{Condition, Demand};
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::ltl::ltl;
+use paramcheck_explore::result::{CheckResult, Limits, Order};
 use paramcheck_explore::stored::Stored;
 use paramcheck_interface::Bug;
 use paramcheck_process::model::Goal;
 use paramcheck_process::semantics::check::{Finding, find};
-use paramcheck_process_engine::question::{TemporalProperties, demand_of};
+use paramcheck_process_engine::query::{TemporalProperties, demand_of};
 use paramcheck_reference::{Incomplete, Lts, Schedule};
 use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::End;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
 use super::rules::{States, recheck_limit};
-use super::{Answered, ProcessChecker};
+use super::{Decided, ProcessChecker};
 use crate::process::inductive::{Fault, Recheck, Steps};
 use crate::process::language::run_steps;
 use crate::process::offered::Unseen;
@@ -80,12 +80,12 @@ impl ProcessChecker<'_> {
         let stored = (temporal_count > 1).then(|| Stored::new(observed, STORED_BYTES));
         let (is_faithful, step_check, reference) = Default::default();
         let decider = Decider { checker: self, search, observed, stored, is_faithful, step_check, reference };
-        let answer = |check: usize, budget: &Budget| match (&formulas[check], whole) {
+        let result = |check: usize, budget: &Budget| match (&formulas[check], whole) {
             (None, _) => decider.safety(check, &goals[check], budget),
             (Some(formula), Ok(whole)) => decider.temporal(whole, formula, &goals[check], budget),
             (Some(_), Err(stop)) => Ok(Ok(Status::Unknown(stop.into()))),
         };
-        let mut findings = self.findings(goals, search.explored, search.unseen.as_ref(), &answer);
+        let mut findings = self.findings(goals, search.explored, search.unseen.as_ref(), &result);
         for (finding, formula) in findings.checks.iter_mut().zip(formulas) {
             finding.is_alone = self.options.cluster.is_some() && formula.is_some() && whole.is_ok();
         }
@@ -109,7 +109,7 @@ struct Decider<'a> {
 
 impl Decider<'_> {
     /// The verdict on deadlock or `always`.
-    fn safety(&self, check: usize, goal: &Goal, budget: &Budget) -> Result<Answered, Stop> {
+    fn safety(&self, check: usize, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         let Search { system, runs, explored, recheck, .. } = self.search;
         match (runs.get(&check), explored.incomplete) {
             (Some(run), _) => self.checker.violation(goal, &run_steps(system.structure, run), None, budget),
@@ -125,7 +125,7 @@ impl Decider<'_> {
         formula: &Formula<Atom>,
         goal: &Goal,
         budget: &Budget,
-    ) -> Result<Answered, Stop> {
+    ) -> Result<Decided, Stop> {
         let (system, options) = (self.observed.system, self.checker.options);
         let max_states = whole.reached.states.saturating_mul(PAIRS_PER_STATE);
         let order = if self.observed.within.is_some() { Order::NearestFirst } else { Order::DepthFirst };
@@ -135,18 +135,20 @@ impl Decider<'_> {
             Some(stored) => ltl(stored, formula, &limits),
             None => ltl(self.observed, formula, &Limits { threads: options.threads, ..limits }),
         };
-        let reason = match (report.answer, whole.explored.incomplete) {
-            (Answer::Violated(run), _) => {
+        let reason = match (report.result, whole.explored.incomplete) {
+            (CheckResult::Violated(run), _) => {
                 let loop_start = if let End::Loop(start) = run.end { Some(start) } else { None };
                 let steps = run_steps(system.structure, &PackedTriples::steps_of(&run));
                 return self.checker.violation(goal, &steps, loop_start, budget);
             }
             (_, Some(reason)) => reason,
             // All states of the system fit, so it is the automaton that makes the product too large.
-            (Answer::Unknown(paramcheck_explore::answer::Incomplete::States), None) => Incomplete::Formula,
-            (Answer::Unknown(reason), None) => incomplete(reason, options.state_limit()),
-            (Answer::Fault(_), None) => unreachable!("only a step beyond a limit is a fault"),
-            (Answer::Holds, None) => return self.temporal_proof(whole, goal, budget),
+            (CheckResult::Unknown(paramcheck_explore::result::Incomplete::States), None) => {
+                Incomplete::Formula
+            }
+            (CheckResult::Unknown(reason), None) => incomplete(reason, options.state_limit()),
+            (CheckResult::Fault(_), None) => unreachable!("only a step beyond a limit is a fault"),
+            (CheckResult::Holds, None) => return self.temporal_proof(whole, goal, budget),
         };
         // A property that was interrupted gets another chance, in the time that is left for evidence.
         budget.check().map(|()| Ok(Status::Unknown(unknown(reason))))
@@ -154,7 +156,7 @@ impl Decider<'_> {
 
     /// Rechecks the states, the steps and the triples. If the states are few, the reference checker also repeats the
     /// search for cycles; only then is the whole proof rechecked.
-    fn temporal_proof(&self, whole: &Search<'_>, goal: &Goal, budget: &Budget) -> Result<Answered, Stop> {
+    fn temporal_proof(&self, whole: &Search<'_>, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         let ProcessChecker { options, max_lts_states, .. } = *self.checker;
         let recheck = Recheck {
             job: None,
@@ -188,7 +190,7 @@ impl Decider<'_> {
 
     /// A proof from triples, given the result of rechecking their states. If the triples cannot be shown to be those
     /// of the process, the rules decide.
-    fn proof(&self, recheck: Result<(), Fault>, goal: &Goal, budget: &Budget) -> Result<Answered, Stop> {
+    fn proof(&self, recheck: Result<(), Fault>, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         match recheck {
             Ok(()) => {}
             Err(Fault::Stopped(stop)) => return Ok(Ok(Status::Unknown(stop.into()))),

@@ -301,10 +301,10 @@ impl Lowering<'_> {
     }
 
     fn product(&mut self, left: Built, right: Built, table: u8) -> Result<Built, TooManyTracks> {
-        let answer = |x: bool, y: bool| table >> (2 * u8::from(x) + u8::from(y)) & 1 == 1;
+        let result = |x: bool, y: bool| table >> (2 * u8::from(x) + u8::from(y)) & 1 == 1;
         let (left, right) = match (left, right) {
-            (Built::Constant(x), right) => return Ok(select(right, answer(x, false), answer(x, true))),
-            (left, Built::Constant(y)) => return Ok(select(left, answer(false, y), answer(true, y))),
+            (Built::Constant(x), right) => return Ok(select(right, result(x, false), result(x, true))),
+            (left, Built::Constant(y)) => return Ok(select(left, result(false, y), result(true, y))),
             (Built::Literal(left), Built::Literal(right)) => (left, right),
         };
         // From here on negations are part of the table, and so is the sign of the result: a table whose
@@ -357,7 +357,7 @@ impl Lowering<'_> {
     /// ∃₁x. φ: some node fits and no two that differ do.
     fn exists_one(&mut self, x: NodeVariable, of: Built) -> Result<Built, TooManyTracks> {
         let rank = self.rank(Variable::Node(x));
-        let twin = rank + 1;
+        let reference = rank + 1;
         let Built::Literal(mut second) = of.clone() else {
             // There are infinitely many nodes.
             return Ok(Built::Constant(false));
@@ -366,13 +366,13 @@ impl Lowering<'_> {
             return Ok(Built::Constant(false));
         }
         for other in second.ranks.iter_mut().filter(|other| **other == rank) {
-            *other = twin;
+            *other = reference;
         }
         let some = self.project(of.clone(), rank);
         let pair = self.product(of, Built::Literal(second), AND)?;
-        let same = self.relation(rank, twin, Relation::SameNode);
+        let same = self.relation(rank, reference, Relation::SameNode);
         let differ = self.product(pair, negate(same), AND)?;
-        let differ = self.project(differ, twin);
+        let differ = self.project(differ, reference);
         let two = self.project(differ, rank);
         self.product(some, negate(two), AND)
     }

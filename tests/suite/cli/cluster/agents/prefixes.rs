@@ -23,7 +23,7 @@ agent A { interface = x: 0
 const OPEN_SCOPE: &str = "from (x of 0 = 1) until (false), thereIs x of 1 = 7";
 const TRUE_SCOPE: &str = "from (x of 0 = 2) until (false), always x of 0 > 1";
 
-/// A system, a property, the most steps, and how the [`answer`] begins.
+/// A system, a property, the most steps, and how the [`result`] begins.
 const CASES: [(&str, &str, Option<usize>, &str); 16] = [
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "Bounded"),
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(7), "violated in 7"),
@@ -52,7 +52,7 @@ fn load(text: &str) -> System {
     paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.expect(text)
 }
 
-fn answer(
+fn result(
     cluster: Option<&dyn Cluster>,
     system: &System,
     property: &Property,
@@ -75,17 +75,17 @@ fn answer(
 }
 
 #[test]
-fn answers_take_rounds_and_a_loss_in_any_makes_no_other() {
+fn results_take_rounds_and_a_loss_in_any_makes_no_other() {
     for (text, property, max_steps, expected) in CASES {
         let system = load(&with_checks(text, &format!("P = {property}")));
-        let answer = |cluster: Option<&dyn Cluster>| {
+        let result = |cluster: Option<&dyn Cluster>| {
             let options = Options { max_steps, reduction: Some("none"), ..Options::default() };
-            answer(cluster, &system, &system.properties[0], &options).unwrap()
+            result(cluster, &system, &system.properties[0], &options).unwrap()
         };
-        let plain = answer(None);
+        let plain = result(None);
         assert!(plain.starts_with(expected), "{property}: {plain}");
-        assert_eq!(simulate(3, 1, |cluster| answer(Some(cluster))), [&*plain; 3], "{property}");
-        let all = (0..).map(|rounds: usize| (rounds, answer(Some(&Failing(rounds.into())))));
+        assert_eq!(simulate(3, 1, |cluster| result(Some(cluster))), [&*plain; 3], "{property}");
+        let all = (0..).map(|rounds: usize| (rounds, result(Some(&Failing(rounds.into())))));
         let (rounds, found) =
             all.take(1_000).find(|(_, one)| *one != format!("{:?}", Reason::LostProcess)).unwrap();
         assert!(found == plain && rounds > 12, "{property} after {rounds} rounds: {found}");
@@ -119,7 +119,7 @@ fn searches_are_resumed() {
 }
 
 #[test]
-fn examples_have_the_same_answers_within_steps() {
+fn examples_have_the_same_results_within_steps() {
     for path in examples("examples/labs", ".labs") {
         assert_same(&["check", &path, "--max-steps", "4"]);
     }
@@ -130,11 +130,11 @@ fn a_violation_takes_precedence_over_an_equally_near_fault() {
     let found = [(0, 1), (1, 0)].map(|(one, other)| {
         let check = format!("P = ltl G (9 / (3 - x of {one}) > 0 and x of {other} < 3)");
         let system = load(&with_checks(COUNTERS, &check));
-        let answer = |cluster: Option<&dyn Cluster>| {
-            answer(cluster, &system, &system.properties[0], &Options::default()).unwrap()
+        let result = |cluster: Option<&dyn Cluster>| {
+            result(cluster, &system, &system.properties[0], &Options::default()).unwrap()
         };
-        let plain = answer(None);
-        assert_eq!(simulate(2, 1, |cluster| answer(Some(cluster))), [&*plain; 2]);
+        let plain = result(None);
+        assert_eq!(simulate(2, 1, |cluster| result(Some(cluster))), [&*plain; 2]);
         plain
     });
     assert_eq!(found, ["violated in 3"; 2]);
@@ -154,7 +154,7 @@ fn with_ltl(seed: u64) -> String {
 }
 
 #[test]
-fn random_systems_have_the_same_answers() {
+fn random_systems_have_the_same_results() {
     let mut compared = 0;
     for seed in seeds(15, 300) {
         let text = with_ltl(seed);
@@ -167,9 +167,9 @@ fn random_systems_have_the_same_answers() {
         for property in
             system.properties.iter().filter(|one| is_small && Goal::Property(one).is_shared(max_steps))
         {
-            let plain = answer(None, &system, property, &options).unwrap();
+            let plain = result(None, &system, property, &options).unwrap();
             let all = simulate(1 + seed as usize % 3, 2, |cluster| {
-                answer(Some(cluster), &system, property, &options).unwrap()
+                result(Some(cluster), &system, property, &options).unwrap()
             });
             // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
             let is_like = |one: &str, other: &str| match one.strip_suffix(", stops") {

@@ -21,9 +21,9 @@ const MAX_STATES: usize = 2_000;
 const STOPS: &str = "stops";
 
 /// Counts, and per question the length of its run or the reason; nothing of a system that is of no use here.
-type Answers = Option<(String, Vec<String>)>;
+type Results = Option<(String, Vec<String>)>;
 
-fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
+fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     let system = paramcheck_labs::load(text, &paramcheck_labs::Parameters::new()).system.unwrap();
     let always = system.properties.iter().map(|one| Property { modality: Modality::Always, ..one.clone() });
     let properties: Vec<Property> = system.properties.iter().cloned().chain(always).collect();
@@ -35,7 +35,7 @@ fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     }
     let goals: Vec<labs::Goal<'_>> = properties.iter().map(labs::Goal::from).collect();
     let found = labs::decide(&system, &goals, Rules::default(), &options, &budget).ok()?;
-    let answers = found.results.into_iter().map(|finding| match finding.status.expect(text) {
+    let results = found.results.into_iter().map(|finding| match finding.status.expect(text) {
         Status::Proved(_) => "proved".to_owned(),
         Status::Violated(found) => found.run.labels.len().to_string(),
         Status::Unknown(unknown) => format!("{:?}", unknown.reason),
@@ -45,17 +45,17 @@ fn labs_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     let counts =
         counts.filter(|_| incomplete.is_none()).map(|it| (Counts { fault: None, ..it }, it.fault.is_some()));
     let fault = found.fault.map(|faulty| faulty.run.labels.len());
-    Some((counts.map(|counts| format!("{counts:?} {fault:?}")).unwrap_or_default(), answers.collect()))
+    Some((counts.map(|counts| format!("{counts:?} {fault:?}")).unwrap_or_default(), results.collect()))
 }
 
-fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
+fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     let system = paramcheck_rcheck::load(text, paramcheck_rcheck::parser::Options::default()).system?;
     let (options, budget) =
         (Options { max_states: Some(MAX_STATES), cluster, ..Options::default() }, Budget::unlimited());
     let specs = (0..system.specs.len()).map(|spec| rcheck::Goal::Spec(spec, Fairness::None));
     let goals: Vec<_> = specs.chain([rcheck::Goal::Deadlock, rcheck::Goal::Fault]).collect();
     let outcomes = rcheck::decide(&system, &goals, &options, &budget).ok()?;
-    let answers = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
+    let results = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
         Status::Proved(_) => "proved".to_owned(),
         // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
         Status::Violated(found)
@@ -68,18 +68,18 @@ fn rcheck_answers(cluster: Option<&dyn Cluster>, text: &str) -> Answers {
     });
     let counted = rcheck::count(&system, &options, &budget).ok()?;
     let counts = counted.incomplete.is_none().then(|| format!("{:?}", counted.counts));
-    Some((counts.unwrap_or_default(), answers.collect()))
+    Some((counts.unwrap_or_default(), results.collect()))
 }
 
-fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<&dyn Cluster>, &str) -> Answers) {
+fn assert_same(text: impl Fn(u64) -> String, results: fn(Option<&dyn Cluster>, &str) -> Results) {
     let (cluster, mut compared) = (Dataflow::local(3), 0);
     for seed in seeds(8, 200) {
         let text = text(seed);
         let is_whole = |(counts, all): &(String, Vec<String>)| {
             !counts.is_empty() && all.iter().all(|one| one != "StateLimit")
         };
-        let Some(plain) = answers(None, &text).filter(is_whole) else { continue };
-        let found = answers(Some(&cluster), &text).unwrap();
+        let Some(plain) = results(None, &text).filter(is_whole) else { continue };
+        let found = results(Some(&cluster), &text).unwrap();
         let is_like = |one: &str, other: &str| one == other || one == STOPS && other.parse::<usize>().is_ok();
         let agree =
             found.1.iter().zip(&plain.1).all(|(one, other)| is_like(one, other) || is_like(other, one));
@@ -93,13 +93,13 @@ fn assert_same(text: impl Fn(u64) -> String, answers: fn(Option<&dyn Cluster>, &
 }
 
 #[test]
-fn systems_of_labs_have_the_same_answers() {
-    assert_same(crate::suite::labs::random::system, labs_answers);
+fn systems_of_labs_have_the_same_results() {
+    assert_same(crate::suite::labs::random::system, labs_results);
 }
 
 #[test]
-fn systems_of_rcheck_have_the_same_answers() {
-    assert_same(|seed| Systems::new(seed).text(6), rcheck_answers);
+fn systems_of_rcheck_have_the_same_results() {
+    assert_same(|seed| Systems::new(seed).text(6), rcheck_results);
 }
 
 /// One worker, whose rounds fail after so many.
@@ -123,13 +123,13 @@ impl Cluster for Failing {
 }
 
 #[test]
-fn a_loss_in_any_round_makes_no_other_answer() {
+fn a_loss_in_any_round_makes_no_other_result() {
     for text in [FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK, ALIKE_RCHECK] {
-        let answers = if text == FAULTY_LABS { labs_answers } else { rcheck_answers };
-        let (_, plain) = answers(None, text).unwrap();
+        let results = if text == FAULTY_LABS { labs_results } else { rcheck_results };
+        let (_, plain) = results(None, text).unwrap();
         for rounds in 0.. {
             let cluster = Failing(rounds.into());
-            let (_, found) = answers(Some(&cluster), text).unwrap();
+            let (_, found) = results(Some(&cluster), text).unwrap();
             if found == plain {
                 assert!(rounds > 10, "{text}");
                 break;

@@ -7,11 +7,11 @@ use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_model::collective::Quantifier;
-use paramcheck_model::collective::print::print_interaction;
+use paramcheck_model::quantified_interaction::Quantifier;
+use paramcheck_model::quantified_interaction::print::print_interaction;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::choices::Roles;
-use paramcheck_nets::instance::collective::{Collective, Menu};
+use paramcheck_nets::instance::quantified_interaction::{Menu, QuantifiedInteraction};
 use paramcheck_picture::canvas::{Anchor, Canvas};
 use paramcheck_picture::font::{self, Font};
 use paramcheck_picture::geometry::{Area, Curve, Point, point};
@@ -76,19 +76,21 @@ impl Table {
         }
         let box_of = |member: &Menu| box_of[member.component.index()];
         let row = |roles: &Roles| {
-            let collective = net.collective_at(roles.node, Some(roles.interaction))?;
+            let quantified_interaction = net.quantified_at(roles.node, Some(roles.interaction))?;
             let rule = &system.rules[roles.rule];
-            collective.named.iter().all(|member| boxes[box_of(member)].omitted.is_empty()).then(|| Row {
-                key: quantified_key(roles.node, roles.interaction),
-                rule: rule.label.clone(),
-                tooltip: format!(
-                    "{}: {}",
-                    rule.label,
-                    print_interaction(system, rule, &rule.interactions[roles.interaction])
-                ),
-                is_enabled: !view.is_animated && roles.enabled(marking).count() > 0,
-                lines: lines(system, collective, |member| columns[box_of(member)]),
-            })
+            quantified_interaction.named.iter().all(|member| boxes[box_of(member)].omitted.is_empty()).then(
+                || Row {
+                    key: quantified_key(roles.node, roles.interaction),
+                    rule: rule.label.clone(),
+                    tooltip: format!(
+                        "{}: {}",
+                        rule.label,
+                        print_interaction(system, rule, &rule.interactions[roles.interaction])
+                    ),
+                    is_enabled: !view.is_animated && roles.enabled(marking).count() > 0,
+                    lines: lines(system, quantified_interaction, |member| columns[box_of(member)]),
+                },
+            )
         };
         let max_rows = if view.is_full { ALL_ROWS.max } else { MAX_ROWS };
         let rows = net.roles().iter().filter_map(row).take(max_rows).collect_vec();
@@ -167,9 +169,13 @@ impl Table {
 }
 
 /// The bands of a quantified interaction. Each participant goes on the first line that has room for all its bands.
-fn lines(system: &System, collective: &Collective, column: impl Fn(&Menu) -> usize) -> Vec<Vec<Band>> {
+fn lines(
+    system: &System,
+    quantified_interaction: &QuantifiedInteraction,
+    column: impl Fn(&Menu) -> usize,
+) -> Vec<Vec<Band>> {
     let mut lines: Vec<Vec<Band>> = Vec::new();
-    for (quantifier, port, members) in collective.participants(system) {
+    for (quantifier, port, members) in quantified_interaction.participants(system) {
         let label = words::participant(quantifier, &font::shortened(&system.ports[port]));
         let columns = members.iter().map(&column).sorted().dedup().collect_vec();
         let intervals = columns.chunk_by(|column, next| column + 1 == *next);

@@ -18,7 +18,7 @@ use paramcheck_text::index::IndexVec;
 use super::super::sizes::{SccId, Sizes};
 use super::{NotEven, Shape, Shapes, Work};
 
-/// What is minimised, in this order.
+/// What is minimized, in this order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Cost {
     /// The sum of the squares of sizes.

@@ -52,7 +52,7 @@ const MUTUAL: &str = "
     L() <- new x . <p(x)> (N(x), L()) | new x . <p(x)> N(x);";
 
 /// The most even trees by the definition alone: all trees of a predicate and size, those with uneven parts left
-/// out, by what is minimised.
+/// out, by what is minimized.
 struct Naive<'a> {
     system: &'a System,
     component: Vec<u32>,
@@ -121,7 +121,7 @@ impl<'a> Naive<'a> {
         Some(self.whole(self.component[self.head(tree, 0)], tree.size(), stretch))
     }
 
-    /// What is minimised of a tree that begins with a stretch.
+    /// What is minimized of a tree that begins with a stretch.
     fn whole(&self, component: u32, size: usize, (height, parts, squares, nodes): Key) -> Key {
         let own = if self.branches(component) { size * size } else { height * height };
         (height + parts, parts, squares + own, nodes)

@@ -1,0 +1,55 @@
+//! Collectives: `cargo bench -p paramcheck-bench --bench collectives`.
+//!
+//! Every question of their cases as a whole process; those of Table 1, which have none, for comparison; and growth
+//! in states, terms and participants.
+
+#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a program of its own")]
+
+use paramcheck_bench::cases;
+
+/// Any number of processes that enter by `entry`, with `more` states and these transitions.
+fn room(more: &str, transitions: &str, entry: &str) -> String {
+    format!(
+        "component P {{ states out, inside{more}; init out; final *; inside -> out; {transitions} }}
+         Room() <- new x . <{entry}> (P(x), Room()) | new x . <{entry}> P(x);
+         critical inside;"
+    )
+}
+
+fn each(n: usize, text: impl Fn(usize) -> String) -> String {
+    (1..=n).map(text).collect()
+}
+
+/// A process goes through `n` states before it asks that nobody is inside.
+fn states(n: usize) -> String {
+    let (more, way) = (each(n, |k| format!(", s{k}")), each(n - 1, |k| format!("s{k} -> s{};", k + 1)));
+    room(
+        &more,
+        &format!("out -> s1; {way} s{n} -enter-> inside; guard away: out{more};"),
+        "enter(x) all away",
+    )
+}
+
+/// There are `n` doors, each with a guard of its own.
+fn terms(n: usize) -> String {
+    let doors = each(n, |k| format!("out -enter{k}-> inside; guard away{k}: out;"));
+    room("", &doors, &each(n, |k| format!("+ enter{k}(x) all away{k} "))[1..])
+}
+
+/// Who enters needs `n` witnesses.
+fn participants(n: usize) -> String {
+    room("", "out -enter-> inside; guard away: out;", &format!("enter(x) {}all away", "some away ".repeat(n)))
+}
+
+fn main() {
+    cases::queries("collectives");
+    cases::queries("../../examples/classic");
+    cases::queries("table1");
+    let doubled = || (1..=8).map(|power| 1 << power);
+    println!("states:");
+    cases::growth(states, "critical", doubled(), "10");
+    println!("terms:");
+    cases::growth(terms, "critical", doubled(), "10");
+    println!("picked participants:");
+    cases::growth(participants, "critical", 1..=8, "10");
+}

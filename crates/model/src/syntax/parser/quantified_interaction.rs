@@ -1,0 +1,108 @@
+//! Quantified participants with their regions, and guards.
+//!
+//! None of their words is reserved. Each is a word only before a name: `in(y)` is a port.
+
+use nom::Parser;
+use nom::combinator::cut;
+
+use super::input::{Input, ParseResult, arguments, name};
+use super::item::state_set;
+use crate::syntax::ast::quantified_interaction::{Quantifier, Side};
+use crate::syntax::ast::{Guard, Quantified, Region};
+use crate::syntax::vocabulary::{Symbol, TokenKind};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::syntax as codes;
+use paramcheck_text::reading::{Ident, shortened};
+
+/// Whether `word` comes next, and is not the name of a port atom.
+fn at_word(input: Input<'_>, word: &str) -> bool {
+    input.word() == word && !input.is_ahead(1, Symbol::LeftParen) && !input.is_ahead(1, Symbol::Dot)
+}
+
+/// The quantifier that comes next.
+pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
+    [Quantifier::All, Quantifier::Some].into_iter().find(|one| at_word(input, one.word()))
+}
+
+/// `all p` or `some p` with its region, from the word of `quantifier` on.
+pub(super) fn quantified(quantifier: Quantifier, input: Input<'_>) -> ParseResult<'_, Quantified> {
+    let start = input.peek().span;
+    let (input, port) = cut(name("a port, as in `all free`")).parse(input.advance())?;
+    if input.at(Symbol::LeftParen) {
+        let (word, port) = (quantifier.word(), shortened(&port.text));
+        let help = format!("write `{word} {port}`: it speaks of those whom the interaction does not name");
+        return input
+            .fail(malformed(input, format!("the port behind `{word}` takes no variable")).help(help));
+    }
+    let (input, region) = region(input)?;
+    if ["in", "left", "right", "within"].iter().any(|word| at_word(input, word)) {
+        let help = "write `in A` alone; or `left of x` or `right of x`, and then `within P`";
+        return input.fail(malformed(input, format!("{} behind a region", input.found())).help(help));
+    }
+    Ok((input, Quantified { quantifier, port, region, span: input.span_from(start) }))
+}
+
+fn malformed(input: Input<'_>, message: String) -> Diagnostic {
+    input.diagnose(&codes::MALFORMED_QUANTIFIED, message, "")
+}
+
+fn region(input: Input<'_>) -> ParseResult<'_, Region> {
+    if let (input, Some(predicate)) = predicate_behind("in", input)? {
+        let (input, arguments) = match input.at(Symbol::LeftParen) {
+            true => arguments("a variable").map(Some).parse(input)?,
+            false => (input, None),
+        };
+        return Ok((input, Region::In { predicate, arguments }));
+    }
+    let (input, side) = side(input)?;
+    let (input, within) = predicate_behind("within", input)?;
+    if let Some(predicate) = within.as_ref().filter(|_| input.at(Symbol::LeftParen)) {
+        let message = "`within` names a predicate, without parentheses".to_owned();
+        let help = format!("write `within {}`", shortened(&predicate.text));
+        return input.fail(malformed(input, message).help(help));
+    }
+    Ok((input, Region::Around { side, within }))
+}
+
+/// `word P`, if the word comes next.
+fn predicate_behind<'a>(word: &str, input: Input<'a>) -> ParseResult<'a, Option<Ident>> {
+    if !at_word(input, word) {
+        return Ok((input, None));
+    }
+    cut(name("a predicate")).map(Some).parse(input.advance())
+}
+
+/// `left of x` or `right of x`, if it comes next.
+fn side(input: Input<'_>) -> ParseResult<'_, Option<(Side, Ident)>> {
+    let Some(side) = [Side::Left, Side::Right].into_iter().find(|side| at_word(input, side.word())) else {
+        return Ok((input, None));
+    };
+    if input.advance().word() != "of" {
+        let help = format!("write `{} of x`, for a component `x` that the rule creates", side.word());
+        return input.fail(malformed(input, format!("missing `of` behind {}", input.found())).help(help));
+    }
+    cut(name("a variable")).map(|variable| Some((side, variable))).parse(input.advance().advance())
+}
+
+/// Whether a guard comes next, and no transition from a state that is called `guard`.
+pub(super) fn begins_guard(input: Input<'_>) -> bool {
+    input.word() == "guard"
+        && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Keyword(_))
+        && !input.is_ahead(2, Symbol::RightArrow)
+}
+
+/// `guard p: a, b`
+pub(super) fn guard(input: Input<'_>) -> ParseResult<'_, Guard> {
+    let start = input.peek().span;
+    let (input, port) = cut(name("a port")).parse(input.advance())?;
+    if !input.at(Symbol::Colon) {
+        let message = format!("expected `:` behind the port of a guard, found {}", input.found());
+        return input.fail(
+            input
+                .diagnose(&codes::MALFORMED_TRANSITION, message, "expected `:`")
+                .help("a guard names a port and the states in which it holds: `guard free: idle, done;`"),
+        );
+    }
+    let (input, states) = cut(state_set).parse(input.advance())?;
+    Ok((input, Guard { port, states, span: input.span_from(start) }))
+}

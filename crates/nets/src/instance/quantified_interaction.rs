@@ -1,0 +1,102 @@
+//! Collectives of one instance: who may take part, and by which moves.
+//!
+//! A [`QuantifiedInteraction`] stands for one net transition per *choice*: a component for each `some`, and a move for
+//! everybody who takes part. There are exponentially many, so a net keeps the lists, not their product.
+//! [`QuantifiedInteraction::choices`] is the definition, for naive twins and for formats that need every transition.
+
+use itertools::Itertools;
+
+use crate::instance::net::{ComponentId, Move};
+use paramcheck_model::component::PortId;
+use paramcheck_model::quantified_interaction::Quantifier;
+use paramcheck_model::rule::{InteractionId, RuleId};
+use paramcheck_model::system::System;
+
+/// An interaction with quantified participants, at one node of the rewriting tree.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QuantifiedInteraction {
+    /// The node.
+    pub node: usize,
+    /// Its rule.
+    pub rule: RuleId,
+    /// The interaction of the rule.
+    pub interaction: InteractionId,
+    /// The named participants, in the interaction's order.
+    pub named: Vec<Menu>,
+    /// Whom each quantified participant covers, in the interaction's order.
+    pub quantified: Vec<Covered>,
+}
+
+/// What one component can do on one port.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Menu {
+    /// The component.
+    pub component: ComponentId,
+    /// Its transitions on the port; at least one.
+    pub moves: Vec<Move>,
+}
+
+/// The components of a region that have the port and are not named.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Covered {
+    /// Whether all of them take part (but those picked), or one.
+    pub quantifier: Quantifier,
+    /// The components, ascending.
+    pub members: Vec<Menu>,
+}
+
+impl QuantifiedInteraction {
+    /// Its quantified participants of one kind, in the interaction's order.
+    pub fn by(&self, quantifier: Quantifier) -> impl Iterator<Item = &Covered> {
+        self.quantified.iter().filter(move |covered| covered.quantifier == quantifier)
+    }
+
+    /// The participants as they are written, the named (without quantifier) first: the port, and whom each stands
+    /// for. `system` is that of its net.
+    pub fn participants(
+        &self,
+        system: &System,
+    ) -> impl Iterator<Item = (Option<Quantifier>, PortId, &[Menu])> {
+        let written = &system.rules[self.rule].interactions[self.interaction];
+        let named = written.participants.iter().zip(&self.named);
+        let named = named.map(|(&(port, _), menu)| (None, port, std::slice::from_ref(menu)));
+        let quantified = written.quantified.iter().zip(&self.quantified);
+        named.chain(quantified.map(|(one, covered)| (Some(one.quantifier), one.port, &covered.members[..])))
+    }
+
+    /// Whether `moves` is one of [`QuantifiedInteraction::choices`].
+    pub fn has_choice(&self, moves: &[Move]) -> bool {
+        let offers = |menu: &Menu, one: &Move| menu.moves.contains(one);
+        let Some((named, rest)) = moves.split_at_checked(self.named.len()) else { return false };
+        let Some((picked, rest)) = rest.split_at_checked(self.by(Quantifier::Some).count()) else {
+            return false;
+        };
+        let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
+        let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+        let mut somes = self.by(Quantifier::Some).zip(picked);
+        !moves.is_empty()
+            && self.named.iter().zip(named).all(|(menu, one)| offers(menu, one))
+            && somes.all(|(covered, one)| covered.members.iter().any(|menu| offers(menu, one)))
+            && picked.iter().map(|one| one.component).all_unique()
+            && others.zip_longest(rest).all(|pair| pair.both().is_some_and(|(menu, one)| offers(menu, one)))
+    }
+
+    /// Every choice with at least one participant: the moves of the named, then of the picked, then of all others.
+    pub fn choices(&self) -> impl Iterator<Item = Vec<Move>> + '_ {
+        self.parties().flat_map(|party| {
+            party.into_iter().map(|menu| menu.moves.iter().copied()).multi_cartesian_product()
+        })
+    }
+
+    /// For every way to pick, who takes part then, if anybody does: the named, the picked, all others.
+    pub fn parties(&self) -> impl Iterator<Item = Vec<&Menu>> {
+        let picks = self.by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
+        let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());
+        let parties = picks.map(move |picked| {
+            let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
+            let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+            self.named.iter().chain(picked.iter().copied()).chain(others).collect_vec()
+        });
+        parties.filter(|party| !party.is_empty())
+    }
+}

@@ -1,0 +1,151 @@
+//! Deciding properties for a command: the driver's results in the order of the call, none lost to an overrun.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::time::Instant;
+
+use paramcheck_driver::{self as driver, CheckEvent, Plan};
+use paramcheck_interface::{Bug, CheckResult, Options, PropertyId};
+use paramcheck_text::limits::{Budget, Stop};
+
+use super::error::Error;
+use super::model::Subject;
+use super::session::Session;
+use super::supervisor;
+
+/// The receiver of results. The budget is that of the search, for further work on a result.
+pub(super) type Receiver<'a> = dyn FnMut(&mut Session, Arc<CheckResult>, &Budget) -> Result<(), Error> + 'a;
+
+/// The properties to decide, and how.
+pub(super) struct Task<'a> {
+    /// The model.
+    pub subject: &'a Subject,
+    /// The properties.
+    pub properties: &'a [PropertyId],
+    /// The values of `--engine`.
+    pub engines: &'a [String],
+    /// The options of the search.
+    pub options: Options<'a>,
+    /// Whether results get advice.
+    pub with_advice: bool,
+    /// The fraction of the remaining time that may be used.
+    pub share: f64,
+}
+
+impl Task<'_> {
+    /// Announces and decides the properties, and passes each result to `receive` as soon as those before it are
+    /// there. A result is pending until it is passed to [`Session::report`]. Bugs are reported here.
+    pub(super) fn run(&self, session: &mut Session, receive: &mut Receiver<'_>) -> Result<(), Error> {
+        driver::validate(session.languages, self.subject.info, &self.options)?;
+        session.announce(self.subject, self.properties)?;
+        let now = Instant::now();
+        let deadline =
+            supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));
+        let mut queue =
+            Queue { order: self.properties.iter().copied().collect(), complete: BTreeMap::new(), receive };
+        let mut open = self.properties.to_vec();
+        while !open.is_empty() {
+            open = session.search(|session, budget| {
+                let most_evidence = self.subject.model.family().map(|_| supervisor::EVIDENCE);
+                self.attempt(
+                    &open,
+                    &Budget { deadline, most_evidence, ..budget.clone() },
+                    &mut queue,
+                    session,
+                )
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Decides properties under one budget. Returns those whose turn came only after another one had exhausted the
+    /// memory: it is free again, so they get a new budget.
+    fn attempt(
+        &self,
+        properties: &[PropertyId],
+        budget: &Budget,
+        queue: &mut Queue<'_, '_>,
+        session: &mut Session,
+    ) -> Result<Vec<PropertyId>, Error> {
+        let model = &*self.subject.model;
+        let engines: Vec<&str> = self.engines.iter().map(String::as_str).collect();
+        let plan = Plan { engines: &engines, with_advice: self.with_advice, ..Plan::default() };
+        let (mut in_time, mut deferred, mut outcome) = (BTreeSet::new(), Vec::new(), Ok(()));
+        let may_defer = |in_time: &BTreeSet<_>| !in_time.is_empty() && self.options.cluster.is_none();
+        let checked =
+            driver::check(model, properties, &plan, &self.options, budget, &mut |event| match event {
+                CheckEvent::Started(id) => {
+                    if budget.switch.reason() != Some(Stop::Memory) {
+                        in_time.insert(id);
+                    }
+                    session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
+                }
+                // Only the results of a family wait for advice.
+                CheckEvent::Verdict(_, result) if model.family().is_some() => {
+                    session.hold(&Arc::new(result.clone()))
+                }
+                CheckEvent::Verdict(..) => {}
+                CheckEvent::Complete(id, decided) => {
+                    supervisor::notice(budget);
+                    let is_stopped =
+                        (*decided).as_ref().is_ok_and(|result| result.stop() == Some(Stop::Memory));
+                    if is_stopped && may_defer(&in_time) && !in_time.contains(&id) {
+                        deferred.push(id);
+                    } else if outcome.is_ok() {
+                        outcome = queue.push(id, decided.map(Arc::new), self.subject, session, budget);
+                        if outcome.is_err() {
+                            budget.switch.stop(Stop::Interrupted);
+                        }
+                    }
+                }
+            });
+        outcome?;
+        if checked.is_err() || deferred.is_empty() {
+            queue.flush(session, budget)?;
+        }
+        checked?;
+        Ok(deferred)
+    }
+}
+
+/// Results that wait for those before them.
+struct Queue<'a, 'b> {
+    /// The requested properties that have not been passed on.
+    order: VecDeque<PropertyId>,
+    /// The results; `None` for a bug, which has been reported.
+    complete: BTreeMap<PropertyId, Option<Arc<CheckResult>>>,
+    receive: &'a mut Receiver<'b>,
+}
+
+impl Queue<'_, '_> {
+    fn push(
+        &mut self,
+        id: PropertyId,
+        checked: Result<Arc<CheckResult>, Bug>,
+        subject: &Subject,
+        session: &mut Session,
+        budget: &Budget,
+    ) -> Result<(), Error> {
+        match &checked {
+            Ok(result) => session.hold(result),
+            Err(Bug { message, transcript }) => {
+                let name = &driver::property(&*subject.model, id)?.name;
+                session.withdraw(name);
+                let message = format!("no result for `{name}`: {message}");
+                session.recover(Err(Bug { message, transcript: transcript.clone() }.into()))?;
+            }
+        }
+        self.complete.insert(id, checked.ok());
+        while let Some(checked) = self.order.front().and_then(|next| self.complete.remove(next)) {
+            self.order.pop_front();
+            checked.map_or(Ok(()), |result| (self.receive)(session, result, budget))?;
+        }
+        Ok(())
+    }
+
+    /// Passes on the rest: runtime errors, which were not requested, and what was decided before a failure.
+    fn flush(&mut self, session: &mut Session, budget: &Budget) -> Result<(), Error> {
+        let mut rest = std::mem::take(&mut self.complete).into_values().flatten();
+        rest.try_for_each(|result| (self.receive)(session, result, budget))
+    }
+}

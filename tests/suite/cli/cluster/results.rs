@@ -1,0 +1,188 @@
+//! Instances, processes and choreographies have the answers of one machine: counts, depths, verdicts, traces.
+
+use std::path::Path;
+
+use itertools::{Itertools, iproduct};
+use serde_json::Value;
+
+use super::super::{Run, file, folder, run};
+use super::{decided_alone, together};
+use crate::suite::processes::random::Generator;
+use crate::suite::support::{random, scale};
+
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+
+/// The exit code, and the document without measurements. A cluster rechecks some proofs that one machine does not.
+fn result(run: &Run) -> (i32, Value) {
+    fn strip(value: &mut Value) {
+        match value {
+            Value::Object(entries) => {
+                entries.retain(|key, _| !["time_ms", "checked_by", "cluster"].contains(&key.as_str()));
+                entries.values_mut().for_each(strip);
+            }
+            Value::Array(items) => {
+                items.retain(|item| {
+                    !["not-distributed", "bytes-per-state"].iter().any(|key| item["key"] == *key)
+                });
+                items.iter_mut().for_each(strip);
+            }
+            _ => {}
+        }
+    }
+    let mut document = serde_json::from_str(&run.output).unwrap_or_else(|_| panic!("{run:?}"));
+    strip(&mut document);
+    (run.code, document)
+}
+
+/// Compares a call by 1, 2 and 3 processes with the plain one. Gives how many rounds they took; `None` for a call
+/// that is refused.
+fn compare(arguments: &[&str]) -> Option<u64> {
+    let arguments = [arguments, &["--json"]].concat();
+    let plain = Some(result(&run(&arguments))).filter(|(code, _)| *code != 2)?;
+    // The short mode tries one shape per call.
+    let shapes =
+        [(2, 2), (3, 1)].into_iter().cycle().skip(arguments.concat().len()).take(scale::count(1, 2) as usize);
+    let runs = shapes.flat_map(|(processes, workers)| together(&arguments, processes, workers));
+    let one = run(&[&arguments[..], &["--workers", "3"]].concat());
+    let rounds = runs.chain([one]).map(|run| {
+        let found = result(&run);
+        assert!(found == plain, "{arguments:?}: {}\n{}\n{}\n{}", run.code, run.errors, found.1, plain.1);
+        serde_json::from_str::<Value>(&run.output).unwrap()["cluster"]["rounds"].as_u64().unwrap()
+    });
+    rounds.min()
+}
+
+fn is_shared(arguments: &[&str]) -> bool {
+    compare(arguments) > Some(0)
+}
+
+/// The files below a folder that have this ending.
+fn models(path: &Path, ending: &str) -> Vec<String> {
+    match path.read_dir() {
+        Ok(entries) => entries.flat_map(|entry| models(&entry.unwrap().path(), ending)).sorted().collect(),
+        Err(_) => {
+            path.to_str().filter(|name| name.ends_with(ending)).map(str::to_owned).into_iter().collect()
+        }
+    }
+}
+
+#[test]
+fn examples_of_rewriting_systems() {
+    let models = models(Path::new("examples"), ".rs");
+    assert!(models.len() > 80);
+    // Each instance takes its own rounds, and some examples have many instances.
+    let sample = scale::every(8, 8, models.iter().map(String::as_str)).filter(|_| scale::is_long());
+    for model in sample.chain(["examples/rings/sole-owner.rs"]) {
+        for command in ["explore", "check"] {
+            let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
+            assert!(rounds > Some(0), "{command} {model}");
+        }
+    }
+}
+
+#[test]
+fn examples_of_processes_and_choreographies() {
+    let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
+    let (sample, least) = (scale::every(30, 2, &models).collect_vec(), scale::count(1, 3) as usize);
+    assert!(sample.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() >= least);
+    assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
+    let in_turn = |model: &str| is_shared(&["check", model, "--schedule", "round-robin"]);
+    assert!(sample.iter().filter(|model| in_turn(model)).count() >= least);
+    assert!(in_turn("tests/cases/found/round-robin-once.ccs"));
+}
+
+#[test]
+#[ignore = "takes 11 s in a debug build"]
+fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
+    // 257 times 257 ways to meet, of which a table has room for 65,536.
+    let sum = |action, name| (0..257).map(|way| format!("{action}.w{way}.{name}")).join(" + ");
+    let wide =
+        format!(r"P = {}; Q = {}; system (e.P | Q) \ {{a, e}} | b.c.0 | d.0;", sum("a", "P"), sum("'a", "Q"));
+    // More states in turn than are kept with their transitions.
+    let many = "P = a.P + b.Q; Q = c.P; system P ^ 11 | d.0 | (e.0 + f.0) ^ 4;".to_owned();
+    for (text, schedule) in [(wide, &[][..]), (many, &["--schedule", "round-robin"])] {
+        let folder = folder("cluster-interpreted");
+        let model =
+            file(&folder, "model.ccs", text + "check deadlock; check once = always !(did d & can d);");
+        let call = [&["check", &model, "--json"], schedule].concat();
+        let (plain, levels) = (result(&run(&call)), folder.join("levels"));
+        let resume = |limit: &[&str]| {
+            together(
+                &[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"], limit].concat(),
+                2,
+                1,
+            )
+        };
+        assert!(resume(&["--max-states", "3"]).iter().all(|run| run.code == 3));
+        assert!(!models(&levels, "-1-0.level").is_empty());
+        for run in resume(&[]) {
+            assert_eq!(result(&run), plain);
+        }
+        assert!(!models(&levels, "-3-0.level").is_empty());
+    }
+}
+
+#[test]
+fn one_instance_with_reductions_and_markings() {
+    let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")];
+    let options: [&[&str]; 4] = [
+        &["--error", "deadlock", "--reduction", "all"],
+        &["--error", "deadlock", "--reduction", "stubborn"],
+        &["--error", "deadlock", "--reduction", "symmetry"],
+        &["--max-states", "50_000_000_000"],
+    ];
+    for ((model, size), options) in scale::every(7, 1, iproduct!(instances, options)) {
+        assert!(is_shared(&[&["check", model, "--size", size], options].concat()), "{model} {options:?}");
+    }
+    let size = scale::count(12, 20).to_string();
+    assert!(is_shared(&["check", PHILOSOPHERS, "--size", &size, "--error", "deadlock"]));
+    let call = ["check", "tests/cases/open/pipe.rs", "--tree", "Main.1(Buf.1(Buf.2))"];
+    for marking in scale::every(2, 1, ["Prod#1=off, Cell#2=item, Cons#1=done", "Cell#2=item"]) {
+        assert!(is_shared(&[&call[..], &["--marking", marking]].concat()));
+    }
+}
+
+#[test]
+fn random_systems() {
+    let (folder, mut shared) = (folder("cluster-random"), [0; 2]);
+    for (seed, text, _) in random::mixed(scale::seeds(2, 16)) {
+        let model = file(&folder, &format!("{seed}.rs"), text);
+        let reduction = ["none", "all"][usize::from(seed % 3 == 1)];
+        shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
+    }
+    for seed in scale::seeds(2, 16) {
+        let (ending, text) = match seed % 3 {
+            2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
+            _ => ("ccs", Generator::new(seed).file()),
+        };
+        let checks = "check deadlock; check on = always !terminated; check once = always !(did a & can a);";
+        shared[1] +=
+            usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
+    }
+    assert!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
+}
+
+#[test]
+fn what_each_process_decides_alone_is_named() {
+    let text = "P = a.b.P; system P; check deadlock; check soon = eventually did b;";
+    let model = file(&folder("cluster-alone-processes"), "loop.ccs", text);
+    assert_eq!(decided_alone(&["check", &model]), ["soon"]);
+    assert!(decided_alone(&["check", &model, "-p", "deadlock"]).is_empty());
+    assert_eq!(decided_alone(&["check", "examples/philosophers/everybody-eats.rs", "--size", "4"]).len(), 1);
+}
+
+#[test]
+fn the_checkpoints_of_several_inputs_are_kept_apart() {
+    let folder = folder("cluster-inputs");
+    let counter = |bound| {
+        let text = "system { extern = _n  spawn = A: _n } agent A { interface = x: 0
+            Behavior = x < BOUND -> x <- x + 1; Behavior }";
+        file(&folder, &format!("{bound}.labs"), text.replace("BOUND", bound))
+    };
+    let (call, levels) =
+        (["explore", &counter("3"), &counter("5"), "n=1..2", "--json"], folder.join("levels"));
+    for _ in 0..2 {
+        let resumed = run(&[&call[..], &["--checkpoint", levels.to_str().unwrap(), "--resume"]].concat());
+        assert_eq!(result(&resumed), result(&run(&call)));
+    }
+}

@@ -1,0 +1,46 @@
+//! What is said of proofs about collectives is true in every reachable marking, and excludes the errors.
+
+use paramcheck_explanation::explain;
+use paramcheck_invariants::direct::{Direct, Outcome};
+use paramcheck_invariants::kind::InvariantKind;
+use paramcheck_model::system::System;
+use paramcheck_text::limits::Budget;
+use paramcheck_verdict::InvariantChoice;
+
+use super::assert_true;
+use crate::suite::support::scale::{assert_enough, every};
+use crate::suite::support::{self, NoExplorer, random};
+
+/// Explains what sets prove of a system; how many sets were evaluated.
+fn evaluated(system: &System, what: &str) -> usize {
+    let choice = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::Parity]);
+    let proofs = support::errors(system).into_iter().filter_map(|error| {
+        let budget = Budget::unlimited().with_work(3_000);
+        let Outcome::Proved { evidence, .. } =
+            Direct::new(system).decide(&error, &choice, &mut NoExplorer, &budget)
+        else {
+            return None;
+        };
+        let explained = explain(system, &error, &evidence, &Budget::unlimited()).expect(what);
+        assert_eq!(explained.explanation.reason.open, 0, "{}: {what}", error.name);
+        Some(assert_true(system, &explained, what))
+    });
+    proofs.sum()
+}
+
+#[test]
+fn sets_of_classic_systems_hold() {
+    for name in
+        every(3, 1, ["bakery", "mesi", "named-borrowed", "clusters", "parity-flip", "herd", "tree-wave"])
+    {
+        assert!(evaluated(&support::case(&format!("collectives/{name}.rs")), name) > 0, "{name}");
+    }
+}
+
+#[test]
+fn sets_of_random_systems_hold() {
+    // Few systems have a proof that needs invariants. That of seed 11 does.
+    let systems = support::seeds(8, 60).chain([11]).map(random::quantified_interaction::system);
+    let sets: usize = systems.map(|(text, system)| evaluated(&system, &text)).sum();
+    assert_enough!(sets > 10, "{sets} sets");
+}
