@@ -37,7 +37,7 @@ const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(20);
 const DEFAULT_MEBIBYTES: u64 = 1024;
 
 #[derive(Args)]
-#[command(after_help = "The request is one line of JSON on standard input; see docs/api.md.")]
+#[command(after_help = "The request is one line of JSON on standard input; see docs/guides/web.md.")]
 struct Arguments {
     /// The name of the call
     #[arg(value_name = "CALL", value_enum)]
@@ -125,7 +125,7 @@ pub(super) fn end_with_input() {
 
 fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
     let invalid =
-        |error| Failure::invalid(format!("invalid request: {error}"), "docs/api.md describes the calls");
+        |error| Failure::invalid(format!("invalid request: {error}"), "docs/guides/web.md describes the calls");
     serde_json::from_str(request).map_err(invalid)
 }
 

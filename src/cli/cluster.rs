@@ -21,7 +21,7 @@ use super::options::{Limits, parse_count, parse_seconds};
 use super::session::Session;
 use super::supervisor;
 
-const HEADING: &str = "Cluster (see docs/distributed.md)";
+const HEADING: &str = "Cluster (see docs/guides/distributed.md)";
 /// The options, as messages name them.
 const OPTIONS: &str = "--workers, --hosts and --checkpoint";
 /// The maximum number of workers. Each pair has a channel, so many more would take gigabytes before any limit applies.

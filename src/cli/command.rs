@@ -84,7 +84,7 @@ static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
         "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
     };
     format!(
-        "{}\n{with} the feature `distributed` (see docs/distributed.md)\n{mona}",
+        "{}\n{with} the feature `distributed` (see docs/guides/distributed.md)\n{mona}",
         env!("PARAMCHECK_BUILD")
     )
 });

@@ -1,4 +1,4 @@
-//! The format of `expected.toml`, which `paramcheck test` reads. It is described in `docs/testing.md`.
+//! The format of `expected.toml`, which `paramcheck test` reads. It is described in `docs/guides/ci.md`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -172,7 +172,7 @@ impl fmt::Display for Outcome {
 pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
     let document = Document::parse(source.text.as_str()).map_err(|error| {
         let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
-        vec![problem(span(error.span()), message, "docs/testing.md describes the format")]
+        vec![problem(span(error.span()), message, "docs/guides/ci.md describes the format")]
     })?;
     let (mut expectations, mut errors) = (Expectations::default(), Vec::new());
     let (defaults, files): (Vec<_>, Vec<_>) = entries(document.as_table()).partition(|it| it.key == STAR);

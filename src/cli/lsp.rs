@@ -33,7 +33,7 @@ fn memory_left() -> Option<u64> {
 
 #[derive(Args)]
 #[command(
-    after_help = "The limits apply to each property; the default time limit is 5 s. See docs/editors.md."
+    after_help = "The limits apply to each property; the default time limit is 5 s. See docs/guides/web.md."
 )]
 struct Server {
     #[command(flatten)]

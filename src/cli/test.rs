@@ -36,7 +36,7 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("test", "Compare the results for a folder of models with its expected.toml");
 
 #[derive(Args)]
-#[command(after_help = "The exit code is 1 if a result differs. docs/testing.md describes the file.")]
+#[command(after_help = "The exit code is 1 if a result differs. docs/guides/ci.md describes the file.")]
 struct Arguments {
     /// The folder to search for models, including its subfolders
     #[arg(value_name = "FOLDER", value_hint = ValueHint::DirPath)]

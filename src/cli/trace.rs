@@ -83,7 +83,7 @@ fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
     let reason = reason.rsplit_once(" at line ").map_or(reason.as_str(), |(reason, _)| reason);
     let help = match error.classify() {
         Category::Eof => "the text ends too early",
-        Category::Data => "docs/json.md describes the format",
+        Category::Data => "docs/reference/json.md describes the format",
         _ => "a trace is a JSON document",
     };
     let lines = source.text.split_inclusive('\n').take(error.line().saturating_sub(1));

@@ -121,9 +121,9 @@ fn certificate(system: &str, error: &str, formula: &str, proof: Proof) -> Certif
     }
 }
 
-/// The example of `docs/certificate.md`: the ring never deadlocks.
+/// The example of `docs/internals/certificates.md`: the ring never deadlocks.
 fn ring_deadlock() -> Certificate {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/certificate.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/internals/certificates.md");
     let page = fs::read_to_string(path).expect("the page is there");
     let (_, rest) = page.split_once("```json\n").expect("the page has an example");
     let (json, _) = rest.split_once("```").expect("the example ends");

@@ -70,9 +70,9 @@ fn nothing_is_imported_wholesale() {
     assert!(globs.is_empty(), "{globs:#?}");
 }
 
-/// The rows of the table in `docs/crates.md` whose head begins with these cells, cell by cell.
+/// The rows of the table in `docs/internals/crates.md` whose head begins with these cells, cell by cell.
 fn table(head: &[&str]) -> Vec<Vec<String>> {
-    let page = fs::read_to_string(root().join("docs/crates.md")).unwrap();
+    let page = fs::read_to_string(root().join("docs/internals/crates.md")).unwrap();
     let cells = |line: &str| -> Vec<String> {
         line.trim().trim_matches('|').split('|').map(|cell| cell.trim().to_owned()).collect()
     };

@@ -52,7 +52,7 @@ scenario("a proof grows to 12 components, and is certified", async (page) => {
   assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /exclusion/);
 });
 
-scenario("the edits of the lesson in docs/web.md break the ring and mend the table", async (page) => {
+scenario("the edits of the lesson in docs/guides/web.md break the ring and mend the table", async (page) => {
   async function edit(path: string, from: string, to: string) {
     await editor(page).press("Control+a");
     await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));

@@ -2,7 +2,7 @@
 //!
 //! It is written to be believed, not to be fast (though it is fast enough): no automata, no
 //! minimization, no search. It reads the document against the model ([`resolve`]), and then verifies
-//! what the document claims by going once over every rule ([`closure`]). `docs/certificate.md` gives
+//! what the document claims by going once over every rule ([`closure`]). `docs/internals/certificates.md` gives
 //! the argument why a document that passes is a proof.
 //!
 //! Invariant: nothing here is shared with the engine. The imports are the model, the limits and the

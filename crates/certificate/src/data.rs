@@ -9,7 +9,7 @@
 //! predicate has its places and its error state, and each of its `refuting` entries is a set of that
 //! tree with that count (unless a dropped transition is enabled, which never happens). At the root, every
 //! configuration whose error is true has an entry that refutes: so no marking that is in all invariants is
-//! an error. Parts and sets claim nothing; configurations do. `docs/certificate.md` has an example, what
+//! an error. Parts and sets claim nothing; configurations do. `docs/internals/certificates.md` has an example, what
 //! the checker verifies, and why that proves the claim.
 
 pub mod live;

@@ -2,7 +2,7 @@
 //!
 //! A model, an error and a document ([`data`]) come in; the [checker](check) accepts it as a proof that no
 //! instance reaches the error, or refuses it and gives the reason. The argument why what it accepts is a
-//! proof stands in `docs/certificate.md`. Live properties have a [document](data::live) and a
+//! proof stands in `docs/internals/certificates.md`. Live properties have a [document](data::live) and a
 //! [checker](check::live) of their own.
 //!
 //! Not here: anything that makes certificates. This crate knows the model and nothing else, neither the

@@ -11,7 +11,7 @@
 //! are [lifted](Plan::lift) one by one, [joined](Algebra::join) in any order, and the rule is
 //! [closed](Plan::close) at the end. The same plan serves sets of places and markings; only the [`Measure`] differs.
 //!
-//! Not here: what to do with a finished value (module `direct`). `docs/engine.md` has the argument.
+//! Not here: what to do with a finished value (module `direct`). `docs/internals/engine.md` has the argument.
 
 mod document;
 mod plan;

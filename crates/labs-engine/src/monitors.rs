@@ -1,4 +1,4 @@
-//! Monitors for scopes and for bounded runs. They follow the definitions in `docs/labs-properties.md`.
+//! Monitors for scopes and for bounded runs. They follow the definitions in `docs/reference/labs.md`.
 
 use paramcheck_explore::monitor::{Marks, Monitor};
 use paramcheck_labs::model::Within;

@@ -10,7 +10,7 @@
 //! the definition. A composition is offered as copies of its operands' first triples, which start the other
 //! operands. There is one location for each place in the text, per component: `||` does not multiply them.
 //!
-//! `docs/labs.md` says which rules of the papers are changed. Messages have no program counter and are not here.
+//! `docs/reference/labs.md` says which rules of the papers are changed. Messages have no program counter and are not here.
 
 use std::collections::BTreeSet;
 

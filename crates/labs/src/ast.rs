@@ -2,7 +2,7 @@
 //!
 //! Names are not resolved here, and nothing is computed. Parentheses are kept where they were written
 //! ([`ProcessKind::Parenthesised`], [`ExprKind::Parenthesised`]), because the language reads some texts in a
-//! way that writers do not expect, and warnings speak of that. Source: the grammar in `docs/labs.md`.
+//! way that writers do not expect, and warnings speak of that. Source: the grammar in `docs/reference/labs.md`.
 
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::define_spellings;

@@ -7,7 +7,7 @@
 //!
 //! Transition triples, the packed engine and programs for other verifiers are not here (crate `emulation`).
 //! Sources: Di Stefano's thesis on LAbS, chapter 3; the paper on ATLAS (ISoLA 2021); the journal article on
-//! sequential emulation, section 4. `docs/labs.md` shows the language and says where it differs from them.
+//! sequential emulation, section 4. `docs/reference/labs.md` shows the language and says where it differs from them.
 
 use std::collections::BTreeMap;
 

@@ -553,7 +553,7 @@ impl Property {
     }
 }
 
-/// When the formula of a property is to hold (`docs/labs.md`, properties).
+/// When the formula of a property is to hold (`docs/reference/labs.md`, properties).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Modality {
     /// In all reachable states.

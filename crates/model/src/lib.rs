@@ -7,7 +7,7 @@
 //!
 //! Instances and their state spaces are not here (crate `nets`), nor invariants and verdicts (`invariants`,
 //! `verdict`). The language is that of Bozga and Iosif, *Specification and Safety Verification of Parametric
-//! Hierarchical Distributed Systems*, FACS 2021, section 2; `docs/language.md` shows it.
+//! Hierarchical Distributed Systems*, FACS 2021, section 2; `docs/reference/language.md` shows it.
 //!
 //! A text comes in as a string. A system and diagnostics go out; nothing is printed.
 //!

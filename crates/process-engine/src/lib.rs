@@ -1,6 +1,6 @@
 //! Processes as triples: Tables 5 and 6, Definition 3.4 and Algorithm 1 of the paper, repaired.
 //!
-//! `docs/emulation.md` explains how, where it differs from the paper, and why the result is strongly
+//! `docs/reference/backends.md` explains how, where it differs from the paper, and why the result is strongly
 //! bisimilar to the process. In short: a *position* is what is left of an operand (`position` finds all of
 //! them, by term, scope and continuation); triples are made scope by scope, inner ones first, and put
 //! together by synchronization algebras (`joint`), within agents as outside (`agents`); then exit conditions

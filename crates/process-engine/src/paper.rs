@@ -1,6 +1,6 @@
 //! What the paper prints: Tables 5 and 6 and Algorithm 1 as they are, to be looked at, with what is wrong.
 //!
-//! Nothing is computed from these triples; see `docs/emulation.md` for what is done instead. Every occurrence
+//! Nothing is computed from these triples; see `docs/reference/backends.md` for what is done instead. Every occurrence
 //! of a term has ids of its own, as in the paper. Its tables have no loops, and no exit condition for a
 //! choice with a parallel operand: then there is nothing to print.
 

@@ -8,7 +8,7 @@
 //!
 //! Triples and programs for other verifiers are not here (crate `emulation`), nor is the recheck of answers
 //! (`verdict`). Sources: the papers on *sequential emulation*, Table 1 (CCS), Table 2 (`|[…]|`), section 5
-//! (choreographies); `docs/processes.md` shows the languages.
+//! (choreographies); `docs/reference/processes.md` shows the languages.
 //!
 //! A text comes in as a string. A system and diagnostics go out, of a system its states and the answers to
 //! its checks.

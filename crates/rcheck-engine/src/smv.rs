@@ -2,7 +2,7 @@
 //!
 //! Each instance has its locals and its location as variables. An input selects the step: a command that sends, a
 //! pair of a supplier and a getter, or, where nothing is possible, none. For each step and each instance there is one
-//! `TRANS` of what that instance does by the table of the rules (`docs/rcheck.md`); NuSMV keeps them apart. (Rejected:
+//! `TRANS` of what that instance does by the table of the rules (`docs/reference/rcheck.md`); NuSMV keeps them apart. (Rejected:
 //! one disjunction of the steps, which took NuSMV minutes where this takes a second.) What holds of a command in a state is a
 //! definition, so that the text grows with commands times instances. Receives are parenthesised, each with its own
 //! location. Observations and labels are bits of the next state ([`specs`]).

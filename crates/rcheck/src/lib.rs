@@ -9,7 +9,7 @@
 //!
 //! Transition triples, packed states and programs for other verifiers are not here (crate `emulation`).
 //! Sources: the article *Language Support for Verifying Reconfigurable Interacting Systems*, and the grammar
-//! of the published tool. `docs/rcheck.md` shows the language and says where it differs from them.
+//! of the published tool. `docs/reference/rcheck.md` shows the language and says where it differs from them.
 //!
 //! ```
 //! use paramcheck_rcheck::{load, parser::Options, semantics::{check, explore}};

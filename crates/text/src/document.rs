@@ -14,7 +14,7 @@ mod print;
 pub use print::Print;
 
 /// Longer lines are broken where they can be.
-const WIDTH: usize = 100;
+const WIDTH: usize = 80;
 
 /// How far the inner lines of a group are indented.
 pub const INDENT: usize = 4;

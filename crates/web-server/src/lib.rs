@@ -172,5 +172,5 @@ async fn result(
 }
 
 fn not_found() -> Response {
-    rejection(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/api.md lists the calls")
+    rejection(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/guides/web.md lists the calls")
 }

@@ -68,7 +68,7 @@ impl Default for Effort {
 
 /// Whether MONA is likely to save more time by simplification than it takes.
 ///
-/// Measured (docs/performance.md): on trees, where products take longest, and on words with wider
+/// Measured (docs/internals/performance.md): on trees, where products take longest, and on words with wider
 /// automata than Table 1 has.
 pub fn pays(store: &Store, root: FormulaId, successors: u8) -> bool {
     let is_wide = |part| match *store.get(part) {

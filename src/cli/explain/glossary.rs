@@ -1,8 +1,8 @@
-//! The terms of `docs/glossary.md`, which is compiled in.
+//! The terms of `docs/reference/glossary.md`, which is compiled in.
 
 use itertools::Itertools;
 
-const GLOSSARY: &str = include_str!("../../../docs/glossary.md");
+const GLOSSARY: &str = include_str!("../../../docs/reference/glossary.md");
 
 /// A row of the glossary's table.
 struct Entry {

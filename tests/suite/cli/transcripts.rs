@@ -313,22 +313,22 @@ fn the_guide_to_modeling_shows_its_models_whole() {
     let mut expected = models("modeling");
     assert!(expected.len() >= 15);
     expected.insert("examples/ccs/observer.ccs".to_owned());
-    pretty_assertions::assert_eq!(models_shown("docs/modeling.md", true), expected);
+    pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md", true), expected);
 }
 
 #[test]
 fn the_page_about_unknown_shows_its_models() {
-    let shown = models_shown("docs/unknown.md", false);
+    let shown = models_shown("docs/guides/unknown.md", false);
     let missing: Vec<_> = models("unknown").difference(&shown).cloned().collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
 fn the_usual_queries_about_structure_are_those_of_the_examples() {
-    pretty_assertions::assert_eq!(models_shown("docs/language.md", false), models("structure"));
+    pretty_assertions::assert_eq!(models_shown("docs/reference/language.md", false), models("structure"));
 }
 
 #[test]
 fn the_page_about_liveness_shows_what_its_models_say() {
-    assert_eq!(models_shown("docs/liveness.md", false).len(), 6);
+    assert_eq!(models_shown("docs/guides/liveness.md", false).len(), 6);
 }

@@ -2,7 +2,7 @@
 //!
 //! Runs that end are left to the checker of safety. For the others, rules are cut into junctions of two parts, and
 //! each junction is checked once. Whichever of its steps fire forever, the facts of the outline contradict each
-//! other, or a ranking falls, or a listed configuration claims only what follows. `docs/certificate-live.md` explains
+//! other, or a ranking falls, or a listed configuration claims only what follows. `docs/internals/certificates.md` explains
 //! why that is a proof.
 //!
 //! Reading order: [`graph`], [`query`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],

@@ -1,7 +1,7 @@
 //! Collectives for the checker: the values of all their choices, computed atom by atom.
 //!
 //! The participants of a choice choose independently, except that each `some` is picked once. So the values of
-//! all choices are a product over disjoint parts of the instance (`docs/certificate.md`). [`tasks`] lists the
+//! all choices are a product over disjoint parts of the instance (`docs/internals/certificates.md`). [`tasks`] lists the
 //! products that each rule needs, [`value`] does their arithmetic, [`claims`] reads what a document says of them.
 //! The engine has all this too; none of its code is used here.
 //!

@@ -3,7 +3,7 @@
 //! A fair run that violates the property ends, or has a *limit*: who stays where forever, which transitions
 //! fire again and again, and a marking that recurs. Runs that end are excluded by a certificate of safety.
 //! Limits are described from the leaves up, and none is left at the root. Only the document is here;
-//! `docs/certificate-live.md` says what is checked of it.
+//! `docs/internals/certificates.md` says what is checked of it.
 
 use serde::{Deserialize, Serialize};
 

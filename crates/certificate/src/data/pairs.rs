@@ -1,6 +1,6 @@
 //! The part of a certificate that lists exclusive views: states that a few components are never in at once.
 //!
-//! Only the document is here; `docs/certificate.md` says what is checked of it.
+//! Only the document is here; `docs/internals/certificates.md` says what is checked of it.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,7 +1,7 @@
 //! Terms in a certificate: what the marking of a subtree shows of a formula that speaks of structure.
 //!
 //! A term has the shape of the formula in negation normal form. Its parts are positions in
-//! [`Proof::terms`](super::Proof::terms). `docs/certificate.md` says what the checker does with them.
+//! [`Proof::terms`](super::Proof::terms). `docs/internals/certificates.md` says what the checker does with them.
 
 use serde::{Deserialize, Serialize};
 

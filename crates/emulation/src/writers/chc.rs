@@ -8,7 +8,7 @@
 //! The step is one clause for all triples, with a variable `choice` for the triple that is taken: linear in
 //! the size of the structure, where a clause per triple would state for every other counter that it stays;
 //! and Spacer is quicker with it. So it is with a Boolean per location, of which the clauses assume and prove
-//! that one is true (see `docs/emulation-programs.md`). Start and join triples are choices too; steps wait
+//! that one is true (see `docs/reference/backends.md`). Start and join triples are choices too; steps wait
 //! until none is enabled. Passing a turn is the choice behind the last triple.
 //!
 //! "Eventually" is reachability here: some state is saved, comes back, and the condition never holds (see
@@ -47,7 +47,7 @@ pub enum Encoding {
 }
 
 impl Encoding {
-    /// What Spacer is quickest with, for most questions of a kind (see `docs/emulation-programs.md`): for an
+    /// What Spacer is quickest with, for most questions of a kind (see `docs/reference/backends.md`): for an
     /// "eventually", which has every counter twice, integers.
     pub fn quickest(demand: &Demand) -> Encoding {
         match demand {

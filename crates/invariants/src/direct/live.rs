@@ -7,7 +7,7 @@
 //! markings are: by a [`fixpoint`] over the grammar, with what is [learned](learn) from single instances.
 //!
 //! A system, a property and a fairness come in; a certificate goes out, or a limit that is left. No violation is
-//! looked for here. `docs/engine-live.md` has the method.
+//! looked for here. `docs/internals/engine.md` has the method.
 
 mod cells;
 mod certify;

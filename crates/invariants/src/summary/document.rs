@@ -1,4 +1,4 @@
-//! Summaries as a certificate has them: keys by name, values as numbers (`docs/certificate.md`).
+//! Summaries as a certificate has them: keys by name, values as numbers (`docs/internals/certificates.md`).
 
 use super::Summary;
 use super::plan::{Key, Plan};

@@ -1,6 +1,6 @@
 //! The answers to properties, from all states and all transitions.
 //!
-//! Each modality is decided as it is defined (`docs/labs.md`, properties), with the textbook algorithms of the crate
+//! Each modality is decided as it is defined (`docs/reference/labs.md`, properties), with the textbook algorithms of the crate
 //! `reference`. A formula that has no value in some reachable state is a fault, and no answer. A state in which
 //! nothing can happen is the end of a run.
 

@@ -1,5 +1,5 @@
 //! Whether a run shows that a property is violated, by the definition of its modality
-//! (`docs/labs-properties.md`).
+//! (`docs/reference/labs.md`).
 //!
 //! In: a run that the rules have gone through, wherever it comes from. Out: a [`Judgement`]. Nothing is searched,
 //! but the states behind the end of a run for `fairly` and `fairly_inf`.

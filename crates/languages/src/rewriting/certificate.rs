@@ -88,9 +88,9 @@ fn read(file: &SourceFile) -> Result<Document, Failure> {
     let json = printable::blank_json(&file.text);
     let (document, page) = match serde_json::from_str(&json) {
         Ok(Heading { live: Some(_) }) => {
-            (serde_json::from_str(&json).map(Document::Liveness), "docs/certificate-live.md")
+            (serde_json::from_str(&json).map(Document::Liveness), "docs/internals/certificates.md")
         }
-        _ => (serde_json::from_str(&json).map(Document::Safety), "docs/certificate.md"),
+        _ => (serde_json::from_str(&json).map(Document::Safety), "docs/internals/certificates.md"),
     };
     document.map_err(|error| {
         let help = match error.classify() {

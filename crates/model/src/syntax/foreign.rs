@@ -26,7 +26,7 @@ struct Language {
 const LANGUAGES: [Language; 9] = [
     Language {
         what: "Cubicle",
-        help: "it is for Cubicle: `cubicle FILE`; paramcheck reads rewriting systems, see docs/language.md",
+        help: "it is for Cubicle: `cubicle FILE`; paramcheck reads rewriting systems, see docs/reference/language.md",
         has: |line, _| {
             begins(line, "array transition unsafe number_procs") && !line.starts_with("unsafe {")
                 || ["type ", "var ", "const ", "init ("].iter().any(|begin| line.starts_with(begin))
@@ -63,7 +63,7 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "TLA+",
-        help: "it is for TLC or Apalache; paramcheck reads rewriting systems, see docs/language.md",
+        help: "it is for TLC or Apalache; paramcheck reads rewriting systems, see docs/reference/language.md",
         has: |line, _| {
             line.starts_with("----")
                 || line.starts_with("====")

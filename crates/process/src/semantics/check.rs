@@ -1,7 +1,7 @@
 //! Whether the checks of a system hold: `always`, `eventually`, `ltl`, `deadlock`, under a scheduler.
 //!
 //! [`decide`] answers a check from the labeled transition system that `explore` built, with the textbook
-//! algorithms of the crate `reference`; `docs/processes.md`
+//! algorithms of the crate `reference`; `docs/reference/processes.md`
 //! defines the answers. A violation comes as a run: steps from the initial state, for infinite runs with the
 //! step that the loop goes back to; [`replay`](fn@replay) executes it again by the rules and looks whether it
 //! violates the check. Where not all states are known, a violation in the known part counts, and otherwise

@@ -1,4 +1,4 @@
-//! The models in `docs/rcheck.md` are read without a message, and what they claim holds.
+//! The models in `docs/reference/rcheck.md` are read without a message, and what they claim holds.
 
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
@@ -8,7 +8,7 @@ use paramcheck_text::limits::Budget;
 
 #[test]
 fn the_models_of_the_page_mean_what_it_says() {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/rcheck.md");
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/rcheck.md");
     let page = std::fs::read_to_string(page).unwrap();
     let blocks = page.split("```rcheck\n").skip(1).map(|rest| rest.split("```").next().unwrap());
     let mut checked = 0;

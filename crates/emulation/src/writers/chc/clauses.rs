@@ -364,7 +364,7 @@ impl Writer<'_> {
         }
         let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
         // What steps rely on is proved together with the question: so nothing is trusted, and Spacer is much
-        // quicker than with a clause for each (see `docs/emulation-programs.md`).
+        // quicker than with a clause for each (see `docs/reference/backends.md`).
         let ones = self.invariants(cells);
         let is_broken = (!ones.is_empty()).then(|| format!("(not {})", all_of(&ones)));
         parts.push(any_of(&[body].into_iter().chain(is_broken).collect::<Vec<_>>()));

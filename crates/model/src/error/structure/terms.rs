@@ -9,7 +9,7 @@
 //! [`Terms::add`] does so one atom at a time, in any order ([`steps`]). [`Terms::holds`] reads the root.
 //!
 //! Terms are ordered ([`Terms::is_below`]), and all operations are monotone. So a quantifier keeps only its best
-//! choices. `docs/engine.md` has the argument. The checker of certificates uses nothing of this.
+//! choices. `docs/internals/engine.md` has the argument. The checker of certificates uses nothing of this.
 
 pub mod literal;
 pub mod steps;

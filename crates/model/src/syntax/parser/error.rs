@@ -190,9 +190,9 @@ fn temporal(input: Input<'_>) -> Diagnostic {
     let is_always = ALWAYS.contains(&input.word()) || input.at(Symbol::LeftBracket);
     let message = format!("`{}` says nothing in an error, which is about one marking", input.slice(span));
     let help = match is_always {
-        true => "say what must never be reached: `error two = #busy >= 2;` (docs/modeling.md)",
+        true => "say what must never be reached: `error two = #busy >= 2;` (docs/guides/modeling.md)",
         false => {
-            "what is to happen some day is a live property: `live NAME = eventually some busy;` (docs/liveness.md)"
+            "what is to happen some day is a live property: `live NAME = eventually some busy;` (docs/guides/liveness.md)"
         }
     };
     Diagnostic::new(&codes::UNEXPECTED, message, span, "expected what must never be reached").help(help)

@@ -292,7 +292,7 @@ fn what_can_not_be_asked_in_an_error_is_one_mistake() {
         let found = parse(&format!("error e = {formula};")).diagnostics;
         let [one] = found.as_slice() else { panic!("{formula}: {found:?}") };
         assert!(one.message.contains("an error, which is about one marking"), "{one:?}");
-        let pages = ["docs/modeling.md", "docs/liveness.md"];
+        let pages = ["docs/guides/modeling.md", "docs/guides/liveness.md"];
         let help = one.help.as_deref().unwrap_or_default();
         assert!(pages.iter().any(|page| help.contains(page)), "{one:?}");
     }

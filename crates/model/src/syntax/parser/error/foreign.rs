@@ -208,7 +208,7 @@ fn single_component(input: Input<'_>, ahead: usize) -> Option<Diagnostic> {
     };
     let help = format!(
         "count components, as in `#{counted} >= 1`; one that is special gets a component type of its own \
-         (docs/modeling.md)"
+         (docs/guides/modeling.md)"
     );
     Some(Diagnostic::new(&codes::UNEXPECTED, message, span, "a single component").help(help))
 }
