@@ -116,9 +116,9 @@ fn main() {
         rows(&name, &scheduler(cells, checks), &["--language", "ccs"], &others, &seconds);
     }
     for (name, sizes) in [
-        ("examples/philosophers/alt-philo-sym.rs", &["6", "10", "14", "18"][..]),
-        ("examples/rings/token-ring.rs", &["4", "8", "16", "32"]),
-        ("examples/stars/star.rs", &["4", "8", "12"]),
+        ("examples/philosophers/alt-philo-sym.rws", &["6", "10", "14", "18"][..]),
+        ("examples/rings/token-ring.rws", &["4", "8", "16", "32"]),
+        ("examples/stars/star.rws", &["4", "8", "12"]),
     ] {
         for size in sizes {
             let file = name.rsplit('/').next().unwrap_or(name);

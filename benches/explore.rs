@@ -44,9 +44,9 @@ const MIN_COMPARED: f64 = 0.5;
 /// Larger state spaces are not given to the others.
 const MAX_STATES_FURTHER: usize = 2_000_000;
 
-const PHILOSOPHERS: &str = include_str!("../examples/philosophers/alt-philo-sym.rs");
-const STAR_RING: &str = include_str!("../examples/hierarchies/star-ring.rs");
-const TREE: &str = include_str!("../examples/trees/two-phase-commit.rs");
+const PHILOSOPHERS: &str = include_str!("../examples/philosophers/alt-philo-sym.rws");
+const STAR_RING: &str = include_str!("../examples/hierarchies/star-ring.rws");
+const TREE: &str = include_str!("../examples/trees/two-phase-commit.rws");
 
 fn main() {
     let philosophers = (8..=18).step_by(2).map(|count| ("philosophers", PHILOSOPHERS, 2 * count));

@@ -18,11 +18,11 @@ const PIPE_CLOSED: &str = include_str!("../cases/open/pipe-closed.rs");
 const LOCK_COUPLING: &str = include_str!("../cases/open/lock-coupling.rs");
 const DETECTION: &str = include_str!("../cases/open/detection.rs");
 const TWO_CELLS: &str = include_str!("../cases/open/two-cells.rs");
-const FIFO: &str = include_str!("../../examples/chains/fifo.rs");
-const ONE_PORT: &str = include_str!("../../examples/unknown/one-port.rs");
-const TWO_PORTS: &str = include_str!("../../examples/modeling/phase-ports.rs");
-const VOTES: &str = include_str!("../../examples/unknown/votes.rs");
-const WHOSE_VOTE: &str = include_str!("../../examples/unknown/whose-vote.rs");
+const FIFO: &str = include_str!("../../examples/chains/fifo.rws");
+const ONE_PORT: &str = include_str!("../../examples/unknown/one-port.rws");
+const TWO_PORTS: &str = include_str!("../../examples/modeling/phase-ports.rws");
+const VOTES: &str = include_str!("../../examples/unknown/votes.rws");
+const WHOSE_VOTE: &str = include_str!("../../examples/unknown/whose-vote.rws");
 const THIEF: &str = include_str!("../cases/classic/loose-mutex-thief.rs");
 
 /// An error of a text, which is open with these options, and what is said about it. It is asked without

@@ -146,7 +146,7 @@ fn cases_may_need_dropped_interactions() {
 
 #[test]
 fn cases_may_need_pairs() {
-    let fifo = include_str!("../../examples/chains/fifo.rs");
+    let fifo = include_str!("../../examples/chains/fifo.rws");
     let (system, error) = with_error(fifo, "#gotb >= 1 | #mixed >= 1 | overtaken | lost");
     let honest = prove(&system, &error, u64::MAX);
     let with_views = honest.cases.iter().positions(|case| !case.views.is_empty()).collect_vec();

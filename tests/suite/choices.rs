@@ -187,7 +187,7 @@ fn choices_beyond_counting_end_at_the_limit() {
     for symmetry in [false, true] {
         assert_eq!(explored(&coins, 30, Reduction { stubborn: false, symmetry }).end, End::StateLimit);
     }
-    let mesi = case("collectives/mesi.rs");
+    let mesi = case("collectives/mesi.rws");
     assert!(unfold_within(&mesi, &trees(&mesi, 100).next().unwrap(), 10_000).is_none());
 }
 
@@ -195,8 +195,8 @@ fn choices_beyond_counting_end_at_the_limit() {
 fn reductions_reduce() {
     let symmetry = Reduction { stubborn: false, symmetry: true };
     // Any number of sharers, or one owner in one of two states.
-    assert_eq!(explored(&case("collectives/mesi.rs"), 20, symmetry).states, 23);
-    assert!(explored(&case("collectives/burns.rs"), 3, symmetry).families.is_empty());
+    assert_eq!(explored(&case("collectives/mesi.rws"), 20, symmetry).states, 23);
+    assert!(explored(&case("collectives/burns.rws"), 3, symmetry).families.is_empty());
     let readers = system(
         "component A { states a, b; init a; a -go-> b; } component L { states on; init on; guard lit: on; }
          S() <- new x . <go(x) all lit> (A(x), S()) | new l . L(l);",

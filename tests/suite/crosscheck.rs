@@ -72,7 +72,7 @@ impl Checked {
 fn models(folder: &str) -> Vec<String> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder);
     let names = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
-    let mut names: Vec<String> = names.filter(|name| name.ends_with(".rs")).collect();
+    let mut names: Vec<String> = names.filter(|name| is_model(Path::new(name))).collect();
     names.sort();
     assert!(!names.is_empty(), "{folder}");
     names
@@ -271,7 +271,7 @@ fn a_lying_engine_is_found_out() {
 
 /// Whether a file is a rewriting system.
 fn is_model(path: &Path) -> bool {
-    path.extension().is_some_and(|ending| ending == "rs")
+    path.extension().is_some_and(|extension| extension == "rws" || extension == "rs")
 }
 
 /// Every model is in one of the folders above.

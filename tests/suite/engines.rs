@@ -87,7 +87,7 @@ fn corpus() -> Vec<(String, System)> {
             let path = entry.unwrap().path();
             if path.is_dir() {
                 open.push(path);
-            } else if path.extension().is_some_and(|extension| extension == "rs") {
+            } else if path.extension().is_some_and(|extension| extension == "rws" || extension == "rs") {
                 let name = path.strip_prefix(root).unwrap().display().to_string();
                 models.push((name, support::system(&fs::read_to_string(&path).unwrap())));
             }

@@ -36,7 +36,10 @@ fn folders() -> Vec<PathBuf> {
 /// The models in a folder.
 fn models(folder: &Path) -> BTreeSet<String> {
     let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
-    names.map(|name| name.into_string().unwrap()).filter(|name| name.ends_with(".rs")).collect()
+    names
+        .map(|name| name.into_string().unwrap())
+        .filter(|name| name.ends_with(".rws") || name.ends_with(".rs"))
+        .collect()
 }
 
 /// All models with their text, by their path below `examples/`.
@@ -83,8 +86,8 @@ fn no_model_has_a_warning() {
 
 #[test]
 fn the_car_park_needs_bounds_of_three_or_weights() {
-    let text = fs::read_to_string(examples().join("stars/car-park.rs")).unwrap();
-    let system = system("car-park.rs", &text);
+    let text = fs::read_to_string(examples().join("stars/car-park.rws")).unwrap();
+    let system = system("car-park.rws", &text);
     let counted = |k| InvariantChoice { last_resort: vec![], exclusive: false, ..InvariantChoice::up_to(k) };
     let overfull = |invariants| {
         let tuning = Tuning { invariants, max_states: 10_000, ..Tuning::default() };
@@ -99,7 +102,7 @@ fn the_car_park_needs_bounds_of_three_or_weights() {
 fn models_are_in_canonical_form() {
     for (name, text) in texts() {
         let canonical = format(&text).unwrap();
-        if name == "rings/paper-spelling.rs" {
+        if name == "rings/paper-spelling.rws" {
             assert_ne!(text, canonical, "{name} is there to show the other spelling");
         } else {
             pretty_assertions::assert_eq!(text, canonical, "{name}");

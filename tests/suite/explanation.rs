@@ -471,7 +471,7 @@ fn models(folder: &Path) -> Vec<std::path::PathBuf> {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             found.extend(models(&path));
-        } else if path.extension().is_some_and(|ending| ending == "rs") {
+        } else if path.extension().is_some_and(|extension| extension == "rws" || extension == "rs") {
             found.push(path);
         }
     }

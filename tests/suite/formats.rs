@@ -94,7 +94,7 @@ fn models(folder: &Path, found: &mut BTreeSet<PathBuf>) {
         let path = entry.unwrap().path();
         if path.is_dir() {
             models(&path, found);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
+        } else if path.extension().is_some_and(|extension| extension == "rws" || extension == "rs") {
             found.insert(path);
         }
     }

@@ -182,7 +182,7 @@ fn what_the_corpus_says_pairs_prove() {
 
 #[test]
 fn spoilt_proofs_by_pairs_are_rejected() {
-    let system = support::case("collectives/szymanski.rs");
+    let system = support::case("collectives/szymanski.rws");
     let error = system.error_named("critical").expect("the error is defined");
     let certificate = prove(&system, &error, &[]).expect("a proof");
     let rejection = |spoil: &dyn Fn(&mut Certificate)| {

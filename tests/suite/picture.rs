@@ -139,7 +139,7 @@ impl Instance {
 
 /// The examples of rewriting systems, each with a small instance. The short mode takes a sample.
 fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
-    let paths = example_paths(&["rs"]);
+    let paths = example_paths(&["rws"]);
     assert!(paths.len() > 40);
     scale::every(7, 1, paths).map(|path| {
         let family = Family::new(&read(&path));
@@ -355,7 +355,7 @@ fn trees_are_drawn_top_down() {
 /// This also holds for small trees, which other layouts would fit as well.
 #[test]
 fn children_are_in_the_order_of_the_rule() {
-    let family = Family::new(&read("examples/trees/raymond.rs"));
+    let family = Family::new(&read("examples/trees/raymond.rws"));
     let (mut trees_seen, mut pairs) = (0, 0);
     for size in [3, 5, 7, 9] {
         for tree in trees(&family.system, size) {

@@ -30,7 +30,7 @@ fn lock() -> System {
 
 #[test]
 fn results_are_those_of_one_query_alone_in_any_order() {
-    let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rs"];
+    let cases = ["table1/star-ring-generic.rs", "table1/alt-philo-sym.rs", "collectives/szymanski.rws"];
     for system in every(3, 1, cases).map(case).chain([lock()]) {
         let (errors, options) = (errors(&system), Tuning { max_states: 2_000, ..Tuning::default() });
         let alone: Vec<_> =

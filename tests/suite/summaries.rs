@@ -57,7 +57,7 @@ fn traps_and_mutexes_prove_what_they_are_known_to() {
 #[test]
 fn models_without_quantified_interactions_pay_for_none() {
     for (model, has_plan) in
-        [("table1/star.rs", false), ("collectives/mutex-scan.rs", false), ("collectives/mesi.rs", true)]
+        [("table1/star.rs", false), ("collectives/mutex-scan.rs", false), ("collectives/mesi.rws", true)]
     {
         let system = support::case(model);
         assert_eq!(Plan::of_steps(&system, &[], &Budget::unlimited()).expect("no limit").is_some(), has_plan);

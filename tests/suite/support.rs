@@ -125,7 +125,9 @@ pub(super) fn read(name: &str) -> SourceFile {
         return corpus::read(&path);
     }
     let (folder, file) = name.rsplit_once('/').unwrap();
-    let example = corpus::examples_of(folder).find(|entry| entry.case.file == file);
+    // Cases end in `.rs` and examples in `.rws`, so compare the names without their extensions.
+    let stem = Path::new(file).file_stem();
+    let example = corpus::examples_of(folder).find(|entry| Path::new(&entry.case.file).file_stem() == stem);
     SourceFile::clone(&example.unwrap_or_else(|| panic!("there is no case {name}")).source)
 }
 

@@ -27,10 +27,10 @@ scenario("the gallery fills the cards in sight, and leads to a model", async (pa
   assert.equal(await page.locator(".card").last().locator("img").count(), 0);
   await shoot(page, "gallery");
   await page.getByRole("searchbox").fill("alt-philo");
-  await see(page, ".card:has(img):has(.proved, .violated, .unknown)", "alt-philo-sym.rs");
+  await see(page, ".card:has(img):has(.proved, .violated, .unknown)", "alt-philo-sym.rws");
   assert.ok((await count(page, ".card")) < 10);
   await audit(page, "gallery");
-  await page.getByRole("link", { name: "alt-philo-sym.rs" }).click();
+  await page.getByRole("link", { name: "alt-philo-sym.rws" }).click();
   await property(page, "deadlock", "violated").waitFor();
   await page.goBack();
   await button(page, "New model").click();
@@ -62,7 +62,7 @@ scenario("the edits of the lesson in docs/guides/web.md break the ring and mend 
   await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
   await property(page, "exclusion", "violated").waitFor();
 
-  const table = "philosophers/alt-philo-sym.rs";
+  const table = "philosophers/alt-philo-sym.rws";
   await visit(page, table);
   await property(page, "forbidden", "proved").waitFor();
   await open(page, "deadlock", "violated");
@@ -77,7 +77,7 @@ scenario("the edits of the lesson in docs/guides/web.md break the ring and mend 
 });
 
 scenario("a lasso names and marks who starves", async (page) => {
-  const text = read("examples/philosophers/everybody-eats.rs").replaceAll("fair strong", "fair weak");
+  const text = read("examples/philosophers/everybody-eats.rws").replaceAll("fair strong", "fair weak");
   await page.goto(server.address);
   await upload(page, "Open a file", "weak.rs", text);
   await page.locator("[data-verdict=violated] h2 button").first().click();
@@ -88,7 +88,7 @@ scenario("a lasso names and marks who starves", async (page) => {
 });
 
 scenario("a lasso goes round, and can be printed", async (page) => {
-  await visit(page, "philosophers/polite.rs");
+  await visit(page, "philosophers/polite.rws");
   await open(page, "meal", "violated");
   const first = /Steps (\d+) to \d+ repeat/.exec(await page.locator(".looping").innerText())?.[1];
   await slider(page, "Step").press("End");
@@ -105,7 +105,7 @@ scenario("a lasso goes round, and can be printed", async (page) => {
 });
 
 scenario("an unknown shows its potential counterexample next to a reachable state", async (page) => {
-  await visit(page, "unknown/votes.rs");
+  await visit(page, "unknown/votes.rws");
   await open(page, "mixed", "unknown");
   assert.equal(await count(page, ".pair .paper svg"), 2);
   await see(page, ".advice li");

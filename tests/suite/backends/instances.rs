@@ -59,7 +59,7 @@ fn check_examples(backend: &dyn Backend) {
     let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
     let entries = FOLDERS.iter().flat_map(|folder| fs::read_dir(examples.join(folder)).unwrap());
     let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "rs"));
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "rws"));
     paths.sort();
     let mut count = 0;
     for path in every(1, 2, paths) {

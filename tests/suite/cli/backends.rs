@@ -12,7 +12,7 @@ use crate::suite::support::scale::{count, is_long};
 use crate::suite::support::tools::Scratch;
 
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
-const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
 /// The program with these folders of tools and nothing else but the most usual programs.
 fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {

@@ -23,7 +23,7 @@ fn an_output_file_is_replaced_only_by_a_complete_picture() {
 /// `PARAMCHECK_UPDATE=docs/pictures` draws them again. Look at them before you commit them.
 #[test]
 fn the_figures_of_the_documents_are_up_to_date() {
-    const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+    const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
     const TREE: &str = "Main.1(Tree.1(Tree.1(Tree.2, Tree.2), Tree.1(Tree.2, Tree.2)))";
     const MARKING: &str = "Root#1=gone, Inner#1=wright, Inner#3=got";
     let folder = folder("draw-docs");
@@ -32,11 +32,11 @@ fn the_figures_of_the_documents_are_up_to_date() {
         ("philosophers", PHILOSOPHERS, None, &[][..]),
         ("trace", PHILOSOPHERS, Some("deadlock"), &[]),
         ("deadlock", PHILOSOPHERS, Some("deadlock"), &["--what", "architecture"]),
-        ("tree", "examples/trees/tree-dfs.rs", None, &["--tree", TREE, "--marking", MARKING]),
-        ("crash", "examples/rings/traffic-lights-hasty.rs", Some("crash"), &[]),
-        ("long-ring", "examples/hierarchies/star-ring.rs", None, &["--size", "41"]),
+        ("tree", "examples/trees/tree-dfs.rws", None, &["--tree", TREE, "--marking", MARKING]),
+        ("crash", "examples/rings/traffic-lights-hasty.rws", Some("crash"), &[]),
+        ("long-ring", "examples/hierarchies/star-ring.rws", None, &["--size", "41"]),
         ("peterson", "examples/ccs/peterson.ccs", None, &[]),
-        ("collectives", "examples/classic/burns.rs", None, &["--size", "3"]),
+        ("collectives", "examples/classic/burns.rws", None, &["--size", "3"]),
         ("handover", "examples/rcheck/handover.rcp", None, &[]),
         ("alarm", "examples/rcheck/alarm.rcp", Some("2"), &[]),
         ("lock", "examples/rcheck/lock.rcp", Some("2"), &[]),

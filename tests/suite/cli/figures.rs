@@ -25,11 +25,11 @@ use crate::suite::support::{errors, system};
 /// Models with several instances of a size, with final states, and with sizes that have no instance.
 const MODELS: [&str; 6] = [
     "examples/ring.rs",
-    "examples/chains/election.rs",
-    "examples/rings/token-ring-generic.rs",
-    "examples/philosophers/alt-philo-sym.rs",
-    "examples/stars/jury.rs",
-    "examples/trees/two-phase-impatient.rs",
+    "examples/chains/election.rws",
+    "examples/rings/token-ring-generic.rws",
+    "examples/philosophers/alt-philo-sym.rws",
+    "examples/stars/jury.rws",
+    "examples/trees/two-phase-impatient.rws",
 ];
 const MAX_SIZE: usize = 6;
 

@@ -5,8 +5,8 @@ use serde_json::Value;
 
 use super::{HERMAN, command, run, run_with, with_enough_time};
 
-const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
-const GENERIC: &str = "examples/rings/token-ring-generic.rs";
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
+const GENERIC: &str = "examples/rings/token-ring-generic.rws";
 
 /// A model with 2^n instances of size n.
 const CHOICES: &str = "component N { states a, b; init *; a -p-> b; b -p-> a; }
@@ -123,7 +123,7 @@ fn the_simulator_survives_any_input() {
 
 #[test]
 fn an_architecture_has_a_row_per_quantified_interaction() {
-    let text = run(&["draw", "examples/classic/burns.rs", "--size", "3"]).output_of(0);
+    let text = run(&["draw", "examples/classic/burns.rws", "--size", "3"]).output_of(0);
     let document = roxmltree::Document::parse(&text).unwrap();
     let x = |row: roxmltree::Node, words: &str| {
         let text = row.descendants().find(|node| node.has_tag_name("text") && node.text() == Some(words))?;

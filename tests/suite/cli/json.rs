@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::{HERMAN, MUX, RING, Run, THIEF, file, folder, run, run_with};
 
-const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 const LEADER: &str = "tests/cases/labs/examples/leader.labs";
 
 /// The document of a run of checking.

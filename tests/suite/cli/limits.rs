@@ -346,7 +346,7 @@ fn a_property_that_exhausts_memory_does_not_stop_the_next() {
 #[test]
 fn the_state_limit_bounds_the_exploration_of_small_instances() {
     let call = |limit| {
-        let call = ["-q", "examples/chains/fifo.rs", "--error", "overtaken", "--invariants", "all"];
+        let call = ["-q", "examples/chains/fifo.rws", "--error", "overtaken", "--invariants", "all"];
         run(&[&call[..], &["--max-states", limit]].concat()).output_of(3)
     };
     assert_ne!(call("1000"), call("100_000"));

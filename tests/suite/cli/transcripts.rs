@@ -22,12 +22,12 @@ const TRANSCRIPTS: &str = "tests/transcripts";
 
 /// Parts of the commands that take half a second or more. They run only in the long mode, or if their file is named.
 const SLOW: [&str; 8] = [
-    "votes.rs --error mixed --quiet",
-    "odometer.rs --error 'far",
-    "observer.rs --error wrongorder --quiet",
-    "observer.rs --error wrongorder --invariants trap --quiet",
+    "votes.rws --error mixed --quiet",
+    "odometer.rws --error 'far",
+    "observer.rws --error wrongorder --quiet",
+    "observer.rws --error wrongorder --invariants trap --quiet",
     "ghost.rws --why",
-    "raymond.rs --why -p tokens",
+    "raymond.rws --why -p tokens",
     "dijkstra3.rs --what limit",
     "system (a.0) ^ 2000",
 ];
@@ -303,7 +303,7 @@ fn models(folder: &str) -> BTreeSet<String> {
     let names = fs::read_dir(root().join("examples").join(folder)).unwrap();
     names
         .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-        .filter(|name| name.ends_with(".rs"))
+        .filter(|name| name.ends_with(".rws"))
         .map(|name| format!("examples/{folder}/{name}"))
         .collect()
 }

@@ -65,7 +65,7 @@ fn a_set_is_drawn() {
 
 #[test]
 fn all_invariants_are_drawn_in_colors() {
-    let model = "examples/modeling/phase-ports.rs";
+    let model = "examples/modeling/phase-ports.rws";
     let drawn = run(&["draw", model, "--what", "proof", "--error", "deadlock", "--set", "all"]).output_of(0);
     assert!(drawn.contains("invariant 6 of 8") && !drawn.contains("invariant 7"), "{drawn}");
 }

@@ -110,7 +110,7 @@ fn program() -> &'static Path {
 
 #[test]
 fn rewriting() {
-    every_command_works(program(), "examples/philosophers/alt-philo-sym.rs", &["--size", "6"]);
+    every_command_works(program(), "examples/philosophers/alt-philo-sym.rws", &["--size", "6"]);
 }
 
 #[test]

@@ -96,8 +96,8 @@ fn follow(text: &str) -> Vec<String> {
 #[test]
 #[ignore = "runs Spin"]
 fn the_heading_says_how_to_run_it() {
-    let text = include_str!("../../../examples/philosophers/alt-philo-sym.rs");
-    let explored = instances("alt-philo-sym.rs", text).remove(1);
+    let text = include_str!("../../../examples/philosophers/alt-philo-sym.rws");
+    let explored = instances("alt-philo-sym.rws", text).remove(1);
     let said = follow(&promela(&explored.instance()).unwrap());
     assert_eq!(said.len(), 3, "{said:?}");
     assert!(said[0].contains("invalid end state (at depth"), "{}", said[0]);

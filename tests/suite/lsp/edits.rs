@@ -109,7 +109,7 @@ fn what_is_renamed_means_the_same() {
     let mut editor = Editor::start(&[]);
     for (path, names, fresh) in [
         (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "exclusion"][..], "fresh"),
-        ("examples/philosophers/alt-philo-sym.rs", &["Phil", "Fork", "used", "take", "Chain"], "fresh"),
+        ("examples/philosophers/alt-philo-sym.rws", &["Phil", "Fork", "used", "take", "Chain"], "fresh"),
         ("examples/ccs/2pc.ccs", &["COORD", "WORKER"], "FRESH"),
         ("examples/ccs/2pc.ccs", &["commit", "vote"], "fresh"),
         ("examples/chor/news.chor", &["agency", "news"], "fresh"),

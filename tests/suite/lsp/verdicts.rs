@@ -32,7 +32,7 @@ fn titles_and_traces() {
     let mut lines = Vec::new();
     for path in [
         RING,
-        "examples/philosophers/alt-philo-sym.rs",
+        "examples/philosophers/alt-philo-sym.rws",
         "tests/cases/classic/herman-ring.rs",
         "examples/ccs/2pc-unrestricted.ccs",
         "examples/chor/stock.chor",

@@ -13,7 +13,7 @@ use super::calls::{OF_EACH, each, events, evidence, example, list, read};
 
 #[test]
 fn every_verdict_is_followed_by_its_evidence() {
-    let more = ["philosophers/polite.rs", "classic/mesi.rs", "classic/burns.rs", "rcheck/overflow.rcp"];
+    let more = ["philosophers/polite.rws", "classic/mesi.rws", "classic/burns.rws", "rcheck/overflow.rcp"];
     let mut count = 0;
     for path in OF_EACH.into_iter().chain(more) {
         let all = events(json!({ "model": example(path) }));

@@ -102,7 +102,7 @@ fn parameters_are_named_before_they_have_values() {
 
 #[test]
 fn only_sizes_with_an_instance_are_offered_and_drawn() {
-    let model = example("philosophers/alt-philo-asym.rs");
+    let model = example("philosophers/alt-philo-asym.rws");
     let size = |size: usize| {
         call("draw", json!({ "model": model, "instance": { "size": size } })).ok()?["size"].as_u64()
     };
@@ -114,7 +114,7 @@ fn only_sizes_with_an_instance_are_offered_and_drawn() {
 #[test]
 fn the_crosscheck_agrees_in_every_language() {
     let mut seen = Vec::new();
-    for path in OF_EACH.into_iter().chain(["philosophers/alt-philo-sym.rs", "stars/printer.rs"]) {
+    for path in OF_EACH.into_iter().chain(["philosophers/alt-philo-sym.rws", "stars/printer.rws"]) {
         let table = call("crosscheck", json!({ "model": example(path), "max_size": 6 })).unwrap();
         for row in list(&table["comparisons"]) {
             assert_eq!(list(&row["by_size"]).len(), list(&table["sizes"]).len());

@@ -40,7 +40,8 @@ fn term(at: &GrownNode) -> String {
 fn growing_gives_the_instance_of_the_term() {
     let ring = read("examples/ring.rs");
     let free = ModelText::new("free.rs", ring.text.replace("init idle;", "init idle, busy;"));
-    for model in [ring, free, read("examples/trees/tree-dfs.rs"), read("examples/hierarchies/star-ring.rs")] {
+    for model in [ring, free, read("examples/trees/tree-dfs.rws"), read("examples/hierarchies/star-ring.rws")]
+    {
         let mut result = grow(&model, Growth::default()).unwrap();
         let smallest = result.size;
         assert_eq!(result.pending.len(), smallest);
@@ -79,7 +80,7 @@ fn wrong_and_huge_trees_are_rejected() {
         (&ring, node("Chain.1", vec![]), "has no rule"),
         (&ring, node("Ring.1", vec![Growth::default(); 2]), "1 call"),
         (&ring, node("Ring.1", vec![deep]), "levels"),
-        (&read("examples/trees/tree-dfs.rs"), node("Main.1", vec![wide]), "nodes or components"),
+        (&read("examples/trees/tree-dfs.rws"), node("Main.1", vec![wide]), "nodes or components"),
         (&read("examples/ccs/peterson.ccs"), Growth::default(), "single system"),
     ] {
         let rejection = grow(model, tree).unwrap_err();

@@ -14,7 +14,7 @@ use crate::suite::support::{reaches, system};
 fn invariants_keep_their_order_and_hold_in_every_size() {
     let mut checked = 0;
     for (path, sizes) in
-        [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rs", [8, 12]), ("chains/elevator.rs", [8, 12])]
+        [("ring.rs", [7, 12]), ("philosophers/alt-philo-asym.rws", [8, 12]), ("chains/elevator.rws", [8, 12])]
     {
         let model = example(path);
         let (system, first) =
@@ -48,14 +48,14 @@ fn invariants_keep_their_order_and_hold_in_every_size() {
 
 #[test]
 fn a_family_that_is_explained_in_parts_has_all_its_members() {
-    let shown = evidence(&example("chains/elevator.rs"), "fall");
+    let shown = evidence(&example("chains/elevator.rws"), "fall");
     let floors = [1, 2, 3].map(|floor| [format!("Floor#{floor} here"), format!("Door#{floor} closed")]);
     assert_eq!(each(&shown["explanation"]["invariants"][0]["members"], "places"), json!(floors));
 }
 
 #[test]
 fn a_proof_without_invariants_is_described_in_words() {
-    for (path, property) in [("unknown/one-port.rs", "late"), ("philosophers/everybody-eats.rs", "eats")] {
+    for (path, property) in [("unknown/one-port.rws", "late"), ("philosophers/everybody-eats.rws", "eats")] {
         let shown = evidence(&example(path), property);
         assert!(list(&shown["explanation"]["remarks"]).len() > 1, "{path}");
         assert!(shown["remarks"].to_string().contains("accepted by a checker"), "{path}");

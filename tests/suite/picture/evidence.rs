@@ -78,7 +78,7 @@ fn the_states_of_an_invariant_are_listed_in_their_boxes() {
 
 #[test]
 fn each_invariant_has_its_own_color() {
-    let text = proof("examples/philosophers/alt-philo-asym.rs", "deadlock", 6, "all");
+    let text = proof("examples/philosophers/alt-philo-asym.rws", "deadlock", 6, "all");
     let document = Document::parse(&text).unwrap();
     let stroke = |group: Node| group.children().find_map(|node| node.attribute("stroke")).unwrap().to_owned();
     let colors = |class| groups(&document, class).into_iter().map(stroke).sorted().collect_vec();

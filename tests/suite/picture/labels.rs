@@ -85,11 +85,11 @@ fn size(document: &Document) -> (f64, f64) {
 #[test]
 fn the_middle_of_a_repetition_is_omitted() {
     let repetitions = [
-        ("rings/token-ring.rs", 9),
-        ("stars/star.rs", 9),
-        ("chains/fifo.rs", 10),
-        ("hierarchies/star-ring.rs", 10),
-        ("philosophers/alt-philo-sym.rs", 20),
+        ("rings/token-ring.rws", 9),
+        ("stars/star.rws", 9),
+        ("chains/fifo.rws", 10),
+        ("hierarchies/star-ring.rws", 10),
+        ("philosophers/alt-philo-sym.rws", 20),
     ];
     for (name, shown) in scale::every(3, 1, repetitions) {
         let instance = Family::new(&read(&format!("examples/{name}"))).first(40..44).unwrap();
@@ -197,7 +197,7 @@ fn cross(one: [[f64; 2]; 2], other: [[f64; 2]; 2]) -> bool {
 
 #[test]
 fn a_long_chain_is_wrapped() {
-    let text = Family::new(&read("examples/chains/fifo.rs")).of_size(40).draw_in_full("architecture");
+    let text = Family::new(&read("examples/chains/fifo.rws")).of_size(40).draw_in_full("architecture");
     let document = Document::parse(&text).unwrap();
     check_texts("chain of 40", &document);
     let (width, height) = size(&document);

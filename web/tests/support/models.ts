@@ -1,6 +1,6 @@
 /** A model of each language, with a property that is proved and one that is violated. */
 export const MODELS = [
-  { language: "rewriting", path: "philosophers/alt-philo-sym.rs", proved: "forbidden", violated: "deadlock" },
+  { language: "rewriting", path: "philosophers/alt-philo-sym.rws", proved: "forbidden", violated: "deadlock" },
   { language: "ccs", path: "ccs/flags-only.ccs", proved: "mutual_exclusion", violated: "somebody" },
   { language: "chor", path: "chor/meeting.chor", proved: "meets", violated: "both_first" },
   { language: "labs", path: "labs/heaters.labs", proved: "Any", violated: "Load" },

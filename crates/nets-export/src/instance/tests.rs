@@ -11,7 +11,7 @@ use paramcheck_text::index::Idx;
 /// The structure's steps are the net's, in every reachable state.
 #[test]
 fn a_structure_does_what_the_net_does() {
-    let text = include_str!("../../../../examples/philosophers/alt-philo-sym.rs");
+    let text = include_str!("../../../../examples/philosophers/alt-philo-sym.rws");
     let system = load(text).system.unwrap();
     for size in 2..=6 {
         for tree in trees(&system, size) {

@@ -16,10 +16,10 @@ use crate::suite::support::scale;
 
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =
-    ["check", "examples/philosophers/alt-philo-sym.rs", "--size", "16", "--error", "deadlock"];
+    ["check", "examples/philosophers/alt-philo-sym.rws", "--size", "16", "--error", "deadlock"];
 /// More states than any machine has room for.
 const ENDLESS: [&str; 6] =
-    ["check", "examples/philosophers/alt-philo-asym.rs", "--size", "64", "--error", "deadlock"];
+    ["check", "examples/philosophers/alt-philo-asym.rws", "--size", "64", "--error", "deadlock"];
 
 /// Waits for something that must happen.
 #[track_caller]

@@ -10,7 +10,7 @@ use super::{decided_alone, together};
 use crate::suite::processes::random::Generator;
 use crate::suite::support::{random, scale};
 
-const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rs";
+const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
 /// The exit code, and the document without measurements. A cluster rechecks some proofs that one machine does not.
 fn result(run: &Run) -> (i32, Value) {
@@ -68,11 +68,11 @@ fn models(path: &Path, ending: &str) -> Vec<String> {
 
 #[test]
 fn examples_of_rewriting_systems() {
-    let models = models(Path::new("examples"), ".rs");
+    let models = [".rs", ".rws"].map(|extension| models(Path::new("examples"), extension)).concat();
     assert!(models.len() > 80);
     // Each instance takes its own rounds, and some examples have many instances.
     let sample = scale::every(8, 8, models.iter().map(String::as_str)).filter(|_| scale::is_long());
-    for model in sample.chain(["examples/rings/sole-owner.rs"]) {
+    for model in sample.chain(["examples/rings/sole-owner.rws"]) {
         for command in ["explore", "check"] {
             let rounds = (4..20).find_map(|size| compare(&[command, model, "--max-size", &size.to_string()]));
             assert!(rounds > Some(0), "{command} {model}");
@@ -124,7 +124,7 @@ fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resum
 
 #[test]
 fn one_instance_with_reductions_and_markings() {
-    let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rs", "5")];
+    let instances = [(PHILOSOPHERS, "10"), ("examples/classic/mesi.rws", "5")];
     let options: [&[&str]; 4] = [
         &["--error", "deadlock", "--reduction", "all"],
         &["--error", "deadlock", "--reduction", "stubborn"],
@@ -168,7 +168,7 @@ fn what_each_process_decides_alone_is_named() {
     let model = file(&folder("cluster-alone-processes"), "loop.ccs", text);
     assert_eq!(decided_alone(&["check", &model]), ["soon"]);
     assert!(decided_alone(&["check", &model, "-p", "deadlock"]).is_empty());
-    assert_eq!(decided_alone(&["check", "examples/philosophers/everybody-eats.rs", "--size", "4"]).len(), 1);
+    assert_eq!(decided_alone(&["check", "examples/philosophers/everybody-eats.rws", "--size", "4"]).len(), 1);
 }
 
 #[test]

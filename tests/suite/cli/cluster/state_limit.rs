@@ -28,7 +28,7 @@ check { Positive = always s >= 0 }",
 repeat: {x < 99 & x != 20} *! (false)()[x := 2 * x + 1] + {x < 99 & x != 20} *! (false)()[x := 2 * x + 2]
 system = A(a, true)",
     ),
-    ("table.rs", include_str!("../../../../examples/philosophers/alt-philo-sym.rs")),
+    ("table.rs", include_str!("../../../../examples/philosophers/alt-philo-sym.rws")),
 ];
 
 /// The last verdict: that of `fault` if it is violated, or else that of the only property.

@@ -31,7 +31,7 @@ pub(super) fn is_reached(subject: &Subject, query: &Query, schedule: Schedule, s
 #[ignore = "runs ESBMC"]
 fn esbmc_finds_what_is_near_and_nothing_nearer() {
     let mut subjects = data::subjects();
-    subjects.extend(instances("examples/philosophers/alt-philo-sym.rs", 3..=3));
+    subjects.extend(instances("examples/philosophers/alt-philo-sym.rws", 3..=3));
     let (mut near, mut far) = (0, 0);
     for subject in &subjects {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {

@@ -47,7 +47,8 @@ pub(super) struct Explored {
 /// One instance per example, the largest within the size limits.
 pub(super) fn explored() -> Vec<Explored> {
     let mut all = Vec::new();
-    for file in every(1, 2, examples(".rs")).filter(|file| is_sampled(file, 12)) {
+    for file in every(1, 2, [examples(".rs"), examples(".rws")].concat()).filter(|file| is_sampled(file, 12))
+    {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
         let model = system(&fs::read_to_string(path).unwrap());
         let smallest = (1..).find(|size| trees(&model, *size).next().is_some()).unwrap();

@@ -132,7 +132,7 @@ fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
 #[test]
 #[ignore = "runs gcc and tcc"]
 fn instances_run_as_their_structures_do() {
-    let files = every(1, 6, examples(".rs")).filter(|file| is_sampled(file, 40));
+    let files = every(1, 6, [examples(".rs"), examples(".rws")].concat()).filter(|file| is_sampled(file, 40));
     let subjects: Vec<Subject> = files.flat_map(|file| instances(&file, 3..=4).pop()).collect();
     assert!(check(&subjects, 1, 40) > 5);
 }

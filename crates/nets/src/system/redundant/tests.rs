@@ -78,7 +78,7 @@ fn what_is_taken_back_is_left_out() {
 
 /// Philosophers `count`, who take one fork after the other, and put both down.
 fn philosophers(count: usize) -> Net {
-    let system = load(include_str!("../../../../../examples/philosophers/alt-philo-sym.rs")).system.unwrap();
+    let system = load(include_str!("../../../../../examples/philosophers/alt-philo-sym.rws")).system.unwrap();
     let tree = trees(&system, 2 * count).next().unwrap();
     unfold(&system, &tree)
 }
