@@ -8,6 +8,7 @@ mod suite {
     mod advice;
     mod agree;
     mod backends;
+    mod book;
     mod budgets;
     mod cases;
     mod certificate;

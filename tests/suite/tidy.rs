@@ -3,6 +3,7 @@
 mod cycles;
 mod imports;
 mod interface;
+mod prose;
 mod searches;
 
 use std::collections::BTreeSet;
@@ -181,15 +182,32 @@ fn anchor(heading: &str) -> String {
     kept.map(|c| if c == ' ' { '-' } else { c }).collect::<String>().to_lowercase()
 }
 
-/// The pages for readers.
+/// The files of the project by their path below the root, without build products and fetched sources.
+pub(super) fn project_files() -> Vec<String> {
+    const IGNORED: [&str; 4] = ["target", "node_modules", "dist", "out"];
+    let (mut files, mut folders) = (Vec::new(), vec![root().to_owned()]);
+    while let Some(folder) = folders.pop() {
+        for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+            let (path, name) = (entry.path(), entry.file_name().into_string().unwrap());
+            if !path.is_dir() {
+                files.push(path.strip_prefix(root()).unwrap().display().to_string());
+            } else if !name.starts_with('.') && !name.starts_with("vendor-src") && !IGNORED.contains(&&*name)
+            {
+                folders.push(path);
+            }
+        }
+    }
+    files.sort();
+    files
+}
+
+/// The Markdown pages for readers.
 fn pages() -> Vec<PathBuf> {
-    let mut pages: Vec<PathBuf> =
-        ["README.md", "CONTRIBUTING.md", "CHANGELOG.md", "mona/README.md", "examples/README.md"]
-            .map(|page| root().join(page))
-            .into();
-    let docs = fs::read_dir(root().join("docs")).unwrap().map(|entry| entry.unwrap().path());
-    pages.extend(docs.filter(|path| path.extension().is_some_and(|extension| extension == "md")));
-    pages
+    let is_page = |path: &String| {
+        path.ends_with(".md")
+            && (path.starts_with("docs/") || path.ends_with("README.md") || !path.contains('/'))
+    };
+    project_files().into_iter().filter(is_page).map(|path| root().join(path)).collect()
 }
 
 /// Rows of tables can't be broken, and what a program prints is shown as it is.
@@ -199,6 +217,9 @@ fn the_prose_of_documents_is_wrapped() {
     let (mut lines, mut long) = (0, Vec::new());
     for page in pages() {
         let text = fs::read_to_string(&page).unwrap();
+        if text.starts_with(super::book::GENERATED) {
+            continue;
+        }
         let mut is_shown = false;
         for (number, line) in text.lines().enumerate() {
             let is_fence = line.trim_start().starts_with("```");
@@ -214,15 +235,6 @@ fn the_prose_of_documents_is_wrapped() {
     }
     assert!(lines > 1000, "{lines}");
     assert!(long.is_empty(), "longer than {MAX_COLUMNS}: {long:#?}");
-}
-
-#[test]
-fn the_readme_leads_to_every_page() {
-    let readme = fs::read_to_string(root().join("README.md")).unwrap();
-    let names = pages().into_iter().map(|page| page.strip_prefix(root()).unwrap().display().to_string());
-    let missing: Vec<_> =
-        names.filter(|name| name != "README.md" && !readme.contains(&format!("]({name})"))).collect();
-    assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]

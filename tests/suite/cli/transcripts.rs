@@ -38,14 +38,11 @@ fn root() -> &'static Path {
 
 /// The files with console blocks, by their path below the root.
 fn pages() -> Vec<String> {
-    let mut pages = vec!["README.md".to_owned(), "examples/README.md".to_owned()];
-    for folder in ["docs", TRANSCRIPTS] {
-        let names = fs::read_dir(root().join(folder)).unwrap().map(|entry| entry.unwrap().file_name());
-        pages.extend(
-            names.map(|name| format!("{folder}/{}", name.display())).filter(|name| name.ends_with(".md")),
-        );
-    }
-    pages.sort();
+    let mut pages = crate::suite::tidy::project_files();
+    pages.retain(|page| {
+        let is_readme = page == "README.md" || page.starts_with("examples/");
+        page.ends_with(".md") && (is_readme || page.starts_with("docs/") || page.starts_with(TRANSCRIPTS))
+    });
     pages
 }
 
@@ -61,7 +58,7 @@ fn blocks(page: &str) -> Vec<Block> {
     let (mut blocks, mut model) = (Vec::new(), None);
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
-        if let Some((_, rest)) = line.rsplit_once("](../examples/") {
+        if let Some((_, rest)) = line.rsplit_once("../examples/") {
             model = rest.split(')').next().map(|path| format!("examples/{path}"));
         }
         if let Some(word) = line.strip_prefix("```") {
@@ -237,7 +234,7 @@ console_blocks! {
     agents_and_processes: ["transcripts/labs", "transcripts/rcheck", "transcripts/processes"],
     evidence: ["transcripts/draw", "transcripts/evidence", "transcripts/liveness", "transcripts/report"],
     other_transcripts: ["transcripts/"],
-    modeling_guides: ["docs/modeling", "docs/unknown"],
+    modeling_guides: ["guides/modeling", "guides/unknown"],
     other_documents: [".md"],
 }
 
