@@ -1,4 +1,5 @@
-//! The checker of concrete systems and of instances: the built-in search, or another verifier.
+//! Shared code for checking concrete systems and instances, with the built-in search or with another
+//! verifier.
 
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
@@ -14,7 +15,7 @@ use paramcheck_verdict::{self as verdict, Finding, Status};
 pub(crate) struct Engine<'a, M> {
     pub model: &'a M,
     pub options: Options<'a>,
-    /// Absent for the built-in engine.
+    /// The external verifier, or `None` for the built-in engine.
     pub verifier: Option<Verifier<'a>>,
 }
 
@@ -31,15 +32,16 @@ where
     Ok(Box::new(Engine { model, options: *options, verifier }))
 }
 
-/// The part of `scope` that affects `property`. Fairness excludes no finite run.
-pub(crate) fn relevant(mut scope: Scope, property: &Property) -> Scope {
+/// Removes the settings that cannot affect `property` from `scope`. Fairness excludes no finite run, so it is
+/// irrelevant to safety properties.
+pub(crate) fn relevant_scope(mut scope: Scope, property: &Property) -> Scope {
     scope.settings.fairness.take_if(|_| matches!(property.kind, Kind::Error | Kind::Invariant));
     scope
 }
 
-/// The result for `property`, whose verdict is recorded in the progress of `budget`. `trace` converts a
-/// counterexample.
-pub(crate) fn result<V>(
+/// Converts a finding to the result for `property`, and records the verdict in the progress of `budget`.
+/// `trace` converts a counterexample.
+pub(crate) fn to_result<V>(
     finding: Finding<V>,
     property: &Property,
     scope: Scope,
@@ -59,7 +61,8 @@ pub(crate) fn result<V>(
     Ok(CheckResult { remarks, details, elapsed, warnings, transcript, ..result })
 }
 
-/// The remark that locates a runtime error. A trace has no line numbers, so that it survives edits.
+/// The remark that gives the line of a runtime error. Traces contain no line numbers, so that they stay valid
+/// when the model is edited.
 pub(crate) fn fault_position(source: &SourceFile, span: Span) -> String {
     format!("the runtime error is in line {}", source.line_column(span.start).0)
 }

@@ -1,7 +1,7 @@
 //! LAbS: agents that interact through a shared environment and virtual stigmergies.
 //!
-//! A model is one concrete system, with values for all its parameters. Besides its declared properties it has two
-//! built-in ones: `deadlock`, and `fault` for runtime errors.
+//! A model is one concrete system, with values for all its parameters. Besides the declared properties, there
+//! are two built-in ones: `deadlock`, and `fault` for runtime errors.
 
 mod checker;
 mod editor;
@@ -37,7 +37,7 @@ use paramcheck_verdict::verifiers::{ENGINES, engine_names};
 use crate::option;
 use semantics::Reference;
 
-/// The language.
+/// The LAbS language.
 pub(crate) struct Labs;
 
 static INFO: Info = Info {
@@ -102,14 +102,14 @@ enum Meaning {
     Written(Box<model::Property>),
 }
 
-/// A system whose initial values fit the integer width, and which calls no C function.
+/// A loaded system. Its initial values fit the integer width, and it calls no C function.
 struct LabsModel {
     source: Arc<SourceFile>,
     system: System,
     rules: Rules,
     settings: Settings,
     properties: Vec<Property>,
-    /// One entry for each of `properties`.
+    /// The meaning of each entry of `properties`.
     meanings: Vec<Meaning>,
 }
 
@@ -165,8 +165,8 @@ impl Model for LabsModel {
             return Err(Failure::invalid(message, "omit --max-steps and --simulate"));
         }
         let begin = Instant::now();
-        let Explored { counts, incomplete } =
-            verdict::count(&self.system, self.rules, options, budget).map_err(|why| self.no_start(why))?;
+        let Explored { counts, incomplete } = verdict::count(&self.system, self.rules, options, budget)
+            .map_err(|reason| self.no_start(reason))?;
         let count = |key, count: u64| Detail::new(key, decimal(&count.to_string())).with_value(count);
         let details = counts.iter().flat_map(|counts| {
             let fault = counts.fault.map(|fault| {

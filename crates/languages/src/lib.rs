@@ -1,8 +1,8 @@
-//! The modeling languages, each behind the traits of `paramcheck-interface`.
+//! The modeling languages, as implementations of the traits of `paramcheck-interface`.
 //!
-//! There is one folder per language, and the folders do not import each other. Each connects its parser, its
-//! engines and `paramcheck-verdict` to the interface. A new language is one folder and one entry in [`ALL`].
-//! The module `concrete` has what their checkers share.
+//! Each language has its own folder, which connects its parser, its engines and `paramcheck-verdict` to the
+//! interface. The folders do not import each other; code that their checkers share is in the module
+//! `concrete`. To add a language, add a folder and an entry in [`ALL`].
 
 /// The template `$name`, whose text is the file `$file` in the folder `templates`.
 macro_rules! template {
@@ -24,8 +24,11 @@ mod rewriting;
 
 use paramcheck_interface::{Language, LanguageOption};
 
-/// Runs MONA's worker process, if the program was started with these `arguments` for that purpose. The engine `mona`
-/// starts the current executable again, so `main` must call this first.
+/// Runs MONA's worker and returns its exit code, if the command-line `arguments` request it. Otherwise
+/// returns `None`.
+///
+/// The engine `mona` starts the current executable as its worker process, so `main` must call this function
+/// first.
 #[cfg(feature = "mona")]
 pub fn mona_worker(arguments: &[std::ffi::OsString]) -> Option<std::process::ExitCode> {
     use paramcheck_wsks::mona::{WORKER_ARGUMENT, worker};
@@ -33,11 +36,11 @@ pub fn mona_worker(arguments: &[std::ffi::OsString]) -> Option<std::process::Exi
     is_worker.then(|| worker::serve(std::io::stdin(), std::io::stdout(), || std::process::exit(0)))
 }
 
-/// An option that affects the meaning of a model; a flag if it has no `values`.
+/// An option that affects the meaning of a model. Without `values`, it is a flag.
 const fn option(name: &'static str, values: &'static [&'static str], help: &'static str) -> LanguageOption {
     LanguageOption { name, help, values, is_for_formatting: false }
 }
 
-/// All languages. The first is the default for a file whose extension no language claims.
+/// All languages. The first is the default for files with an unknown extension.
 pub static ALL: &[&dyn Language] =
     &[&rewriting::Rewriting, &process::CCS, &process::CHOREOGRAPHY, &labs::Labs, &rcheck::Rcheck];

@@ -1,4 +1,4 @@
-//! CCS processes and choreographies. Both are lowered to the same terms, so they share everything but their syntax.
+//! CCS processes and choreographies. Both are lowered to the same terms, so they differ only in their syntax.
 
 mod check;
 mod editor;
@@ -18,7 +18,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::verifiers::ENGINES;
 
-/// One of the two languages.
+/// A process language: CCS or choreographies.
 pub(crate) struct Processes {
     syntax: paramcheck_process::Language,
     info: &'static Info,

@@ -20,7 +20,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 use paramcheck_verdict::verifiers::ENGINES;
 
-/// The language.
+/// The R-CHECK language.
 pub(crate) struct Rcheck;
 
 static INFO: Info = Info {

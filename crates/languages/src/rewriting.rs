@@ -32,7 +32,7 @@ use model::AllSizes;
 /// The language of rewriting systems.
 pub(crate) struct Rewriting;
 
-/// The engine's own result for all sizes, as stored in [`CheckResult::evidence`].
+/// The engine's detailed result for all sizes, as stored in [`CheckResult::evidence`].
 #[derive(Debug)]
 enum Evidence {
     Safety(Arc<Verdict>),
@@ -40,7 +40,7 @@ enum Evidence {
 }
 
 impl Evidence {
-    /// The evidence of a result for all sizes.
+    /// The evidence of `result`, if it is a result for all sizes.
     fn of(result: &CheckResult) -> Option<&Evidence> {
         result.evidence.as_ref()?.downcast_ref()
     }
@@ -52,7 +52,7 @@ const ENGINES: [Choice; 2] = [
     Choice { name: checker::MONA, help: "The same invariants as WSkS formulas, decided by MONA" },
 ];
 
-/// The elements of `first`, which is not empty, followed by those of `second`.
+/// Concatenates two slices at compile time. `first` must not be empty, and `N` must be the total length.
 const fn concat<T: Copy, const N: usize>(first: &[T], second: &[T]) -> [T; N] {
     let mut all = [first[0]; N];
     let (left, right) = all.split_at_mut(first.len());

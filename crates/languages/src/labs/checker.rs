@@ -1,4 +1,4 @@
-//! The engines: exhaustive search, random runs, and other verifiers.
+//! The engines for LAbS: exhaustive search, random runs, and other verifiers.
 
 use paramcheck_driver::text::{grouped, plural};
 use paramcheck_interface::{
@@ -15,12 +15,12 @@ use serde_json::json;
 
 use super::trace::Recorder;
 use super::{LabsModel, Meaning};
-use crate::concrete::{Engine, checker, fault_position, result};
+use crate::concrete::{Engine, checker, fault_position, to_result};
 
 /// The two-sided 95 % quantile of the normal distribution.
 const QUANTILE: f64 = 1.959_964;
 
-/// The findings about some goals, and about runtime errors if the engine has one.
+/// One finding per goal, and the finding about runtime errors if the engine produced one.
 type Results = (Vec<Finding<Violation>>, Option<Finding<FaultyRun>>);
 
 pub(super) fn new<'a>(
@@ -34,7 +34,7 @@ pub(super) fn new<'a>(
     checker(model, engine, options)
 }
 
-/// The maximum length of random runs.
+/// The maximum length of random runs, from `--max-steps`.
 pub(super) fn run_length(options: &Options<'_>) -> Result<usize, Failure> {
     options
         .max_steps
@@ -49,7 +49,8 @@ impl Checker for Engine<'_, LabsModel> {
             _ if self.rejection(meaning).is_some() => None,
             Meaning::Written(written) => Some(Goal::Property(written)),
             Meaning::Deadlock => Some(Goal::Deadlock),
-            // Runtime errors get a search of their own only if there is no other to notice them.
+            // Any search detects runtime errors, so `fault` needs its own search only if it is the only
+            // property.
             Meaning::Fault => {
                 (all.len() == 1 && self.verifier.is_none()).then_some(Goal::Property(&always_true))
             }
@@ -58,13 +59,13 @@ impl Checker for Engine<'_, LabsModel> {
         let searched: Vec<Goal<'_>> = goals.iter().flatten().copied().collect();
         let (findings, mut fault) = match &self.verifier {
             _ if searched.is_empty() && all.len() > 1 => Ok((Vec::new(), None)),
-            Some(verifier) => self.ask(&searched, verifier, budget),
+            Some(verifier) => self.run_verifier(&searched, verifier, budget),
             None if self.options.simulate.is_some() => {
                 self.sample(&searched, run_length(&self.options)?, budget)
             }
             None => self.search(&searched, budget),
         }
-        .map_err(|why| self.model.no_start(why))?;
+        .map_err(|reason| self.model.no_start(reason))?;
         let mut findings = findings.into_iter();
         let results = all.iter().zip(goals).map(|(&(property, meaning), goal)| {
             let finding = goal.and_then(|_| findings.next());
@@ -77,14 +78,14 @@ impl Checker for Engine<'_, LabsModel> {
                     Unknown::new(Reason::Inconclusive, "none was found; `-p fault` alone searches all states")
                 }
             };
-            self.result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
+            self.to_result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
         });
         Ok(results.collect())
     }
 }
 
 impl Engine<'_, LabsModel> {
-    /// The reason why this engine cannot decide a property.
+    /// The reason why this engine cannot decide a property, or `None` if it can.
     fn rejection(&self, meaning: &Meaning) -> Option<&'static str> {
         match meaning {
             Meaning::Written(written)
@@ -99,7 +100,7 @@ impl Engine<'_, LabsModel> {
         }
     }
 
-    fn result(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
+    fn to_result(&self, property: &Property, mut finding: Finding<Violation>, budget: &Budget) -> Decided {
         if let Some(ClosedSet { states, is_rechecked }) = finding.violation().and_then(|found| found.closed) {
             let (count, rechecked) =
                 (plural(states, "state"), if is_rechecked { "rechecked" } else { "not rechecked" });
@@ -111,7 +112,7 @@ impl Engine<'_, LabsModel> {
         let (model, max_steps) = (self.model, self.options.max_steps);
         let trace =
             |found: Violation| Ok(Recorder::new(model, max_steps).trace(&found.run, property, budget));
-        result(finding, property, model.scope(max_steps), budget, trace)
+        to_result(finding, property, model.scope(max_steps), budget, trace)
     }
 
     fn fault_result(&self, property: &Property, mut finding: Finding<FaultyRun>, budget: &Budget) -> Decided {
@@ -119,7 +120,7 @@ impl Engine<'_, LabsModel> {
         let place = finding.violation().and_then(|run| run.place);
         finding.remarks.extend(place.map(|span| fault_position(&model.source, span)));
         let trace = |run| Ok(Recorder::new(model, max_steps).faulty_trace(&run, property, budget));
-        result(finding, property, model.scope(max_steps), budget, trace)
+        to_result(finding, property, model.scope(max_steps), budget, trace)
     }
 
     fn search(&self, goals: &[Goal<'_>], budget: &Budget) -> Result<Results, NoStart> {
@@ -127,7 +128,7 @@ impl Engine<'_, LabsModel> {
         // A proof that covers all states also excludes runtime errors.
         let excluded = goals.iter().zip(&found.results).find_map(|(goal, finding)| {
             let Finding { status: Ok(Status::Proved(proof)), states, by_symmetry, is_alone, elapsed, .. } = *finding else { return None };
-            let is_partial = matches!(goal, Goal::Property(it) if !matches!(it.modality, Modality::Always | Modality::FairlyInfinite));
+            let is_partial = matches!(goal, Goal::Property(property) if !matches!(property.modality, Modality::Always | Modality::FairlyInfinite));
             (!is_partial).then(|| Finding { states, by_symmetry, is_alone, elapsed, ..Finding::new(Ok(Status::Proved(proof))) })
         });
         Ok((found.results, found.fault.map(Finding::violated).or(excluded)))
@@ -144,22 +145,28 @@ impl Engine<'_, LabsModel> {
         Ok((findings.collect(), simulated.fault.map(Finding::violated)))
     }
 
-    fn ask(&self, goals: &[Goal<'_>], verifier: &Verifier<'_>, budget: &Budget) -> Result<Results, NoStart> {
+    fn run_verifier(
+        &self,
+        goals: &[Goal<'_>],
+        verifier: &Verifier<'_>,
+        budget: &Budget,
+    ) -> Result<Results, NoStart> {
         let properties: Vec<_> = written(goals).collect();
         let replies = self.model.translation(self.options.max_steps).ask(verifier, &properties, budget)?;
-        // The program for runtime errors covers steps only. A property without a verdict may have one in its formula.
+        // The program that checks for runtime errors covers only the steps. The formula of an undecided
+        // property may still cause one.
         let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));
         let is_partial = replies.fault.is_proved() && replies.properties.iter().any(is_open);
         Ok((replies.properties, (!is_partial).then_some(replies.fault)))
     }
 }
 
-/// The properties among `goals` that are not about deadlock.
+/// The declared properties among `goals`, that is, all except deadlock.
 fn written<'a>(goals: &[Goal<'a>]) -> impl Iterator<Item = &'a model::Property> {
     goals.iter().filter_map(|&goal| if let Goal::Property(written) = goal { Some(written) } else { None })
 }
 
-/// The share of runs in which a property holds, with its Wilson score interval.
+/// The fraction of runs in which a property holds, with its Wilson score interval.
 fn frequency_detail(held: &[bool], seed: u64) -> Detail {
     let (runs, held) = (held.len(), held.iter().filter(|held| **held).count());
     let (low, high) = if runs == 0 {

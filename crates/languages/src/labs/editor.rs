@@ -1,7 +1,7 @@
 //! Editor support for LAbS: the index of a model's names.
 //!
-//! All declarations of a variable are one symbol, because `x of e` may refer to any agent type that has `x`.
-//! A process belongs to its agent type, or to the system.
+//! All declarations of a variable share one symbol, because `x of e` may refer to any agent type that has
+//! `x`. A process belongs to its agent type, or to the system.
 
 mod completion;
 
@@ -28,7 +28,7 @@ const ASSUMPTION: SymbolKind = SymbolKind::new("assumption", Category::Constant)
 const PROPERTY: SymbolKind = SymbolKind::new("property", Category::Property);
 const SYSTEM: SymbolKind = SymbolKind::new("system", Category::Module);
 
-/// The symbols of a text.
+/// Builds the symbol index of `source`.
 pub(super) fn index(source: &SourceFile) -> Index {
     let file = parse(&source.text).file;
     let mut indexer = Indexer { text: &source.text, ..Indexer::default() };
@@ -41,7 +41,7 @@ pub(super) fn index(source: &SourceFile) -> Index {
     indexer.builder.finish(Labs, &source.text, include_str!("editor/keywords.md"))
 }
 
-/// The words that may appear at the byte `offset`.
+/// Returns the completions at the byte `offset`.
 pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
     Cursor::complete(Labs, &source.text, &index(source), offset, &completion::suggest)
 }
@@ -50,7 +50,7 @@ pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
 struct Indexer<'a> {
     builder: IndexBuilder<'a>,
     text: &'a str,
-    /// The processes of the `system` section.
+    /// The names of the processes that the `system` section defines.
     shared: FxHashSet<&'a str>,
     /// The current agent type; empty in other sections.
     agent: &'a str,
@@ -162,7 +162,8 @@ impl<'a> Indexer<'a> {
         self.expression(&property.formula);
     }
 
-    /// The parser bounds the depth of processes and expressions.
+    /// Indexes a process. The recursion is safe because the parser limits the depth of processes and
+    /// expressions.
     fn process(&mut self, process: &'a Process) {
         let scope = self.builder.enter();
         match &process.kind {
@@ -200,7 +201,7 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// The first assignment to a local variable defines it.
+    /// Records an assignment to a local variable. The first assignment defines the variable.
     fn assign_local(&mut self, name: &'a Ident) {
         if self.builder.mention_bound(name).is_none() {
             self.builder.bind(LOCAL, name);

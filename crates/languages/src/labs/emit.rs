@@ -1,4 +1,4 @@
-//! The output formats.
+//! The output formats of LAbS.
 
 use paramcheck_emulation::writers::c::Shape;
 use paramcheck_interface::{About, Bug, Failure, Needs, Output};
@@ -14,7 +14,8 @@ use paramcheck_verdict::labs::NoStart;
 
 use super::{INFO, LabsModel, Meaning, sliver};
 
-/// The default limit on the states of a transition system, which is built on the slow reference semantics.
+/// The default state limit for an exported transition system, which is built with the slow reference
+/// semantics.
 const MAX_LTS_STATES: usize = 1_000_000;
 
 pub(super) const FORMATS: &[Output] = &[
@@ -79,7 +80,7 @@ pub(super) fn emit(
         "sliver-simulation" => sliver::simulation(model, about, budget),
         _ if export::is_lts(format) => {
             let limit = about.options.max_states.unwrap_or(MAX_LTS_STATES);
-            let lts = states::states(system, *rules, limit, budget).map_err(|why| match why {
+            let lts = states::states(system, *rules, limit, budget).map_err(|reason| match reason {
                 Unsupported::Assumption(fault) => model.no_start(NoStart::Assumption(fault)).into(),
                 Unsupported::NoInitialState => model.no_start(NoStart::NoInitialState).into(),
                 Unsupported::Stopped(stop) => stop.into(),
@@ -91,7 +92,7 @@ pub(super) fn emit(
     }
 }
 
-/// The one property that a format is about, unless it needs none.
+/// The meaning of the property to export, or `None` if the format needs no property.
 fn meaning<'a>(
     model: &'a LabsModel,
     format: &str,
@@ -109,9 +110,9 @@ fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) 
         Some(Meaning::Deadlock) => return Err(export::not_writable("`deadlock` is not translated")),
     };
     let translation = model.translation(max_steps);
-    let mut program = translation
-        .program(goal, budget)
-        .map_err(|why| why.reason.stop().map_or_else(|| export::not_writable(&why.text), Failure::from))?;
+    let mut program = translation.program(goal, budget).map_err(|unknown| {
+        unknown.reason.stop().map_or_else(|| export::not_writable(&unknown.text), Failure::from)
+    })?;
     if meaning.is_none() {
         program.query = export::no_query();
     }
@@ -119,8 +120,8 @@ fn program(model: &LabsModel, format: &str, about: &About<'_>, budget: &Budget) 
     export::program(format, &translation.sequential(&program), shape, about.engine, budget)
 }
 
-fn not_encoded(why: Unsupported) -> Failure {
-    match why {
+fn not_encoded(reason: Unsupported) -> Failure {
+    match reason {
         Unsupported::Stopped(stop) => stop.into(),
         _ => {
             let message = format!("the model has more than {MAX_TRIPLES} triples");
@@ -129,9 +130,9 @@ fn not_encoded(why: Unsupported) -> Failure {
     }
 }
 
-fn not_written(why: Unsupported) -> Failure {
-    match why {
+fn not_written(reason: Unsupported) -> Failure {
+    match reason {
         Unsupported::Stopped(stop) => stop.into(),
-        why => export::not_writable(why),
+        reason => export::not_writable(reason),
     }
 }

@@ -1,4 +1,4 @@
-//! From a text and its settings to a model, and from declarations to properties.
+//! Loading of LAbS models, and definition of additional properties.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use paramcheck_verdict::labs::{DEADLOCK, NoStart};
 
 use super::{LabsModel, Meaning};
 
-/// The name of a property that is declared without one.
+/// The default name of a property that is declared without a name.
 const UNNAMED: &str = "Property";
 
 pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
@@ -50,7 +50,7 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
     loaded
 }
 
-/// The name of a parameter without the underscore that it has in the text.
+/// The name of a parameter without its leading underscore.
 fn plain_name(name: &str) -> String {
     name.strip_prefix('_').unwrap_or(name).to_owned()
 }
@@ -102,7 +102,7 @@ impl LabsModel {
             Ok(Cow::Borrowed(_)) => {}
             Err((cell, value)) => return Err(model.no_start(NoStart::OutOfRange(cell, value))),
         }
-        // Without other properties, the absence of runtime errors is all there is to check.
+        // If the model declares no property, it is checked for runtime errors by default.
         let inclusion =
             if model.system.properties.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
         let formula = "a runtime error, such as an overflow";
@@ -219,7 +219,7 @@ impl LabsModel {
     }
 }
 
-/// The description of a property that is declared in `text`.
+/// Converts a property that is declared in `text` to its language-independent description.
 fn describe(written: &model::Property, text: &str) -> Property {
     let kind = match written.modality {
         Modality::Always => Kind::Invariant,
@@ -230,7 +230,8 @@ fn describe(written: &model::Property, text: &str) -> Property {
         // The other scopes are temporal safety patterns.
         Modality::Ltl(_) | Modality::Scope { .. } => Kind::Ltl,
     };
-    // All properties are in one group: a runtime error that one search finds withdraws the other proofs.
+    // All properties share one group, because a runtime error found by one search invalidates the other
+    // proofs.
     Property::new(&written.name, kind, written.text(text), Inclusion::Default)
 }
 

@@ -1,8 +1,9 @@
-//! The automata of agents: one for each kind, and one for each operand of `||` within a kind.
+//! Pictures of LAbS agents as automata: one for each agent type, and one for each operand of `||` in its
+//! behavior.
 //!
-//! A state is a program location, and a transition is a triple with its guard and action. While operands run, their
-//! parent is in one state, which it leaves by `λ join`. Long guards and actions go into a legend, under the numbers
-//! that `emit --as triples` gives them.
+//! A state is a program location, and a transition is a triple with its guard and action. While operands run,
+//! their parent stays in one state, which it leaves by `λ join`. Long guards and actions move to a legend,
+//! numbered as in `emit --as triples`.
 
 mod atlas;
 
@@ -24,7 +25,8 @@ pub(super) use atlas::Atlas;
 pub(super) const PICTURES: &[Output] = &[automata::OUTPUT];
 
 const AUTOMATA: Bound = Bound { things: "kinds and operands", max: 60, help: automata::HELP };
-/// The maximum length of a label at an arrow. If one is longer, all labels of its automaton go into the legend.
+/// The maximum length of an arrow's label. If any label is longer, all labels of its automaton move to the
+/// legend.
 const MAX_LABEL: usize = 30;
 
 /// Draws the automata of a system.
@@ -59,11 +61,11 @@ pub(super) fn draw(
     Ok(automata::draw(&format!("{kinds}: agents"), &all, about.as_dot)?)
 }
 
-/// The reachable locations of a kind or of one of its operands.
+/// The reachable locations of an agent type or of one of its parallel operands.
 struct Part<'a> {
     structure: &'a Structure,
     component: ComponentId,
-    /// The location of each state, the initial ones first.
+    /// The location of each state. Initial states come first.
     locations: Vec<LocationId>,
     initial_count: usize,
     arrows: Vec<Arrow>,
@@ -72,11 +74,11 @@ struct Part<'a> {
 struct Arrow {
     from: usize,
     to: usize,
-    /// The triple; absent for a join.
+    /// The triple, or `None` for a join.
     triple: Option<TripleId>,
 }
 
-/// The location of a component after a triple, if the triple moves it.
+/// The location of `component` after `triple`, if the triple moves that component.
 fn target(triple: &Triple, component: ComponentId) -> Option<LocationId> {
     triple.exit.iter().find(|exit| exit.0 == component).map(|exit| exit.1)
 }
@@ -84,7 +86,7 @@ fn target(triple: &Triple, component: ComponentId) -> Option<LocationId> {
 impl<'a> Part<'a> {
     fn new(structure: &'a Structure, component: ComponentId) -> Self {
         let own = &structure.components[component];
-        // An operand starts wherever a step of a sibling puts it.
+        // The initial locations of an operand are the targets that its siblings' steps assign to it.
         let starts = structure
             .triples
             .iter()
@@ -111,7 +113,7 @@ impl<'a> Part<'a> {
         Part { structure, component, locations, initial_count, arrows }
     }
 
-    /// The automaton, given the names of the kind's components.
+    /// Builds the automaton. `names` has the name of each component of the agent type.
     fn to_automaton(&self, texts: Texts<'_>, kind: KindId, names: &[String]) -> Automaton {
         let own = &self.structure.components[self.component];
         let describe = |id: TripleId| {

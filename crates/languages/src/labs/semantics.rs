@@ -21,32 +21,34 @@ use super::pictures::Atlas;
 use super::trace::{Recorder, Slot, formula_fault};
 use super::{LabsModel, Meaning};
 
-/// The maximum number of outcomes of one agent that the simulator offers in a state. Replay tries [`MAX_OUTCOMES`].
+/// The maximum number of outcomes per agent that the simulator offers in a state. Replay tries
+/// [`MAX_OUTCOMES`].
 const MAX_LISTED: usize = 2_000;
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: u64 = 1 << 16;
-/// The maximum number of initial values of one variable from which those are removed that no assumption allows.
+/// The maximum number of initial values of a variable that are filtered by the assumptions. Larger sets are
+/// offered unfiltered.
 const MAX_FILTERED: u64 = 1_000;
-/// The maximum number of combinations of initial values that are tried for that.
+/// The maximum number of combinations of initial values that are tried when checking the assumptions.
 const MAX_COMBINATIONS: u64 = 100_000;
 
-/// A step together with its target.
+/// A step with its outcome: the target state or a runtime error.
 #[derive(Clone, Debug)]
 pub(super) struct Transition {
     pub(super) label: Label,
     pub(super) outcome: Rc<Outcome>,
 }
 
-/// The steps of one state.
+/// The outgoing steps of one state.
 struct Successors {
     from: State,
     max_outcomes: usize,
     steps: Vec<Transition>,
-    /// Whether there are more steps than could be listed.
-    is_cut: bool,
+    /// Whether the state has more steps than could be listed.
+    is_truncated: bool,
 }
 
-/// The semantics of one model.
+/// The reference semantics of one model.
 pub(super) struct Reference<'a> {
     model: &'a LabsModel,
     recorder: Recorder<'a>,
@@ -70,24 +72,26 @@ impl<'a> Reference<'a> {
         }
     }
 
-    /// Whether the assumptions are satisfiable, or too expensive to refute.
+    /// Whether an initial state may exist: the assumptions are satisfiable, or too expensive to refute.
     pub(super) fn may_start(&self) -> bool {
         self.is_satisfiable(&self.model.system, &self.budget.with_work(MAX_COMBINATIONS))
     }
 
     fn is_satisfiable(&self, system: &System, budget: &Budget) -> bool {
-        // With room for no initial state, the first one is an error.
+        // With a limit of zero initial states, the call fails as soon as it finds one.
         initial_values(system, &self.model.rules, 0, budget).is_err()
     }
 
-    /// The initial values of `cell` that the assumptions may allow, given the values of the cells before it.
+    /// The initial values of `cell` that may satisfy the assumptions, given the values of the preceding
+    /// cells.
     fn offered(&self, before: &[evaluate::Value], cell: usize) -> Vec<Value> {
         let system = &self.model.system;
         let initial = &system.initial[cell];
         let mut values: Vec<_> = (0..initial.count().min(MAX_OFFERED)).map(|at| initial.value(at)).collect();
         if !system.assumptions.is_empty() && initial.count() <= MAX_FILTERED {
-            let only =
-                |value: evaluate::Value| value.map_or(Initial::Undefined, |it| Initial::OneOf(vec![it]));
+            let only = |value: evaluate::Value| {
+                value.map_or(Initial::Undefined, |number| Initial::OneOf(vec![number]))
+            };
             let (mut narrowed, budget) = (system.clone(), self.budget.with_work(MAX_COMBINATIONS));
             narrowed.initial.splice(..cell, before.iter().copied().map(only));
             values.retain(|value| {
@@ -104,7 +108,7 @@ impl<'a> Reference<'a> {
             return Ok(Rc::clone(cached));
         }
         self.cached = None;
-        // Terms are numbered by a `Control`, so all steppers must use the same one.
+        // A `Control` assigns the term ids, so all steppers must share the same one.
         let mut stepper = Stepper::limited(&self.model.system, self.model.rules, max_outcomes);
         std::mem::swap(stepper.control(), self.stepper.get_mut().control());
         let steps = stepper.successors(state).into_iter();
@@ -112,11 +116,12 @@ impl<'a> Reference<'a> {
         stepper.stop().map_or(Ok(()), Err)?;
         let steps = steps.map(|(label, outcome)| Transition { label, outcome: Rc::new(outcome) }).collect();
         let successors =
-            Successors { from: state.clone(), max_outcomes, steps, is_cut: stepper.is_last_cut() };
+            Successors { from: state.clone(), max_outcomes, steps, is_truncated: stepper.is_last_cut() };
         Ok(Rc::clone(self.cached.insert(Rc::new(successors))))
     }
 
-    /// The steps of a state that are `wanted`. An empty list is complete.
+    /// The steps of `state` that satisfy `wanted`. Returns an empty list only if there is no such step, and
+    /// an error if the list may be empty because of truncation.
     fn steps(
         &mut self,
         state: &State,
@@ -125,7 +130,7 @@ impl<'a> Reference<'a> {
     ) -> Result<Vec<Transition>, Halt> {
         let successors = self.successors(state, max_outcomes)?;
         let steps: Vec<_> = successors.steps.iter().filter(|step| wanted(self, step)).cloned().collect();
-        if steps.is_empty() && successors.is_cut { Err(Stop::Work.into()) } else { Ok(steps) }
+        if steps.is_empty() && successors.is_truncated { Err(Stop::Work.into()) } else { Ok(steps) }
     }
 
     fn span(&self, from: &State, step: &Transition) -> Option<Span> {
@@ -141,12 +146,14 @@ impl<'a> Reference<'a> {
         self.model.get(property).map(|(_, meaning)| meaning).map_err(|bug| Halt::Rejected(bug.message))
     }
 
-    /// The description of the first runtime error in the formulas of `property`.
+    /// Describes the first runtime error that the formulas of `property` cause in `state`.
     fn fault_of(&self, property: &Property, state: &State) -> Option<String> {
         let LabsModel { system, rules, .. } = self.model;
         let halt = match &property.modality {
             Modality::Ltl(temporal) => temporal.letter(system, state, rules).err(),
-            _ => property.formulas().find_map(|it| holds_in(system, it, &state.store.cells, rules).err()),
+            _ => property
+                .formulas()
+                .find_map(|formula| holds_in(system, formula, &state.store.cells, rules).err()),
         };
         let evaluate::Halt::Fault(fault) = halt? else { return None };
         Some(formula_fault(fault, &property.name))
@@ -168,18 +175,18 @@ impl<'a> Reference<'a> {
             End::Deadlock | End::Terminated => Ending::Stuck,
             End::Loop { from } => Ending::BackTo(from),
         };
-        let too_much = || Truth::Undecided("it takes too much work to decide".to_owned());
+        let too_expensive = || Truth::Undecided("it takes too much work to decide".to_owned());
         let mut replayed = match replay_all(system, *rules, &stores, &ending, budget) {
             Ok(replayed) => replayed,
             Err(NoRun::Stopped(stop)) => return Err(stop.into()),
-            Err(NoRun::TooMuch) => return Ok(too_much()),
+            Err(NoRun::TooMuch) => return Ok(too_expensive()),
             Err(NoRun::Ending) => return Ok(Truth::NotViolated("the cycle is not fair".to_owned())),
             Err(NoRun::Initial | NoRun::Step(_)) => return Err(Halt::Rejected("this is no run".to_owned())),
         };
         Ok(match judge(system, *rules, property, &mut replayed, &ending, self.recorder.max_steps, budget) {
             Ok(Judgement::Violated(_)) => Truth::Violated,
             Ok(Judgement::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
-            Ok(Judgement::TooMuch) => too_much(),
+            Ok(Judgement::TooMuch) => too_expensive(),
             Err(_) => Truth::NotViolated("its formula causes a runtime error".to_owned()),
         })
     }
@@ -236,7 +243,11 @@ impl Semantics for Reference<'_> {
                 }
             });
         }
-        match system.assumptions.iter().find(|it| holds_in(system, &it.formula, &cells, rules) != Ok(true)) {
+        match system
+            .assumptions
+            .iter()
+            .find(|assumption| holds_in(system, &assumption.formula, &cells, rules) != Ok(true))
+        {
             Some(violated) => {
                 Err(Halt::Rejected(format!("the initial values violate the assumption `{}`", violated.name)))
             }
@@ -253,7 +264,8 @@ impl Semantics for Reference<'_> {
         Outcome::clone(&step.outcome).map_err(fault)
     }
 
-    /// Selects by effect, because the event of a step is expensive if its action has many outcomes.
+    /// Selects steps by their effect, because computing a step's event is expensive if its action has many
+    /// outcomes.
     fn matching(&mut self, state: &State, wanted: &Step) -> Result<Vec<Transition>, Halt> {
         self.steps(state, MAX_OUTCOMES, |this, step| {
             let has_effect = |to: &State| {

@@ -1,7 +1,8 @@
 //! Runs in the format of SLiVER's counterexamples.
 //!
-//! A tab follows the colon, array elements have their flat index, and a tuple is named by its first variable. SLiVER
-//! has no notation for a step that changes no value, nor for a runtime error; those lines are our own.
+//! A tab follows the colon, array elements are written with their flat index, and a tuple is named by its
+//! first variable. SLiVER has no notation for runtime errors or for steps that change no value, so those
+//! lines are our own.
 
 use paramcheck_driver::replay;
 use paramcheck_interface::{About, Bug, End, Failure, Inclusion, Mismatch, Trace};
@@ -17,7 +18,7 @@ use super::semantics::Reference;
 use super::trace::UNDEFINED;
 use super::{LabsModel, Meaning, checker};
 
-/// A trace of the model.
+/// Prints a trace of the model.
 pub(super) fn trace(model: &LabsModel, trace: &Trace, budget: &Budget) -> Result<String, Failure> {
     let replayed =
         replay(&mut Reference::new(model, budget), trace, budget).map_err(|mismatch| match mismatch {
@@ -33,7 +34,7 @@ pub(super) fn trace(model: &LabsModel, trace: &Trace, budget: &Budget) -> Result
     Ok(text)
 }
 
-/// Random runs, each with the properties that hold in it.
+/// Prints random runs, each followed by the verdict of each property on that run.
 pub(super) fn simulation(model: &LabsModel, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
     let is_selected = |position: usize| match about.properties {
         [] => model.properties[position].inclusion == Inclusion::Default,
@@ -48,10 +49,10 @@ pub(super) fn simulation(model: &LabsModel, about: &About<'_>, budget: &Budget) 
     let properties: Vec<_> = properties.cloned().collect();
     let steps = checker::run_length(&about.options)?;
     let simulated = simulate(&model.system, &properties, model.rules, steps, true, &about.options, budget)
-        .map_err(|why| model.no_start(why))?;
+        .map_err(|reason| model.no_start(reason))?;
     budget.check()?;
-    if let Some(why) = simulated.stopped {
-        return Err(Failure::unsupported(why.text, "make the model smaller"));
+    if let Some(reason) = simulated.stopped {
+        return Err(Failure::unsupported(reason.text, "make the model smaller"));
     }
     let mut text = String::new();
     for (number, replayed) in simulated.runs.iter().enumerate() {
@@ -107,7 +108,7 @@ fn run<'a>(
     }
 }
 
-/// The line for a new value of `cell`. A variable of the environment is attributed to `actor`.
+/// The line that assigns `value` to `cell`. An environment variable is attributed to `actor`.
 fn assignment(system: &System, actor: &str, cell: usize, value: Option<i64>) -> String {
     let (agent, element) = system.cell_name(cell);
     let (owner, arrow, variables, offset) = match agent {
@@ -118,9 +119,9 @@ fn assignment(system: &System, actor: &str, cell: usize, value: Option<i64>) -> 
             (system.agent_name(agent), arrow, variables, cell - system.first_cells[agent])
         }
     };
-    let array = variables
-        .iter()
-        .find(|it| !it.extents.is_empty() && (it.offset..it.offset + it.size()).contains(&offset));
+    let array = variables.iter().find(|array| {
+        !array.extents.is_empty() && (array.offset..array.offset + array.size()).contains(&offset)
+    });
     let name = array.map_or(element, |array| format!("{}[{}]", array.name, offset - array.offset));
     let value = value.map_or_else(|| UNDEFINED.to_owned(), |value| value.to_string());
     let colon = if owner.is_empty() { "" } else { ":" };

@@ -1,7 +1,7 @@
-//! Stores as named variables, and steps as events.
+//! Conversion of LAbS runs to traces: stores become named variables, and steps become events.
 //!
-//! A trace records the whole store: values, pending messages, the order of timestamps, and whose turn it is. It does
-//! not record process terms; replay follows every term that fits.
+//! A trace records the whole store: values, pending messages, the order of timestamps, and the current turn.
+//! It does not record process terms, so replay follows every term that matches.
 
 use itertools::Itertools;
 use paramcheck_driver::replay;
@@ -20,21 +20,21 @@ use paramcheck_verdict::labs::{FaultyRun, ReplayedRun};
 use super::semantics::Reference;
 use super::{INFO, LabsModel};
 
-/// The value of a variable that is undefined.
+/// The text for an undefined value.
 pub(super) const UNDEFINED: &str = "undef";
 /// The maximum number of characters of an action in the label of a step.
 const MAX_ACTION_LENGTH: usize = 72;
 
-/// The part of a store that a [`Variable`] stands for.
+/// The part of a store that a trace [`Variable`] represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slot {
-    /// Whose turn it is.
+    /// The agent that has the turn.
     Turn,
     /// A variable of the model, or an element of an array.
     Cell(usize),
-    /// Whether the agent has yet to confirm the tuple.
+    /// Whether the agent has a pending confirmation for the tuple.
     Confirm(AgentId, TupleId),
-    /// Whether the agent has yet to propagate the tuple.
+    /// Whether the agent has a pending propagation for the tuple.
     Propagate(AgentId, TupleId),
     /// The rank of the agent's timestamp among all copies of the tuple; the oldest is 0.
     Timestamp(AgentId, TupleId),
@@ -51,7 +51,7 @@ impl Slot {
         }
     }
 
-    /// The trace's form of a value of this slot.
+    /// Converts a value of this slot to its form in a trace.
     pub(super) fn value(self, number: Option<i64>) -> Value {
         match (self, number) {
             (_, None) => Value::Text(UNDEFINED.to_owned()),
@@ -74,7 +74,7 @@ impl Slot {
     }
 }
 
-/// Converts the stores and steps of one model.
+/// A converter from the stores and steps of one model to traces.
 pub(super) struct Recorder<'a> {
     pub(super) model: &'a LabsModel,
     /// The variables of a trace: first the global ones, then those of each agent.
@@ -92,7 +92,7 @@ impl<'a> Recorder<'a> {
             let (first, kind) = (system.first_cells[agent], &system.kinds[*kind]);
             slots.extend((first..first + kind.cells).map(Slot::Cell));
             for (tuple, _) in
-                system.tuples.enumerate().filter(|(_, it)| kind.stigmergies.contains(&it.stigmergy))
+                system.tuples.enumerate().filter(|(_, tuple)| kind.stigmergies.contains(&tuple.stigmergy))
             {
                 slots
                     .extend([Slot::Confirm, Slot::Propagate, Slot::Timestamp].map(|slot| slot(agent, tuple)));
@@ -118,7 +118,7 @@ impl<'a> Recorder<'a> {
         })
     }
 
-    /// The event of a step between two stores, whose action is written at `span`.
+    /// The event of a step between two stores. `span` is the source position of its action.
     pub(super) fn event(&self, label: &Label, span: Option<Span>, from: &Store, to: &Store) -> Event {
         let (system, actor) = (&self.model.system, label.agent());
         let adopts = |agent: AgentId, tuple: TupleId| {
@@ -168,7 +168,8 @@ impl<'a> Recorder<'a> {
             Ending::Open | Ending::Fault(..) => {}
             Ending::BackTo(from) => trace.end = End::Loop { from },
             Ending::Stuck if property.name == paramcheck_verdict::labs::DEADLOCK => trace.end = End::Deadlock,
-            // Stores do not show whether all agents have terminated; their terms do.
+            // A store does not show whether all agents have terminated, so replay the trace to inspect their
+            // terms.
             Ending::Stuck => {
                 let budget = budget.for_evidence();
                 trace.end = End::Terminated;
@@ -180,7 +181,7 @@ impl<'a> Recorder<'a> {
         trace
     }
 
-    /// The trace of a run to a runtime error, which violates `property`.
+    /// The trace of a run that ends in a runtime error and thus violates `property`.
     pub(super) fn faulty_trace(&self, faulty: &FaultyRun, property: &Property, budget: &Budget) -> Trace {
         let message = match (&faulty.run.ending, &faulty.property) {
             (Ending::Fault(label, _), _) => self.model.step_fault(faulty.fault, label, faulty.place),
@@ -191,7 +192,7 @@ impl<'a> Recorder<'a> {
 }
 
 impl LabsModel {
-    /// The text of an action, which is written at `span`, or of a message.
+    /// The text of a message, or of the action at `span`.
     fn action(&self, label: &Label, span: Option<Span>) -> String {
         match (label, span) {
             (Label::Propagate(_, tuple), _) => format!("propagate({})", tuple_name(&self.system, *tuple)),
@@ -211,14 +212,14 @@ impl LabsModel {
         }
     }
 
-    /// The description of a runtime error in a step.
+    /// Describes a runtime error in a step.
     pub(super) fn step_fault(&self, fault: Fault, label: &Label, span: Option<Span>) -> String {
         let (agent, action) = (self.system.agent_name(label.agent()), self.action(label, span));
         format!("{} in the step of {agent}: {action}", fault_name(fault))
     }
 }
 
-/// The description of a runtime error in a formula of the property `name`.
+/// Describes a runtime error in a formula of the property `name`.
 pub(super) fn formula_fault(fault: Fault, name: &str) -> String {
     format!("{} in the property `{name}`", fault_name(fault))
 }

@@ -13,9 +13,9 @@ use paramcheck_verdict::process::{Findings, ProcessChecker};
 
 use super::model::ProcessModel;
 use super::semantics::trace;
-use crate::concrete::{Engine, relevant, result};
+use crate::concrete::{Engine, relevant_scope, to_result};
 
-/// The maximum number of actions that a remark names.
+/// The maximum number of actions that one remark lists.
 const MAX_NAMED: usize = 4;
 
 impl Checker for Engine<'_, ProcessModel> {
@@ -32,14 +32,14 @@ impl Checker for Engine<'_, ProcessModel> {
         };
         let results =
             ids.iter().map(|id| &model.properties[id.index()]).zip(findings).map(|(property, finding)| {
-                let scope = relevant(model.scope(), property);
-                result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
+                let scope = relevant_scope(model.scope(), property);
+                to_result(finding, property, scope, budget, |run| Ok(trace(model, property, &run)))
             });
         Ok(results.collect())
     }
 }
 
-/// The findings of the built-in engine, with the size of the state space and remarks on vacuous proofs.
+/// Adds the size of the state space, and remarks on vacuous proofs, to the findings of the built-in engine.
 fn annotated(system: &System, found: Findings) -> Vec<Finding<Execution>> {
     let Findings { explored, mut checks, never_offered } = found;
     let size =

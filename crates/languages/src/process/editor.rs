@@ -1,7 +1,7 @@
 //! Editor support for processes and choreographies.
 //!
-//! The tokens determine the kind of each name, so names are also found in items with syntax errors. An action and
-//! its co-action are one symbol. Actions and peers have no definition.
+//! Names are classified by their surrounding tokens, so they are also found in items with syntax errors. An
+//! action and its co-action share one symbol. Actions and peers have no definition.
 
 use paramcheck_driver::editor::{Cursor, IndexBuilder, Name};
 use paramcheck_interface::editor::{Category, Completion, Index, SymbolKind};
@@ -21,7 +21,8 @@ const KEYWORDS: &str = include_str!("editor/keywords.md");
 /// The maximum length of a projection that is shown.
 const MAX_PROJECTION_BYTES: usize = 2_000;
 
-/// The symbols of a text. If it is a well-formed choreography, peers are annotated with their projections.
+/// Builds the symbol index of `source`. In a well-formed choreography, peers are annotated with their
+/// projections.
 pub(super) fn index(language: Language, source: &SourceFile) -> Index {
     let text = &source.text;
     let model = parse(text, language).model;
@@ -83,7 +84,7 @@ fn names<'a>(language: Language, text: &'a str, model: &'a Model) -> IndexBuilde
     builder
 }
 
-/// The words that may appear at the byte `offset`.
+/// Returns the completions at the byte `offset`.
 pub(super) fn complete(language: Language, source: &SourceFile, offset: usize) -> Vec<Completion> {
     let text = &source.text;
     let index = names(language, text, &parse(text, language).model).finish(language, text, KEYWORDS);

@@ -17,7 +17,7 @@ use paramcheck_verdict::export;
 
 use super::model::ProcessModel;
 
-/// The formats of choreographies. CCS has all but the last.
+/// The formats of choreographies. CCS supports all except the last.
 pub(super) const FORMATS: &[Output] = &[
     export::PROMELA,
     export::SMV,
@@ -39,7 +39,8 @@ pub(super) const FORMATS: &[Output] = &[
     Output::new("peers", Needs::Nothing, "The projection of each peer"),
 ];
 
-/// The maximum size of all projections in bytes. Constants are unfolded, so they can be longer than the model.
+/// The maximum total size of the projections in bytes. Constants are unfolded, so projections can be longer
+/// than the model.
 const MAX_PEERS_BYTES: usize = 1 << 26;
 
 pub(super) fn emit(
@@ -78,7 +79,7 @@ pub(super) fn emit(
     }
 }
 
-/// The projections, one definition per peer.
+/// Prints the projections, one definition per peer.
 fn peers(system: &System, budget: &Budget) -> Result<String, Failure> {
     let width = columns::width(system.peers.iter().map(|peer| peer.name.as_str()), columns::NAMES);
     let mut text = String::new();

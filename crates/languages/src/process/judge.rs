@@ -1,4 +1,5 @@
-//! The truth of a check on one run. Every check but deadlock is an LTL formula, which is evaluated by its definition.
+//! Evaluation of a property on one run. Every property except deadlock becomes an LTL formula, which is
+//! evaluated directly from the definition of LTL.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use paramcheck_text::limits::Budget;
 use super::semantics::{Move, Rules, State};
 
 /// A position on a run.
-struct Moment<'a> {
+struct Position<'a> {
     enabled: Vec<Move>,
     taken: Option<&'a Move>,
     is_terminated: bool,
@@ -26,17 +27,17 @@ pub(super) fn judge(
 ) -> Result<Truth, Halt> {
     let not_violated = |reason: &str| Ok(Truth::NotViolated(reason.to_owned()));
     let rejected = |step: usize| Err(Halt::Rejected(format!("step {step} is not enabled")));
-    let (mut state, mut moments) = (run.initial.clone(), Vec::new());
+    let (mut state, mut positions) = (run.initial.clone(), Vec::new());
     for taken in run.steps.iter().map(Some).chain([None]) {
         budget.check()?;
         let enabled = rules.moves(&state)?;
         if taken.is_some_and(|step| !enabled.contains(step)) {
-            return rejected(moments.len() + 1);
+            return rejected(positions.len() + 1);
         }
-        moments.push(Moment { enabled, taken, is_terminated: rules.is_terminated(&state) });
+        positions.push(Position { enabled, taken, is_terminated: rules.is_terminated(&state) });
         state = taken.map_or(Ok(state.clone()), |step| rules.apply(&state, step))?;
     }
-    let is_stuck = moments.last().is_some_and(|last| last.enabled.is_empty());
+    let is_stuck = positions.last().is_some_and(|last| last.enabled.is_empty());
     let formula = match goal {
         Goal::NoDeadlock if is_stuck && !rules.is_terminated(&state) => return Ok(Truth::Violated),
         Goal::NoDeadlock => return not_violated("the run does not end in a deadlock"),
@@ -51,23 +52,24 @@ pub(super) fn judge(
         _ => system::End::Open,
     };
     if let system::End::Loop(from) = end {
-        moments.pop();
+        positions.pop();
         let agents = |steps: &[Move]| steps.iter().flat_map(Move::agents).collect::<BTreeSet<u32>>();
-        let enabled: Vec<_> = moments[from..].iter().map(|moment| agents(&moment.enabled)).collect();
+        let enabled: Vec<_> = positions[from..].iter().map(|position| agents(&position.enabled)).collect();
         if starved(rules.model.schedule.fairness(), &enabled, &agents(&run.steps[from..])).is_some() {
             return not_violated("the cycle is not fair to some agent");
         }
     }
     let atoms = Atoms::new(&formula);
-    let letters = |moment: &Moment<'_>| {
-        let can = |labels: &[LabelId]| moment.enabled.iter().any(|it| labels.contains(&it.step.label));
+    let letters = |position: &Position<'_>| {
+        let can =
+            |labels: &[LabelId]| position.enabled.iter().any(|enabled| labels.contains(&enabled.step.label));
         (
-            atoms.state_letter(moment.is_terminated, can),
-            moment.taken.map(|it| atoms.step_letter(it.step.label)),
+            atoms.state_letter(position.is_terminated, can),
+            position.taken.map(|taken| atoms.step_letter(taken.step.label)),
         )
     };
     match end {
-        _ if atoms.is_violated(&system::Run { positions: moments.iter().map(letters).collect(), end }) => {
+        _ if atoms.is_violated(&system::Run { positions: positions.iter().map(letters).collect(), end }) => {
             Ok(Truth::Violated)
         }
         system::End::Open => not_violated("it depends on later steps"),

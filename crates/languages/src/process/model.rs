@@ -30,11 +30,11 @@ use super::{Processes, emit};
 pub(super) struct ProcessModel {
     pub(super) info: &'static Info,
     pub(super) source: Arc<SourceFile>,
-    /// The system. Its checks correspond to `properties`.
+    /// The system. Its `checks` correspond one-to-one to `properties`.
     pub(super) system: System,
     pub(super) settings: Settings,
     pub(super) schedule: Schedule,
-    /// The names of the agents; empty if there are too many to explore.
+    /// The names of the agents. Empty if there are too many agents to explore.
     pub(super) agents: Vec<String>,
     pub(super) properties: Vec<Property>,
 }
@@ -139,7 +139,7 @@ impl Model for ProcessModel {
             &format!("{head}{}\n{after};", declaration.formula),
             self.system.language,
         );
-        // The formula refers to labels by their ids, so the text must not have added any.
+        // The formula refers to labels by id, so the extended text must have the same labels.
         let system = longer.system.filter(|longer| longer.labels == self.system.labels);
         let check = system.and_then(|system| system.check_named(&unused).cloned());
         let name = declaration.name.map_or(unused, str::to_owned);

@@ -1,8 +1,10 @@
-//! The automata of agents. Each shows an agent on its own, without the restrictions and relabelings around it.
+//! Pictures of processes as automata. Each automaton shows one agent, without the restrictions and
+//! relabelings around it.
 //!
-//! The operands of a parallel composition inside an agent get automata of their own. While they run, the agent is in
-//! one state, which it leaves by `λ join`. That split is wrong for a composition that is an alternative of a choice,
-//! and misleading under a restriction; such an agent is drawn with all interleavings, if that is small enough.
+//! The operands of a parallel composition inside an agent get their own automata. While they run, the agent
+//! stays in one state, which it leaves by `λ join`. This split is incorrect if the composition is an
+//! alternative of a choice, and misleading under a restriction. Such an agent is drawn with all its
+//! interleavings, if the result is small enough.
 
 mod atlas;
 
@@ -26,7 +28,7 @@ pub(super) use atlas::Atlas;
 /// The pictures that [`draw`] supports.
 pub(super) const PICTURES: &[Output] = &[automata::OUTPUT];
 
-/// The maximum number of different agents, and of operands within one agent.
+/// The maximum number of distinct agents, and of operands within one agent.
 const MAX_AUTOMATA: usize = 60;
 /// The maximum length of a term that is used as the name of a state, in characters.
 const MAX_NAME: usize = 16;
@@ -34,7 +36,7 @@ const MAX_NAME: usize = 16;
 const MAX_TOOLTIP: usize = 400;
 const HELP: &str = "`paramcheck emit FILE --as triples-dot` writes the agents for Graphviz, without a limit";
 
-/// Draws the automata of a system. Equal agents are drawn once.
+/// Draws the automata of a system. Identical agents are drawn once.
 pub(super) fn draw(
     picture: &str,
     system: &System,
@@ -57,7 +59,7 @@ fn too_large(subject: &str, max: usize, things: &str) -> Failure {
     )
 }
 
-/// The automata of the picture, and the parts of each distinct agent.
+/// Builds the automata of the picture, and the parts of each distinct agent.
 fn build(
     system: &System,
     interpreter: &mut Interpreter<'_>,
@@ -72,7 +74,7 @@ fn build(
         let Some(names) = names.remove(&first) else { continue };
         let mut parts = agent_parts(system, interpreter, &Part::new(names, first))?;
         for index in 0..parts.len() {
-            // Equal sequential parts share an automaton.
+            // Identical sequential parts share an automaton.
             let is_equal =
                 |other: &&Part| other.forks.is_empty() && other.states[0] == parts[index].states[0];
             parts[index].automaton =
@@ -87,7 +89,7 @@ fn build(
     Ok((automata, agents))
 }
 
-/// The parts of the agent that starts like `root`.
+/// The parts of the agent whose initial behavior is that of `root`.
 fn agent_parts(
     system: &System,
     interpreter: &mut Interpreter<'_>,
@@ -110,8 +112,8 @@ fn agent_parts(
     }
 }
 
-/// Splits an agent into its own part and those of its operands. Returns `None` if a composition is an alternative of
-/// a choice. Sets `is_restricted` if a composition is under a restriction.
+/// Splits an agent into its own part and the parts of its operands. Returns `None` if a composition is an
+/// alternative of a choice. Sets `is_restricted` if a composition is under a restriction.
 fn split(
     system: &System,
     interpreter: &mut Interpreter<'_>,
@@ -147,14 +149,14 @@ fn split(
     Ok(Some(parts))
 }
 
-/// The automaton of an agent or of an operand, in terms of behaviors.
+/// The automaton of an agent or of an operand. Its states are behaviors.
 #[derive(Clone)]
 struct Part {
-    /// Its position in the picture.
+    /// The index of the part's automaton in the picture.
     automaton: usize,
-    /// Its name in each of the equal agents.
+    /// The part's name in each of the identical agents.
     names: Vec<String>,
-    /// The states, the initial one first.
+    /// The states. The first is the initial state.
     states: Vec<BehaviorId>,
     transitions: Vec<Transition>,
     forks: Vec<Fork>,

@@ -1,4 +1,5 @@
-//! The positions of actions in the text. Terms have none, so an action is found by its name and its agent.
+//! The source positions of actions. Terms carry no positions, so an action is looked up by its name and its
+//! agent.
 
 use paramcheck_interface::Participant;
 use paramcheck_process::Language;
@@ -47,8 +48,8 @@ impl<'a> Positions<'a> {
         positions
     }
 
-    /// The position of a participant's action, preferably in the definition after which its agent is named. For an
-    /// internal step it is that of the system.
+    /// The position of a participant's action, preferably in the definition that its agent is named after.
+    /// For an internal step, returns the position of the `system` declaration.
     pub(super) fn of(&self, participant: &Participant) -> Option<Span> {
         let action = participant.action.trim_start_matches('\'');
         let (is_co, action) = (action != participant.action, action.split('@').next()?);

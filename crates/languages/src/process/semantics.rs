@@ -1,5 +1,5 @@
-//! The reference semantics of processes. A trace has one variable per agent, whose value is the process that the
-//! agent still has to execute, and under round-robin one for the turn.
+//! The reference semantics of processes. A trace has one variable per agent, whose value is the agent's
+//! remaining process. Under round-robin scheduling, one more variable holds the turn.
 
 use std::cell::{OnceCell, RefCell};
 use std::hash::{Hash, Hasher};
@@ -25,10 +25,11 @@ use super::model::ProcessModel;
 use super::pictures::Atlas;
 use super::positions::Positions;
 
-/// The approximate length in bytes at which the text of a process is cut. [`Execution`] uses the same.
+/// The approximate length in bytes at which the text of a process is truncated. [`Execution`] uses the same
+/// limit.
 const MAX_SHOWN: usize = 100;
 
-/// The semantics of one model.
+/// The reference semantics of one model.
 pub(super) struct Rules<'a, 'b> {
     pub(super) model: &'a ProcessModel,
     interpreter: RefCell<&'a mut Interpreter<'b>>,
@@ -36,7 +37,7 @@ pub(super) struct Rules<'a, 'b> {
     positions: OnceCell<Positions<'a>>,
 }
 
-/// A state.
+/// A state of the whole system.
 #[derive(Clone)]
 pub(super) struct State {
     behaviors: Vec<BehaviorId>,
@@ -60,7 +61,7 @@ impl Hash for State {
     }
 }
 
-/// A step, with the turn after it.
+/// A step, with the turn that follows it.
 #[derive(Clone, PartialEq)]
 pub(super) struct Move {
     pub(super) step: network::Step,
@@ -139,9 +140,11 @@ impl Semantics for Rules<'_, '_> {
 
     fn enabled(&mut self, state: &State, range: Range<u64>) -> Result<Enabled<Move>, Halt> {
         let mut moves = self.moves(state)?;
-        // The ids of behaviors depend on what was explored before. The numbers of steps must not.
-        let texts = |it: &Move| it.step.changes.iter().map(|change| self.show(change.1)).collect_vec();
-        let labels = |it: &Move| (it.step.label, it.step.via);
+        // Behavior ids depend on the order of earlier exploration, but the numbering of steps must not. So
+        // sort by text.
+        let texts =
+            |enabled: &Move| enabled.step.changes.iter().map(|change| self.show(change.1)).collect_vec();
+        let labels = |enabled: &Move| (enabled.step.label, enabled.step.via);
         moves.sort_by(|left, right| {
             let order = left.agents().cmp(right.agents()).then(labels(left).cmp(&labels(right)));
             order.then_with(|| texts(left).cmp(&texts(right)))
@@ -162,7 +165,8 @@ impl Semantics for Rules<'_, '_> {
             Goal::NoDeadlock => self.moves(state)?.is_empty() && !self.is_terminated(state),
             Goal::Always(formula) => {
                 let moves = self.moves(state)?;
-                let can = |labels: &[LabelId]| moves.iter().any(|it| labels.contains(&it.step.label));
+                let can =
+                    |labels: &[LabelId]| moves.iter().any(|enabled| labels.contains(&enabled.step.label));
                 !holds(formula, state.last, self.is_terminated(state), &can)
             }
             Goal::Eventually(_) | Goal::Ltl(_) => false,
@@ -186,7 +190,7 @@ fn header(model: &ProcessModel) -> Trace {
     Trace::new(model.info.name, model.settings.clone(), variables.collect())
 }
 
-/// The event of a step. `via` is the action whose synchronization with its co-action gives a `tau`.
+/// The event of a step. For a `tau` that results from a synchronization, `via` is the synchronized action.
 fn event(
     model: &ProcessModel,
     label: LabelId,
@@ -208,7 +212,7 @@ fn event(
     }
 }
 
-/// The trace of a counterexample, which the verdict crate has replayed.
+/// The trace of a counterexample that `paramcheck-verdict` has already replayed.
 pub(super) fn trace(model: &ProcessModel, property: &Property, run: &Execution) -> Trace {
     let agents = &model.agents;
     let first_turn = agents.first().filter(|_| model.schedule == Schedule::RoundRobin);

@@ -8,7 +8,7 @@ use paramcheck_verdict::rcheck::{Foreign, Goal, Outcome, decide, started, unchec
 
 use super::model::RcheckModel;
 use super::semantics::trace;
-use crate::concrete::{Engine, fault_position, relevant, result};
+use crate::concrete::{Engine, fault_position, relevant_scope, to_result};
 
 impl Checker for Engine<'_, RcheckModel> {
     fn decide(&mut self, ids: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
@@ -21,12 +21,12 @@ impl Checker for Engine<'_, RcheckModel> {
                 Foreign { verifier, name: &source.name, system, engine, budget }.decide(&goals).collect()
             }
         };
-        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.result(id, outcome, budget)).collect())
+        Ok(ids.iter().zip(outcomes).map(|(&id, outcome)| self.to_result(id, outcome, budget)).collect())
     }
 }
 
 impl Engine<'_, RcheckModel> {
-    fn result(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
+    fn to_result(&self, id: PropertyId, mut outcome: Outcome, budget: &Budget) -> Decided {
         let (model, property, states) = (self.model, &self.model.properties[id.index()], outcome.states);
         match (&self.verifier, model.goals[id]) {
             (None, _) => {
@@ -37,13 +37,13 @@ impl Engine<'_, RcheckModel> {
             }
             (Some(_), Goal::Deadlock | Goal::Fault) => {}
         }
-        // A property from the command line is not in the model's text.
+        // A property from the command line has no position in the model's text.
         if let Some(warning) = &mut outcome.warning {
             warning.labels.retain(|label| label.span.end <= model.source.text.len());
         }
         let fault = outcome.violation().and_then(|found| Some(found.fault.as_ref()?.span));
         outcome.remarks.extend(fault.map(|span| fault_position(&model.source, span)));
-        result(outcome, property, relevant(model.scope(), property), budget, |found| {
+        to_result(outcome, property, relevant_scope(model.scope(), property), budget, |found| {
             trace(model, property, found)
         })
     }

@@ -1,4 +1,5 @@
-//! The simulator's `why`: for each command that could initiate a step, the reaction of every other instance.
+//! The simulator's `why` command for R-CHECK. For each command that could initiate a step, it reports how
+//! every other instance reacts.
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{Action, InstanceId, MessageId, System, Type};
@@ -9,18 +10,18 @@ use paramcheck_text::columns;
 
 use super::semantics::assignments;
 
-/// The commands to explain.
+/// A selection of the commands to explain.
 #[derive(Clone, Copy)]
 pub(super) enum Filter<'a> {
-    /// Those that cannot be executed.
+    /// The commands that cannot be executed.
     Blocked,
-    /// Those of one instance.
+    /// The commands of one instance.
     Instance(InstanceId),
-    /// Those that take part in a step.
+    /// The commands that take part in a step.
     Step(&'a Message),
 }
 
-/// A send or a `GET`, with the reactions to it.
+/// A send or a `GET`, with the reactions of the other instances.
 struct Attempt {
     outcome: String,
     is_enabled: bool,
@@ -53,9 +54,11 @@ pub(super) fn explain(system: &System, state: &State, filter: Filter<'_>) -> Res
                 Filter::Step(message) => message.executes(initiator),
             };
             if is_wanted {
-                text += &format!("  {}: {} {}\n", name(id), called(system, initiator), attempt.outcome);
-                let width =
-                    columns::width(attempt.reactions.iter().map(|it| name(it.instance)), columns::NAMES);
+                text += &format!("  {}: {} {}\n", name(id), command_name(system, initiator), attempt.outcome);
+                let width = columns::width(
+                    attempt.reactions.iter().map(|reaction| name(reaction.instance)),
+                    columns::NAMES,
+                );
                 for Reaction { instance, verb, reason } in attempt.reactions {
                     text += &format!("    {:width$}  {verb:8}  {reason}\n", name(instance));
                 }
@@ -90,14 +93,14 @@ fn get(system: &System, getter: Executed, exchanges: &[Exchange]) -> Attempt {
     Attempt {
         outcome: outcome.to_owned(),
         is_enabled,
-        reactions: own.map(|it| supplier(system, it)).collect(),
+        reactions: own.map(|exchange| supplier(system, exchange)).collect(),
     }
 }
 
 fn receiver(system: &System, instance: InstanceId, role: &Role) -> Reaction {
-    let not_ready = |&(command, why): &(usize, NotReady)| {
-        let command = called(system, (instance, command));
-        match why {
+    let not_ready = |&(command, reason): &(usize, NotReady)| {
+        let command = command_name(system, (instance, command));
+        match reason {
             NotReady::OtherChannel(other) => {
                 format!("{command} listens on {}", system.show(Type::Channel, other))
             }
@@ -117,14 +120,18 @@ fn receiver(system: &System, instance: InstanceId, role: &Role) -> Reaction {
         Role::Blocks(reason) => ("blocks", explained(reason)),
         Role::Receives(commands) => (
             "receives",
-            format!("by {}", commands.iter().map(|it| called(system, (instance, *it))).join(" or ")),
+            format!(
+                "by {}",
+                commands.iter().map(|command| command_name(system, (instance, *command))).join(" or ")
+            ),
         ),
     };
     Reaction { instance, verb, reason }
 }
 
 fn supplier(system: &System, exchange: &Exchange) -> Reaction {
-    let (command, name) = (called(system, exchange.supplier), |id: InstanceId| &system.instances[id].name);
+    let (command, name) =
+        (command_name(system, exchange.supplier), |id: InstanceId| &system.instances[id].name);
     let reason = match exchange.step {
         Ok(_) => format!("by {command}"),
         Err(NotServed::NotAddressed) => format!("not addressed, at {command}"),
@@ -144,7 +151,7 @@ fn supplier(system: &System, exchange: &Exchange) -> Reaction {
     }
 }
 
-fn called(system: &System, (id, command): Executed) -> String {
+fn command_name(system: &System, (id, command): Executed) -> String {
     system.agent_of(id).command_name(command)
 }
 

@@ -27,15 +27,15 @@ const LABEL: SymbolKind = SymbolKind::new("label", Category::Function);
 const VARIABLE: SymbolKind = SymbolKind::new("variable", Category::Variable);
 const PROPERTY: SymbolKind = SymbolKind::new("property", Category::Property);
 
-/// The kinds that are visible in the whole file, in the order in which a name is looked up.
+/// The symbol kinds that are visible in the whole file, in lookup order.
 const GLOBAL: [SymbolKind; 7] = [VALUE, MESSAGE_VARIABLE, PROPERTY_VARIABLE, INSTANCE, GUARD, AGENT, TYPE];
 
-/// The symbols of a text.
+/// Builds the symbol index of `source`.
 pub(super) fn index(source: &SourceFile) -> Index {
     build(&parse(&source.text, Options::default()).file, &source.text)
 }
 
-/// The words that may appear at the byte `offset`.
+/// Returns the completions at the byte `offset`.
 pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
     let file = parse(&source.text, Options::default()).file;
     let index = build(&file, &source.text);
@@ -191,7 +191,7 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// The parser bounds the depth of expressions.
+    /// Indexes an expression. The recursion is safe because the parser limits the depth of expressions.
     fn expression(&mut self, expr: &'a Expr) {
         let scope = self.builder.enter();
         match &expr.kind {
@@ -226,14 +226,14 @@ impl<'a> Indexer<'a> {
         local.or_else(|| self.lookup(&GLOBAL, "", name))
     }
 
-    /// Records a use of `name` as the first of `kinds` for which it is defined.
+    /// Records a use of `name` as the first of `kinds` that defines it.
     fn lookup(&mut self, kinds: &[SymbolKind], parent: &'a str, name: Name<'a>) -> Option<usize> {
         let kind = kinds.iter().find(|&&kind| self.builder.find(kind, parent, name.text).is_some())?;
         Some(self.builder.mention(*kind, parent, name))
     }
 }
 
-/// The name at the end of `span`, which may start with something else, such as `@`.
+/// The name at the end of `span`. The span may start with a prefix such as `@`.
 fn suffix(text: &str, span: Span) -> Name<'_> {
     Name { text, span: Span::new(span.end.saturating_sub(text.len()), span.end) }
 }

@@ -52,9 +52,9 @@ pub(super) fn emit(
                 export::property(format, about, &model.properties)?.map_or(Goal::Fault, |id| model.goals[id]);
             let engine = started(system, &about.options, budget)?;
             let Sequential { structure, query, .. } =
-                &Sequential::new(&engine, goal, budget).map_err(|why| match why {
+                &Sequential::new(&engine, goal, budget).map_err(|reason| match reason {
                     NotProgrammed::Stopped(stop) => stop.into(),
-                    why => export::not_writable(why),
+                    reason => export::not_writable(reason),
                 })?;
             let program = Program { model: &source.name, structure, query, schedule: Schedule::Any };
             export::program(

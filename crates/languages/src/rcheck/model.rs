@@ -20,7 +20,7 @@ use paramcheck_verdict::{temporal_fairness, verifiers};
 use super::semantics::Rules;
 use super::{emit, parser_options};
 
-/// A system under fixed settings.
+/// An R-CHECK system under fixed settings.
 pub(super) struct RcheckModel {
     pub(super) source: Arc<SourceFile>,
     pub(super) system: System,
@@ -36,7 +36,7 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
         let (specs, settings) = (std::mem::take(&mut system.specs), settings.clone());
         let mut model =
             RcheckModel { source, system, settings, properties: Vec::new(), goals: IndexVec::new() };
-        // A model without any SPEC is at least checked for runtime errors.
+        // If the model has no SPEC, it is checked for runtime errors by default.
         let faults = if specs.is_empty() { Inclusion::Default } else { Inclusion::IfViolated };
         for spec in specs {
             model.add_spec(spec.name(), Some(spec.span), spec);
@@ -95,7 +95,7 @@ impl Model for RcheckModel {
             &format!("{head}{}{after}", declaration.formula),
             parser_options(&self.settings),
         );
-        // The formula refers to the system by indices, so the text must have added nothing else.
+        // The formula refers to the system by indices, so the extended text must define the same system.
         let spec = longer.system.and_then(|mut longer| {
             let mut specs = std::mem::replace(&mut longer.specs, self.system.specs.clone());
             specs.pop().filter(|_| longer == self.system)

@@ -1,7 +1,7 @@
-//! The structure automata of agents, and the keys by which the web page highlights a run in them.
+//! The structure automata of agents, and the keys that the web page uses to highlight a run in them.
 //!
-//! Locations have the numbers of `-automaton-state`. An edge is labeled `label!` or `label?`, and the legend gives
-//! its command.
+//! Locations are numbered as in `-automaton-state`. An edge is labeled `label!` or `label?`, and the legend
+//! gives its command.
 
 use std::sync::Arc;
 
@@ -23,7 +23,7 @@ pub(super) fn draw(picture: &str, system: &System, text: &str, about: &About<'_>
     automata::check_name(picture)?;
     let mut all = system.agents.iter().map(|agent| automaton(agent, text)).collect_vec();
     if about.as_dot {
-        // In DOT, the commands would replace the labels, and they are too long for that.
+        // DOT output would replace the labels by the commands from the legend, which are too long.
         all.iter_mut().for_each(|automaton| automaton.legend.clear());
     }
     Ok(automata::draw("structure automata", &all, about.as_dot)?)
@@ -62,7 +62,7 @@ pub(super) fn colors(agent: &Agent) -> Arc<[String]> {
     (0..agent.locations).map(|location| location.to_string()).collect()
 }
 
-/// The keys of the given locations, one for each instance.
+/// The keys of `locations`, which has one entry per instance.
 pub(super) fn locations(system: &System, locations: &[usize]) -> Vec<String> {
     let all = system.instances.iter().zip(locations);
     all.map(|(instance, &location)| key::state(instance.agent.index(), location)).unique().collect()

@@ -1,4 +1,5 @@
-//! The reference semantics of R-CHECK. For each instance, a trace has its location and then its local variables.
+//! The reference semantics of R-CHECK. The variables of a trace are each instance's location, followed by its
+//! local variables.
 
 use std::iter::once;
 use std::ops::Range;
@@ -20,20 +21,21 @@ use paramcheck_verdict::rcheck::{Goal, Violation, no_start, starved, truth};
 use super::model::RcheckModel;
 use super::{INFO, disabled, parser_options, pictures};
 
-/// The semantics of one model.
+/// The reference semantics of one model.
 pub(super) struct Rules<'a> {
     model: &'a RcheckModel,
     system: &'a System,
-    /// The initial values of each instance's locals. Instances start independently, so combinations are never listed.
+    /// The initial valuations of each instance's local variables. Instances start independently, so their
+    /// combinations are never enumerated.
     initial: IndexVec<InstanceId, Vec<Vec<i64>>>,
-    /// The steps of the state that was expanded last.
+    /// The most recently expanded state, with its steps.
     expanded: Option<(State, Vec<Step>)>,
-    /// The condition that was parsed last.
+    /// The most recently parsed condition.
     condition: Option<(String, Constraint)>,
 }
 
 impl<'a> Rules<'a> {
-    /// The semantics without initial states, which suffices to record a run.
+    /// Creates the semantics without initial states, which suffices to record a run.
     fn new(model: &'a RcheckModel) -> Self {
         Rules { model, system: &model.system, initial: IndexVec::new(), expanded: None, condition: None }
     }
@@ -42,7 +44,8 @@ impl<'a> Rules<'a> {
         let mut rules = Rules::new(model);
         for id in model.system.instances.indices() {
             budget.check()?;
-            let values = initial_values(&model.system, id, Quota::ALL).map_err(|why| no_start(Some(why)))?;
+            let values =
+                initial_values(&model.system, id, Quota::ALL).map_err(|reason| no_start(Some(reason)))?;
             if values.is_empty() {
                 return Err(no_start(None));
             }
@@ -115,7 +118,7 @@ impl Semantics for Rules<'_> {
         if !receivers.is_empty() {
             label += &format!(
                 " -> {}",
-                receivers.iter().map(|it| format!("{} {}", it.agent, it.action)).join(", ")
+                receivers.iter().map(|receiver| format!("{} {}", receiver.agent, receiver.action)).join(", ")
             );
         }
         let (id, command) = message.producer;
@@ -146,9 +149,9 @@ impl Semantics for Rules<'_> {
             };
             let left = all.iter().filter(fits).collect_vec();
             if let Some(local) =
-                (0..declared.len()).find(|&local| !left.iter().map(|it| it[local]).all_equal())
+                (0..declared.len()).find(|&local| !left.iter().map(|values| values[local]).all_equal())
             {
-                let values = left.iter().map(|it| it[local]).sorted().dedup();
+                let values = left.iter().map(|values| values[local]).sorted().dedup();
                 let values = values.map(|value| self.value(declared[local].ty, value)).collect();
                 return Ok(Start::Open { variable: first + 1 + local, values });
             }
@@ -201,7 +204,7 @@ impl Semantics for Rules<'_> {
             Ok(Some(false)) => Truth::Violated,
             Ok(Some(true)) => Truth::NotViolated("the run satisfies it".to_owned()),
             Ok(None) => Truth::NotViolated("it depends on later steps".to_owned()),
-            Err(why) => Truth::Undecided(why),
+            Err(reason) => Truth::Undecided(reason),
         })
     }
 
@@ -210,7 +213,8 @@ impl Semantics for Rules<'_> {
             Some(parsed) => parsed,
             None => {
                 let (text, options) = (&self.model.source.text, parser_options(&self.model.settings));
-                // The condition is read as one more property of the text, which lacks those that were defined later.
+                // The condition is parsed as an additional property of the source text. That text lacks the
+                // properties that were defined after loading, so remove them here too.
                 let mut system = self.system.clone();
                 system.specs.retain(|spec| spec.span.end <= text.len());
                 (
@@ -251,11 +255,12 @@ fn describe(system: &System, fault: &Fault) -> String {
     format!("{}, in {}", fault.message, system.instances[fault.instance].name)
 }
 
-/// The trace of a counterexample, which the verdict crate has replayed.
+/// The trace of a counterexample that `paramcheck-verdict` has already replayed.
 pub(super) fn trace(model: &RcheckModel, property: &Property, mut found: Violation) -> Result<Trace, Bug> {
     if let Some(fault) = &found.fault {
         found.run.end = End::Fault { message: describe(&model.system, fault) };
     }
-    // A violation must not be lost to a limit, and recording takes linear time.
+    // Recording takes linear time, so it runs without limits: a counterexample must not be lost once it is
+    // found.
     record(&mut Rules::new(model), &found.run, Some(property), &Budget::unlimited()).map_err(Bug::new)
 }

@@ -24,13 +24,13 @@ use paramcheck_verdict::{Candidate, Reach, Status, Tuning, Unresolved};
 use super::checker::MONA;
 use super::{Core, Evidence, words};
 
-/// The greatest distance from the explored sizes at which a larger instance is suggested.
+/// The maximum distance between the explored sizes and a suggested larger size.
 const MAX_GAP: usize = 64;
 
-/// The number of component types whose states are suggested for a history.
+/// The maximum number of component types for which history states are suggested.
 const MAX_TYPES: usize = 2;
 
-/// Adds advice to an unknown result for all sizes, the most useful first.
+/// Adds advice to an unknown result for all sizes. The most useful advice comes first.
 pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_>, budget: &Budget) {
     let (Some(evidence), Ok(tuning)) = (Evidence::of(result), Tuning::new(options)) else { return };
     let advisor = Advisor { system: &core.system, property: &result.property, budget };
@@ -49,7 +49,8 @@ pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_
                 details.extend(nearest.map(|nearest| nearest_state(&core.system, candidate, nearest)));
                 let suggestions = found.suggestions.iter();
                 all.extend(
-                    suggestions.map(|one| advisor.suggestion(one, &verdict.error, candidate, nearest)),
+                    suggestions
+                        .map(|suggestion| advisor.suggestion(suggestion, &verdict.error, candidate, nearest)),
                 );
                 all.push(advisor.inspect(candidate));
             }
@@ -59,21 +60,23 @@ pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_
             _ => {}
         },
     }
-    // It belongs directly below the potential counterexample.
+    // The nearest reachable state is printed directly below the potential counterexample.
     let position = result.details.len().min(1);
     result.details.splice(position..position, details);
     result.advice.extend(all);
 }
 
-fn plain(text: impl Into<String>) -> Advice {
+fn without_command(text: impl Into<String>) -> Advice {
     Advice { text: text.into(), command: Vec::new() }
 }
 
 fn after_limit(stop: Stop) -> Option<Advice> {
     let fewer = "fewer kinds of invariants (`--invariants trap,mutex`)";
     match stop {
-        Stop::Time => Some(plain(format!("raise `--time-limit`, or try {fewer}"))),
-        Stop::Memory => Some(plain(format!("raise `--memory-limit`, lower `--max-states`, or try {fewer}"))),
+        Stop::Time => Some(without_command(format!("raise `--time-limit`, or try {fewer}"))),
+        Stop::Memory => {
+            Some(without_command(format!("raise `--memory-limit`, lower `--max-states`, or try {fewer}")))
+        }
         Stop::Interrupted | Stop::Work | Stop::Lost => None,
     }
 }
@@ -98,8 +101,9 @@ struct Advisor<'a> {
 }
 
 impl Advisor<'_> {
-    /// Advice with a command about the property. The command defines the property if the model does not.
-    fn run(&self, text: impl Into<String>, command: &str, options: &[&str]) -> Advice {
+    /// Advice with a command for the property. The command includes the property's definition if the model
+    /// lacks it.
+    fn with_command(&self, text: impl Into<String>, command: &str, options: &[&str]) -> Advice {
         let Property { name, formula, kind, .. } = self.property;
         let is_declared = self.system.error_named(name).is_some() || self.system.live_named(name).is_some();
         let option = if *kind == Kind::Error { "--error" } else { "-p" };
@@ -112,12 +116,12 @@ impl Advisor<'_> {
     }
 
     fn default_invariants(&self) -> Advice {
-        self.run("omit `--invariants`: the default tries more kinds", "check", &[])
+        self.with_command("omit `--invariants`: the default tries more kinds", "check", &[])
     }
 
     fn larger_instances(&self, size: usize, options: &[&str]) -> Advice {
         let text = format!("check all instances with up to {}", words::size(self.system, size));
-        self.run(text, "check", &[&["--max-size", &size.to_string()], options].concat())
+        self.with_command(text, "check", &[&["--max-size", &size.to_string()], options].concat())
     }
 
     fn liveness(&self, unresolved: &LivenessUnknown, options: &Options<'_>) -> Vec<Advice> {
@@ -126,29 +130,35 @@ impl Advisor<'_> {
         }
         let next_size = nearest_sizes(self.system, unresolved.explored.up_to_size, MAX_GAP, self.budget);
         let larger = next_size.ok().and_then(|(_, above)| above).map(|size| self.larger_instances(size, &[]));
-        let draw =
-            || self.run("draw the potential counterexample", "draw", &["--what", "limit", "-o", "limit.svg"]);
+        let draw = || {
+            self.with_command(
+                "draw the potential counterexample",
+                "draw",
+                &["--what", "limit", "-o", "limit.svg"],
+            )
+        };
         larger.into_iter().chain(unresolved.limit.is_some().then(draw)).collect()
     }
 
     fn other_engine(&self, unresolved: &Unresolved, is_by_mona: bool) -> Option<Advice> {
         matches!(unresolved.why.reason, Reason::Unsupported | Reason::EngineFailed).then(
             || match is_by_mona {
-                true => self.run("try the direct engine", "check", &["--engine", "direct"]),
-                false => plain(
+                true => self.with_command("try the direct engine", "check", &["--engine", "direct"]),
+                false => without_command(
                     "try `--engine mona`, or express the property by counts, local patterns or `deadlock`",
                 ),
             },
         )
     }
 
-    /// The command that shows a potential counterexample, or decides whether it is reachable.
+    /// Advice to draw a potential counterexample if it is spurious, and otherwise to check whether it is
+    /// reachable.
     fn inspect(&self, Candidate { tree, net, marking, reach }: &Candidate) -> Advice {
         let (tree, marking) =
             (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
         let state = ["--tree", &tree, "--marking", &marking];
         if *reach == Reach::Unreached {
-            return self.run(
+            return self.with_command(
                 "draw the potential counterexample",
                 "draw",
                 &[&state[..], &["-o", "state.svg"]].concat(),
@@ -157,7 +167,7 @@ impl Advisor<'_> {
         let command = ["check"].iter().chain(&state).chain(&["-p", "marking"]).map(|&word| word.to_owned());
         Advice {
             command: command.collect(),
-            ..plain("check whether the potential counterexample is reachable")
+            ..without_command("check whether the potential counterexample is reachable")
         }
     }
 
@@ -170,22 +180,22 @@ impl Advisor<'_> {
     ) -> Advice {
         match suggestion {
             Suggestion::History(settling) => self.history(settling),
-            Suggestion::SplitPorts(split) => plain(self.split_ports(split)),
-            Suggestion::NeverFired(found) => plain(self.never_fired(found)),
-            Suggestion::PortPerPartner(shared) => plain(self.port_per_partner(shared)),
-            Suggestion::Order(memorable) => plain(self.order(memorable, candidate, nearest)),
+            Suggestion::SplitPorts(split) => without_command(self.split_ports(split)),
+            Suggestion::NeverFired(found) => without_command(self.never_fired(found)),
+            Suggestion::PortPerPartner(shared) => without_command(self.port_per_partner(shared)),
+            Suggestion::Order(memorable) => without_command(self.order(memorable, candidate, nearest)),
             Suggestion::DefaultInvariants => self.default_invariants(),
             Suggestion::Invariants(kinds) => {
                 let text = "try stronger invariants, which exclude this potential counterexample";
-                self.run(text, "check", &["--invariants", &invariants_argument(kinds)])
+                self.with_command(text, "check", &["--invariants", &invariants_argument(kinds)])
             }
             Suggestion::States(states) => {
                 let text = "explore more states of the potential counterexample's instance";
-                self.run(text, "check", &["--max-states", &states.to_string()])
+                self.with_command(text, "check", &["--max-states", &states.to_string()])
             }
             Suggestion::Stubborn => {
                 let text = "explore that instance with partial-order reduction, which preserves deadlocks";
-                self.run(
+                self.with_command(
                     text,
                     "check",
                     &["--tree", &print_term(self.system, &candidate.tree), "--reduction", "all"],
@@ -198,7 +208,8 @@ impl Advisor<'_> {
         }
     }
 
-    /// Whether the first of the largest instances up to `size` has symmetries. Otherwise the reduction only costs time.
+    /// Whether the first of the largest instances up to `size` has symmetries. Without any, symmetry
+    /// reduction only costs time.
     fn is_symmetric(&self, error: &NamedError, size: usize) -> Option<bool> {
         let Advisor { system, budget, .. } = *self;
         let tree = (1..=size).rev().find_map(|size| trees_within(system, size, budget).ok()?.next())?;
@@ -206,7 +217,8 @@ impl Advisor<'_> {
         is_symmetric(system, &net, &error.formula, budget).ok()
     }
 
-    /// The history states with which the property is proved, with the new component types if they suffice.
+    /// Advice to add the history states that make the property provable. Includes the new component types if
+    /// no rule has to change.
     fn history(&self, settling: &Settling) -> Advice {
         let Settling { memories, kinds, system, error } = settling;
         let changes = memories.iter().map(|memory| self.memory(memory)).join("; and ");
@@ -215,24 +227,24 @@ impl Advisor<'_> {
         if error.formula.has_structure() {
             text += ". In its formula, replace each state by all its copies";
         }
-        // A pattern in a rule names one state, so it would have to be changed, too.
+        // A pattern in a rule that names a split state would have to be changed too.
         let is_split = |&(component, state): &(TypeId, StateId)| {
             memories.iter().any(|memory| memory.component == component && memory.split.contains(&state))
         };
         let patterns = self.system.rules.iter().flat_map(|rule| &rule.patterns);
         if patterns.flat_map(|pattern| &pattern.conditions).flat_map(|(_, states)| states).any(is_split) {
-            return plain(text);
+            return without_command(text);
         }
         for memory in memories {
             text.extend(print_component(system, memory.component).lines().flat_map(|line| ["\n  ", line]));
         }
         let formula = print_formula(system, &error.formula);
         if error.formula.has_structure() {
-            return plain(text);
+            return without_command(text);
         } else if formula == self.property.formula {
-            return self.run(text, "check", &[]);
+            return self.with_command(text, "check", &[]);
         } else if has_pattern(&error.formula) {
-            return plain(text);
+            return without_command(text);
         }
         let mut name = name.clone();
         while self.system.error_named(&name).is_some() || self.system.live_named(&name).is_some() {
@@ -262,12 +274,15 @@ impl Advisor<'_> {
     }
 
     fn incoming(&self, component: TypeId, state: StateId) -> String {
-        let incoming =
-            self.system.types[component].transitions.enumerate().filter(|(_, one)| one.to == state);
+        let incoming = self.system.types[component]
+            .transitions
+            .enumerate()
+            .filter(|(_, transition)| transition.to == state);
         incoming.map(|(id, _)| words::transition(self.system, (component, id), None)).join(", ")
     }
 
-    /// The advice if no invariant excludes the potential counterexample, and no single history state helps.
+    /// The advice for a potential counterexample that neither an invariant nor a single history state
+    /// excludes.
     fn order(
         &self,
         memorable: &[(TypeId, Vec<StateId>)],
@@ -360,7 +375,7 @@ fn has_pattern(formula: &ErrorFormula) -> bool {
     }
 }
 
-/// The value of `--invariants` for these kinds, with dead interactions and pairs.
+/// The value of `--invariants` that selects `kinds`, dead interactions and lemmas.
 fn invariants_argument(kinds: &[InvariantKind]) -> String {
     let all = InvariantKind::all_up_to(2);
     let has_all = all.iter().all(|kind| kinds.contains(kind));

@@ -1,4 +1,4 @@
-//! Certificates as files: writing one, and checking one against a model.
+//! Certificate files: writing a certificate, and checking one against a model.
 
 use paramcheck_certificate::check::{self, Rejection};
 use paramcheck_certificate::data::Certificate;
@@ -15,9 +15,9 @@ use paramcheck_verdict::live::strongest;
 use serde_json::error::Category;
 
 use super::{Core, Evidence, Goal, liveness, safety};
-use crate::concrete::relevant;
+use crate::concrete::relevant_scope;
 
-/// The text of a proof's certificate.
+/// The certificate of a proof as JSON, or `None` if `result` has no certificate.
 pub(super) fn write(result: &CheckResult) -> Option<String> {
     let text = match Evidence::of(result)? {
         Evidence::Safety(verdict) => {
@@ -32,20 +32,20 @@ pub(super) fn write(result: &CheckResult) -> Option<String> {
     Some(text.ok()? + "\n")
 }
 
-/// A certificate of either kind.
+/// A certificate for a safety or liveness property.
 enum Document {
     Safety(Box<Certificate>),
     Liveness(Box<LivenessCertificate>),
 }
 
-/// Checks a certificate. The claim is always stated in the model's terms, never in those of the certificate.
+/// Checks a certificate. The reported claim always comes from the model, never from the certificate.
 pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result<Certified, Failure> {
     let document = read(file)?;
     let (name, formula, kind) = match &document {
         Document::Safety(certificate) => (&certificate.error, &certificate.formula, Kind::Error),
         Document::Liveness(certificate) => (&certificate.live, &certificate.property, Kind::Liveness),
     };
-    // A property that was defined on the command line is defined again from the certificate.
+    // If the property was defined on the command line, take its definition from the certificate.
     let mut core = core.clone();
     let declared = core.find(name);
     let definition = SourceFile::new(&file.name, format!("{name} = {formula}"));
@@ -56,7 +56,7 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
     let (system, (property, goal)) = (&*core.system, core.get(id)?);
     let (outcome, mut result) = match (&document, goal) {
         (Document::Safety(certificate), Goal::Error(error)) => {
-            let scope = relevant(Scope::new(Extent::AllSizes, &core.settings), property);
+            let scope = relevant_scope(Scope::new(Extent::AllSizes, &core.settings), property);
             let result = CheckResult::new(property.clone(), scope, proof(certificate).into());
             (check::check(system, error, certificate, budget), result)
         }

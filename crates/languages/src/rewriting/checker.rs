@@ -1,4 +1,4 @@
-//! The engines for all sizes, `direct` and `mona`, behind [`Checker`].
+//! The engines for all sizes, `direct` and `mona`, as implementations of [`Checker`].
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -17,16 +17,16 @@ use super::{Core, Evidence, Goal, liveness, safety};
 pub(super) const DIRECT: &str = "direct";
 pub(super) const MONA: &str = "mona";
 
-/// The time that rechecking a counterexample may take after the budget is exhausted.
+/// The time allowed for rechecking a counterexample after the budget is exhausted.
 const EVIDENCE_TIME: Duration = Duration::from_millis(500);
 
-/// The latest results of `direct` and of `mona` for each error condition. The driver compares verdicts only, but the
-/// engines also contradict each other if one has a proof and the other a potential counterexample.
+/// The latest results of `direct` and `mona` for each error condition. The driver compares only verdicts, but
+/// the engines also contradict each other if one finds a proof and the other a potential counterexample.
 #[derive(Default)]
 pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Verdict>>; 2]>>);
 
 impl Results {
-    /// Stores a result, and compares it with that of the other engine.
+    /// Stores a result, and compares it with the other engine's result.
     fn add(&self, id: PropertyId, engine: &EngineChoice, verdict: &Arc<Verdict>) -> Result<(), Bug> {
         let mut results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let pair = results.entry(id).or_default();
@@ -38,7 +38,7 @@ impl Results {
     }
 }
 
-/// One engine, with the invariants that it has learned.
+/// An engine for all sizes, with the invariants that it has learned.
 pub(super) struct AllSizesChecker<'a> {
     core: &'a Core,
     results: &'a Results,
@@ -73,12 +73,12 @@ impl<'a> AllSizesChecker<'a> {
                 let verdict = Arc::new(self.decider.decide(error, tuning)?);
                 self.results.add(id, &tuning.engine, &verdict)?;
                 verdict.status.record(&property.name, budget);
-                (safety::result(core, property, &verdict)?, Evidence::Safety(verdict))
+                (safety::to_result(core, property, &verdict)?, Evidence::Safety(verdict))
             }
             Goal::Liveness(goal) => {
                 let verdict = Box::new(live::decide(&core.system, goal, core.settings.fairness, tuning)?);
                 verdict.status.record(&property.name, budget);
-                let mut result = liveness::result(core, property, &verdict)?;
+                let mut result = liveness::to_result(core, property, &verdict)?;
                 if tuning.engine != EngineChoice::Direct {
                     result
                         .remarks
@@ -87,14 +87,14 @@ impl<'a> AllSizesChecker<'a> {
                 (result, Evidence::Liveness(verdict))
             }
             Goal::Ltl(_) | Goal::Marking(_) => {
-                let why = Unknown::new(
+                let unknown = Unknown::new(
                     Reason::Unsupported,
                     "this property is checked on instances only; add --size",
                 );
                 return Ok(CheckResult::new(
                     property.clone(),
                     Scope::new(Extent::AllSizes, &core.settings),
-                    why.into(),
+                    unknown.into(),
                 ));
             }
         };
@@ -109,7 +109,8 @@ impl Checker for AllSizesChecker<'_> {
     }
 }
 
-/// MONA runs in a second process of this program, whose `main` calls `mona_worker`.
+/// Configures MONA, which runs in a second process of this program. That process's `main` calls
+/// `mona_worker`.
 fn mona_setup(options: &Options<'_>) -> Result<MonaSetup, Failure> {
     let missing = |message: String| Failure::input(&MISSING_BACKEND, message, "use `--engine direct`");
     if !mona::IS_BUILT {

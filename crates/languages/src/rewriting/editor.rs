@@ -1,6 +1,6 @@
-//! Editor support for rewriting systems: the index of their names.
+//! Editor support for rewriting systems: the index of a model's names.
 //!
-//! An unqualified state denotes the states of that name in all component types. Ports belong to no component type.
+//! An unqualified state denotes the states of that name in all component types. Ports are global.
 
 mod completion;
 
@@ -37,7 +37,8 @@ const SYSTEM: SymbolKind = SymbolKind::new("system", Category::Module);
 /// The maximum number of component types that are listed for one variable.
 const MAX_TYPES: usize = 20;
 
-/// The symbols of a text. If it is well-formed, they are annotated with the inferred component types.
+/// Builds the symbol index of `source`. In a well-formed model, variables are annotated with their inferred
+/// types.
 pub(super) fn index(source: &SourceFile) -> Index {
     let parsed = parse(&source.text);
     let is_valid = !parsed.diagnostics.iter().any(Diagnostic::is_error);
@@ -45,7 +46,7 @@ pub(super) fn index(source: &SourceFile) -> Index {
     build(&parsed.model, system.as_ref(), &source.text)
 }
 
-/// The words that may appear at the byte `offset`.
+/// Returns the completions at the byte `offset`.
 pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
     let index = build(&parse(&source.text).model, None, &source.text);
     Cursor::complete(Rewriting, &source.text, &index, offset, &completion::suggest)
@@ -67,11 +68,11 @@ struct Indexer<'a> {
     builder: IndexBuilder<'a>,
     /// The `system` declaration, or else the first rule.
     system: Option<Span>,
-    /// The number of rules of each predicate so far.
+    /// The number of rules seen so far for each predicate.
     rule_counts: FxHashMap<&'a str, usize>,
-    /// The symbols of the parameters, by the label of the first alternative that has them.
+    /// The symbols of a rule's parameters, keyed by the label of its first alternative.
     parameters: FxHashMap<String, Vec<usize>>,
-    /// The symbols of the variables that `new` binds, by the label of their rule.
+    /// The symbols of the variables that `new` binds, keyed by the label of their rule.
     fresh: FxHashMap<String, Vec<usize>>,
 }
 
@@ -288,7 +289,7 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// Records `Type.state`, or a state of every component type that has it.
+    /// Records `Type.state`. Without a type, records the state in every component type that has it.
     fn state(&mut self, component: Option<&'a Ident>, state: &'a Ident) {
         self.global(TYPE, component);
         let parents = match component {
@@ -304,7 +305,8 @@ impl<'a> Indexer<'a> {
         terms.iter().for_each(|term| self.state(term.component.as_ref(), &term.state));
     }
 
-    /// The parser bounds the depth of expressions and formulas.
+    /// Indexes an error condition. The recursion is safe because the parser limits the depth of expressions
+    /// and formulas.
     fn expression(&mut self, expression: &'a ErrorExpression) {
         match expression {
             ErrorExpression::Deadlock(_) => {}
@@ -380,7 +382,8 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    /// Records a name in a formula: a variable, a state, a component type or a predicate, in this order.
+    /// Records a name in a formula. It is looked up as a variable, a state, a component type and a predicate,
+    /// in this order.
     fn unqualified(&mut self, name: &'a Ident) {
         if self.builder.mention_bound(name).is_some() {
             return;

@@ -20,7 +20,7 @@ const MONA: Output = Output {
 pub(super) const FORMATS: [Output; 2] =
     [MONA, Output::new("formula", Needs::Nothing, "The same WSkS formula, in mathematical notation")];
 
-/// The formula for the selected error condition, by default for `deadlock`.
+/// Prints the formula for the selected error condition, or for `deadlock` if none is selected.
 pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<String, Failure> {
     let selected = match about.properties {
         [] => core.properties.first().zip(core.goals.first()),
@@ -34,7 +34,7 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
         ));
     };
     let kinds = match about.options.invariants.map(parse_invariants).transpose()? {
-        // The paper's method.
+        // By default, use the invariants of the original paper.
         None => vec![InvariantKind::TRAP, InvariantKind::MUTEX],
         Some(choice) if choice.dead_interactions || choice.exclusive => {
             return Err(Failure::invalid(
@@ -47,12 +47,12 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
     let no_formula = |reason: String, help| {
         Failure::input(&NO_FORMULA, format!("`{}` has no formula: {reason}", error.name), help)
     };
-    let check_it = "`paramcheck check` also decides properties that have no formula";
+    let check_help = "`paramcheck check` also decides properties that have no formula";
     let query = query(&core.system, query::Goal::Error(&error.formula), &kinds, &[]).map_err(|reason| {
         let help = match reason {
             EncodeError::Weights(_) => "remove `linear` and `modulo`; only the direct engine supports them",
             EncodeError::Bound(_) => "use smaller bounds in the error condition, or other --invariants",
-            _ => check_it,
+            _ => check_help,
         };
         no_formula(reason.to_string(), help)
     })?;
@@ -74,5 +74,5 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
     if format != MONA.name {
         return Ok(emit::formula(&query, &heading));
     }
-    emit::mona(&query, &heading).map_err(|reason| no_formula(reason.to_string(), check_it))
+    emit::mona(&query, &heading).map_err(|reason| no_formula(reason.to_string(), check_help))
 }

@@ -44,7 +44,7 @@ pub(super) use marking::Target;
 pub(super) use record::{Recorder, components, extent, starvation};
 pub(super) use select::{Instance, sizes};
 
-/// The model of some instances.
+/// The model of one instance, or of all instances in a range of sizes.
 struct InstanceModel {
     core: Core,
     selected: Selected,
@@ -53,12 +53,12 @@ struct InstanceModel {
 /// Implements [`paramcheck_interface::Family::select`].
 pub(super) fn select(
     core: &Core,
-    which: &Selection,
+    selection: &Selection,
     marking: Option<&str>,
     budget: &Budget,
 ) -> Result<Box<dyn Model>, Failure> {
     let mut core = core.clone();
-    let mut selected = Selected::new(&core.system, which, budget)?;
+    let mut selected = Selected::new(&core.system, selection, budget)?;
     if let Some(text) = marking {
         let mut instance = selected.one(&core.system, budget)?.into_owned();
         let mut name = "marking".to_owned();
@@ -95,7 +95,7 @@ impl InstanceModel {
         }
     }
 
-    /// Defines `name = Phil#1=eat, …`, the error condition that holds in one state.
+    /// Defines `name = Phil#1=eat, …`, an error condition that holds in exactly one state.
     fn define_marking(&mut self, text: &str) -> Option<Defined> {
         let Selected::One(instance) = &self.selected else { return None };
         let (name, states) = text.split_once('=')?;
@@ -112,7 +112,8 @@ impl InstanceModel {
         Some(Defined { property: Some(id), diagnostics: Vec::new() })
     }
 
-    /// Defines a property as the model of all sizes does, unless it names a component that the instance lacks.
+    /// Defines a property like the model for all sizes, but rejects it if it names a component that the
+    /// instance lacks.
     fn define_property(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
         let mut core = self.core.clone();
         let defined = core.define(text, kind);
@@ -191,8 +192,8 @@ impl Model for InstanceModel {
     }
 }
 
-/// The error for the first component that an LTL property names and the instance lacks. Its label refers to the
-/// property's declaration.
+/// The diagnostic for the first component that an LTL property names but the instance lacks. Its label points
+/// into the property's declaration.
 fn missing_component(system: &System, net: &Net, property: &LtlProperty) -> Option<Diagnostic> {
     let NoComponent { component, .. } = Atoms::new(system, net, property).err()?;
     let name = &system.types[component.component_type].name;

@@ -1,4 +1,4 @@
-//! The result for a liveness property and all sizes, as an [`CheckResult`].
+//! Conversion of a liveness verdict for all sizes to a [`CheckResult`].
 
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ pub(super) fn scope(core: &Core, live: &NamedLiveness, extent: Extent, strength:
     Scope::new(extent, &Settings { fairness, ..core.settings.clone() })
 }
 
-pub(super) fn result(
+pub(super) fn to_result(
     core: &Core,
     property: &Property,
     verdict: &LivenessVerdict,
@@ -79,7 +79,7 @@ pub(super) fn result(
     };
     let is_verbose = matches!(verdict.status, Status::Violated(_));
     result.details.extend(weaker_levels(system, verdict).map(|detail| Detail { is_verbose, ..detail }));
-    // The scope names the greatest strength, which the model may grant to some transitions only.
+    // The scope states only the strongest fairness, which the model may assume for just some transitions.
     if !live.form.is_possibility() && granted != granted.throughout(strongest(&granted)) {
         let is_verbose = matches!(verdict.status, Status::Proved(_));
         result
@@ -90,14 +90,16 @@ pub(super) fn result(
     Ok(result)
 }
 
-/// The method of a proof, apart from the reasoning that every liveness proof uses.
+/// Describes the method of a proof, omitting the reasoning that all liveness proofs share.
 pub(super) fn proof(certificate: &LivenessCertificate) -> Proof {
     let safety = || certificate.never_proof.iter().chain(&certificate.ending);
-    let sets =
-        safety().flat_map(|one| one.proofs()).flat_map(|proof| &proof.sets).map(|set| set.kind.as_str());
+    let sets = safety()
+        .flat_map(|certificate| certificate.proofs())
+        .flat_map(|proof| &proof.sets)
+        .map(|set| set.kind.as_str());
     let names: BTreeSet<&str> = sets.chain(certificate.sets.iter().map(|set| set.kind.as_str())).collect();
     let kinds = InvariantChoice::only(names.iter().filter_map(|name| name.parse().ok())).kinds();
-    let has_pairs = safety().any(|one| one.tables().next().is_some());
+    let has_pairs = safety().any(|certificate| certificate.tables().next().is_some());
     let invariants = kind_names(&kinds, has_pairs);
     let ranking = names.contains(RANK).then(|| "ranking".to_owned());
     let method = ranking.into_iter().chain(invariants_phrase(&invariants)).reduce(|a, b| format!("{a}, {b}"));
@@ -140,7 +142,7 @@ fn more_fairness(system: &System, more: MoreFairness) -> String {
     }
 }
 
-/// The long-run behavior that no invariant or ranking excludes.
+/// Describes a potential counterexample: long-run behavior that no invariant or ranking excludes.
 fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     let net = unfold(system, &limit.tree);
     let starving = limit.waiting.map(|id| &net.components()[id].name);

@@ -1,4 +1,5 @@
-//! A loaded rewriting system with its properties: the part that the model of all sizes shares with its instances.
+//! A loaded rewriting system with its properties. The model for all sizes and the models of instances share
+//! this data.
 
 use std::sync::Arc;
 
@@ -25,7 +26,8 @@ pub(super) struct Core {
     pub source: Arc<SourceFile>,
     pub system: Arc<System>,
     pub settings: Settings,
-    /// `deadlock`, the error conditions, the liveness properties, then those that were defined later.
+    /// In order: `deadlock`, the error conditions, the liveness properties, and the properties defined after
+    /// loading.
     pub properties: Vec<Property>,
     /// The meaning of each property.
     pub goals: Vec<Goal>,
@@ -36,21 +38,21 @@ pub(super) struct Core {
 pub(super) enum Goal {
     Error(NamedError),
     Liveness(NamedLiveness),
-    /// Decided for instances only.
+    /// An LTL property, which can be checked only on instances.
     Ltl(LtlProperty),
-    /// Exists only in the model of a single instance.
+    /// A single error state, which exists only in the model of one instance.
     Marking(Target),
 }
 
-/// A goal with its warnings, or its errors.
+/// A goal with its warnings, or the errors that prevented lowering.
 type Lowering = Result<(Goal, Vec<Diagnostic>), Vec<Diagnostic>>;
 
 impl Core {
-    /// Parses and checks a text.
+    /// Parses and lowers a model. Returns no model if there are errors.
     pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> (Option<Core>, Vec<Diagnostic>) {
         let parsed = parser::parse(&source.text);
         let mut diagnostics = parsed.diagnostics;
-        // Whatever a syntax error hides would be reported as undefined.
+        // Stop here, or the declarations that a syntax error hides would be reported as undefined.
         if diagnostics.iter().any(Diagnostic::is_error) {
             return (None, diagnostics);
         }
@@ -67,7 +69,7 @@ impl Core {
         (Some(core), diagnostics)
     }
 
-    /// Sets the position of each property that has a declaration.
+    /// Sets the source position of each declared property.
     fn locate(&mut self, model: &Model) {
         let mut spans = rustc_hash::FxHashMap::default();
         for item in &model.items {
@@ -140,8 +142,8 @@ impl Core {
         defined
     }
 
-    /// The meaning of a declaration. Without a keyword or a `kind`, the kind is the first whose syntax fits; if none
-    /// does, it is the one whose parser gets furthest.
+    /// Lowers a declaration. Without a keyword or a `kind`, uses the first kind whose syntax matches. If none
+    /// matches, reports the errors of the parser that got furthest.
     fn lower(&self, text: &str, kind: Option<Kind>) -> Lowering {
         let mut words = text.split_whitespace();
         let keyword = words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')));
@@ -152,7 +154,7 @@ impl Core {
             Some("ltl") => (text.replacen("ltl", "   ", 1), Some(Kind::Ltl)),
             _ => (text.to_owned(), kind),
         };
-        // `terminates` is also well-formed as the name of an error condition.
+        // Try liveness first, because `terminates` also parses as the name of an error condition.
         let kinds = kind.map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
         let mut failures = Vec::new();
         for kind in kinds {
@@ -167,7 +169,7 @@ impl Core {
         Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
     }
 
-    /// The meaning of a declaration of one kind, or its syntax errors.
+    /// Lowers a declaration of the given kind. The outer error holds its syntax errors.
     fn lower_as(&self, text: &str, kind: Kind) -> Result<Lowering, Vec<Diagnostic>> {
         let system = &self.system;
         Ok(match kind {

@@ -1,4 +1,5 @@
-//! A rewriting system as a model of all sizes. Whatever concerns particular instances is forwarded to [`instance`].
+//! A rewriting system as a model for all sizes. Operations on particular instances are forwarded to
+//! [`instance`].
 
 use itertools::Itertools;
 use paramcheck_interface::{
@@ -17,7 +18,8 @@ use super::checker::{AllSizesChecker, DIRECT, MONA, Results};
 use super::pictures::{self, PICTURES};
 use super::{Core, advice, certificate, explain, formula, instance, words};
 
-/// The title of a system with more rules does not list component types, because finding them takes quadratic time.
+/// The maximum number of rules for which the title lists the unbounded component types. Finding them takes
+/// quadratic time.
 const MAX_TITLE_RULES: usize = 200;
 
 /// A rewriting system with all its instances.
@@ -31,7 +33,7 @@ impl AllSizes {
         AllSizes { core, results: Results::default() }
     }
 
-    /// The instance for operations that need one, if the user has selected none.
+    /// The default instance, for operations that need an instance when the user has selected none.
     fn typical(&self, budget: &Budget) -> Result<Box<dyn Model>, Failure> {
         self.select(&Selection::Typical, None, budget)
     }
@@ -99,15 +101,15 @@ impl Model for AllSizes {
 impl Family for AllSizes {
     fn select(
         &self,
-        which: &Selection,
+        selection: &Selection,
         marking: Option<&str>,
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure> {
-        instance::select(&self.core, which, marking, budget)
+        instance::select(&self.core, selection, marking, budget)
     }
 
-    fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        instance::list(&self.core, which, limit, budget)
+    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        instance::list(&self.core, selection, limit, budget)
     }
 
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
@@ -151,8 +153,8 @@ impl Family for AllSizes {
     }
 }
 
-/// The names of the component types whose number is unbounded: those that a rule creates, itself or through another
-/// call, beside a recursive call.
+/// The names of the component types that can occur any number of times. These are the types that a recursive
+/// rule creates, either directly or through a call next to the recursive call.
 fn unbounded_types(system: &System) -> Vec<&str> {
     if system.rules.len() > MAX_TITLE_RULES {
         return Vec::new();
@@ -166,8 +168,8 @@ fn unbounded_types(system: &System) -> Vec<&str> {
         if recursive.is_empty() {
             continue;
         }
-        let beside = calls.iter().enumerate().filter(|(position, _)| recursive != [*position]);
-        let repeated = beside.flat_map(|(_, rules)| rules.iter()).chain([rule]);
+        let siblings = calls.iter().enumerate().filter(|(position, _)| recursive != [*position]);
+        let repeated = siblings.flat_map(|(_, rules)| rules.iter()).chain([rule]);
         for atom in repeated.flat_map(|rule| rule.instance_atoms()) {
             is_unbounded[atom.component.index()] = true;
         }

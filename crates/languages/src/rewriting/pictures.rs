@@ -1,8 +1,8 @@
-//! Pictures of rewriting systems, and the keys by which the web page highlights a run in them.
+//! Pictures of rewriting systems, and the keys that the web page uses to highlight a run in them.
 //!
-//! [`architecture`] draws an instance in a state, with the annotations of a [`View`]. [`evidence`] uses it for
-//! invariants and potential counterexamples. [`tree`] draws the derivation of an instance. Both omit the middle of
-//! long [`repetitions`].
+//! [`architecture`] draws an instance in a state, with the annotations of a [`View`]. [`evidence`] builds on
+//! it to show invariants and potential counterexamples. [`tree`] draws the derivation of an instance.
+//! Architectures and trees omit the middle of long [`repetitions`].
 
 mod architecture;
 mod dot;
@@ -68,16 +68,17 @@ impl<'a> Scene<'a> {
 /// The annotations of an architecture, and its level of detail.
 #[derive(Clone, Debug, Default)]
 struct View {
-    /// The components that get a heavy frame.
+    /// The components that are highlighted with a heavy frame.
     marked: BTreeSet<ComponentId>,
     /// The local states that are listed in the boxes of their components.
     chips: BTreeSet<Chip>,
-    /// The meaning of each color of chips.
+    /// The meaning of each chip color.
     legend: Vec<String>,
     caption: Vec<String>,
     /// Whether repetitions are drawn in full.
     is_full: bool,
-    /// Whether the web page animates the picture. If so, only the color and text of a box depend on the state.
+    /// Whether the web page animates the picture. If so, only the color and text of a box may depend on the
+    /// state.
     is_animated: bool,
 }
 
@@ -86,11 +87,12 @@ struct View {
 struct Chip {
     component: ComponentId,
     state: StateId,
-    /// The position of its frame's color in [`View::legend`].
+    /// The index of the frame's color in [`View::legend`].
     color: usize,
 }
 
-/// Draws one of [`PICTURES`]. An architecture highlights the witnesses of `error`, or else those of the trace.
+/// Draws one of [`PICTURES`]. An architecture highlights the witnesses of `error`, or else the witnesses of
+/// the trace.
 pub(super) fn draw(
     picture: &str,
     system: &System,
@@ -171,7 +173,8 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     Ok(architecture::draw(scene, &view)?)
 }
 
-/// The state after some steps of a trace of this instance. Its first variables are the components.
+/// The state after `steps` steps of a trace of this instance. The first variables of the trace are the
+/// components.
 fn marking_after(scene: Scene<'_>, trace: &Trace, steps: usize) -> Result<Marking, Bug> {
     let values = trace.values_after(steps);
     let state = |id: ComponentId| scene.type_of(id).state_named(&values.get(id.index())?.to_string());
@@ -184,7 +187,7 @@ pub(super) fn component_key(id: ComponentId) -> String {
     format!("component-{}", id.index())
 }
 
-/// The key of the line that stands for all interactions among these components.
+/// The key of the line that represents all interactions among these components.
 fn interaction_key(participants: impl Iterator<Item = ComponentId>) -> String {
     format!("interaction-{}", participants.map(Idx::index).sorted().join("-"))
 }
@@ -199,7 +202,7 @@ pub(super) fn colors(system: &System, component_type: TypeId) -> Arc<[String]> {
     system.types[component_type].states.iter().map(|state| state.name.clone()).collect()
 }
 
-/// The keys of the states in the automata that some component is in.
+/// The keys of the automaton states that at least one component is in.
 pub(super) fn locations(net: &Net, marking: &Marking) -> Vec<String> {
     let states = net.components().iter().map(|component| component.component_type).zip(marking);
     states.unique().map(|(component_type, state)| key::state(component_type.index(), state.index())).collect()

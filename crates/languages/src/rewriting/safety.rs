@@ -1,4 +1,4 @@
-//! The result for an error condition and all sizes, as an [`CheckResult`].
+//! Conversion of a safety verdict for all sizes to a [`CheckResult`].
 
 use std::collections::BTreeSet;
 
@@ -20,15 +20,19 @@ use serde_json::json;
 use super::instance::{self, Recorder};
 use super::pictures::Scene;
 use super::{Core, words};
-use crate::concrete::relevant;
+use crate::concrete::relevant_scope;
 
-/// The number of MONA's automata that are listed for a formula.
+/// The maximum number of MONA's automata that are listed per formula.
 const MAX_AUTOMATA: usize = 8;
 
-pub(super) fn result(core: &Core, property: &Property, verdict: &Verdict) -> Result<CheckResult, Bug> {
+pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> Result<CheckResult, Bug> {
     let system = &*core.system;
     let new = |extent, status| {
-        CheckResult::new(property.clone(), relevant(Scope::new(extent, &core.settings), property), status)
+        CheckResult::new(
+            property.clone(),
+            relevant_scope(Scope::new(extent, &core.settings), property),
+            status,
+        )
     };
     let mut result = match &verdict.status {
         Status::Proved(proved) => CheckResult {
@@ -56,14 +60,14 @@ pub(super) fn result(core: &Core, property: &Property, verdict: &Verdict) -> Res
     Ok(result)
 }
 
-/// `trap invariant`, `trap and mutex invariants`; `None` if there are none.
+/// A phrase such as `trap invariant` or `trap and mutex invariants`, or `None` if `invariants` is empty.
 pub(super) fn invariants_phrase(invariants: &[String]) -> Option<String> {
     let names = invariants.iter().map(|name| if name == "pairs" { "clause" } else { name }).collect_vec();
     let noun = if names.len() == 1 { "invariant" } else { "invariants" };
     (!names.is_empty()).then(|| format!("{} {noun}", words::listed(&names)))
 }
 
-/// The words of `--invariants` for these kinds.
+/// The names of these kinds in `--invariants`.
 pub(super) fn kind_names(kinds: &[InvariantKind], has_pairs: bool) -> Vec<String> {
     kinds.iter().map(InvariantKind::to_string).chain(has_pairs.then(|| "pairs".to_owned())).collect()
 }
@@ -91,7 +95,7 @@ fn dropped(count: usize) -> Option<Detail> {
     (count > 0).then(|| Detail::verbose("dropped", text).with_value(count))
 }
 
-/// The total size of some certificates, plus further `configurations` and `sets`.
+/// The total size of `certificates`, plus additional `configurations` and `sets`.
 pub(super) fn certificate_size<'a>(
     certificates: impl IntoIterator<Item = &'a Certificate>,
     mut configurations: usize,
@@ -109,13 +113,13 @@ pub(super) fn certificate_size<'a>(
         .with_value(json!({ "configurations": configurations, "sets": sets, "parts": parts }))
 }
 
-/// The reasons why a proof may be vacuous.
+/// The remarks that explain why a proof may be vacuous.
 fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     let extent = |up_to| match up_to {
         UpTo::EverySize => "in any instance".to_owned(),
         UpTo::Size(size) => format!("in any instance with up to {}", words::size(system, size)),
     };
-    // One remark for each extent, those that are proved first.
+    // One remark per range of sizes. Facts that are proved for all sizes come first.
     let remarks = |items: Vec<(UpTo, String)>, singular: &str, plural: &str| {
         let remarks = items.iter().map(|(up_to, _)| *up_to).sorted().rev().dedup().map(|up_to| {
             let names = items.iter().filter(|item| item.0 == up_to).map(|(_, name)| name).collect_vec();
@@ -139,7 +143,7 @@ fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     all.into_iter().map(|remark| format!("possibly vacuous: {remark}")).collect()
 }
 
-/// The remark that an instance looks unintended, because some of its components can never move.
+/// The remark that an instance may be unintended, because some of its components can never move.
 fn idle_components(net: &Net) -> Option<String> {
     if net.transitions().is_empty() && net.roles().is_empty() {
         return Some("this instance has no transitions; the rules may allow it by mistake".to_owned());
@@ -152,15 +156,17 @@ fn idle_components(net: &Net) -> Option<String> {
     Some(format!("no transition involves {names}; the rules may allow this instance by mistake"))
 }
 
-/// The remark that a deadlock would be termination if the states that no transition leaves were final.
+/// The remark that a deadlock may be intended termination, because no transition leaves any of its non-final
+/// states.
 fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
     let states =
         net.components().iter().map(|component| component.component_type).zip(marking.iter().copied());
     let states: BTreeSet<_> =
         states.filter(|&(id, state)| !system.types[id].states[state].is_final).collect();
-    let is_left =
-        |&(id, state): &(TypeId, StateId)| system.types[id].transitions.iter().any(|one| one.from == state);
-    if states.is_empty() || states.iter().any(is_left) {
+    let has_outgoing = |&(id, state): &(TypeId, StateId)| {
+        system.types[id].transitions.iter().any(|transition| transition.from == state)
+    };
+    if states.is_empty() || states.iter().any(has_outgoing) {
         return None;
     }
     let names = states.iter().map(|&(id, state)| format!("`{}`", system.state_name(id, state))).collect_vec();
@@ -190,10 +196,12 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     details
 }
 
-/// A state that no invariant excludes, described by `lines`. `spurious` is the reason why it is no counterexample.
+/// The detail for a state that no invariant excludes. `lines` describe the state, and `spurious` is the
+/// reason why it is not a real counterexample, if that is known.
 pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>, lines: &[String]) -> Detail {
     let Scene { system, tree, net, marking } = scene;
-    let status = spurious.map_or("not explored completely".to_owned(), |why| format!("spurious: {why}"));
+    let status =
+        spurious.map_or("not explored completely".to_owned(), |reason| format!("spurious: {reason}"));
     let text = format!("with {} ({status})\n{}", instance::components(system, net), lines.join("\n"));
     Detail::new("potential-counterexample", text).with_value(json!({
         "instance": print_term(system, tree),
@@ -203,7 +211,7 @@ pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>,
     }))
 }
 
-/// A formula that MONA has decided, with the automata that took longest.
+/// The detail for a formula that MONA has decided, with the automata that took longest to build.
 fn formula(system: &System, error: &str, query: &QueryRecord) -> Detail {
     let subject = match &query.subject {
         Subject::Error => error.to_owned(),

@@ -18,10 +18,10 @@ use serde_json::json;
 /// The maximum number of items that [`listed`] names.
 const MAX_LISTED: usize = 4;
 
-/// The maximum number of nodes of the tree that [`smallest`] prints.
+/// The maximum number of nodes of a tree that [`smallest`] prints.
 const MAX_NODES: usize = 1_000;
 
-/// `a, b and c`, or `a, b, c, d and 3 more`.
+/// Joins items as in `a, b and c` or `a, b, c, d and 3 more`.
 pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
     let joined = |items: &[_]| items.iter().map(AsRef::as_ref).join(", ");
     match items {
@@ -41,12 +41,12 @@ pub(super) fn size(system: &System, size: usize) -> String {
     }
 }
 
-/// The name of the state that a component has in `marking`.
+/// The name of a component's state in `marking`.
 pub(super) fn state<'a>(system: &'a System, net: &Net, marking: &Marking, id: ComponentId) -> &'a str {
     &system.types[net.components()[id].component_type].states[marking[id]].name
 }
 
-/// States of one type, each in backticks.
+/// A list of states of one component type, each in backticks.
 pub(super) fn states(system: &System, component: TypeId, states: &[StateId]) -> String {
     listed(
         &states
@@ -69,19 +69,21 @@ pub(super) fn marking(system: &System, net: &Net, marking: &Marking) -> String {
     itertools::join(runs, ", ")
 }
 
-/// A state of an instance as the value of `--marking`: the components that have left their initial states.
+/// A state of an instance as the value of `--marking`. Lists only the components that are not in their
+/// initial states.
 pub(super) fn marking_argument(system: &System, net: &Net, marking: &Marking) -> String {
     let moved = net.components().enumerate().filter(|(id, component)| component.initial != marking[*id]);
     moved.map(|(id, component)| format!("{}={}", component.name, state(system, net, marking, id))).join(", ")
 }
 
-/// `` `out(x) in(y)` in rule Ring.1 ``
+/// An interaction, as in `` `out(x) in(y)` in rule Ring.1 ``.
 pub(super) fn interaction(system: &System, rule: RuleId, interaction: InteractionId) -> String {
     let rule = &system.rules[rule];
     format!("`{}` in rule {}", print_interaction(system, rule, &rule.interactions[interaction]), rule.label)
 }
 
-/// `` `Leaf work -up-> done` ``; `port` replaces the name of the transition's own port.
+/// A transition, as in `` `Leaf work -up-> done` ``. If given, `port` replaces the name of the transition's
+/// port.
 pub(super) fn transition(
     system: &System,
     (component, id): (TypeId, TransitionId),
@@ -100,10 +102,11 @@ pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String
     firing.combination.iter().map(|&part| transition(system, part, None)).join(" with ")
 }
 
-/// An unknown result for all sizes: the reason, and the sizes that have no counterexample.
-pub(super) fn unknown(system: &System, why: &Unknown, explored: Explored) -> Unknown {
-    let text = format!("{}; no counterexample with up to {}", why.text, size(system, explored.up_to_size));
-    if explored.instances == 0 { why.clone() } else { Unknown::new(why.reason, text) }
+/// An unknown result for all sizes, with its reason and the sizes that have no counterexample.
+pub(super) fn unknown(system: &System, unknown: &Unknown, explored: Explored) -> Unknown {
+    let text =
+        format!("{}; no counterexample with up to {}", unknown.text, size(system, explored.up_to_size));
+    if explored.instances == 0 { unknown.clone() } else { Unknown::new(unknown.reason, text) }
 }
 
 /// The moves of a step, as in `Node#1 busy -> idle, Node#2 idle -> busy`.
@@ -116,13 +119,13 @@ pub(super) fn moves(system: &System, net: &Net, step: &NetTransition) -> String 
     moves.join(", ")
 }
 
-/// The extent of bounded exploration.
+/// The detail that reports the extent of bounded exploration.
 pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> Detail {
     Detail::verbose("explored", format!("{}, {}", plural(instances, "instance"), plural(states, "state")))
         .with_value(json!({ "max_size": up_to_size, "instances": instances, "states": states }))
 }
 
-/// The smallest instance of a system. Its tree is left out if it is too long to read.
+/// The detail that reports the smallest instance of a system. Its tree is omitted if it is too long to read.
 pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
     let text = [size(system, tree.size())].iter().chain(&term).join(", ");

@@ -10,7 +10,7 @@ const MODALITIES: [&str; 8] =
 const EXPRESSION_KEYWORDS: [&str; 14] =
     ["and", "or", "true", "false", "id", "if", "then", "else", "abs", "min", "max", "of", "forall", "exists"];
 
-/// Adds the words that may appear at the cursor.
+/// Adds the completions for the cursor position.
 pub(super) fn suggest(cursor: &mut Cursor<'_>) {
     let Some(section) = open_section(cursor.before()) else { return cursor.keywords(&SECTIONS) };
     // The name on the left of the last `=`.
@@ -47,7 +47,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>) {
     }
 }
 
-/// The keyword of the section whose braces are open after these tokens.
+/// The keyword of the section that is still open after `tokens`.
 fn open_section<'a>(tokens: &[&'a str]) -> Option<&'a str> {
     let (mut section, mut depth) = (None, 0_usize);
     for &token in tokens {
@@ -61,7 +61,7 @@ fn open_section<'a>(tokens: &[&'a str]) -> Option<&'a str> {
     section.filter(|_| depth > 0)
 }
 
-/// Suggests `keywords`, followed by what may appear in an expression.
+/// Suggests `keywords`, then the names and keywords that may appear in an expression.
 fn expression(cursor: &mut Cursor<'_>, keywords: &[&str]) {
     cursor.keywords(keywords);
     if cursor.back(0) == "of" {

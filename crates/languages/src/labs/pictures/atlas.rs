@@ -1,7 +1,7 @@
-//! The positions of process terms and their steps in the picture of the automata.
+//! The mapping from process terms and their steps to the states and arrows in the picture of the automata.
 //!
-//! The reference semantics works on terms, but the picture shows triples. So the atlas explores both in lockstep: it
-//! matches each step of a term with the triple that has the same guards and action.
+//! The reference semantics works on terms, but the picture shows triples. The atlas therefore explores both
+//! in lockstep, and matches each step of a term with the triple that has the same guards and action.
 
 use std::collections::BTreeSet;
 
@@ -18,27 +18,27 @@ use rustc_hash::FxHashMap;
 
 use super::{AUTOMATA, Part, target};
 
-/// The maximum number of steps that are matched for one kind. The terms beyond them have no keys.
+/// The maximum number of steps that are matched per agent type. Terms beyond this limit have no keys.
 const MAX_STEPS: usize = 2_000;
 
-/// The location of each component of a kind.
+/// A program counter: the location of each component of an agent type.
 type Counter = IndexVec<ComponentId, LocationId>;
 
-/// A map from terms and steps to keys. It is valid only with the [`Control`] that built it.
+/// A map from terms and steps to picture keys. It is valid only with the [`Control`] that built it.
 #[derive(Default)]
 pub(in crate::labs) struct Atlas {
     terms: FxHashMap<(KindId, TermId), Position>,
 }
 
 struct Position {
-    /// The keys of the states that the term is in.
+    /// The keys of the automaton states that correspond to the term.
     states: Vec<String>,
     steps: Vec<MappedStep>,
 }
 
 struct MappedStep {
     next: TermId,
-    /// The position of its action, or else of its last guard.
+    /// The source position of the step's action, or else of its last guard.
     span: Option<Span>,
     key: String,
 }
@@ -99,7 +99,7 @@ impl Atlas {
         }
     }
 
-    /// The keys of the states that the agents are in.
+    /// The keys of the agents' current states.
     pub(in crate::labs) fn locations(&self, system: &System, state: &State) -> Vec<String> {
         let agents = system.agents.iter().copied().zip(state.terms.iter().copied());
         agents
@@ -110,7 +110,8 @@ impl Atlas {
             .collect()
     }
 
-    /// The key of the arrow from one term to another. If there are several, `span` selects the action.
+    /// The key of the arrow from one term to another. If there are several arrows, `span` selects one by its
+    /// action.
     pub(in crate::labs) fn edge(
         &self,
         kind: KindId,
@@ -123,17 +124,17 @@ impl Atlas {
     }
 }
 
-/// The triples of one kind.
+/// The triples of one agent type.
 struct Program<'a> {
     structure: &'a Structure,
-    /// The position of its first automaton in the picture.
+    /// The index of the agent type's first automaton in the picture.
     first: usize,
     /// The location of each state of each automaton.
     states: IndexVec<ComponentId, Vec<LocationId>>,
 }
 
 impl Program<'_> {
-    /// The triple that corresponds to a step of a term. `earlier` are the term's steps before this one.
+    /// The triple that corresponds to `edge`, a step of a term. `earlier` lists the term's preceding steps.
     fn matching(
         &self,
         control: &mut Control<'_>,
@@ -142,8 +143,9 @@ impl Program<'_> {
         earlier: &[Edge],
     ) -> Option<&Triple> {
         let wanted = (&edge.guards, edge.action);
-        // A definition that is called twice has its steps twice. Terms and triples both list them in textual order,
-        // but triples with the same future are merged, so the future takes priority over the order.
+        // If a definition is called twice, its steps appear twice. Terms and triples both list steps in
+        // textual order, but triples with the same continuation are merged. So match by continuation first,
+        // and by order second.
         let rank = earlier.iter().filter(|other| (&other.guards, other.action) == wanted).count();
         let next = control.edges(edge.next).ok()?;
         let future: BTreeSet<_> = next.iter().map(|step| (&step.guards, step.action)).collect();
@@ -194,7 +196,7 @@ impl Program<'_> {
         offers.map(|&id| &triples[id]).collect()
     }
 
-    /// The counter after a triple and the joins that it enables.
+    /// The program counter after `triple` and the joins that it enables.
     fn after(&self, counter: &Counter, triple: &Triple) -> Counter {
         let mut counter = counter.clone();
         triple.exit.iter().for_each(|&(component, location)| counter[component] = location);

@@ -1,4 +1,4 @@
-//! The positions of behaviors and steps in the picture of the automata.
+//! The mapping from behaviors and steps to the states and arrows in the picture of the automata.
 
 use itertools::Itertools;
 use paramcheck_picture::automata::JOIN;
@@ -11,11 +11,11 @@ use paramcheck_process::show;
 
 use super::{Part, build, edge_label};
 
-/// A map from states and steps to keys. It is valid only with the interpreter that built it.
+/// A map from states and steps to picture keys. It is valid only with the interpreter that built it.
 pub(in crate::process) struct Atlas {
-    /// The parts of each distinct agent, its own first.
+    /// The parts of each distinct agent. The first is the agent itself.
     parts: Vec<Vec<Part>>,
-    /// For each agent, its position in `parts`; absent if there is no picture.
+    /// The index in `parts` of each agent, or `None` if there is no picture.
     agents: Vec<Option<usize>>,
 }
 
@@ -38,7 +38,7 @@ impl Atlas {
         Some(&self.parts[(*self.agents.get(agent)?)?])
     }
 
-    /// The keys of the states that the agents are in.
+    /// The keys of the agents' current states.
     pub(in crate::process) fn locations(
         &self,
         interpreter: &mut Interpreter<'_>,
@@ -74,8 +74,8 @@ impl Atlas {
                     .filter(move |edge| edge.from == state && edge.label != JOIN);
                 own.map(move |edge| (part, edge))
             });
-            // The label is the weakest evidence, because it may have been relabeled. The last operand to terminate
-            // ends its composition, so its target state is not among the new locations.
+            // The label is the least reliable criterion, because the action may have been relabeled. The last
+            // operand to terminate ends its composition, so its target state is not among the new locations.
             let best = outgoing.max_set_by_key(|&(part, edge)| {
                 let arrives = after.contains(&Location { part, state: edge.to });
                 let fits = if source == target {
@@ -98,8 +98,8 @@ impl Atlas {
     }
 }
 
-/// The location of a behavior in the part `index`, and in the operands that are running. The parts form a small tree,
-/// which bounds the recursion.
+/// Locates a behavior in the part `index` and in its running operands. The parts form a small tree, which
+/// bounds the recursion.
 fn locate(
     interpreter: &mut Interpreter<'_>,
     parts: &[Part],

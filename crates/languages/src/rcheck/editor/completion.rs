@@ -8,11 +8,11 @@ use super::{AGENT, GUARD, INSTANCE, LABEL, LOCAL, MESSAGE_VARIABLE, PROPERTY_VAR
 
 /// The keywords that start a property.
 const SPECS: [&str; 4] = ["SPEC", "LTL", "LTOL", "LTLSPEC"];
-/// The last tokens of the keywords that start other parts of a file.
+/// The last token of each keyword that starts another part of a file.
 const HEADS: [&str; 10] =
     ["enum", "structure", "variables", "guard", "agent", "local", "init", "relabel", "repeat", "system"];
 
-/// Adds the words that may appear at the cursor.
+/// Adds the completions for the cursor position.
 pub(super) fn suggest(file: &File, cursor: &mut Cursor<'_>) {
     let [channel, location, properties] = match file.syntax {
         Syntax::Today => ["chan", "automaton-state", "property-variables"],

@@ -4,7 +4,7 @@ use paramcheck_driver::editor::Cursor;
 
 use super::{ERROR, LINK, PORT, PREDICATE, STATE, TYPE, VARIABLE};
 
-/// Adds the words that may appear at the cursor.
+/// Adds the completions for the cursor position.
 pub(super) fn suggest(cursor: &mut Cursor<'_>) {
     let item = current_item(cursor);
     match item {
@@ -25,7 +25,7 @@ pub(super) fn suggest(cursor: &mut Cursor<'_>) {
     }
 }
 
-/// The tokens of the top-level item that is being written.
+/// The tokens of the current top-level item, up to the cursor.
 fn current_item<'a>(cursor: &Cursor<'a>) -> &'a [&'a str] {
     let before = cursor.before();
     let (mut start, mut depth) = (0, 0_usize);
@@ -39,7 +39,7 @@ fn current_item<'a>(cursor: &Cursor<'a>) -> &'a [&'a str] {
                 }
             }
             ";" if depth == 0 => start = position + 1,
-            // These start an item even if the previous one is not closed yet.
+            // These keywords start a new item even if the previous item is unfinished.
             "component" | "link" | "error" | "critical" | "system" if !cursor.is_name(token) => {
                 (start, depth) = (position, 0);
             }
@@ -49,7 +49,7 @@ fn current_item<'a>(cursor: &Cursor<'a>) -> &'a [&'a str] {
     &before[start..]
 }
 
-/// The names that follow one of the tokens `starts`, up to the next token `end`.
+/// The names between any token in `starts` and the next `end` token.
 fn listed<'a>(cursor: &Cursor<'_>, tokens: &[&'a str], starts: &[&str], end: &str) -> Vec<&'a str> {
     let mut is_list = false;
     let names = tokens.iter().copied().filter(|token| {
@@ -122,7 +122,7 @@ fn error(cursor: &mut Cursor<'_>, item: &[&str]) {
     }
 }
 
-/// Completes inside `wsks { … }`.
+/// Adds the completions inside `wsks { … }`.
 fn formula(cursor: &mut Cursor<'_>, tokens: &[&str]) {
     let bound = listed(cursor, tokens, &["ex1", "all1", "ex2", "all2"], ":");
     match tokens {
@@ -172,7 +172,7 @@ fn fairness(cursor: &mut Cursor<'_>, item: &[&str]) {
     }
 }
 
-/// The open constructs in a rule or link.
+/// The constructs of a rule or link that are open at the cursor.
 #[derive(Default)]
 struct Context<'a> {
     in_body: bool,

@@ -1,8 +1,8 @@
-//! The engine `explicit`: an exhaustive search of each selected instance, the smallest first.
+//! The engine `explicit`: an exhaustive search of each selected instance, in order of size.
 //!
-//! One pass decides all properties, and ends when none is open. Error conditions share one search per instance,
-//! which can be reduced and distributed. Liveness properties share the instance's state space. Every counterexample
-//! is rechecked; a proof is the explorer's word.
+//! One pass checks all properties, and stops when all are decided. Error conditions share one search per
+//! instance, which can be reduced and distributed. Liveness properties share the instance's state space.
+//! Every counterexample is rechecked, but proofs are not.
 
 use paramcheck_driver::text::plural;
 use paramcheck_explore::breadth_first::End;
@@ -31,32 +31,33 @@ use super::{Instance, InstanceModel, Target, missing_component, starvation};
 use crate::concrete::Engine;
 use crate::rewriting::loaded::Goal;
 
-/// The default limit for liveness and LTL properties, whose searches need more time and memory per state.
+/// The default state limit for liveness and LTL properties, whose searches need more time and memory per
+/// state.
 const DEFAULT_GRAPH_STATES: usize = 5_000_000;
 
 /// The progress on one property.
 struct Task<'a> {
     property: &'a Property,
     goal: &'a Goal,
-    /// The weaker fairness levels under which a liveness property has held so far, the weakest first.
+    /// The weaker fairness levels under which a liveness property has held so far. The weakest comes first.
     weaker: Vec<Fairness>,
-    /// The number of instances in which the property holds, and of their states.
+    /// The number of instances in which the property holds, and their total number of states.
     instances: usize,
     states: usize,
-    /// The first reason why an instance was not decided.
-    doubt: Option<Unknown>,
+    /// The reason for the first inconclusive result in an instance.
+    inconclusive: Option<Unknown>,
     remarks: Vec<String>,
-    /// The result, once larger instances cannot change it.
+    /// The final result, set once larger instances cannot change it.
     result: Option<Decided>,
 }
 
-/// The result for one property in one instance. A proof comes with the number of states.
+/// The result for one property in one instance. A proof carries the number of states.
 type Finding = Found<usize, Box<Trace>, Unknown>;
 
 impl Checker for Engine<'_, InstanceModel> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
         if let Some(verifier) = &self.verifier {
-            return Ok(properties.iter().map(|&id| self.model.ask(verifier, id, budget)).collect());
+            return Ok(properties.iter().map(|&id| self.model.run_verifier(verifier, id, budget)).collect());
         }
         let mut tasks = properties.iter().map(|&id| self.task(id)).collect::<Result<Vec<_>, _>>()?;
         let signature = Signature::of(tasks.iter().flat_map(|task| conditions(task.goal)));
@@ -70,7 +71,7 @@ impl Checker for Engine<'_, InstanceModel> {
                         withdraw(&self.options, &limit, budget);
                     }
                     for task in tasks.iter_mut().filter(|task| task.is_open()) {
-                        self.give_up(task, limit.clone(), instances.size);
+                        self.stop_at_limit(task, limit.clone(), instances.size);
                     }
                 }
             }
@@ -96,7 +97,16 @@ impl<'a> Engine<'a, InstanceModel> {
             _ => Vec::new(),
         };
         let remarks = Vec::new();
-        Ok(Task { property, goal, weaker, instances: 0, states: 0, doubt: None, remarks, result: None })
+        Ok(Task {
+            property,
+            goal,
+            weaker,
+            instances: 0,
+            states: 0,
+            inconclusive: None,
+            remarks,
+            result: None,
+        })
     }
 
     fn check_instance(
@@ -107,11 +117,11 @@ impl<'a> Engine<'a, InstanceModel> {
     ) -> Result<(), Failure> {
         budget.progress.enter(Phase::Exploring);
         self.check_errors(tasks, instance, budget);
-        // Searches that the cluster shares come first, so that no process waits for another's own work.
+        // Distributed searches come first, so that no process waits while another runs a local search.
         for task in tasks.iter_mut().filter(|task| task.is_open()) {
             if let Goal::Marking(target) = task.goal {
                 let finding = self.check_marking(task.property, target, instance, budget);
-                self.note(task, instance, finding, budget);
+                self.record(task, instance, finding, budget);
             }
         }
         let system = &self.model.core.system;
@@ -129,7 +139,7 @@ impl<'a> Engine<'a, InstanceModel> {
                     None => self.check_ltl(task.property, ltl, instance, budget),
                 },
             };
-            self.note(task, instance, finding, budget);
+            self.record(task, instance, finding, budget);
         }
         Ok(())
     }
@@ -146,7 +156,8 @@ impl<'a> Engine<'a, InstanceModel> {
         let formulas: Vec<_> = open.iter().map(|(error, _)| &error.formula).collect();
         let (limits, wanted) = (search_limits(&self.options, instance, budget), reduction(&self.options));
         let mut found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Reached);
-        // A condition that cannot be evaluated in one state has ended the search for all of them.
+        // The shared search stopped at a state in which one condition could not be evaluated. Repeat it for
+        // the others.
         if found.end == End::Undecided {
             found = explore_net(&core.system, net, &formulas, wanted, &limits, Until::Exhausted);
         }
@@ -174,7 +185,7 @@ impl<'a> Engine<'a, InstanceModel> {
                     limit(found.end, self.options.state_limit()).unwrap_or_else(undecided),
                 )),
             };
-            self.note(task, instance, finding, budget);
+            self.record(task, instance, finding, budget);
         }
     }
 
@@ -196,8 +207,8 @@ impl<'a> Engine<'a, InstanceModel> {
         }
     }
 
-    /// Searches under the weakest fairness that has sufficed so far, because a property that holds under less
-    /// fairness also holds under more.
+    /// Searches under the weakest fairness level that has sufficed so far. A property that holds under weaker
+    /// fairness also holds under stronger fairness.
     fn check_liveness(
         &self,
         task: &mut Task<'_>,
@@ -246,7 +257,13 @@ impl<'a> Engine<'a, InstanceModel> {
     }
 
     /// Adds the result for one instance to a task.
-    fn note(&self, task: &mut Task<'_>, instance: &Instance, finding: Result<Finding, Bug>, budget: &Budget) {
+    fn record(
+        &self,
+        task: &mut Task<'_>,
+        instance: &Instance,
+        finding: Result<Finding, Bug>,
+        budget: &Budget,
+    ) {
         match finding {
             Ok(Finding::Proved(states)) => {
                 task.instances += 1;
@@ -255,38 +272,38 @@ impl<'a> Engine<'a, InstanceModel> {
             Ok(Finding::Violated(trace)) => {
                 budget.progress.record(&task.property.name, limits::Outcome::Violated);
                 let scope = instance.scope(&self.model.core);
-                task.result = Some(Ok(self.result(task, scope, Status::Violated { trace })));
+                task.result = Some(Ok(self.build_result(task, scope, Status::Violated { trace })));
             }
             // Another instance may still have a counterexample.
             Ok(Finding::Unknown(unknown)) if unknown.reason == Reason::Inconclusive => {
-                task.doubt.get_or_insert(unknown);
+                task.inconclusive.get_or_insert(unknown);
             }
-            Ok(Finding::Unknown(limit)) => self.give_up(task, limit, instance.tree.size()),
+            Ok(Finding::Unknown(limit)) => self.stop_at_limit(task, limit, instance.tree.size()),
             Err(bug) => task.result = Some(Err(bug)),
         }
     }
 
-    /// Ends a task because of a limit that was reached in an instance with `size` components.
-    fn give_up(&self, task: &mut Task<'_>, mut limit: Unknown, size: usize) {
+    /// Ends a task because a limit was reached in an instance with `size` components.
+    fn stop_at_limit(&self, task: &mut Task<'_>, mut limit: Unknown, size: usize) {
         let has_smaller = matches!(&self.model.selected, Selected::Sizes(sizes) if *sizes.start() < size);
-        let covered = (has_smaller && task.doubt.is_none()).then(|| size - 1);
+        let covered = (has_smaller && task.inconclusive.is_none()).then(|| size - 1);
         if let Some(covered) = covered {
             limit.text += &format!("; no counterexample with up to {}", plural(covered, "component"));
         }
-        let mut result = self.result(task, self.model.scope(), limit.into());
+        let mut result = self.build_result(task, self.model.scope(), limit.into());
         result.details.extend(
             covered.map(|size| Detail::verbose("explored-up-to", format!("size {size}")).with_value(size)),
         );
         task.result = Some(Ok(result));
     }
 
-    /// The result of a task after the last instance.
+    /// The result of a task after all instances have been checked.
     fn conclude(&self, mut task: Task<'_>, budget: &Budget) -> Decided {
         if let Some(result) = task.result.take() {
             return result;
         }
-        if let Some(doubt) = task.doubt.take() {
-            return Ok(self.result(&task, self.model.scope(), doubt.into()));
+        if let Some(inconclusive) = task.inconclusive.take() {
+            return Ok(self.build_result(&task, self.model.scope(), inconclusive.into()));
         }
         let method = match (task.instances, task.states) {
             (0, _) => return Err(Bug::new("no instance of the selected sizes was enumerated")),
@@ -295,11 +312,11 @@ impl<'a> Engine<'a, InstanceModel> {
             (instances, states) => format!("{}, {}", plural(instances, "instance"), plural(states, "state")),
         };
         budget.progress.record(&task.property.name, limits::Outcome::Proved);
-        Ok(self.result(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
+        Ok(self.build_result(&task, self.model.scope(), Proof::new(method, CheckedBy::None).into()))
     }
 
-    /// Builds a result whose scope has the fairness that applies to the task's property.
-    fn result(&self, task: &Task<'_>, mut scope: Scope, status: Status) -> CheckResult {
+    /// Builds a result whose scope states the fairness that applies to the task's property.
+    fn build_result(&self, task: &Task<'_>, mut scope: Scope, status: Status) -> CheckResult {
         let core = &self.model.core;
         scope.settings.fairness = match task.goal {
             Goal::Liveness(live) if !live.form.is_possibility() => {

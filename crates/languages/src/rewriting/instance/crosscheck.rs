@@ -1,4 +1,4 @@
-//! The comparison of results for all sizes with the exhaustive exploration of small instances.
+//! Comparison of results for all sizes with the exhaustive exploration of small instances.
 
 use paramcheck_driver::text::plural;
 use paramcheck_interface::{
@@ -13,7 +13,7 @@ use super::explore::{limit, stop_or_state_limit};
 use crate::rewriting::Evidence;
 use crate::rewriting::loaded::Core;
 
-/// The default limit on the states of all instances together.
+/// The default limit on the total number of states of all instances.
 const DEFAULT_MAX_STATES: usize = 1_000_000;
 
 /// Implements [`paramcheck_interface::Family::crosscheck`].
@@ -87,7 +87,7 @@ pub(in crate::rewriting) fn crosscheck(
     Crosscheck { sizes: complete.iter().map(count).collect(), comparisons, incomplete }
 }
 
-/// The phrase for a result that is consistent with exploration.
+/// Describes a result that is consistent with exploration.
 fn describe(result: &CheckResult, seen: Seen) -> String {
     let components = |size: usize| plural(size, "component");
     let (verdict, violation) = match (&result.scope.extent, result.trace()) {

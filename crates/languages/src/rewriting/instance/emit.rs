@@ -1,4 +1,4 @@
-//! An instance in the formats of other programs.
+//! Export of an instance to the formats of other tools.
 
 use paramcheck_driver::text::plural;
 use paramcheck_emulation::evolution::Evolution;
@@ -20,12 +20,12 @@ use super::Instance;
 use super::select::too_large;
 use crate::rewriting::loaded::{Core, Goal};
 
-/// The maximum number of transitions of an instance that is written: no tool would read a larger one.
+/// The maximum number of transitions of an exported instance. No tool would read a larger one.
 const MAX_WRITTEN: usize = 1_000_000;
-/// The default limit on the states of a transition system that is written.
+/// The default state limit for an exported transition system.
 const DEFAULT_LTS_STATES: usize = 1_000_000;
 
-/// The formats of an instance.
+/// The output formats of an instance.
 pub(in crate::rewriting) const FORMATS: [Output; 13] = [
     export::format("pnml", &["pnml", "xml"], "The Petri net, in PNML"),
     export::format("dot", &["dot", "gv"], "The Petri net, for Graphviz"),
@@ -96,7 +96,7 @@ pub(super) fn emit(
     }
 }
 
-/// The selected error conditions, or all if no property is selected.
+/// The selected error conditions, or all of them if no property is selected.
 fn errors(core: &Core, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
     let error_of = |goal: &Goal| if let Goal::Error(error) = goal { Some(error.clone()) } else { None };
     if about.properties.is_empty() {

@@ -1,4 +1,5 @@
-//! The state spaces of instances, and the translation between the explorer's options and results and ours.
+//! The state spaces of instances, and conversions between the options and results of the explorer and of the
+//! interface.
 
 use std::time::Instant;
 
@@ -24,7 +25,7 @@ pub(in crate::rewriting) const REDUCTIONS: &[Choice] = &[
     Choice { name: "all", help: "every reduction that is sound for the properties" },
 ];
 
-/// Reports the state space of each selected instance, until one is incomplete.
+/// Reports the state space of each selected instance. Stops after the first incomplete one.
 pub(super) fn explore(
     model: &InstanceModel,
     options: &Options<'_>,
@@ -118,14 +119,14 @@ pub(super) fn reduction(options: &Options<'_>) -> Reduction {
     }
 }
 
-/// Informs the other processes of the cluster that this one will not join their next search.
+/// Notifies the other processes of the cluster that this process will not join their next search.
 pub(super) fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
     if let (Some(cluster), Some(stop)) = (options.cluster, limit.reason.stop()) {
         Job::of(cluster).withdraw(stop, budget);
     }
 }
 
-/// The reason why a search has not visited all states; absent if it has.
+/// The reason why a search did not visit all states, or `None` if it did.
 pub(super) fn limit(end: End, max_states: usize) -> Option<Unknown> {
     match end {
         End::Exhausted => None,
@@ -136,7 +137,7 @@ pub(super) fn limit(end: End, max_states: usize) -> Option<Unknown> {
     }
 }
 
-/// The reason why a search has ended early, if it reports none itself.
+/// The reason why a search ended early, for searches that do not report one.
 pub(super) fn stop_or_state_limit(budget: &Budget, max_states: usize) -> Unknown {
     budget.check().map_or_else(Unknown::from, |()| Unknown::state_limit(max_states))
 }

@@ -8,12 +8,12 @@ use paramcheck_verdict::instance::ask;
 use paramcheck_verdict::verifiers::Verifier;
 
 use super::InstanceModel;
-use crate::concrete::result;
+use crate::concrete::to_result;
 use crate::rewriting::loaded::Goal;
 
 impl InstanceModel {
-    /// Runs `verifier` on each instance, until one has no proof.
-    pub(super) fn ask(&self, verifier: &Verifier<'_>, id: PropertyId, budget: &Budget) -> Decided {
+    /// Runs `verifier` on each instance, and stops at the first instance without a proof.
+    pub(super) fn run_verifier(&self, verifier: &Verifier<'_>, id: PropertyId, budget: &Budget) -> Decided {
         let (core, (property, goal)) = (&self.core, self.core.get(id)?);
         let Goal::Error(error) = goal else {
             let text = "only the engine `explicit` checks this property of an instance";
@@ -33,12 +33,12 @@ impl InstanceModel {
             last = ask(verifier, &core.source.name, &core.system, &instance.net, error, budget);
             if last.violation().is_some() {
                 let trace = |sequence| instance.recorder(core).error(property, &error.formula, &sequence);
-                return result(last, property, instance.scope(core), budget, trace);
+                return to_result(last, property, instance.scope(core), budget, trace);
             } else if !last.is_proved() {
                 break;
             }
         }
-        result(last, property, self.scope(), budget, |_| {
+        to_result(last, property, self.scope(), budget, |_| {
             Err(Bug::new("a counterexample belongs to no instance"))
         })
     }

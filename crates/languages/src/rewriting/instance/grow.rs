@@ -1,7 +1,8 @@
 //! Partial rewriting trees, which the user of the web page extends rule by rule.
 //!
-//! Each open node is completed in the smallest way, so there always is an instance to draw. A rule whose components
-//! have several initial states is offered once for each choice, under its name in a term: `Chain.2[busy]`.
+//! Each open node is completed with the smallest subtree, so there is always an instance to draw. If a rule's
+//! components have several initial states, the rule is offered once per choice, named as in a term:
+//! `Chain.2[busy]`.
 
 use std::ops::Range;
 
@@ -25,7 +26,7 @@ use crate::rewriting::pictures::component_key;
 
 /// The maximum depth of a partial tree. JSON parsers reject much deeper nesting.
 const MAX_DEPTH: usize = 60;
-/// The maximum number of choices of initial states with which a rule is offered.
+/// The maximum number of variants of a rule, one per choice of initial states.
 const MAX_VARIANTS: usize = 16;
 
 /// Implements [`paramcheck_interface::Family::grow`].
@@ -41,7 +42,7 @@ pub(in crate::rewriting) fn grow(core: &Core, partial: &Growth, budget: &Budget)
     };
     let root = builder.node(system.root, partial, None, 0)?;
     let Builder { tree, pending, .. } = builder;
-    // Every rule creates or calls something, so every open node adds a component.
+    // Every rule creates a component or calls a predicate, so every open node adds a pending component.
     Ok(Grown {
         root,
         is_complete: pending.is_empty(),
@@ -51,7 +52,7 @@ pub(in crate::rewriting) fn grow(core: &Core, partial: &Growth, budget: &Budget)
     })
 }
 
-/// Builds a tree in preorder, which is also the order of its components.
+/// A builder that adds nodes in preorder, which is also the order of the components.
 struct Builder<'a> {
     system: &'a System,
     budget: &'a Budget,
@@ -99,7 +100,7 @@ impl Builder<'_> {
         Ok(GrownNode { predicate: name.clone(), rule: growth.rule.clone(), rules, children, keys })
     }
 
-    /// A rule with each choice of initial states, and the node that it creates.
+    /// The variants of a rule, one per choice of initial states, each with the node that it creates.
     fn variants(&self, id: RuleId) -> impl Iterator<Item = (OfferedRule, TreeNode)> {
         let rule = &self.system.rules[id];
         let choices =

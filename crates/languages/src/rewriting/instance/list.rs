@@ -1,4 +1,4 @@
-//! The list of a system's instances, and the description of a single one.
+//! The output of `instances`: a list of a system's instances, or the description of a single instance.
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
@@ -17,15 +17,16 @@ use super::{Instance, components};
 use crate::rewriting::loaded::Core;
 use crate::rewriting::words;
 
-/// Implements [`paramcheck_interface::Family::instances`]. Of a single instance, `limit` bounds each list of parts.
+/// Implements [`paramcheck_interface::Family::instances`]. For a single instance, `limit` bounds the length
+/// of each list in its description.
 pub(in crate::rewriting) fn list(
     core: &Core,
-    which: &Selection,
+    selection: &Selection,
     limit: usize,
     budget: &Budget,
 ) -> Result<Instances, Failure> {
     let system = &core.system;
-    let sizes = match Selected::new(system, which, budget)? {
+    let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
         Selected::One(instance) => {
             let mut listed = entry(system, &instance.tree, &instance.net, None);
@@ -53,7 +54,8 @@ fn count(count: &census::SizeCount) -> SizeCount {
     SizeCount { size: count.size, instances: count.trees.to_string(), states: None, nets }
 }
 
-/// An instance in a list. `class` numbers the nets of one size up to isomorphism.
+/// The list entry of an instance. `class` is the isomorphism class of its net among the nets of the same
+/// size.
 fn entry(system: &System, tree: &RewritingTree, net: &Net, class: Option<usize>) -> Listed {
     let (places, transitions) = (net.place_count(), net.transition_count());
     let mut text = format!("{}, {}", components(system, net), plural(transitions, "transition"));
@@ -92,7 +94,7 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
         });
         format!("{}: {}", system.pattern_groups[pattern.group], conditions.join(", "))
     });
-    // In a deep tree, a single path is long enough to need a budget check.
+    // In a deep tree, even a single path can be long, so check the budget for each line.
     let section = |key: &'static str, count: usize, lines: &mut dyn Iterator<Item = String>| {
         let lines = lines.take(limit).take_while(|_| budget.check().is_ok()).collect_vec();
         let mut text = count.to_string();

@@ -1,4 +1,4 @@
-//! A state of an instance as the user writes it: `Phil#1=eat, Fork#2=busy`.
+//! The user's notation for a state of an instance: `Phil#1=eat, Fork#2=busy`.
 
 use itertools::Itertools;
 use paramcheck_interface::Failure;
@@ -14,13 +14,13 @@ use super::components;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::rewriting) struct Target {
     pub name: String,
-    /// The assignments, normalized. There is at least one.
+    /// The normalized assignments. There is at least one.
     pub text: String,
     pub marking: Marking,
 }
 
 impl Target {
-    /// Parses a list of assignments. Components that it does not mention are in their initial states.
+    /// Parses a list of assignments. Components that are not mentioned are in their initial states.
     pub(super) fn parse(system: &System, net: &Net, name: &str, text: &str) -> Result<Target, Failure> {
         let invalid = |message: String, help: String| Failure::input(&BAD_MARKING, message, help);
         let mut marking = net.initial();

@@ -1,4 +1,4 @@
-//! The conversion of an engine's firing sequences and lassos to traces.
+//! Conversion of an engine's firing sequences and lassos to traces, and the remarks that describe them.
 
 use itertools::Itertools;
 use paramcheck_interface::{Bug, End, Extent, Property, Run, Settings, Trace};
@@ -16,7 +16,8 @@ use paramcheck_text::limits::Budget;
 use super::semantics::Reference;
 use crate::rewriting::pictures::witnesses;
 
-/// An instance whose counterexamples are recorded. They must have passed their recheck.
+/// A converter from the counterexamples of one instance to traces. The counterexamples must already be
+/// rechecked.
 #[derive(Clone, Copy)]
 pub(in crate::rewriting) struct Recorder<'a> {
     pub system: &'a System,
@@ -26,7 +27,7 @@ pub(in crate::rewriting) struct Recorder<'a> {
 }
 
 impl Recorder<'_> {
-    /// The trace of a firing sequence that ends in an error.
+    /// The trace of a firing sequence that ends in an error state.
     pub(in crate::rewriting) fn error(
         self,
         property: &Property,
@@ -45,7 +46,7 @@ impl Recorder<'_> {
         Ok(Trace { witnesses, ..self.run(property, &lasso.trace, lasso.loop_from)? })
     }
 
-    /// The trace of a run whose steps after the first `loop_from` repeat forever.
+    /// The trace of a run. With `loop_from`, the steps from that index on repeat forever.
     pub(super) fn run(
         self,
         property: &Property,
@@ -59,7 +60,8 @@ impl Recorder<'_> {
             (None, None) => End::Open,
         };
         let run = Run { initial: self.net.initial(), steps: sequence.steps.clone(), end };
-        // This takes linear time, and a limit must not cost a counterexample that has been found.
+        // Recording takes linear time, so it runs without limits: a counterexample must not be lost once it
+        // is found.
         paramcheck_driver::record(
             &mut Reference::for_recording(self),
             &run,
@@ -80,7 +82,7 @@ impl Recorder<'_> {
     }
 }
 
-/// A sentence on how a lasso violates its property.
+/// A sentence that explains how a lasso violates its property.
 pub(in crate::rewriting) fn starvation(live: &NamedLiveness, net: &Net, lasso: &Lasso) -> String {
     let since = match lasso.waits_from {
         0 => "from the start".to_owned(),
@@ -102,7 +104,7 @@ pub(in crate::rewriting) fn extent(system: &System, tree: &RewritingTree, net: &
     Extent::Instance { instance, size, components: components(system, net) }
 }
 
-/// The components of an instance by type, as in `3 Phil and 3 Fork`.
+/// The number of components of each type in an instance, as in `3 Phil and 3 Fork`.
 pub(in crate::rewriting) fn components(system: &System, net: &Net) -> String {
     let types = net.components().iter().map(|component| component.component_type).sorted().dedup_with_count();
     let counts = types.map(|(count, id)| format!("{count} {}", system.types[id].name)).collect_vec();

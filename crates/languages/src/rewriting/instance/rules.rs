@@ -1,4 +1,5 @@
-//! The rules of a rewriting system as they are written. A `System` has no positions, so the text is parsed again.
+//! The source text of the rules of a rewriting system. A `System` has no source positions, so the text is
+//! parsed again.
 
 use std::iter::repeat_n;
 
@@ -11,7 +12,7 @@ use paramcheck_text::line;
 use paramcheck_text::source::Span;
 use rustc_hash::FxHashMap;
 
-/// The rules of a text, by label.
+/// The rules in a source text, by label.
 pub(super) struct WrittenRules<'a> {
     text: &'a str,
     rules: FxHashMap<String, WrittenRule>,
@@ -57,21 +58,21 @@ impl<'a> WrittenRules<'a> {
         WrittenRules { text, rules, link_sizes, internal }
     }
 
-    /// A rule with its head, and with the line breaks of the source.
+    /// The text of a rule, with its head and its original line breaks.
     pub(super) fn text(&self, rule: &Rule) -> Option<String> {
         let WrittenRule { head, body } = self.rules.get(&rule.label)?;
         let body = self.text.get(body.span.start..body.span.end)?;
         Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
     }
 
-    /// The position of an internal transition.
+    /// The source position of an internal transition.
     pub(super) fn internal_span(&self, component_type: &str, from: &str, to: &str) -> Option<Span> {
         let transitions = self.internal.get(&(component_type.to_owned(), to.to_owned()))?;
         Some(transitions.iter().find(|transition| transition.from.contains(from))?.span)
     }
 
-    /// The position of an interaction, or of the use of the link that inserts it. It is that of the rule if nested
-    /// links or duplicates change the number of interactions.
+    /// The source position of an interaction, or of the use of the link that inserts it. Falls back to the
+    /// position of the rule if nested links or duplicates change the number of interactions.
     pub(super) fn span(&self, rule: &Rule, interaction: InteractionId) -> Option<Span> {
         let body = &self.rules.get(&rule.label)?.body;
         let count = |written: &Interaction| {

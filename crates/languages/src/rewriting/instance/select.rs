@@ -24,9 +24,9 @@ use crate::rewriting::loaded::Core;
 
 /// The largest size that can be selected. A larger instance can be selected by its tree.
 pub(super) const MAX_SIZE: usize = 1_000;
-/// The size from which a ring looks like a ring, and a tree like a tree.
+/// The smallest size at which a ring or a tree has a recognizable shape.
 const TYPICAL_SIZE: usize = 5;
-/// The greatest distance at which other sizes are suggested.
+/// The maximum distance between a requested size and a suggested alternative.
 const MAX_DISTANCE: usize = 100;
 
 /// One instance of a system.
@@ -39,13 +39,14 @@ pub(in crate::rewriting) struct Instance {
 }
 
 impl Instance {
-    /// The selected instance; of several, the most balanced of the largest ones.
+    /// Returns the selected instance. If several are selected, returns the most balanced one of the largest
+    /// size.
     pub(in crate::rewriting) fn select(
         system: &System,
-        which: &Selection,
+        selection: &Selection,
         budget: &Budget,
     ) -> Result<Instance, Failure> {
-        Ok(Selected::new(system, which, budget)?.one(system, budget)?.into_owned())
+        Ok(Selected::new(system, selection, budget)?.one(system, budget)?.into_owned())
     }
 
     pub(super) fn recorder<'a>(&'a self, core: &'a Core) -> Recorder<'a> {
@@ -71,10 +72,10 @@ pub(super) enum Selected {
 }
 
 impl Selected {
-    pub(super) fn new(system: &System, which: &Selection, budget: &Budget) -> Result<Selected, Failure> {
-        let tree = match which {
+    pub(super) fn new(system: &System, selection: &Selection, budget: &Budget) -> Result<Selected, Failure> {
+        let tree = match selection {
             Selection::Sizes(sizes) => {
-                // If a limit is reached, the search reports it for each property.
+                // If a limit is reached here, the search reports it later for each property.
                 return match largest_size(system, sizes, budget) {
                     Ok(_) | Err(Failure::Stopped(_)) => Ok(Selected::Sizes(sizes.clone())),
                     Err(failure) => Err(failure),
@@ -87,7 +88,7 @@ impl Selected {
         Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
 
-    /// The most balanced of the largest instances.
+    /// The most balanced instance of the largest selected size.
     pub(super) fn one(&self, system: &System, budget: &Budget) -> Result<Cow<'_, Instance>, Failure> {
         match self {
             Selected::One(instance) => Ok(Cow::Borrowed(instance)),
@@ -98,7 +99,8 @@ impl Selected {
         }
     }
 
-    /// All instances, the smallest first. Trees that only properties of this `signature` distinguish are included.
+    /// All selected instances, in order of size. Includes trees that differ only for properties with this
+    /// `signature`.
     pub(super) fn all<'a>(&'a self, system: &'a System, signature: Signature) -> Enumeration<'a> {
         let (single, sizes) = match self {
             Selected::One(instance) => (Some(&**instance), None),
@@ -113,10 +115,10 @@ pub(super) struct Enumeration<'a> {
     system: &'a System,
     signature: Signature,
     single: Option<&'a Instance>,
-    /// The sizes that have not been started.
+    /// The sizes that remain to be enumerated.
     sizes: Option<RangeInclusive<usize>>,
     trees: Option<Trees<'a>>,
-    /// The current size. All selected instances that are smaller have been returned.
+    /// The current size. All smaller selected instances have been returned.
     pub size: usize,
 }
 
@@ -144,7 +146,7 @@ impl<'a> Enumeration<'a> {
     }
 }
 
-/// The sizes up to `max_size` that have an instance, in ascending order.
+/// The sizes up to `max_size` for which an instance exists, in ascending order.
 pub(in crate::rewriting) fn sizes(
     system: &System,
     max_size: usize,
@@ -170,7 +172,7 @@ fn typical_size(system: &System, budget: &Budget) -> Result<usize, Failure> {
     }
 }
 
-/// The largest of `sizes` that has an instance.
+/// The largest of `sizes` for which an instance exists.
 fn largest_size(system: &System, sizes: &RangeInclusive<usize>, budget: &Budget) -> Result<usize, Failure> {
     let last = *sizes.end();
     if last > MAX_SIZE {
@@ -200,7 +202,7 @@ pub(super) fn describe_sizes(sizes: &RangeInclusive<usize>) -> String {
     }
 }
 
-/// The most balanced tree of a size, or the first one if finding that is too expensive.
+/// The most balanced tree of a size, or the first tree if balancing is too expensive.
 fn balanced(system: &System, size: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
     match most_even(system, size, budget) {
         Ok(Some(tree)) => Ok(tree),
@@ -209,7 +211,7 @@ fn balanced(system: &System, size: usize, budget: &Budget) -> Result<RewritingTr
     }
 }
 
-/// The tree at position `number`, from 1, in the list of those of one size.
+/// The tree at position `number` among the trees of this `size`, counting from 1.
 fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Result<RewritingTree, Failure> {
     largest_size(system, &(size..=size), budget)?;
     let mut trees = trees_within(system, size, budget)?;
@@ -228,7 +230,8 @@ fn numbered(system: &System, size: usize, number: usize, budget: &Budget) -> Res
     Err(Failure::input(&NO_INSTANCE, message, help))
 }
 
-/// The first error in a term. A failure cannot have labels in that text, so the message quotes the position.
+/// Reports the first error in a term. A failure cannot have labels in the term's text, so the message gives
+/// the column.
 fn bad_tree(term: &str, errors: Vec<Diagnostic>) -> Failure {
     let Some(error) = errors.into_iter().next() else {
         return Failure::input(&NO_SUCH_TREE, "invalid rewriting tree", "`paramcheck instances` lists trees");

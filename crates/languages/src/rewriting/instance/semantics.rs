@@ -1,7 +1,8 @@
-//! The reference semantics of an instance: the token game of its net, without the explorer's packed states.
+//! The reference semantics of an instance: the token game of its Petri net, independent of the explorer's
+//! packed states.
 //!
-//! A quantified interaction can have exponentially many steps. They are counted, numbered and matched without being
-//! listed.
+//! A quantified interaction can have exponentially many steps, so its steps are counted, numbered and matched
+//! without being enumerated.
 
 use std::ops::Range;
 
@@ -28,17 +29,17 @@ use super::{Instance, Recorder};
 use crate::rewriting::loaded::{Core, Goal};
 use crate::rewriting::{INFO, pictures};
 
-/// The maximum number of states that are explored to judge a counterexample to `possible`.
+/// The maximum number of states that are explored to check a counterexample to a `possible` property.
 const MAX_JUDGED_STATES: usize = 2_000_000;
 
-/// The semantics of one instance.
+/// The reference semantics of one instance.
 pub(super) struct Reference<'a> {
     instance: Recorder<'a>,
     goals: &'a [Goal],
-    /// The state in which simulation starts, if it is not the initial one.
+    /// The state in which simulation starts, if it is not the initial state.
     start: Option<&'a Marking>,
     rules: WrittenRules<'a>,
-    /// The error conditions that have been evaluated, prepared for the net.
+    /// A cache of the error conditions that have been prepared for evaluation on the net.
     checks: FxHashMap<PropertyId, ErrorCheck>,
     by_name: FxHashMap<&'a str, ComponentId>,
 }
@@ -53,7 +54,7 @@ impl<'a> Reference<'a> {
         }
     }
 
-    /// The semantics without properties and source positions.
+    /// Creates the semantics without properties or source positions, which suffices to record a run.
     pub(super) fn for_recording(instance: Recorder<'a>) -> Self {
         let names =
             instance.net.components().enumerate().map(|(id, component)| (component.name.as_str(), id));
@@ -74,13 +75,13 @@ impl<'a> Reference<'a> {
         self.goals.get(property.index()).ok_or_else(missing)
     }
 
-    /// The name of the port of a move; empty for an internal one.
+    /// The name of a move's port. Empty for an internal transition.
     fn port(&self, taken: &Move) -> &'a str {
         let port = self.type_of(taken.component).transitions[taken.transition].port;
         port.map_or("", |port| &self.instance.system.ports[port])
     }
 
-    /// The step's name, with the target of each component whose port leaves a choice.
+    /// The step's name, with the target state of each component whose port is nondeterministic.
     fn label(&self, step: &NetTransition) -> String {
         let Recorder { system, net, .. } = self.instance;
         let has_choice = |taken: &&Move| {
@@ -100,7 +101,8 @@ impl<'a> Reference<'a> {
         }
     }
 
-    /// The moves that the participants of `wanted` make from `state`, if their types have them.
+    /// The moves that the participants of `wanted` make from `state`, or `None` if a participant has no such
+    /// transition.
     fn moves(&self, state: &Marking, wanted: &Step) -> Option<Vec<Move>> {
         let changes: FxHashMap<_, _> =
             wanted.changes.iter().map(|change| (change.variable, &change.value)).collect();
@@ -122,7 +124,7 @@ impl<'a> Reference<'a> {
         wanted.event.participants.iter().map(of_participant).collect()
     }
 
-    /// Whether a state violates a safety property; absent if that is too expensive to decide.
+    /// Whether a state violates a safety property, or `None` if that is too expensive to decide.
     fn is_error(&mut self, property: PropertyId, state: &Marking) -> Result<Option<bool>, Halt> {
         let Recorder { system, net, .. } = self.instance;
         Ok(match self.goal(property)? {
@@ -145,7 +147,7 @@ impl<'a> Reference<'a> {
         let mut truth = Truth::NotViolated("no state of the run satisfies the error condition".to_owned());
         for (distance, state) in states.iter().rev().enumerate() {
             let is_error = match self.goal(property)? {
-                // The last state is evaluated by the definition, which the explorer does not use.
+                // Evaluate the last state directly from the definition, independently of the explorer's code.
                 Goal::Error(error) if distance == 0 => evaluate(system, net, &error.formula, state),
                 _ => self.is_error(property, state)?,
             };
@@ -160,8 +162,8 @@ impl<'a> Reference<'a> {
         Ok(truth)
     }
 
-    /// Judges a run against a liveness property. A trace does not record since when a component starves, so each
-    /// component is tried from the first possible position.
+    /// Checks a run against a liveness property. A trace does not record when a component starts to starve,
+    /// so each component is tried from the earliest possible position.
     fn judge_liveness(&self, live: &Liveness, mut lasso: Lasso, budget: &Budget) -> Result<Truth, Halt> {
         let Recorder { system, net, settings, .. } = self.instance;
         let fairness = granted(settings.fairness, &system.fairness);
@@ -180,16 +182,17 @@ impl<'a> Reference<'a> {
             match fair::check(system, net, live, &fairness, &lasso, MAX_JUDGED_STATES, budget) {
                 Ok(()) => return Ok(Truth::Violated),
                 Err(Rejection::Stopped(stop)) => return Err(stop.into()),
-                Err(why) if why.is_undecided() => truth = Truth::Undecided(why.to_string()),
+                Err(rejection) if rejection.is_undecided() => truth = Truth::Undecided(rejection.to_string()),
                 Err(Rejection::Component | Rejection::Served(_)) => {}
                 Err(_) if matches!(truth, Truth::Undecided(_)) => {}
-                Err(why) => truth = Truth::NotViolated(why.to_string()),
+                Err(rejection) => truth = Truth::NotViolated(rejection.to_string()),
             }
         }
         Ok(truth)
     }
 
-    /// The first position from which `component`, or else the whole instance, waits for the goal until the end.
+    /// The first position from which `component` waits for the goal until the end of the run. Without a
+    /// component, the goal applies to the whole instance.
     fn waits_from(&self, live: &Liveness, lasso: &Lasso, component: Option<ComponentId>) -> Option<usize> {
         let (components, states) = (self.instance.net.components(), &lasso.trace.markings);
         let is_in = |state: &Marking, places: &Places| {

@@ -1,9 +1,12 @@
 //! The architecture of an instance: components are boxes, and interactions are the wires between them.
 //!
-//! A wire of two components is a line; any other is a junction with a line to each. Interactions among the same
-//! components share a wire, with their ports listed in the same order at each end. Enabled wires are thick. Internal
-//! transitions are not shown, and quantified interactions form a [`table`] below. [`diagram`] determines the boxes
-//! and wires, [`placement`] positions them, and [`boxes`] draws the components.
+//! A wire between two components is a line. Any other wire is a junction with a line to each participant.
+//! Interactions among the same components share a wire, and their ports are listed in the same order at each
+//! end. Enabled wires are thick. Internal transitions are not shown, and quantified interactions appear in a
+//! [`table`] below the boxes.
+//!
+//! [`diagram`] determines the boxes and wires, [`placement`] positions them, and [`boxes`] draws the
+//! components.
 
 mod boxes;
 mod diagram;
@@ -63,15 +66,15 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     Ok(canvas.finish(&format!("{}: an instance with {size}", scene.system.name())))
 }
 
-/// A part of a wire, from a box to another box or to the wire's junction.
+/// A segment of a wire, from a box to another box or to the wire's junction.
 struct Line {
     wire: usize,
-    /// Positions in [`Placement::areas`].
+    /// Indices into [`Placement::areas`].
     ends: [usize; 2],
     curve: Curve,
 }
 
-/// The lines of all wires. Each is straight, or bent around boxes and earlier lines.
+/// Routes the lines of all wires. Each line is straight, or bent to avoid boxes and earlier lines.
 fn route(diagram: &Diagram<'_>, Placement { areas, junctions }: &Placement) -> Vec<Line> {
     let mut lines: Vec<Line> = Vec::new();
     for (number, (wire, junction)) in diagram.wires.iter().zip(junctions).enumerate() {
@@ -187,7 +190,7 @@ fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) 
     }
 }
 
-/// Explains the colors of the frames of chips, below the picture.
+/// Draws the legend for the frame colors of chips, below the picture.
 fn draw_frame_legend(canvas: &mut Canvas, entries: &[String]) {
     let mut at = canvas.below(20.0);
     for (entry, color) in entries.iter().zip(FRAMES) {

@@ -1,5 +1,5 @@
-//! Architectures that are annotated with evidence: the witnesses of an error, the invariants of a proof, or a
-//! potential counterexample.
+//! Architectures annotated with evidence: the witnesses of an error condition, the invariants of a proof, or
+//! a potential counterexample.
 
 use std::collections::BTreeSet;
 
@@ -28,11 +28,11 @@ use crate::rewriting::Evidence;
 use crate::rewriting::explain::{explained, families, representative};
 use crate::rewriting::instance::Instance;
 
-/// The components that make `formula` true in `marking`. Returns `None` if it is false or too expensive to
-/// evaluate.
+/// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
+/// expensive to evaluate.
 ///
-/// The witnesses of a lower bound are the components that it counts, and those of a deadlock are the components
-/// outside their final states. Negations and upper bounds have none.
+/// The witnesses of a lower bound are the components that it counts. The witnesses of a deadlock are the
+/// components that are not in a final state. Negations and upper bounds have no witnesses.
 pub(in crate::rewriting) fn witnesses(
     system: &System,
     net: &Net,
@@ -71,7 +71,7 @@ pub(in crate::rewriting) fn witnesses(
     })
 }
 
-/// Frames the witnesses of an error, and says in the caption whether it holds.
+/// Frames the witnesses of an error condition, and states in the caption whether the condition holds.
 pub(super) fn highlight_error(scene: Scene<'_>, error: &NamedError, view: &mut View) {
     let Scene { system, net, marking, .. } = scene;
     let formula = print_formula(system, &error.formula);
@@ -84,15 +84,15 @@ pub(super) fn highlight_error(scene: Scene<'_>, error: &NamedError, view: &mut V
     });
 }
 
-/// Draws every component if that is legible, and otherwise omits repetitions.
-fn draw_generously(scene: Scene<'_>, view: View) -> Result<String, TooLarge> {
+/// Draws every component if the result is legible, and otherwise omits repetitions.
+fn draw_full_if_legible(scene: Scene<'_>, view: View) -> Result<String, TooLarge> {
     architecture::draw(scene, &View { is_full: true, ..view.clone() })
         .or_else(|_| architecture::draw(scene, &view))
 }
 
 /// Draws a state with heavy frames around some components.
 pub(in crate::rewriting) fn framed(scene: Scene<'_>, components: &[ComponentId]) -> Result<String, TooLarge> {
-    draw_generously(scene, View { marked: components.iter().copied().collect(), ..View::default() })
+    draw_full_if_legible(scene, View { marked: components.iter().copied().collect(), ..View::default() })
 }
 
 /// Draws an invariant, given as the weight of each state of each component.
@@ -100,7 +100,7 @@ pub(in crate::rewriting) fn invariant(scene: Scene<'_>, weights: &[Vec<i64>]) ->
     let legend = vec!["the states of the invariant; bold ones are initial".to_owned()];
     let chips =
         weighted_places(scene, weights).map(|(component, state, _)| Chip { component, state, color: 0 });
-    draw_generously(scene, View { legend, chips: chips.collect(), ..View::default() })
+    draw_full_if_legible(scene, View { legend, chips: chips.collect(), ..View::default() })
 }
 
 /// The states that an invariant counts, with their weights.
@@ -143,7 +143,7 @@ pub(in crate::rewriting) fn limit(
     architecture::draw(Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking }, &view)
 }
 
-fn result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
+fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
     about
         .result
         .ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
@@ -151,7 +151,7 @@ fn result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
 
 /// Draws the picture `limit`.
 pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, Failure> {
-    let result = result(about)?;
+    let result = required_result(about)?;
     if let Some(Evidence::Liveness(verdict)) = Evidence::of(result)
         && let Status::Unknown(unknown) = &verdict.status
         && let Some(found) = &unknown.limit
@@ -167,13 +167,13 @@ pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, F
 
 /// A member of a family of invariants.
 struct Member<'a> {
-    /// The number of the family, from 1, as `--why` prints it.
+    /// The number of the family as `--why` prints it, counting from 1.
     number: usize,
     family: &'a ShownSet,
     weights: Set,
 }
 
-/// Draws the picture `proof`, in the instance of `scene` or else in the one that `--why` shows.
+/// Draws the picture `proof` in the instance of `scene`, or else in the instance that `--why` uses.
 pub(super) fn draw_proof(
     system: &System,
     scene: Option<Scene<'_>>,
@@ -181,7 +181,7 @@ pub(super) fn draw_proof(
     budget: &Budget,
 ) -> Result<String, Failure> {
     const HELP: &str = "`paramcheck FILE -p NAME --why` lists the invariants";
-    let result = result(about)?;
+    let result = required_result(about)?;
     let name = &result.property.name;
     let (Some(Evidence::Safety(verdict)), Verdict::Proved) = (Evidence::of(result), result.verdict()) else {
         let message = format!("`{name}` is not a safety property that is proved for all sizes");
@@ -233,7 +233,7 @@ pub(super) fn draw_proof(
     draw_members(system, &instance, member, families.len())
 }
 
-/// Parses `2` or `2.3`: the number of a family, and of a member.
+/// Parses `2` or `2.3`: the number of a family, optionally followed by the number of a member.
 fn parse_numbers(text: &str) -> Result<(usize, usize), Failure> {
     let (family, member) = text.split_once('.').unwrap_or((text, "1"));
     match (family.parse(), member.parse()) {

@@ -1,6 +1,6 @@
-//! Long repetitions in a rewriting tree, whose middle a picture may omit.
+//! Detection of long repetitions in a rewriting tree. A picture may omit their middle.
 //!
-//! A repetition is a downward path on which all nodes apply the same rule and have equal side branches.
+//! A repetition is a downward path on which all nodes apply the same rule and have identical side branches.
 
 use paramcheck_model::tree::RewritingTree;
 use rustc_hash::FxHashMap;
@@ -10,14 +10,16 @@ const KEPT: usize = 3;
 /// The minimum number of path nodes that are worth omitting.
 const MIN_OMITTED: usize = 3;
 
-/// Finds the nodes to omit: the middle of each long repetition, with its side branches. Returns for each node the
-/// number of the repetition that omits it, if any. Nodes with different `signature`s never count as equal.
+/// Finds the nodes to omit: the middle of each long repetition, with its side branches. For each node,
+/// returns the id of the repetition that omits it, if any. Nodes with different `signature`s are never
+/// considered identical.
 pub(super) fn omitted(tree: &RewritingTree, signature: impl Fn(usize) -> Vec<usize>) -> Vec<Option<usize>> {
     let nodes = &tree.nodes;
     let mut sizes = vec![1_usize; nodes.len()];
     // The child on which a path continues: the root of the largest subtree that starts with the same rule.
     let mut next = vec![None; nodes.len()];
-    // Equal subtrees get the same number in `subtrees`. In `links`, the continuation of the path is ignored.
+    // Identical subtrees get the same number in `subtrees`. The numbers in `links` ignore the child on which
+    // the path continues.
     let (mut subtrees, mut links) = (vec![0; nodes.len()], vec![0; nodes.len()]);
     let mut numbers = FxHashMap::default();
     for (index, node) in nodes.iter().enumerate().rev() {
@@ -54,8 +56,8 @@ pub(super) fn omitted(tree: &RewritingTree, signature: impl Fn(usize) -> Vec<usi
     groups
 }
 
-/// Assigns items to boxes, in order: each item gets its own box, but those of one group share a box. Returns the
-/// items of each box, and the box of each item.
+/// Assigns items to boxes, in order. Items of the same group share a box, and every other item gets its own.
+/// Returns the items of each box, and the box of each item.
 pub(super) fn into_boxes(groups: impl Iterator<Item = Option<usize>>) -> (Vec<Vec<usize>>, Vec<usize>) {
     let (mut boxes, mut box_of) = (Vec::new(), Vec::new());
     let mut box_of_group = FxHashMap::default();
@@ -70,7 +72,7 @@ pub(super) fn into_boxes(groups: impl Iterator<Item = Option<usize>>) -> (Vec<Ve
     (boxes, box_of)
 }
 
-/// The text that stands for omitted nodes or components.
+/// The placeholder for omitted nodes or components.
 pub(super) fn ellipsis(count: usize) -> String {
     format!("… {count} more …")
 }

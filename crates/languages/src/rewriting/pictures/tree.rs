@@ -14,12 +14,12 @@ use super::repetitions::{self, ellipsis};
 use super::{Scene, architecture, component_key};
 
 const NODES: Bound = Bound { things: "nodes in the tree", max: 500, help: architecture::HELP };
-/// The maximum number of nodes in a tree that is always drawn in full.
+/// A tree with at most this number of nodes is always drawn in full.
 const MAX_UNABRIDGED: usize = 12;
 const NAME: Font = Font::plain(11.5);
-/// The height of the line with the rule.
+/// The height of the line that names the rule.
 const HEAD: f64 = 24.0;
-/// The height of a component.
+/// The height of a component's row.
 const ROW: f64 = 21.0;
 
 /// The box of one node, or of several omitted ones.

@@ -26,7 +26,7 @@ impl Diagram<'_> {
             let heading = Font::HEADING.width(&ellipsis(item.omitted.len()));
             return point(heading.max(SMALL.width(&self.omitted_states(item))) + 18.0, HEIGHT);
         }
-        // A box is wide enough for every state, so that the layout does not depend on the state.
+        // A box is wide enough for every state name, so that the layout does not depend on the current state.
         let states =
             self.scene.type_of(item.component).states.iter().map(|state| self.state_text(&state.name));
         let chips = self.chips_width(item.component);
@@ -37,7 +37,8 @@ impl Diagram<'_> {
         point((width + 18.0).max(56.0), height)
     }
 
-    /// The name of a state as it appears in a box. The web page writes full names.
+    /// The name of a state as it appears in a box. Names are not shortened for the web page, which writes
+    /// full names.
     fn state_text(&self, state: &str) -> String {
         if self.view.is_animated { state.to_owned() } else { font::shortened(state) }
     }

@@ -13,11 +13,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::rewriting::pictures::{Scene, View, repetitions};
 
-/// The maximum number of components in an instance that is always drawn in full.
+/// An instance with at most this number of components is always drawn in full.
 const MAX_UNABRIDGED: usize = 20;
 /// The maximum number of wires with the same ports at one box that are labeled individually.
 const MAX_REPEATED_LABELS: usize = 9;
-/// The same maximum if several boxes exceed it, because then their wires cross.
+/// The lower maximum that applies if several boxes exceed it, because their wires then cross.
 const MAX_REPEATED_LABELS_AT_HUBS: usize = 2;
 
 /// All interactions among the same components.
@@ -27,7 +27,7 @@ pub(in crate::rewriting::pictures) struct Link<'a> {
     pub participants: Vec<ComponentId>,
     /// For each interaction, the port of each participant.
     pub ports: Vec<Vec<&'a str>>,
-    /// Each interaction as text.
+    /// The text of each interaction.
     pub descriptions: Vec<String>,
     is_enabled: bool,
 }
@@ -51,7 +51,7 @@ pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
         });
         let link = &mut links[position];
         link.is_enabled |= net.is_enabled(id, marking);
-        // An interaction has several transitions if one of its ports has.
+        // An interaction has several transitions if one of its ports labels several transitions.
         if !link.ports.contains(&ports) {
             link.ports.push(ports);
             let rule = &system.rules[transition.rule].label;
@@ -66,19 +66,19 @@ pub(super) struct ComponentBox {
     /// The component, or the first of the omitted ones.
     pub component: ComponentId,
     pub omitted: Vec<ComponentId>,
-    /// The labels of many wires, which are written once inside the box, as in `lock ×12`.
+    /// The labels that many wires share, written once inside the box, as in `lock ×12`.
     pub shared_labels: Vec<String>,
 }
 
 #[derive(Default)]
 pub(super) struct Wire {
-    /// The boxes that it connects.
+    /// The boxes that the wire connects.
     pub ends: Vec<usize>,
     /// The lines of the label at each end.
     pub ports: Vec<Vec<String>>,
     pub tooltip: String,
     pub is_enabled: bool,
-    /// Whether it stands for the interactions with omitted components.
+    /// Whether the wire summarizes the interactions with omitted components.
     pub is_summary: bool,
 }
 
@@ -119,7 +119,7 @@ impl<'a> Diagram<'a> {
     }
 
     fn add_wires(&mut self) {
-        // For each set of ends, its summary wire and the number of interactions that it stands for.
+        // For each set of ends, the summary wire and the number of interactions that it represents.
         let mut summaries: FxHashMap<Vec<usize>, (usize, usize)> = FxHashMap::default();
         for link in links(self.scene) {
             let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
@@ -152,7 +152,7 @@ impl<'a> Diagram<'a> {
         }
     }
 
-    /// Moves labels that many wires have at the same box into that box.
+    /// Moves labels that many wires share at the same box into that box.
     fn share_labels(&mut self) {
         let mut counts: BTreeMap<(usize, Vec<String>), usize> = BTreeMap::new();
         for (&end, ports) in self.wires.iter().flat_map(|wire| wire.ends.iter().zip(&wire.ports)) {

@@ -1,4 +1,5 @@
-//! The positions of the boxes and junctions of an architecture: the least cluttered of several layouts.
+//! Placement of the boxes and junctions of an architecture. Several layouts are tried, and the least
+//! cluttered is chosen.
 
 use itertools::Itertools;
 use paramcheck_picture::font::Font;
@@ -11,9 +12,9 @@ use super::diagram::{Diagram, Wire};
 const GAP: f64 = 64.0;
 
 pub(super) struct Placement {
-    /// The boxes, then the junctions.
+    /// The areas of the boxes, followed by the areas of the junctions.
     pub areas: Vec<Area>,
-    /// For each wire, the position of its junction in `areas`, if it has one.
+    /// For each wire, the index of its junction in `areas`, if it has one.
     pub junctions: Vec<Option<usize>>,
 }
 
@@ -59,7 +60,8 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
     let hubs = layout::two_hubs(boxes);
     let level = boxes.max_size().y + room.max(34.0 * tallest as f64 + 10.0);
     let is_ring = circle.as_ref().is_some_and(|circle| circle.is_ring);
-    // Each candidate has a weight for its clutter. The hierarchy shows the structure best, so it may have more.
+    // Each layout has a weight for its clutter. The hierarchy shows the structure best, so its clutter counts
+    // less.
     let candidates = [
         (hierarchy(diagram, boxes, point(room * 0.7, level)).filter(|_| !is_ring), 0.1),
         (hubs.and_then(|hubs| layout::between_hubs(boxes, hubs, room * 0.7 + extra)), 1.0),
@@ -72,7 +74,7 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
         let Some(mut positions) = positions else { continue };
         layout::place_junctions(whole, &mut positions);
         let cost = layout::clutter(whole, &positions) * weight;
-        // Among nearly equal candidates, the first wins.
+        // Among nearly equal layouts, the first wins.
         if best.is_empty() || cost + 0.05 < least {
             (least, best) = (cost, positions);
         }
@@ -80,9 +82,10 @@ fn best_layout(diagram: &Diagram<'_>, boxes: &Graph, whole: &Graph) -> Vec<Point
     best
 }
 
-/// A top-down layout that follows the rewriting tree; `None` if it would be a chain or nearly a star.
+/// A top-down layout that follows the rewriting tree, or `None` if it would be a chain or nearly a star.
 ///
-/// The parent of a component is its first neighbor in the nearest tree node, at or above its own, that has one.
+/// To find a component's parent, walk up from its tree node to the first node that creates one of its
+/// neighbors. The parent is the first such neighbor.
 fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Point>> {
     let (tree, count) = (diagram.scene.tree, boxes.sizes.len());
     let mut tree_parents = vec![None; tree.nodes.len()];
@@ -103,7 +106,8 @@ fn hierarchy(diagram: &Diagram<'_>, boxes: &Graph, gap: Point) -> Option<Vec<Poi
     (2..=count / 2).contains(&degree).then(|| layout::tree(&nodes, gap.x, gap.y).split_off(1))
 }
 
-/// A layout with one row per component type; `None` if there is only one type, or a wire within a type.
+/// A layout with one row per component type. Returns `None` if there is only one type, or if a wire connects
+/// two components of the same type.
 fn rows_by_type(diagram: &Diagram<'_>, boxes: &Graph, room: f64) -> Option<Vec<Point>> {
     let components = diagram.scene.net.components();
     let type_of = |index: usize| components[diagram.boxes[index].component].component_type;

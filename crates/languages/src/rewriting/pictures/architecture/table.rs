@@ -1,7 +1,8 @@
-//! The table of quantified interactions: one row for each, and one column per box, in document order.
+//! The table of quantified interactions: one row per interaction, and one column per box, in document order.
 //!
-//! Lines between all pairs of components would show nothing. In document order, the range of a quantifier is an
-//! interval, so it becomes a band: gray for `all`, white for `some`. A named participant is a dark cell.
+//! Lines between all pairs of components would be unreadable. In document order, the range of a quantifier is
+//! an interval, so it is drawn as a band: gray for `all`, white for `some`. A named participant is a dark
+//! cell.
 
 use std::ops::RangeInclusive;
 
@@ -52,16 +53,16 @@ struct Row {
     lines: Vec<Vec<Band>>,
 }
 
-/// Adjacent components that take part in the same way.
+/// Adjacent components that have the same role in an interaction.
 struct Band {
     columns: RangeInclusive<usize>,
     label: String,
-    /// The quantifier; absent for a named participant.
+    /// The quantifier, or `None` for a named participant.
     quantifier: Option<Quantifier>,
 }
 
 impl Table {
-    /// The table of a diagram, unless its instance has no quantified interactions.
+    /// Builds the table of a diagram. Returns `None` if the instance has no quantified interactions.
     pub(super) fn new(diagram: &Diagram<'_>) -> Result<Option<Table>, TooLarge> {
         let Diagram { scene: Scene { system, net, marking, .. }, view, boxes, box_of, .. } = diagram;
         if net.roles().is_empty() {
@@ -110,7 +111,7 @@ impl Table {
         }))
     }
 
-    /// Removes the headings, and returns the areas at which boxes of these sizes take their place.
+    /// Removes the headings, and returns the areas where boxes of these sizes replace them.
     pub(super) fn replace_headings(&mut self, sizes: &[Point]) -> Vec<Area> {
         self.headings.clear();
         self.column_width = sizes.iter().map(|size| size.x + 3.0 * GAP).fold(self.column_width, f64::max);
