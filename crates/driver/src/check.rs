@@ -1,10 +1,11 @@
-//! The only path from a model to its verdicts.
+//! Checks the properties of a model. Every verdict goes through this module.
 //!
-//! Properties are decided group by group. Under a time limit, each group gets an equal share of the remaining time,
-//! and those that run out are tried again with what the others have left. Advice for unknown results comes last.
+//! Properties are decided group by group, and results are sent to a callback. Under a time limit, each group
+//! gets an equal share of the remaining time. A group that times out is retried with the time that the other
+//! groups did not use. Advice for unknown results is computed last.
 
 mod engines;
-mod turn;
+mod slice;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -19,46 +20,47 @@ use paramcheck_text::limits::{Budget, Outcome, Stop};
 use crate::select::property;
 use engines::Engines;
 
-/// The engine name that stands for all engines that are installed.
+/// The value of `--engine` that selects all installed engines.
 pub const ALL_ENGINES: &str = "all";
 
 /// The time slices of [`Order::FastestFirst`], in milliseconds.
-const TURNS: [u64; 3] = [40, 400, 2_000];
+const SLICES_MS: [u64; 3] = [40, 400, 2_000];
 
-/// The maximum number of properties of one search. Its results are all in memory at once, whatever the limit.
+/// The maximum number of properties in one search. All results of a search are in memory at once, regardless
+/// of the memory limit.
 const MAX_GROUP: usize = 500;
 
-/// The choices of the caller of [`check`].
+/// The caller's choice of engines, order and advice for [`check`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Plan<'a> {
-    /// The engines to run side by side; empty for the model's default. [`ALL_ENGINES`] stands for all.
+    /// The engines to run in parallel; empty for the model's default engine. May include [`ALL_ENGINES`].
     pub engines: &'a [&'a str],
     /// The order in which properties are decided.
     pub order: Order,
-    /// Whether results are completed by [`Family::advise`](paramcheck_interface::Family::advise).
+    /// Whether [`Family::advise`](paramcheck_interface::Family::advise) adds advice to the results.
     pub with_advice: bool,
 }
 
 /// The order in which properties are decided. Verdicts do not depend on it, unless a limit is reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
-    /// The order of the request.
+    /// The order in which the properties were requested.
     #[default]
     Declared,
-    /// Short time slices first, so that a hard property does not delay the easy ones. Work that does not finish in
-    /// its slice is discarded, so this is for interactive use.
+    /// Short time slices first, so that a hard property does not delay the easy ones. Work that does not
+    /// finish within its slice is discarded, so this order is meant for interactive use.
     FastestFirst,
 }
 
 /// A notification from [`check`].
 #[derive(Debug)]
 pub enum CheckEvent<'a> {
-    /// Work on a property begins, or begins again.
+    /// Work on a property has started or restarted.
     Started(PropertyId),
     /// A property has its final verdict. Advice may still be added.
     Verdict(PropertyId, &'a CheckResult),
-    /// The last event about a property. It comes for every requested property, and for a property with
-    /// [`Inclusion::IfViolated`] that is violated.
+    /// The last event for a property. It is sent for every requested property, and for each violated property
+    /// with [`Inclusion::IfViolated`].
     Complete(PropertyId, Box<Decided>),
 }
 
@@ -78,10 +80,11 @@ pub fn check(
     let engines = Engines::new(model, plan.engines, options)?;
     let mut run = Run { model, plan, options, budget, events, engines, requested, unadvised: Vec::new() };
     let mut groups = groups(model, properties)?;
-    // The processes of a cluster must all do the same searches in the same order, whatever their clocks say.
+    // All processes of a cluster must run the same searches in the same order, so timing must not affect the
+    // order.
     if plan.order == Order::FastestFirst && options.cluster.is_none() {
-        for length in TURNS {
-            groups = run.take_turns(groups, Duration::from_millis(length))?;
+        for length in SLICES_MS {
+            groups = run.run_slices(groups, Duration::from_millis(length))?;
         }
     }
     run.share_time(&groups)?;
@@ -112,8 +115,11 @@ pub fn check_all(
     Ok(ordered)
 }
 
-/// Decides the properties with the default plan, for callers that cannot continue after a bug in one of them.
-pub fn results(
+/// Like [`check_all`] with the default plan, but fails if any result is a [`Bug`].
+///
+/// # Errors
+/// See [`check`]. Also fails if the evidence for a property does not pass its recheck.
+pub fn check_with_defaults(
     model: &dyn Model,
     properties: &[PropertyId],
     options: &Options<'_>,
@@ -122,18 +128,21 @@ pub fn results(
     Ok(check_all(model, properties, &Plan::default(), options, budget)?.into_iter().try_collect()?)
 }
 
-/// Like [`results`], for one property.
-pub fn result(
+/// Like [`check_with_defaults`], but for one property.
+///
+/// # Errors
+/// See [`check_with_defaults`].
+pub fn check_one(
     model: &dyn Model,
     id: PropertyId,
     options: &Options<'_>,
     budget: &Budget,
 ) -> Result<CheckResult, Failure> {
-    let first = results(model, &[id], options, budget)?.into_iter().next();
+    let first = check_with_defaults(model, &[id], options, budget)?.into_iter().next();
     Ok(first.ok_or_else(|| Bug::new("the property has no result"))?)
 }
 
-/// `budget`, with one of `parts` equal shares of its remaining time.
+/// Returns a copy of `budget` that is limited to `1 / parts` of the remaining time.
 pub fn share(budget: &Budget, parts: usize) -> Budget {
     let left = budget.deadline.filter(|_| parts > 1).map(|end| end.saturating_duration_since(Instant::now()));
     left.map_or_else(|| budget.clone(), |left| budget.within(left.div_f64(parts as f64)))
@@ -142,7 +151,8 @@ pub fn share(budget: &Budget, parts: usize) -> Budget {
 /// Properties that are decided in one search.
 type Group = Vec<PropertyId>;
 
-/// The groups of `properties` in the order of their first members, with the properties that are always included.
+/// Groups `properties`, in the order of each group's first member. Adds to each group its properties with
+/// [`Inclusion::IfViolated`].
 fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Failure> {
     let (mut groups, mut positions) = (Vec::<Group>::new(), BTreeMap::new());
     for &id in properties {
@@ -162,7 +172,7 @@ fn groups(model: &dyn Model, properties: &[PropertyId]) -> Result<Vec<Group>, Fa
     Ok(groups.iter().flat_map(|group| group.chunks(MAX_GROUP)).map(<[_]>::to_vec).collect())
 }
 
-/// A call of [`check`] in progress.
+/// The state of one call to [`check`].
 struct Run<'a, 'b> {
     model: &'a dyn Model,
     plan: &'a Plan<'a>,
@@ -171,20 +181,20 @@ struct Run<'a, 'b> {
     events: &'b mut dyn FnMut(CheckEvent<'_>),
     engines: Engines<'a>,
     requested: BTreeSet<PropertyId>,
-    /// Unknown results that wait for their advice.
+    /// The unknown results whose advice has not been computed yet.
     unadvised: Vec<(PropertyId, CheckResult)>,
 }
 
 impl Run<'_, '_> {
-    /// Gives each group one time slice. Returns the groups that need more.
-    fn take_turns(&mut self, groups: Vec<Group>, length: Duration) -> Result<Vec<Group>, Failure> {
+    /// Gives each group one time slice. Returns the groups that did not finish.
+    fn run_slices(&mut self, groups: Vec<Group>, length: Duration) -> Result<Vec<Group>, Failure> {
         let (mut open, count) = (Vec::new(), groups.len());
         for (position, group) in groups.into_iter().enumerate() {
-            // The last open group delays no other.
+            // The last open group cannot delay any other, so it needs no slice.
             if open.is_empty() && position + 1 == count {
                 return Ok(vec![group]);
             }
-            match turn::take(self.budget, length, |budget| self.decide(&group, budget)) {
+            match slice::run(self.budget, length, |budget| self.decide(&group, budget)) {
                 Some(results) => {
                     results?.into_iter().for_each(|(id, decided)| self.finish(id, decided, count))
                 }
@@ -210,7 +220,7 @@ impl Run<'_, '_> {
         let count = retries.len();
         for (position, (mut results, spent)) in retries.into_iter().enumerate() {
             let budget = self.share(count - position);
-            // In less time than before, the search would get no further.
+            // A retry is useful only if it gets more time than the first attempt.
             if budget.deadline.is_some_and(|deadline| deadline > Instant::now() + spent) {
                 results = self.decide(&results.iter().map(|(id, _)| *id).collect_vec(), &budget)?;
             }
@@ -219,7 +229,7 @@ impl Run<'_, '_> {
         Ok(())
     }
 
-    /// The budget of the next of `open` pieces of work.
+    /// Returns the budget for the next of `open` remaining tasks.
     fn share(&self, open: usize) -> Budget {
         share(self.budget, if self.options.cluster.is_none() { open } else { 1 })
     }
@@ -235,7 +245,7 @@ impl Run<'_, '_> {
         Ok(group.iter().copied().zip(self.engines.decide(self.model, group, budget)?).collect())
     }
 
-    /// Reports a final result. Its advice may take the share of one of `open` pieces of work.
+    /// Reports a final result. Computing its advice may use `1 / open` of the remaining time.
     fn finish(&mut self, id: PropertyId, decided: Decided, open: usize) {
         let Ok(result) = decided else { return (self.events)(CheckEvent::Complete(id, Box::new(decided))) };
         match result.verdict() {

@@ -1,5 +1,5 @@
-//! Support for languages that implement [`Model::define`](paramcheck_interface::Model::define) by loading their text
-//! again with one more declaration at its end.
+//! Support for languages that implement [`Model::define`](paramcheck_interface::Model::define) by appending
+//! the new declaration to their source and reloading it.
 
 use paramcheck_interface::{Defined, Property};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -9,16 +9,16 @@ use paramcheck_text::source::Span;
 /// A declaration of the form `[KEYWORD] [NAME =] FORMULA [;]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Declaration<'a> {
-    /// The name, if one is given. A keyword with a number, such as `SPEC 2`, is a name.
+    /// The name, if one is given. A keyword followed by a number, such as `SPEC 2`, counts as a name.
     pub name: Option<&'a str>,
     /// The formula.
     pub formula: &'a str,
-    /// The position of the formula in the text.
+    /// The byte offset of the formula in the declaration.
     offset: usize,
 }
 
 impl<'a> Declaration<'a> {
-    /// Splits a text into its parts.
+    /// Splits `text` into name and formula. `keyword` is the language's keyword for a property.
     pub fn new(text: &'a str, keyword: &str) -> Self {
         let text = text.trim_end().strip_suffix(';').unwrap_or(text).trim_end();
         let after_keyword = |text: &'a str| text.strip_prefix(keyword).filter(|rest| rest.starts_with(' '));
@@ -40,7 +40,7 @@ impl<'a> Declaration<'a> {
         Declaration { name, formula, offset: text.len() - formula.len() }
     }
 
-    /// The rejection of the declaration if one of `properties` has its name.
+    /// Returns an error result if one of `properties` already has the name of this declaration.
     pub fn duplicate(&self, properties: &[Property]) -> Option<Defined> {
         let name = self.name.filter(|name| properties.iter().any(|property| property.name == *name))?;
         let message = format!("the model already has a property `{name}`");
@@ -48,8 +48,8 @@ impl<'a> Declaration<'a> {
         Some(Defined { property: None, diagnostics: vec![error.help("choose another name")] })
     }
 
-    /// The diagnostics about the formula, given those of a text in which it begins at byte `start`. Their labels refer
-    /// to the declaration.
+    /// Maps the diagnostics of the extended source, in which the formula begins at byte `start`, to the
+    /// declaration. Labels and warnings that concern the original source are dropped.
     pub fn diagnostics(&self, mut diagnostics: Vec<Diagnostic>, start: usize) -> Vec<Diagnostic> {
         let moved = |position: usize| self.offset + position.saturating_sub(start).min(self.formula.len());
         diagnostics.retain_mut(|diagnostic| {

@@ -1,4 +1,4 @@
-//! The tools with which a language builds its [`Index`] and finds completions.
+//! Helpers that a language uses to build its [`Index`] and to find completions.
 
 mod cursor;
 
@@ -9,16 +9,17 @@ use rustc_hash::FxHashMap;
 
 pub use cursor::Cursor;
 
-/// The maximum number of parents whose equally named members are distinguished. Beyond it, they are one symbol.
-/// An ambiguous use is recorded once for each parent, so this keeps the index linear in the text.
+/// The maximum number of parents with a member of the same name. Above this threshold, the members are merged
+/// into one symbol. An ambiguous use is recorded once per parent, so the limit keeps the index linear in the
+/// size of the text.
 const MAX_PARENTS: usize = 16;
 
-/// A name in the text.
+/// An occurrence of a name in the source.
 #[derive(Clone, Copy, Debug)]
 pub struct Name<'a> {
-    /// The name.
+    /// The text of the name.
     pub text: &'a str,
-    /// Its position.
+    /// The position in the source.
     pub span: Span,
 }
 
@@ -34,7 +35,8 @@ impl<'a> From<&'a Ident> for Name<'a> {
 pub struct IndexBuilder<'a> {
     index: Index,
     symbols: FxHashMap<(SymbolKind, &'a str, &'a str), usize>,
-    /// The announced parents of each kind and name; only the empty one if there are too many.
+    /// The announced parents of each kind and name. If there are too many, the list holds only the empty
+    /// string.
     parents: FxHashMap<(SymbolKind, &'a str), Vec<&'a str>>,
     /// The variables in scope by name, the innermost last.
     variables: FxHashMap<&'a str, Vec<usize>>,
@@ -54,7 +56,7 @@ impl<'a> IndexBuilder<'a> {
         }
     }
 
-    /// The parents for which a symbol of this kind and name was announced.
+    /// Returns the parents for which a symbol of this kind and name was announced.
     pub fn parents(&self, kind: SymbolKind, name: &'a str) -> &[&'a str] {
         self.parents.get(&(kind, name)).map_or(&[], Vec::as_slice)
     }
@@ -64,22 +66,22 @@ impl<'a> IndexBuilder<'a> {
         !self.parents(kind, name).is_empty()
     }
 
-    /// The position of a symbol that has an occurrence.
+    /// Returns a symbol's position in the index, if an occurrence of the symbol has been recorded.
     pub fn find(&self, kind: SymbolKind, parent: &'a str, name: &'a str) -> Option<usize> {
         self.symbols.get(&self.key(kind, parent, name)).copied()
     }
 
-    /// Records a use.
+    /// Records a use of a symbol.
     pub fn mention(&mut self, kind: SymbolKind, parent: &'a str, name: impl Into<Name<'a>>) -> usize {
         self.record(kind, parent, name.into(), false)
     }
 
-    /// Records a definition.
+    /// Records a definition of a symbol.
     pub fn define(&mut self, kind: SymbolKind, parent: &'a str, name: impl Into<Name<'a>>) -> usize {
         self.record(kind, parent, name.into(), true)
     }
 
-    /// Records a definition that is listed in the outline, and whose text at `span` is quoted on hover.
+    /// Records a definition and lists it in the outline. The source text at `span` is quoted on hover.
     pub fn declare(&mut self, kind: SymbolKind, parent: &'a str, name: &'a Ident, span: Span) -> usize {
         let symbol = self.define(kind, parent, name);
         let span = span.to(name.span);
@@ -91,7 +93,7 @@ impl<'a> IndexBuilder<'a> {
         symbol
     }
 
-    /// Adds an entry to the outline whose name is not written in the text.
+    /// Adds an outline entry whose name does not appear in the source.
     pub fn declare_unnamed(&mut self, kind: SymbolKind, name: &str, span: Span) {
         self.index.declarations.push(Declaration { kind, name: name.to_owned(), span, selection: span });
     }
@@ -101,7 +103,7 @@ impl<'a> IndexBuilder<'a> {
         self.index.system = span;
     }
 
-    /// Defines a variable, which hides others of the same name until its scope is left.
+    /// Defines a variable, which shadows other variables of the same name until its scope ends.
     pub fn bind(&mut self, kind: SymbolKind, name: &'a Ident) -> usize {
         let symbol = self.create(kind, "", &name.text);
         self.variables.entry(&name.text).or_default().push(symbol);
@@ -130,7 +132,7 @@ impl<'a> IndexBuilder<'a> {
         }
     }
 
-    /// Adds a part of the text to a symbol's hover.
+    /// Adds an excerpt of the source to a symbol's hover text.
     pub fn quote(&mut self, symbol: usize, span: Span) {
         let excerpts = &mut self.index.symbols[symbol].excerpts;
         if excerpts.last() != Some(&span) {
@@ -138,7 +140,7 @@ impl<'a> IndexBuilder<'a> {
         }
     }
 
-    /// Adds a paragraph to a symbol's hover.
+    /// Adds a paragraph to a symbol's hover text.
     pub fn note(&mut self, symbol: usize, note: String) {
         let notes = &mut self.index.symbols[symbol].notes;
         if notes.last() != Some(&note) {
@@ -146,7 +148,7 @@ impl<'a> IndexBuilder<'a> {
         }
     }
 
-    /// The index of `text`; see [`Index::keywords`].
+    /// Returns the finished index of `text`. For the format of `keywords`, see [`Index::keywords`].
     pub fn finish(self, vocabulary: impl Vocabulary, text: &str, keywords: &'static str) -> Index {
         let comments = lex(vocabulary, text).comments.iter().map(|comment| comment.span).collect();
         Index { comments, keywords, ..self.sorted() }

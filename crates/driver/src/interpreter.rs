@@ -1,7 +1,7 @@
 //! The commands of `paramcheck step`, for every language.
 //!
-//! A line of input goes in, and the text to show comes out. Files are read and written by the caller, on an
-//! [`Effect`].
+//! The interpreter takes a line of input and returns an [`Effect`]: text to show, or a request to exit or to
+//! read or write a file. The caller performs all I/O.
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Halt, Inclusion, Mismatch, Property, PropertyId, Simulator, Trace, Truth};
@@ -14,15 +14,15 @@ use paramcheck_text::random::Random;
 use crate::select::find;
 use crate::text::{self, plural};
 
-/// The maximum number of enabled steps that are listed after a move.
+/// The maximum number of enabled steps that are listed after each step.
 const MAX_LISTED: u64 = 20;
 /// The maximum number of enabled steps that a command examines.
 const MAX_EXAMINED: u64 = 100_000;
-/// The maximum number of steps of one command that are printed.
+/// The maximum number of steps that one command prints.
 const MAX_PRINTED: usize = 100;
-/// The maximum number of steps of one command.
+/// The maximum number of steps that one command takes.
 const MAX_STEPS: usize = 1_000_000;
-/// The maximum number of steps of `until`.
+/// The maximum number of steps that `until` takes.
 const MAX_UNTIL: usize = 1_000;
 
 const HELP: &str = "  NUMBER            take the enabled step with this number
@@ -44,7 +44,7 @@ const HELP: &str = "  NUMBER            take the enabled step with this number
 A condition is a part of a step's label, or an expression if the language has them for steps.
 ";
 
-/// The caller's part of a command.
+/// The action that the caller must perform to complete a command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
     /// Show this text.
@@ -62,7 +62,7 @@ pub enum Effect {
     Quit,
 }
 
-/// A simulator that is driven by lines of text.
+/// A command interpreter for a simulator.
 pub struct Interpreter<'a> {
     simulator: &'a mut dyn Simulator,
     properties: &'a [Property],
@@ -74,7 +74,8 @@ pub struct Interpreter<'a> {
 }
 
 impl<'a> Interpreter<'a> {
-    /// An interpreter for a model with these `properties`. The same `seed` gives the same random steps.
+    /// Creates an interpreter for a model with these `properties`. The same `seed` gives the same random
+    /// steps.
     pub fn new(
         simulator: &'a mut dyn Simulator,
         properties: &'a [Property],
@@ -84,10 +85,11 @@ impl<'a> Interpreter<'a> {
         Interpreter { simulator, properties, loaded: None, seed, random: Random::new(seed), budget }
     }
 
-    /// Replays a trace and goes to its start. Returns a line that says so; [`Interpreter::situation`] has the rest.
+    /// Replays a trace and moves to its start. Returns a confirmation line; call [`Interpreter::describe`]
+    /// to describe the new state.
     ///
     /// # Errors
-    /// The trace is no run of the model.
+    /// The trace is not a run of the model, or a limit is reached.
     pub fn load(&mut self, trace: &Trace) -> Result<String, Mismatch> {
         self.simulator.load(trace, self.budget)?;
         self.simulator
@@ -97,13 +99,13 @@ impl<'a> Interpreter<'a> {
         Ok(format!("loaded a trace ({}); `next` follows it\n", text::length(trace)))
     }
 
-    /// The current position, the violated properties and the enabled steps.
-    pub fn situation(&mut self) -> String {
-        self.position() + &self.outlook().unwrap_or_else(|halt| format!("{halt}\n"))
+    /// Describes the current position, the violated properties and the enabled steps.
+    pub fn describe(&mut self) -> String {
+        self.position() + &self.continuations().unwrap_or_else(|halt| format!("{halt}\n"))
     }
 
-    /// Executes one line.
-    pub fn react(&mut self, line: &str) -> Effect {
+    /// Executes one line of input.
+    pub fn execute_line(&mut self, line: &str) -> Effect {
         let line = line.trim();
         let (word, rest) =
             line.split_once(char::is_whitespace).map_or((line, ""), |(word, rest)| (word, rest.trim()));
@@ -171,10 +173,10 @@ impl<'a> Interpreter<'a> {
 
     fn take(&mut self, number: u64) -> Result<String, Halt> {
         self.simulator.take(number)?;
-        Ok(self.situation())
+        Ok(self.describe())
     }
 
-    /// Moves along the known run. Moving forward prints the steps on the way.
+    /// Moves along the recorded run. When moving forward, the output includes the intermediate steps.
     fn go_to(&mut self, target: usize) -> Result<String, Halt> {
         let (first, mut text) = (self.simulator.position(), String::new());
         if target <= self.simulator.length() {
@@ -185,13 +187,14 @@ impl<'a> Interpreter<'a> {
         }
         self.simulator.go_to(target)?;
         let gap = if target > first + 1 + MAX_PRINTED { "…\n" } else { "" };
-        Ok(text + gap + &self.situation())
+        Ok(text + gap + &self.describe())
     }
 
-    /// Takes up to `steps` random steps. Stops when one satisfies `condition`; without one, at a new violation.
+    /// Takes up to `steps` random steps. Stops at the first step that satisfies `condition` or, if there is
+    /// no condition, at the first new violation.
     fn walk(&mut self, steps: usize, condition: Option<&str>) -> Result<String, Halt> {
         let (mut text, mut violated) = (String::new(), self.violated()?);
-        let mut ending =
+        let mut stop_reason =
             condition.map(|_| format!("no step satisfied the condition in {}", plural(steps, "step")));
         let first = self.simulator.position();
         for _ in 0..steps {
@@ -203,15 +206,15 @@ impl<'a> Interpreter<'a> {
                 text += &self.position();
             }
             if is_done != Ok(false) {
-                ending = is_done.err().map(|halt| format!("stopped: {halt}"));
+                stop_reason = is_done.err().map(|halt| format!("stopped: {halt}"));
                 break;
             }
         }
         if self.simulator.position() - first > MAX_PRINTED {
             text += &format!("…\n{}", self.position());
         }
-        text.extend(ending.map(|ending| printable::escape(&ending) + "\n"));
-        Ok(text + &self.outlook().unwrap_or_else(|halt| format!("{halt}\n")))
+        text.extend(stop_reason.map(|stop_reason| printable::escape(&stop_reason) + "\n"));
+        Ok(text + &self.continuations().unwrap_or_else(|halt| format!("{halt}\n")))
     }
 
     /// Takes a random step, and returns whether it satisfies `condition`.
@@ -226,7 +229,7 @@ impl<'a> Interpreter<'a> {
         self.simulator.take(number).map(|()| is_met)
     }
 
-    /// The numbers of the enabled steps that satisfy `condition`; at least one.
+    /// Returns the numbers of the enabled steps that satisfy `condition`. Fails if there are none.
     fn satisfying(&mut self, condition: &str) -> Result<Vec<u64>, Halt> {
         let mut numbers = Vec::new();
         for number in 0..self.simulator.enabled(0..0)?.count.min(MAX_EXAMINED) {
@@ -257,7 +260,7 @@ impl<'a> Interpreter<'a> {
         })
     }
 
-    /// The properties that the current state violates.
+    /// Returns the properties that the current state violates.
     fn violated(&mut self) -> Result<Vec<PropertyId>, Halt> {
         Ok(crate::violated(self.simulator, self.properties, self.budget)?)
     }
@@ -283,7 +286,7 @@ impl<'a> Interpreter<'a> {
         values.map_or_else(String::new, |values| text::state(self.simulator.variables(), &values, is_full, 4))
     }
 
-    /// The step that led here, with its effect.
+    /// Describes the last step and its effect.
     fn position(&self) -> String {
         let position = self.simulator.position();
         let Some(step) = self.simulator.last() else {
@@ -296,8 +299,8 @@ impl<'a> Interpreter<'a> {
         format!("step {position}  {}\n{effect}", printable::escape(&step.event.label))
     }
 
-    /// The violated properties, and the ways to go on.
-    fn outlook(&mut self) -> Result<String, Halt> {
+    /// Lists the violated properties and the enabled steps, or reports that the run has ended.
+    fn continuations(&mut self) -> Result<String, Halt> {
         let violated =
             self.violated()?.into_iter().map(|id| printable::escape(&self.properties[id.index()].name));
         let mut text = violated.map(|name| format!("  violated: {name}\n")).join("");
@@ -323,7 +326,7 @@ fn unknown_command(word: &str) -> Result<String, Halt> {
     ))
 }
 
-/// A number of steps; 1 if `text` is empty.
+/// Parses a number of steps. The default is 1.
 fn count(text: &str) -> Result<usize, Halt> {
     match text.parse() {
         _ if text.is_empty() => Ok(1),
@@ -332,7 +335,7 @@ fn count(text: &str) -> Result<usize, Halt> {
     }
 }
 
-/// A file name, which may be in quotes.
+/// Parses a file name, which may be quoted.
 fn path(text: &str) -> Result<String, Halt> {
     let unquoted = ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote));
     match unquoted.unwrap_or(text) {

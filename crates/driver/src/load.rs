@@ -1,4 +1,4 @@
-//! Finding the language of a file, and rejecting settings and options that the language does not declare.
+//! Determines the language of a file, and rejects settings and options that the language does not support.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -9,10 +9,11 @@ use paramcheck_interface::{Failure, Info, Language, Loaded, Options, Settings};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
-/// The language named `explicit`, or else the one that claims the file's extension, or else the first.
+/// Returns the language that has `explicit` as its name or extension. Without `explicit`, the file's
+/// extension decides, and the first language is the default.
 ///
 /// # Errors
-/// No language has the name `explicit`.
+/// No language matches `explicit`.
 pub fn language_of<'a>(
     languages: &[&'a dyn Language],
     file_name: &str,
@@ -26,19 +27,19 @@ pub fn language_of<'a>(
         }
         None => languages
             .iter()
-            .find(|language| claims(language.info(), Path::new(file_name)))
+            .find(|language| matches_extension(language.info(), Path::new(file_name)))
             .or(languages.first()),
     };
     let names = languages.iter().map(|language| language.info().name);
     found.copied().ok_or_else(|| no_such_value("language", explicit.unwrap_or_default(), names))
 }
 
-/// Whether a file has one of the extensions of a language.
-pub fn claims(info: &Info, path: &Path) -> bool {
+/// Whether `path` has one of the language's extensions.
+pub fn matches_extension(info: &Info, path: &Path) -> bool {
     path.extension().is_some_and(|own| info.extensions.iter().any(|extension| own == *extension))
 }
 
-/// Validates `settings` against the language's [`Info`], then loads the text.
+/// Validates `settings` against the language's [`Info`], then loads the source.
 pub fn load(
     languages: &[&dyn Language],
     language: &dyn Language,
@@ -58,10 +59,10 @@ pub fn load(
     Loaded { diagnostics: vec![diagnostic], ..Loaded::default() }
 }
 
-/// Checks that a language declares everything in `settings`.
+/// Checks that the language supports everything in `settings`.
 ///
 /// # Errors
-/// The first setting that it does not declare.
+/// A setting is not supported, or has an invalid value.
 pub fn validate_settings(
     languages: &[&dyn Language],
     info: &Info,
@@ -87,10 +88,10 @@ pub fn validate_settings(
     Ok(())
 }
 
-/// Checks that a language declares everything that `options` asks for.
+/// Checks that the language supports everything in `options`.
 ///
 /// # Errors
-/// The first option that it does not declare.
+/// An option is not supported, or has an invalid value.
 pub fn validate(languages: &[&dyn Language], info: &Info, options: &Options<'_>) -> Result<(), Failure> {
     if options.max_steps.is_some() || options.simulate.is_some() {
         require(languages, info, "`--max-steps` and `--simulate`", &|info| info.has_bounded_runs)?;
@@ -107,10 +108,11 @@ pub fn validate(languages: &[&dyn Language], info: &Info, options: &Options<'_>)
     }
 }
 
-/// Checks that the language of `info` has a `feature`.
+/// Checks that the language described by `info` satisfies `has`. `feature` names the requirement in the
+/// message.
 ///
 /// # Errors
-/// It does not; the hint names the languages that do.
+/// The language lacks the feature. The hint lists the languages that support it.
 pub fn require(
     languages: &[&dyn Language],
     info: &Info,

@@ -1,7 +1,7 @@
-//! Converting between runs and traces. Replay accepts a trace only if it is a run of the reference semantics.
+//! Conversion between runs and traces. Replay accepts a trace only if it is a run of the reference semantics.
 //!
-//! Several steps may look alike and lead to states that look alike. Replay follows all of them, and keeps one run that
-//! ends as the trace says.
+//! A trace may be ambiguous: different steps can have the same label and the same visible effect. Replay
+//! follows all matching steps, and returns one run that ends as the trace does.
 
 use itertools::Itertools;
 use paramcheck_interface::{
@@ -15,7 +15,7 @@ use rustc_hash::FxHashSet;
 use crate::select::find;
 use crate::walk::with_simulator;
 
-/// The trace of a run that violates `property`, if one is given.
+/// Records `run` as a trace. `property` is the property that the run violates, if any.
 ///
 /// # Errors
 /// A step cannot be applied, or a limit is reached.
@@ -36,18 +36,18 @@ pub fn record<S: Semantics>(
     Ok(Trace { property: property.cloned(), initial, steps, end: run.end.clone(), ..semantics.header() })
 }
 
-/// A state that the steps so far may lead to.
+/// A state that is consistent with the steps replayed so far.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Branch<State> {
     state: State,
-    /// The state in which the cycle of a lasso began, once it has.
+    /// The first state of the lasso's cycle; `None` before the cycle is reached.
     cycle_start: Option<State>,
 }
 
-/// The run that a trace records.
+/// Reconstructs the run that a trace records.
 ///
 /// # Errors
-/// The trace is no run of `semantics`, or a limit is reached.
+/// The trace is not a run of `semantics`, or a limit is reached.
 pub fn replay<S: Semantics>(
     semantics: &mut S,
     trace: &Trace,
@@ -56,14 +56,14 @@ pub fn replay<S: Semantics>(
     semantics.set_max_steps(trace.max_steps);
     let initial = initial_state(semantics, trace).map_err(|halt| mismatch(0, halt))?;
     let mut branches = vec![Branch { state: initial.clone(), cycle_start: None }];
-    // For each step and each branch after it: the branch before it, and the step between them.
+    // For each step of the trace and each resulting branch: the parent branch and the step taken from it.
     let mut origins = Vec::with_capacity(trace.steps.len());
-    for (position, wanted) in trace.steps.iter().enumerate() {
+    for (position, expected) in trace.steps.iter().enumerate() {
         if trace.end == (End::Loop { from: position }) {
             branches.iter_mut().for_each(|branch| branch.cycle_start = Some(branch.state.clone()));
         }
         origins.push(
-            advance(semantics, &mut branches, wanted, budget).map_err(|halt| mismatch(position, halt))?,
+            advance(semantics, &mut branches, expected, budget).map_err(|halt| mismatch(position, halt))?,
         );
     }
     let mut at =
@@ -106,23 +106,24 @@ fn initial_state<S: Semantics>(semantics: &mut S, trace: &Trace) -> Result<S::St
     }
 }
 
-/// Replaces `branches` by their successors under `wanted`. Returns the origin of each.
+/// Replaces `branches` by their successors under the step `expected`. Returns, for each successor, the index
+/// of its parent and the step taken.
 fn advance<S: Semantics>(
     semantics: &mut S,
     branches: &mut Vec<Branch<S::State>>,
-    wanted: &Step,
+    expected: &Step,
     budget: &Budget,
 ) -> Result<Vec<(usize, S::Step)>, Halt> {
     let (mut origins, mut seen, mut problem) = (Vec::new(), FxHashSet::default(), "is not enabled");
     for (before, branch) in std::mem::take(branches).into_iter().enumerate() {
-        for step in unless_faulty(semantics.matching(&branch.state, wanted))?.unwrap_or_default() {
+        for step in unless_faulty(semantics.matching(&branch.state, expected))?.unwrap_or_default() {
             budget.check()?;
-            if semantics.event(&branch.state, &step) != wanted.event {
+            if semantics.event(&branch.state, &step) != expected.event {
                 continue;
             }
             problem = "has another effect than the trace says";
             let Some(state) = unless_faulty(semantics.apply(&branch.state, &step))? else { continue };
-            if semantics.changes(&branch.state, &state) == wanted.changes {
+            if semantics.changes(&branch.state, &state) == expected.changes {
                 let next = Branch { state, cycle_start: branch.cycle_start.clone() };
                 if seen.insert(next.clone()) {
                     branches.push(next);
@@ -131,15 +132,16 @@ fn advance<S: Semantics>(
             }
         }
     }
-    // A semantics that was stopped may have described a step incompletely.
+    // If the budget ran out, the semantics may have described a step incompletely, so a mismatch would be
+    // spurious.
     budget.check()?;
     match origins.is_empty() {
-        true => Err(Halt::Rejected(format!("`{}` {problem}", wanted.event.label))),
+        true => Err(Halt::Rejected(format!("`{}` {problem}", expected.event.label))),
         false => Ok(origins),
     }
 }
 
-/// A runtime error ends one branch, not the replay.
+/// Maps a runtime error to `None`, because the error ends only one branch and not the whole replay.
 fn unless_faulty<T>(result: Result<T, Halt>) -> Result<Option<T>, Halt> {
     match result {
         Err(Halt::Fault(_)) => Ok(None),
@@ -147,7 +149,7 @@ fn unless_faulty<T>(result: Result<T, Halt>) -> Result<Option<T>, Halt> {
     }
 }
 
-/// The position of the first branch that has this `end`.
+/// Returns the index of the first branch whose state is consistent with `end`.
 fn final_branch<S: Semantics>(
     semantics: &mut S,
     branches: &[Branch<S::State>],
@@ -173,7 +175,7 @@ fn final_branch<S: Semantics>(
     Err(Halt::Rejected(problem.to_owned()))
 }
 
-/// The continuation of a run that stops in `state`.
+/// Classifies `state` as the end of a run: open, terminated, deadlocked or faulty.
 pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Result<End, Halt> {
     match semantics.enabled(state, 0..0) {
         Ok(enabled) if enabled.count > 0 => Ok(End::Open),
@@ -184,8 +186,9 @@ pub(crate) fn end_in<S: Semantics>(semantics: &mut S, state: &S::State) -> Resul
     }
 }
 
-/// The model on which a trace is replayed: its instance, with its property. `model` must have been loaded with the
-/// trace's settings. A property of the model takes precedence over the trace's definition of the same name.
+/// Prepares a model for replaying `trace`: selects the trace's instance and defines its property. If the
+/// model already has a property of that name, the model's definition is used. `model` must have been loaded
+/// with the trace's settings.
 ///
 /// # Errors
 /// The model does not have the instance, or the property cannot be defined.
@@ -207,23 +210,23 @@ pub fn prepare(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Result<
     Ok(model)
 }
 
-/// A trace that is a run of the model.
+/// A trace that has been replayed successfully.
 #[derive(Clone, Debug)]
 pub struct Replayed {
-    /// The trace, with the positions and picture keys that a file does not store.
+    /// The trace, including the source positions and picture keys that a trace file does not store.
     pub trace: Trace,
-    /// The truth of the trace's property, if it has one.
+    /// The truth value of the trace's property, if it has one.
     pub truth: Option<Truth>,
 }
 
-/// The reason why [`replay_on`] has no result.
+/// An error from [`replay_on`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReplayError {
-    /// The trace is no run of the model.
+    /// The trace is not a run of the model.
     Invalid {
         /// The number of steps that were replayed.
         replayed: usize,
-        /// The first difference.
+        /// A description of the first mismatch.
         message: String,
     },
     /// The trace could not be examined.
@@ -239,10 +242,10 @@ impl From<Mismatch> for ReplayError {
     }
 }
 
-/// Replays a trace on a model from [`prepare`], and judges its property.
+/// Replays a trace on a model returned by [`prepare`], and evaluates the trace's property.
 ///
 /// # Errors
-/// The trace is no run of the model, or a limit is reached.
+/// The trace is not a run of the model, or a limit is reached.
 pub fn replay_on(model: &dyn Model, trace: &Trace, budget: &Budget) -> Result<Replayed, ReplayError> {
     let id = trace.property.as_ref().and_then(|property| find(model.properties(), &property.name));
     let property = id.and_then(|id| crate::property(model, id).ok());

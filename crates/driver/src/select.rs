@@ -1,4 +1,4 @@
-//! Choosing properties by name or by declaration.
+//! Selects properties by name, or defines them from declarations given by the user.
 
 use itertools::Itertools;
 use paramcheck_interface::{Bug, Inclusion, Kind, Model, Property, PropertyId};
@@ -11,10 +11,10 @@ use paramcheck_text::source::{SourceFile, Span};
 /// The maximum number of properties that a hint lists.
 const MAX_LISTED: usize = 12;
 
-/// A property as the user has given it.
+/// A property as the user specified it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// A name, or a declaration as in the model.
+    /// A property name, or a declaration in the model's syntax.
     pub text: String,
     /// The kind of a declaration that has no keyword; [`Kind::Error`] for `--error`.
     pub kind: Option<Kind>,
@@ -32,7 +32,7 @@ pub struct Problem {
 /// The result of [`select`].
 #[derive(Clone, Debug, Default)]
 pub struct Selected {
-    /// The properties, without repetitions. Requests with errors are left out.
+    /// The selected properties, without duplicates. Requests with errors are omitted.
     pub properties: Vec<PropertyId>,
     /// Errors and warnings.
     pub problems: Vec<Problem>,
@@ -72,7 +72,7 @@ pub fn select(model: &mut dyn Model, requests: &[Request]) -> Selected {
     selected
 }
 
-/// The properties that are checked if the user selects none.
+/// Returns the properties that are checked if the user selects none.
 pub fn defaults(model: &dyn Model) -> Vec<PropertyId> {
     model
         .properties()
@@ -82,10 +82,10 @@ pub fn defaults(model: &dyn Model) -> Vec<PropertyId> {
         .collect()
 }
 
-/// The property with this id.
+/// Returns the property with this id.
 ///
 /// # Errors
-/// The id belongs to another model.
+/// The id is out of range, which means that it belongs to another model.
 pub fn property(model: &dyn Model, id: PropertyId) -> Result<&Property, Bug> {
     model.properties().get(id.index()).ok_or_else(|| Bug::new(format!("the model has no {id:?}")))
 }

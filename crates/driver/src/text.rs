@@ -1,7 +1,7 @@
-//! Results as text, for every language.
+//! Formats results as text, for every language.
 //!
-//! Every function that returns lines ends each with a line break. Text from a model is escaped here, so that it can
-//! neither start a line nor control the terminal.
+//! Functions that return whole lines end each line with a line break. Text from a model is escaped here, so
+//! that it can neither start a line nor control the terminal.
 
 mod trace;
 mod words;
@@ -23,7 +23,7 @@ const INDENT: usize = 6;
 const MAX_INVARIANTS: usize = 8;
 const MAX_LINES: usize = 24;
 
-/// The amount and the look of the output.
+/// The verbosity and appearance of the output.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Style {
     /// Whether verdicts are colored.
@@ -36,9 +36,11 @@ pub struct Style {
     pub full: bool,
 }
 
-/// A result: the verdict line, then trace, remarks, details and advice. `spell` turns the command of an
-/// [`Advice`](paramcheck_interface::Advice) into a call. Unless the style is verbose, only one command is shown.
-pub fn result(result: &CheckResult, style: &Style, spell: &dyn Fn(&[String]) -> String) -> String {
+/// Formats a result: the verdict, then the trace, remarks, details and advice.
+///
+/// `format_command` turns the command of an [`Advice`](paramcheck_interface::Advice) into a shell command.
+/// Only the first command is shown, unless the style is verbose.
+pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[String]) -> String) -> String {
     let mut text = format!("  {}\n", verdict_line(result, style.color));
     if style.quiet {
         return text;
@@ -63,13 +65,13 @@ pub fn result(result: &CheckResult, style: &Style, spell: &dyn Fn(&[String]) -> 
         if advice.command.is_empty() {
             text += &labeled("hint", &advice.text);
         } else if commands == 1 || style.verbose {
-            text += &labeled("hint", &format!("{}\n  {}", advice.text, spell(&advice.command)));
+            text += &labeled("hint", &format!("{}\n  {}", advice.text, format_command(&advice.command)));
         }
     }
     text
 }
 
-/// The verdict with its claim, scope and evidence, in one line without a line break.
+/// Formats the verdict with its claim, scope and evidence, as one line without a line break.
 pub fn verdict_line(result: &CheckResult, color: bool) -> String {
     let evidence = match &result.status {
         Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
@@ -82,7 +84,7 @@ pub fn verdict_line(result: &CheckResult, color: bool) -> String {
     format!("{}  {}", verdict(result.verdict(), color), printable::escape(&line))
 }
 
-/// A verdict, padded to the width of the longest.
+/// Formats a verdict, padded to the width of the longest verdict.
 pub fn verdict(verdict: Verdict, color: bool) -> String {
     let (name, code) = match verdict {
         Verdict::Proved => (verdict.name(), 32),
@@ -92,7 +94,7 @@ pub fn verdict(verdict: Verdict, color: bool) -> String {
     if color { format!("\x1b[1;{code}m{name:8}\x1b[0m") } else { format!("{name:8}") }
 }
 
-/// The statement that a result makes, with its scope: `deadlock is unreachable, for all sizes`.
+/// Formats the claim of a result, with its scope: `deadlock is unreachable, for all sizes`.
 pub fn claim(result: &CheckResult) -> String {
     let (name, is_error) = (&result.property.name, result.property.kind == Kind::Error);
     // Fairness cannot affect a safety property.
@@ -110,7 +112,7 @@ pub fn claim(result: &CheckResult) -> String {
     }
 }
 
-/// A scope as a phrase, without the settings that have their default value: `with n=3, under weak fairness`.
+/// Formats a scope as a phrase, omitting default settings: `with n=3, under weak fairness`.
 pub fn scope(scope: &Scope) -> String {
     let settings = &scope.settings;
     let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
@@ -139,7 +141,7 @@ pub fn scope(scope: &Scope) -> String {
     parts.join(", ")
 }
 
-/// The counts of a state space in one line, followed by its details.
+/// Formats the counts of a state space as one line, followed by its details.
 pub fn state_space(space: &StateSpace, style: &Style) -> String {
     let system = match &space.scope.extent {
         Extent::Instance { instance, components, .. } => format!("{components}, {instance}"),
@@ -178,7 +180,7 @@ pub fn explanation(explanation: &Explanation, is_full: bool) -> String {
     for (number, invariant) in (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants) {
         let mut lines = vec![invariant.summary.clone(), format!("because {}", invariant.because)];
         lines.extend(invariant.members.iter().map(|member| format!("here: {}", member.formula)));
-        lines.extend(invariant.alike.iter().map(|alike| format!("likewise, {alike}")));
+        lines.extend(invariant.similar.iter().map(|alike| format!("likewise, {alike}")));
         text += &paragraph(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"));
     }
     if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
@@ -187,13 +189,13 @@ pub fn explanation(explanation: &Explanation, is_full: bool) -> String {
     text + &explanation.remarks.iter().map(|remark| paragraph("why", remark)).join("")
 }
 
-/// The details that are shown at this verbosity.
+/// Formats the details that are shown at this verbosity.
 pub fn details(details: &[Detail], verbose: bool) -> String {
     let shown = details.iter().filter(|detail| verbose || !detail.is_verbose);
     shown.map(|detail| labeled(&detail.key.replace('-', " "), &detail.text)).join("")
 }
 
-/// A labeled paragraph below a verdict. Further lines are indented more, and long lines are wrapped.
+/// Formats a labeled paragraph below a verdict. Long lines are wrapped, with a hanging indent.
 pub fn labeled(label: &str, text: &str) -> String {
     let mut lines = text.trim_end().split('\n');
     let first = format!("{label}: {}", lines.next().unwrap_or_default());

@@ -1,4 +1,4 @@
-//! A position on a run, which can move forward and back: the simulator of every language.
+//! The simulator for every language: a cursor that moves forward and backward along a run.
 
 use std::ops::Range;
 
@@ -49,40 +49,43 @@ pub fn violated(
     Ok(violated)
 }
 
-/// A run of `S` and a position on it. The run begins with the choices of initial values, if there are any.
+/// A run of the semantics `S` and a position on it. If there are several initial states, the run begins by
+/// choosing initial values.
 pub struct Walk<S: Semantics> {
     semantics: S,
     variables: Vec<Variable>,
-    /// The chosen initial values, with the positions of their variables.
+    /// The chosen initial values, each with the index of its variable.
     choices: Vec<(usize, Value)>,
     steps: Vec<S::Step>,
-    /// The state after every [`CHECKPOINT_INTERVAL`] steps, beginning with the initial one; empty while that is open.
+    /// The initial state, then the state after every [`CHECKPOINT_INTERVAL`] steps. Empty until all initial
+    /// values are chosen.
     checkpoints: Vec<S::State>,
-    /// The continuation after the last step, if a loaded trace or a failed step has determined it.
+    /// The end of the run, if a loaded trace or a failed step has determined it.
     end: End,
     position: usize,
-    here: Start<S::State>,
+    current: Start<S::State>,
     last: Option<Step>,
     budget: Budget,
 }
 
 impl<S: Semantics> Walk<S> {
-    /// A walk at the start. Moving back recomputes states, within `budget`.
+    /// Creates a walk at position 0. `budget` limits the recomputation of states when the walk moves
+    /// backward.
     ///
     /// # Errors
     /// The system has no initial state.
     pub fn new(mut semantics: S, budget: &Budget) -> Result<Self, Halt> {
         let variables = semantics.header().variables;
-        let here = semantics.initial(&vec![None; variables.len()])?;
+        let current = semantics.initial(&vec![None; variables.len()])?;
         Ok(Walk {
             semantics,
             variables,
             choices: Vec::new(),
             steps: Vec::new(),
-            checkpoints: state_of(&here).into_iter().cloned().collect(),
+            checkpoints: state_of(&current).into_iter().cloned().collect(),
             end: End::Open,
             position: 0,
-            here,
+            current,
             last: None,
             budget: budget.clone(),
         })
@@ -109,15 +112,16 @@ impl<S: Semantics> Walk<S> {
         self.go_to(self.position + 1)
     }
 
-    /// The state after `count` steps.
+    /// Computes the state after `count` steps, starting from the nearest known state before it.
     fn state_after(&mut self, count: usize) -> Result<S::State, Halt> {
         let checkpoint = (count / CHECKPOINT_INTERVAL).min(self.checkpoints.len().saturating_sub(1));
         let mut done = checkpoint * CHECKPOINT_INTERVAL;
-        let mut state = self.checkpoints.get(checkpoint).ok_or_else(still_open)?;
-        if let (Some(taken), Start::State(here)) = (self.position.checked_sub(self.choices.len()), &self.here)
+        let mut state = self.checkpoints.get(checkpoint).ok_or_else(initial_values_missing)?;
+        if let (Some(taken), Start::State(current)) =
+            (self.position.checked_sub(self.choices.len()), &self.current)
             && (done..=count).contains(&taken)
         {
-            (done, state) = (taken, here);
+            (done, state) = (taken, current);
         }
         let mut state = state.clone();
         for position in done..count {
@@ -134,22 +138,22 @@ impl<S: Semantics> Walk<S> {
         }
     }
 
-    /// Moves to `to`, which is the state after `count` steps; the last of them was taken in `from`.
+    /// Makes `to` the current state. It is the state after `count` steps, and `from` is its predecessor.
     fn arrive(&mut self, count: usize, from: &S::State, to: S::State) {
         let event = self.semantics.event(from, &self.steps[count - 1]);
         self.last = Some(Step { event, changes: self.semantics.changes(from, &to) });
         self.keep(count, &to);
-        (self.here, self.position) = (Start::State(to), self.choices.len() + count);
+        (self.current, self.position) = (Start::State(to), self.choices.len() + count);
     }
 
     fn nth(&mut self, number: u64) -> Result<S::Step, Halt> {
-        let enabled = self.semantics.enabled(state_of(&self.here)?, number..number.saturating_add(1))?;
+        let enabled = self.semantics.enabled(state_of(&self.current)?, number..number.saturating_add(1))?;
         enabled.steps.into_iter().next().ok_or_else(|| no_such_step(number))
     }
 
     fn run(&mut self) -> Result<Run<S::State, S::Step>, Halt> {
-        state_of(&self.here)?;
-        let initial = self.checkpoints.first().ok_or_else(still_open)?.clone();
+        state_of(&self.current)?;
+        let initial = self.checkpoints.first().ok_or_else(initial_values_missing)?.clone();
         Ok(Run {
             initial,
             steps: self.steps[..self.position - self.choices.len()].to_vec(),
@@ -161,11 +165,11 @@ impl<S: Semantics> Walk<S> {
 fn state_of<State>(start: &Start<State>) -> Result<&State, Halt> {
     match start {
         Start::State(state) => Ok(state),
-        Start::Open { .. } => Err(still_open()),
+        Start::Open { .. } => Err(initial_values_missing()),
     }
 }
 
-fn still_open() -> Halt {
+fn initial_values_missing() -> Halt {
     Halt::Rejected("choose the initial values first".to_owned())
 }
 
@@ -179,11 +183,11 @@ impl<S: Semantics> Simulator for Walk<S> {
     }
 
     fn values(&self) -> Option<Vec<Value>> {
-        state_of(&self.here).ok().map(|state| self.semantics.values(state))
+        state_of(&self.current).ok().map(|state| self.semantics.values(state))
     }
 
     fn locations(&self) -> Vec<String> {
-        state_of(&self.here).map_or_else(|_| Vec::new(), |state| self.semantics.locations(state))
+        state_of(&self.current).map_or_else(|_| Vec::new(), |state| self.semantics.locations(state))
     }
 
     fn position(&self) -> usize {
@@ -203,7 +207,7 @@ impl<S: Semantics> Simulator for Walk<S> {
     }
 
     fn enabled(&mut self, range: Range<u64>) -> Result<Enabled<Event>, Halt> {
-        match &self.here {
+        match &self.current {
             Start::Open { variable, values } => {
                 let Enabled { count, steps } = Enabled::slice(values, range);
                 Ok(Enabled {
@@ -222,11 +226,11 @@ impl<S: Semantics> Simulator for Walk<S> {
     }
 
     fn take(&mut self, number: u64) -> Result<(), Halt> {
-        if let Start::Open { variable, values } = &self.here {
+        if let Start::Open { variable, values } = &self.current {
             let value = usize::try_from(number).ok().and_then(|number| values.get(number));
             return self.choose(*variable, value.ok_or_else(|| no_such_step(number))?.clone());
         }
-        let (step, from) = (self.nth(number)?, state_of(&self.here)?.clone());
+        let (step, from) = (self.nth(number)?, state_of(&self.current)?.clone());
         let taken = self.position - self.choices.len();
         let next = self.semantics.apply(&from, &step);
         self.steps.truncate(taken);
@@ -255,7 +259,7 @@ impl<S: Semantics> Simulator for Walk<S> {
             return Ok(());
         }
         let choices = self.choices[..position].to_vec();
-        self.here = match self.checkpoints.first() {
+        self.current = match self.checkpoints.first() {
             Some(initial) if position == self.choices.len() => Start::State(initial.clone()),
             _ => self.start_after(&choices)?,
         };
@@ -267,7 +271,7 @@ impl<S: Semantics> Simulator for Walk<S> {
     fn load(&mut self, trace: &Trace, budget: &Budget) -> Result<(), Mismatch> {
         let Run { initial, steps, end } = replay(&mut self.semantics, trace, budget)?;
         (self.choices, self.steps, self.end) = (Vec::new(), steps, end);
-        (self.checkpoints, self.here, self.position) = (vec![initial.clone()], Start::State(initial), 0);
+        (self.checkpoints, self.current, self.position) = (vec![initial.clone()], Start::State(initial), 0);
         self.go_to(self.steps.len()).map_err(|halt| mismatch(0, halt))
     }
 
@@ -277,7 +281,7 @@ impl<S: Semantics> Simulator for Walk<S> {
     }
 
     fn violates(&mut self, property: PropertyId) -> Result<bool, Halt> {
-        state_of(&self.here).map_or(Ok(false), |state| self.semantics.violates(property, state))
+        state_of(&self.current).map_or(Ok(false), |state| self.semantics.violates(property, state))
     }
 
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt> {
@@ -289,19 +293,19 @@ impl<S: Semantics> Simulator for Walk<S> {
         if self.position == self.length() && self.end != End::Open {
             return Ok(self.end.clone());
         }
-        state_of(&self.here).map_or(Ok(End::Open), |state| end_in(&mut self.semantics, state))
+        state_of(&self.current).map_or(Ok(End::Open), |state| end_in(&mut self.semantics, state))
     }
 
     fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt> {
-        if let Start::Open { .. } = self.here {
+        if let Start::Open { .. } = self.current {
             let choices = self.enabled(number..number.saturating_add(1))?.steps;
             return Ok(choices.iter().any(|choice| choice.label.contains(condition)));
         }
         let step = self.nth(number)?;
-        self.semantics.satisfies(condition, state_of(&self.here)?, &step)
+        self.semantics.satisfies(condition, state_of(&self.current)?, &step)
     }
 
     fn why_disabled(&mut self, pattern: &str) -> Result<String, Halt> {
-        self.semantics.why_disabled(pattern, state_of(&self.here)?)
+        self.semantics.why_disabled(pattern, state_of(&self.current)?)
     }
 }

@@ -1,4 +1,4 @@
-//! Opening inputs, and the record of all files that the process has read or is going to read.
+//! Opens input files, and records every file that the process has read or is going to read.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
@@ -11,10 +11,10 @@ use crate::lock;
 /// The inputs, each with the path under which it was first named.
 static INPUTS: Mutex<BTreeMap<Key, PathBuf>> = Mutex::new(BTreeMap::new());
 
-/// A way to recognize a file.
+/// A key that identifies a file.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
-    /// Device and inode, which hard links share.
+    /// The device and inode numbers, which are the same for all hard links to a file.
     Identity(u64, u64),
     /// The canonical path, which stays the same when an editor replaces the file during the run.
     Path(PathBuf),
@@ -29,7 +29,7 @@ pub struct IsInput {
 }
 
 impl IsInput {
-    /// Returns whether this is the cause of `error`.
+    /// Whether `error` wraps an `IsInput`.
     pub fn caused(error: &io::Error) -> bool {
         error.get_ref().is_some_and(|cause| cause.is::<IsInput>())
     }
@@ -51,13 +51,13 @@ pub fn open(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-/// Like [`open`], but only for a regular file in or below `folder`.
+/// Like [`open`], but accepts only a regular file inside `folder` or its subfolders.
 ///
 /// # Errors
 /// The file cannot be opened, is not a regular file, or is reached through a symbolic link that leads out of
 /// `folder`.
 pub fn open_within(folder: &Path, path: &Path) -> io::Result<File> {
-    // The user regards it as an input even if it is rejected below.
+    // The user regards the file as an input even if it is rejected below.
     protect(path);
     let (folder, resolved) = (folder.canonicalize()?, path.canonicalize()?);
     let outside = |_| io::Error::other("a symbolic link leads out of the folder");
@@ -68,7 +68,8 @@ pub fn open_within(folder: &Path, path: &Path) -> io::Result<File> {
     }
 }
 
-/// Opens one component at a time, since a link may have replaced any of them after the path was resolved.
+/// Opens the path one component at a time, because a symbolic link may have replaced any component since the
+/// path was resolved.
 #[cfg(unix)]
 pub(crate) fn open_without_links(folder: &Path, relative: &Path) -> io::Result<File> {
     use rustix::fs::{Mode, OFlags, openat};
@@ -95,14 +96,14 @@ pub fn protect_stdin() {
     record(Path::new("-"), None, duplicate(io::stdin()).and_then(|file| file.metadata()));
 }
 
-/// Clears the record. A process that runs a command repeatedly calls this between runs, because the system
-/// reuses the inodes of deleted files.
+/// Clears the record of inputs. A process that runs a command repeatedly calls this between runs, because the
+/// operating system reuses the inodes of deleted files.
 pub fn forget_inputs() {
     lock(&INPUTS).clear();
 }
 
-/// Checks that writing to `path` would not replace an input. [`write()`](crate::write()) does so too; this
-/// function lets a command fail before it starts its work.
+/// Checks that writing to `path` would not replace an input. [`write()`](crate::write()) performs the same
+/// check; this function lets a command fail before it starts its work.
 ///
 /// # Errors
 /// `path` is an input, or a symbolic or hard link to one.
@@ -118,14 +119,15 @@ fn record(name: &Path, path: Option<&Path>, metadata: io::Result<Metadata>) {
     }
 }
 
-/// Only regular files have keys: a terminal or `/dev/null` may be both read and written.
+/// Returns the keys of a file. Only regular files have keys, because a terminal or `/dev/null` may be both
+/// read and written.
 fn keys(path: Option<&Path>, metadata: io::Result<Metadata>) -> Vec<Key> {
     let Some(metadata) = metadata.ok().filter(Metadata::is_file) else { return Vec::new() };
     let identity = identity(&metadata).map(|(device, inode)| Key::Identity(device, inode));
     identity.into_iter().chain(path.and_then(|path| path.canonicalize().ok()).map(Key::Path)).collect()
 }
 
-/// Returns device and inode, on systems that have them.
+/// Returns the device and inode numbers, on systems that have them.
 pub(crate) fn identity(metadata: &Metadata) -> Option<(u64, u64)> {
     #[cfg(unix)]
     use std::os::unix::fs::MetadataExt;

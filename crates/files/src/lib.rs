@@ -1,10 +1,10 @@
 //! File access for the whole program: atomic writes that never replace an input.
 //!
-//! [`open`] records every input by file identity, and [`write()`] rejects a path that leads to a recorded file.
-//! The record belongs to the process, so no caller can forget to pass it on. `clippy.toml` forbids all other
-//! ways to write a file. This crate knows nothing about models, formats or diagnostics.
+//! [`open`] records every input by file identity, and [`write()`] rejects a path that leads to a recorded
+//! file. The record is global to the process, so no caller can forget to pass it on. `clippy.toml` forbids
+//! all other ways to write a file. This crate is independent of models, formats and diagnostics.
 
-#![allow(clippy::disallowed_methods, reason = "this crate implements what the lint points to")]
+#![allow(clippy::disallowed_methods, reason = "this crate implements the replacement that the lint suggests")]
 
 mod input;
 mod output;
@@ -17,7 +17,8 @@ pub use output::{Mode, abandon_writes, open_lock, remove_leftovers, write, write
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Ignores poisoning: the collections of this crate are valid after every single operation.
+/// Locks a mutex and ignores poisoning, which is safe because every single operation leaves this crate's
+/// collections valid.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,4 @@
-//! Writing files: the contents go to a temporary file in the same folder, which is then renamed.
+//! Writes files atomically: the contents go to a temporary file in the same folder, which is then renamed.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File, Metadata, OpenOptions};
@@ -8,28 +8,30 @@ use std::sync::Mutex;
 
 use crate::{check_output, lock};
 
-/// The start and end of the name of every temporary file.
+/// The prefix and suffix of every temporary file's name.
 const PREFIX: &str = ".paramcheck-";
 const SUFFIX: &str = ".tmp";
 /// The maximum length of a chain of symbolic links, as in Linux.
 const MAX_LINKS: usize = 40;
 
-/// The temporary files that exist now. The lock is held while one is created or renamed.
+/// The temporary files that currently exist. The lock is held while a file is created or renamed.
 static PENDING: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
 
-/// The treatment of a file that already exists at the path of an output.
+/// The policy for a file that already exists at an output path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
     /// Fails if anything exists at the path.
     Create,
-    /// For a path that the user named. Follows symbolic links. Pipes, devices and the standard streams are
-    /// written directly.
+    /// Replaces the file, following symbolic links. Pipes, devices and the standard streams are written
+    /// directly. Use this mode for a path that the user specified.
     Replace,
-    /// Like `Replace`, but the file may be an input. Only for `fmt --write` and `test --update`.
+    /// Like `Replace`, but the file may be an input. Used only by `fmt --write` and `test --update`.
     RewriteInput,
-    /// For a name that the program chose. A symbolic link is replaced, not followed: it could lead anywhere.
+    /// Replaces the file. A symbolic link is replaced rather than followed, because it could lead anywhere.
+    /// Use this mode for a name that the program chose.
     Generated,
-    /// Like `Generated`, but does not wait for the disk. For files that do not outlive the process.
+    /// Like `Generated`, but does not sync the file to disk. Use this mode for files that do not outlive the
+    /// process.
     Scratch,
 }
 
@@ -62,8 +64,8 @@ pub fn write(path: &Path, mode: Mode, fill: impl FnOnce(&mut dyn Write) -> io::R
     })
 }
 
-/// Writes several files as in [`Mode::Generated`]. None is replaced before all are complete, and
-/// [`abandon_writes`] cannot come between two replacements.
+/// Writes several files in [`Mode::Generated`]. No file is replaced until all are complete, and
+/// [`abandon_writes`] cannot run between two replacements.
 ///
 /// # Errors
 /// See [`write()`].
@@ -121,7 +123,8 @@ pub fn abandon_writes() -> impl Sized {
     pending
 }
 
-/// Deletes the temporary files that a killed process left in `folder`. Nobody else may be writing there.
+/// Deletes the temporary files that a killed process left in `folder`. No other process may be writing to
+/// that folder.
 pub fn remove_leftovers(folder: &Path) {
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let is_temporary =
@@ -140,7 +143,8 @@ pub fn open_lock(path: &Path) -> io::Result<File> {
     OpenOptions::new().append(true).create(true).open(path)
 }
 
-/// Opens `path` if it must not be replaced by renaming.
+/// Opens `path` for direct writing if it is a pipe, a device or a standard stream, which renaming must not
+/// replace.
 fn open_stream(path: &Path, mode: Mode) -> io::Result<Option<File>> {
     let Ok(target) = fs::metadata(path) else { return Ok(None) };
     // With `--output /dev/stdout >>log`, renaming would discard the earlier contents of the log.
@@ -156,7 +160,7 @@ fn open_stream(path: &Path, mode: Mode) -> io::Result<Option<File>> {
     (!target.is_file()).then(|| OpenOptions::new().write(true).open(path)).transpose()
 }
 
-/// Returns the end of a chain of symbolic links, which need not exist.
+/// Follows a chain of symbolic links and returns the final path, which need not exist.
 fn follow_links(mut path: PathBuf) -> io::Result<PathBuf> {
     for _ in 0..MAX_LINKS {
         let Ok(target) = fs::read_link(&path) else { return Ok(path) };
@@ -170,7 +174,7 @@ fn inherit(file: &File, old: &Metadata) -> io::Result<()> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::MetadataExt;
-        // Only root may do this. It comes first because it clears some permission bits.
+        // Only root may change the owner. This call comes first because it clears some permission bits.
         let _ = std::os::unix::fs::fchown(file, Some(old.uid()), Some(old.gid()));
     }
     file.set_permissions(old.permissions())

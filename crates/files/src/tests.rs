@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::*;
 
-/// Runs a test in a fresh folder. Tests take turns, because they share the state of the process.
+/// Runs a test in a fresh folder. The tests run one at a time, because they share the crate's global state.
 fn in_folder(test: impl FnOnce(&dyn Fn(&str) -> PathBuf)) {
     static TURN: Mutex<()> = Mutex::new(());
     let _turn = lock(&TURN);
@@ -128,7 +128,7 @@ fn no_link_is_followed_out_of_a_folder() {
         let opens = |name| open_within(&at("top"), &at(name)).is_ok();
         assert!(opens("top/below/file") && opens("top/inside"));
         assert!(!opens("top/outside") && !opens("top/up/secret") && !opens("top/below"));
-        // The same, if the links appear only after the path was resolved.
+        // Links are also rejected if they appear only after the path was resolved.
         for name in ["outside", "up/secret"] {
             assert!(input::open_without_links(&at("top"), Path::new(name)).is_err());
         }

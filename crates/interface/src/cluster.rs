@@ -1,7 +1,8 @@
-//! The communication between processes that explore together.
+//! Communication between the processes of a distributed exploration.
 //!
-//! Every process runs the same call on the same model. They meet in rounds, in each of which every worker sends one
-//! parcel to every worker. The crate `distributed` implements these traits with sockets and files.
+//! Every process runs the same command on the same model. The processes synchronize in rounds: in each round,
+//! every worker sends one parcel to every worker. The crate `distributed` implements these traits with
+//! sockets and files.
 
 use std::fmt::Debug;
 
@@ -10,7 +11,7 @@ use paramcheck_text::limits::{Budget, Stop};
 /// The data that one worker sends to another in a round.
 pub type Parcel = Vec<u64>;
 
-/// The participants. Worker `w` of process `p` is the *peer* `p * workers + w`.
+/// The dimensions of a cluster. Worker `w` of process `p` is *peer* number `p * workers + w`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shape {
     /// The number of this process, from 0.
@@ -22,32 +23,33 @@ pub struct Shape {
 }
 
 impl Shape {
-    /// The total number of workers.
+    /// Returns the total number of workers.
     pub fn peers(self) -> usize {
         self.processes * self.workers
     }
 }
 
-/// The identity of a round.
+/// The identifier of a round, on which all processes must agree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stamp {
-    /// A hash that identifies the work.
+    /// A hash that identifies the search.
     pub job: u64,
-    /// The level that a search goes through; `None` in rounds before and after that.
+    /// The breadth-first level being explored; `None` in the rounds before and after the exploration.
     pub level: Option<usize>,
 }
 
-/// The processes of a run.
+/// The processes of a distributed exploration.
 pub trait Cluster: Debug + Sync {
-    /// The participants.
+    /// Returns the dimensions of the cluster.
     fn shape(&self) -> Shape;
 
-    /// One round. `parcels[w][p]` goes from this process's worker `w` to the peer `p`; in the result, `[w][p]`
-    /// is what `w` got from `p`. Where `budget` has ended, the others are still waited for a while.
+    /// Performs one round. Worker `w` of this process sends `parcels[w][p]` to peer `p`. In the result, entry
+    /// `[w][p]` is the parcel that `w` received from `p`. If `budget` is exhausted, the call still waits for
+    /// the other processes for a grace period.
     ///
     /// # Errors
-    /// [`Stop::Lost`]: a process is gone, or came with another stamp; or why the wait was given up. Every later
-    /// round fails too.
+    /// [`Stop::Lost`] if a process has disappeared or sent a different stamp; otherwise, the limit that ended
+    /// the wait. After an error, all later rounds fail too.
     fn exchange(
         &self,
         stamp: Stamp,
@@ -55,19 +57,19 @@ pub trait Cluster: Debug + Sync {
         budget: &Budget,
     ) -> Result<Vec<Vec<Parcel>>, Stop>;
 
-    /// This process's store of finished levels, if it has one.
+    /// Returns this process's checkpoint store, if it has one.
     fn checkpoints(&self) -> Option<&dyn Checkpoints>;
 }
 
-/// Finished levels of the searches of one process, by job, level, and worker of this process.
+/// A store for the completed search levels of one process, indexed by job, level and local worker.
 pub trait Checkpoints: Sync {
-    /// The number of consecutive levels, from 0, that every worker has saved.
+    /// Returns the number of consecutive levels, starting at 0, that every worker has saved.
     fn levels(&self, job: u64) -> usize;
 
-    /// Keeps all of `words`, or nothing.
+    /// Saves `words` atomically.
     ///
     /// # Errors
-    /// They can't be kept.
+    /// The checkpoint cannot be written.
     fn save(
         &self,
         job: u64,
@@ -76,9 +78,9 @@ pub trait Checkpoints: Sync {
         words: &mut dyn Iterator<Item = &[u64]>,
     ) -> Result<(), Stop>;
 
-    /// Exactly what was kept.
+    /// Returns exactly the words that were saved.
     ///
     /// # Errors
-    /// It is gone or damaged.
+    /// The checkpoint is missing or corrupted.
     fn load(&self, job: u64, level: usize, worker: usize) -> Result<Vec<u64>, Stop>;
 }

@@ -1,15 +1,16 @@
-//! The data that an editor needs about a text: symbols and completions.
+//! The data that an editor needs about a source text: symbols and completions.
 
 use paramcheck_text::source::Span;
 
-/// The symbols of a text. Outline, hover, navigation and renaming are all derived from it.
+/// The symbol index of a source text. The outline, hover texts, navigation and renaming are all derived from
+/// it.
 #[derive(Clone, Debug, Default)]
 pub struct Index {
     /// The named entities.
     pub symbols: Vec<Symbol>,
     /// All definitions and uses, in text order. A name that denotes several symbols has one entry for each.
     pub occurrences: Vec<Occurrence>,
-    /// The entries of the outline, in text order. An entry whose span lies within another's is its child.
+    /// The entries of the outline, in text order. An entry is the child of the entry whose span contains it.
     pub declarations: Vec<Declaration>,
     /// The declaration of the system. The results of built-in properties are shown there.
     pub system: Span,
@@ -20,7 +21,7 @@ pub struct Index {
 }
 
 impl Index {
-    /// The occurrences of the name that contains the byte `offset` or ends there.
+    /// Returns the occurrences of the name that contains the byte `offset` or ends there.
     pub fn at(&self, offset: usize) -> &[Occurrence] {
         let end = self.occurrences.partition_point(|occurrence| occurrence.span.start <= offset);
         let earlier = &self.occurrences[..end];
@@ -32,7 +33,7 @@ impl Index {
         }
     }
 
-    /// All occurrences of the symbol at this position in [`Index::symbols`].
+    /// Returns all occurrences of `symbol`, which is an index into [`Index::symbols`].
     pub fn of(&self, symbol: usize) -> impl Iterator<Item = &Occurrence> {
         self.occurrences.iter().filter(move |occurrence| occurrence.symbol == symbol)
     }
@@ -41,11 +42,11 @@ impl Index {
 /// A named entity.
 #[derive(Clone, Debug)]
 pub struct Symbol {
-    /// The kind.
+    /// The kind of entity.
     pub kind: SymbolKind,
     /// The name.
     pub name: String,
-    /// The name of the entity that it belongs to, such as the component type of a state; may be empty.
+    /// The name of the enclosing entity, such as the component type of a state; may be empty.
     pub parent: String,
     /// Paragraphs of Markdown to show on hover.
     pub notes: Vec<String>,
@@ -53,17 +54,17 @@ pub struct Symbol {
     pub excerpts: Vec<Span>,
 }
 
-/// A kind of symbol of one language.
+/// A language-specific kind of symbol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct SymbolKind {
-    /// The language's term, as in `component type`.
+    /// The language's term for this kind, such as `component type`.
     pub noun: &'static str,
     /// The closest concept that editors have an icon for.
     pub category: Category,
 }
 
 impl SymbolKind {
-    /// A kind with this term.
+    /// Creates a kind from its term and its category.
     pub const fn new(noun: &'static str, category: Category) -> Self {
         SymbolKind { noun, category }
     }
@@ -83,7 +84,8 @@ pub enum Category {
     Variable,
     Constant,
     Keyword,
-    /// A [`Property`](crate::Property) of the same name. Its result is shown at its declaration.
+    /// The symbol of a [`Property`](crate::Property) with the same name. The property's result is shown at
+    /// the symbol's declaration.
     Property,
 }
 
@@ -92,22 +94,22 @@ pub enum Category {
 pub struct Occurrence {
     /// The position of the name.
     pub span: Span,
-    /// The position in [`Index::symbols`].
+    /// The index into [`Index::symbols`].
     pub symbol: usize,
-    /// Whether it defines the symbol.
+    /// Whether this occurrence defines the symbol.
     pub is_definition: bool,
 }
 
 /// An entry of the outline.
 #[derive(Clone, Debug)]
 pub struct Declaration {
-    /// The kind.
+    /// The kind of the declared symbol.
     pub kind: SymbolKind,
     /// The name, which need not appear in the text.
     pub name: String,
-    /// The whole declaration.
+    /// The span of the whole declaration.
     pub span: Span,
-    /// The part of `span` to select.
+    /// The part of `span` that the editor selects when the user picks the entry.
     pub selection: Span,
 }
 
@@ -116,7 +118,7 @@ pub struct Declaration {
 pub struct Completion {
     /// The text to insert.
     pub label: String,
-    /// The icon.
+    /// The category, which determines the icon.
     pub category: Category,
     /// A short description, as in `state of Node`.
     pub detail: String,

@@ -1,4 +1,4 @@
-//! The ways in which an operation on a model can fail.
+//! Errors of operations on a model.
 
 use std::fmt;
 
@@ -6,19 +6,19 @@ use paramcheck_text::diagnostic::codes::input::{INVALID_VALUE, UNSUPPORTED};
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::limits::Stop;
 
-/// The reason why an operation has no result.
+/// The reason why an operation failed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Failure {
-    /// The model or the request is wrong. Labels refer to the model's text; there may be none.
+    /// The model or the request is invalid. The labels, if any, refer to the model's source.
     Input(Diagnostic),
     /// A limit was reached.
     Stopped(Stop),
-    /// The program contradicts itself.
+    /// An internal consistency check failed.
     Bug(Bug),
 }
 
 impl Failure {
-    /// An error in the request that has no position in the model.
+    /// Creates an input error that has no position in the model.
     pub fn input(code: Code, message: impl Into<String>, help: impl Into<String>) -> Self {
         Failure::Input(Diagnostic {
             code,
@@ -28,12 +28,12 @@ impl Failure {
         })
     }
 
-    /// A request for something that this language or model does not have.
+    /// Creates the error for a feature that this language or model does not support.
     pub fn unsupported(message: impl Into<String>, help: impl Into<String>) -> Self {
         Failure::input(&UNSUPPORTED, message, help)
     }
 
-    /// A setting or option with an invalid value.
+    /// Creates the error for an invalid value of a setting or option.
     pub fn invalid(message: impl Into<String>, help: impl Into<String>) -> Self {
         Failure::input(&INVALID_VALUE, message, help)
     }
@@ -69,17 +69,18 @@ impl From<Bug> for Failure {
     }
 }
 
-/// Evidence that failed its independent check, or two engines that disagree. It is never reported as a verdict.
+/// An internal error, such as evidence that fails its recheck or two engines that disagree. It is never
+/// reported as a verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bug {
-    /// The contradiction, in one sentence.
+    /// A description of the inconsistency, in one sentence.
     pub message: String,
     /// Material for a bug report, such as the output of another verifier; may be empty.
     pub transcript: String,
 }
 
 impl Bug {
-    /// A bug without a transcript.
+    /// Creates a bug without a transcript.
     pub fn new(message: impl fmt::Display) -> Self {
         Bug { message: message.to_string(), transcript: String::new() }
     }

@@ -9,13 +9,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::{CheckResult, Detail, Failure, Model, Options, Picture, Unknown, Verdict};
 
-/// A model of every size. The [`CheckResult`]s passed to these methods are results about this model.
+/// A parameterized model, viewed as the family of its instances. Every [`CheckResult`] passed to a method
+/// must be a result for this model.
 ///
-/// Every method that returns a [`Failure`] fails if the request does not fit the model, or if a limit is reached.
+/// A method returns a [`Failure`] if the request is invalid for the model or a limit is reached.
 pub trait Family {
-    /// A model of some instances, with the same properties under the same ids. A `marking`, as in
-    /// `Phil#1=eat, Fork#2=busy`, is a state of a single instance: simulation starts there, pictures show it, and
-    /// the added error condition `marking` asks whether it is reachable.
+    /// Restricts the model to some instances. The properties and their ids stay the same.
+    ///
+    /// `marking` is a state of a single instance, such as `Phil#1=eat, Fork#2=busy`. Simulation starts in
+    /// that state, pictures show it, and an added error condition named `marking` checks whether it is
+    /// reachable.
     fn select(
         &self,
         which: &Selection,
@@ -23,22 +26,23 @@ pub trait Family {
         budget: &Budget,
     ) -> Result<Box<dyn Model>, Failure>;
 
-    /// The sizes up to `max_size` that have an instance, in ascending order. It enumerates no instances.
+    /// Returns the sizes up to `max_size` that have an instance, in ascending order, without enumerating
+    /// instances.
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure>;
 
     /// Counts the selected instances, and lists at most `limit` of them.
     fn instances(&self, which: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure>;
 
-    /// Completes a partial rewriting tree in the smallest way.
+    /// Extends a partial rewriting tree to a smallest complete tree.
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure>;
 
-    /// The certificate of a proof, as the text of a file.
+    /// Returns the certificate of a proof in its file format, if the result has one.
     fn certificate(&self, result: &CheckResult) -> Option<String>;
 
-    /// Checks a certificate against the property of the model that it names.
+    /// Checks a certificate against this model. The certificate names the property that it proves.
     fn certify(&self, certificate: &SourceFile, budget: &Budget) -> Result<Certified, Failure>;
 
-    /// Adds advice, and details that take long to compute, to a result that is not a proof.
+    /// Adds advice, and details that are expensive to compute, to a violated or unknown result.
     fn advise(&self, result: &mut CheckResult, options: &Options<'_>, budget: &Budget);
 
     /// Explains a proof, or the potential counterexample of an unknown result, in the instance `shown`.
@@ -50,7 +54,8 @@ pub trait Family {
         budget: &Budget,
     ) -> Result<Explanation, Failure>;
 
-    /// Compares results for all sizes with the exhaustive exploration of all instances up to `max_size`.
+    /// Compares results for all sizes with an exhaustive exploration of each instance of up to `max_size`
+    /// components.
     fn crosscheck(
         &self,
         results: &[CheckResult],
@@ -60,7 +65,8 @@ pub trait Family {
     ) -> Crosscheck;
 }
 
-/// A set of instances. An operation that needs one instance takes the most balanced of the largest ones.
+/// A set of instances. An operation that needs a single instance uses the most balanced instance of the
+/// largest size.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Selection {
     /// A small instance that shows the structure of the model.
@@ -68,11 +74,11 @@ pub enum Selection {
     Typical,
     /// All instances whose number of components is in the range.
     Sizes(RangeInclusive<usize>),
-    /// One instance, by its position in the list of those of its size.
+    /// One instance, identified by its position among the instances of its size.
     Numbered {
         /// The number of components.
         size: usize,
-        /// The position, from 1.
+        /// The position, starting at 1.
         number: usize,
     },
     /// The instance with this rewriting tree, as in `Ring.1(Chain.2(Chain.1))`.
@@ -84,23 +90,23 @@ pub enum Selection {
 pub struct Instances {
     /// The number of instances of each size, in ascending order of size.
     pub counts: Vec<SizeCount>,
-    /// The first instances.
+    /// The first instances, up to the requested limit.
     pub listed: Vec<Instance>,
-    /// The limit that ended the enumeration, if one did.
+    /// The limit that stopped the enumeration, if any.
     pub incomplete: Option<Unknown>,
 }
 
-/// The instances of one size.
+/// Statistics for the instances of one size.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct SizeCount {
     /// The number of components.
     pub size: usize,
-    /// The number of instances, in decimal.
+    /// The number of instances, as a decimal string.
     pub instances: String,
-    /// The total number of their states, in decimal, if they were explored.
+    /// The total number of states of these instances, as a decimal string, if they were explored.
     pub states: Option<String>,
-    /// The number of their nets up to isomorphism, in decimal, if it was computed.
+    /// The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed.
     pub nets: Option<String>,
 }
 
@@ -112,40 +118,40 @@ pub struct Instance {
     pub instance: String,
     /// The number of components.
     pub size: usize,
-    /// Its components and interactions.
+    /// Descriptions of the instance's components and interactions.
     pub details: Vec<Detail>,
 }
 
-/// A node of a rewriting tree under construction.
+/// A node of a partial rewriting tree, as given in a request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 pub struct Growth {
-    /// The rule; absent while the node is open.
+    /// The name of the chosen rule; absent if no rule has been chosen yet.
     pub rule: Option<String>,
     /// The subtrees.
     pub children: Vec<Growth>,
 }
 
-/// The result of [`Family::grow`].
+/// A partial rewriting tree together with its smallest completion.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Grown {
     /// The partial tree, with the rules that apply at each node.
     pub root: GrownNode,
-    /// Whether no node is open.
+    /// Whether every node of the partial tree has a rule.
     pub is_complete: bool,
-    /// The completed tree.
+    /// The completed tree, as accepted by `--tree`.
     pub instance: String,
-    /// Its number of components.
+    /// The number of components of the completed instance.
     pub size: usize,
     /// The picture keys of the components that the completion adds.
     pub pending: Vec<String>,
 }
 
-/// A node of a partial rewriting tree.
+/// A node of a partial rewriting tree, with the rules that apply to it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct GrownNode {
     /// The predicate to rewrite.
     pub predicate: String,
-    /// The chosen rule; absent while the node is open.
+    /// The name of the chosen rule; absent if no rule has been chosen yet.
     pub rule: Option<String>,
     /// The rules of the predicate.
     pub rules: Vec<OfferedRule>,
@@ -161,31 +167,31 @@ pub struct GrownNode {
 pub struct OfferedRule {
     /// The name, as in `Chain.2`.
     pub name: String,
-    /// The rule as written.
+    /// The source text of the rule.
     pub text: String,
-    /// The number of subtrees.
+    /// The number of subtrees that the rule requires.
     pub calls: usize,
 }
 
 /// The result of [`Family::certify`].
 #[derive(Clone, Debug)]
 pub enum Certified {
-    /// The certificate proves this result.
+    /// The certificate is valid and proves this result.
     Accepted(Box<CheckResult>),
-    /// It proves nothing, for this reason.
+    /// The certificate is invalid, for this reason.
     Rejected(String),
 }
 
 /// The explanation of a result in terms of the model.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Explanation {
-    /// The instance in which the invariants are spelled out.
+    /// The instance used to illustrate the invariants.
     pub instance: Option<String>,
-    /// Its number of components.
+    /// The number of components of that instance.
     pub size: Option<usize>,
-    /// The invariants of the proof. They have the same order and meaning in every instance.
+    /// The invariants of the proof. Their order and meaning are the same in every instance.
     pub invariants: Vec<Invariant>,
-    /// The rest of the argument, one sentence each.
+    /// The rest of the argument, one sentence per entry.
     pub remarks: Vec<String>,
     /// Pictures that the remarks refer to.
     pub pictures: Vec<Picture>,
@@ -195,15 +201,15 @@ pub struct Explanation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Invariant {
-    /// The kind, as in `trap`.
+    /// The kind of invariant, such as `trap`.
     pub kind: String,
-    /// The statement. It may have several lines.
+    /// The statement of the invariant. It may have several lines.
     pub summary: String,
-    /// The statements of similar families, whose members are included.
-    pub alike: Vec<String>,
-    /// The reason why it is inductive.
+    /// The statements of similar families that have been merged into this one.
+    pub similar: Vec<String>,
+    /// The reason why the invariant is inductive.
     pub because: String,
-    /// Its first members in the instance.
+    /// The first members of the family in the example instance.
     pub members: Vec<InvariantMember>,
 }
 
@@ -211,26 +217,27 @@ pub struct Invariant {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct InvariantMember {
-    /// The local states that it counts, as in `Node#1 busy`.
+    /// The local states that the invariant counts, such as `Node#1 busy`.
     pub places: Vec<String>,
-    /// The statement, as in `[Node#1 busy] + [Node#2 busy] = 1`. A bracket is 1 if the component is in that state.
+    /// The formula, such as `[Node#1 busy] + [Node#2 busy] = 1`. A bracketed term is 1 if the component is in
+    /// that state, and 0 otherwise.
     pub formula: String,
     /// The instance with these states highlighted.
     pub picture: Option<Picture>,
 }
 
-/// The result of [`Family::crosscheck`].
+/// A comparison of verdicts for all sizes with the exhaustive exploration of small instances.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Crosscheck {
     /// The sizes that were explored completely, in ascending order.
     pub sizes: Vec<SizeCount>,
     /// One comparison for each result.
     pub comparisons: Vec<Comparison>,
-    /// The limit that ended the exploration, if one did.
+    /// The limit that stopped the exploration, if any.
     pub incomplete: Option<Unknown>,
 }
 
-/// A verdict for all sizes, compared with exploration.
+/// A comparison of one verdict for all sizes with exhaustive exploration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Comparison {
@@ -238,10 +245,10 @@ pub struct Comparison {
     pub property: String,
     /// The verdict for all sizes.
     pub verdict: Verdict,
-    /// The verdict of exploration for each explored size; absent for a size without instances.
+    /// The verdict of the exploration for each explored size; absent for a size without instances.
     pub by_size: Vec<Option<Verdict>>,
-    /// Whether they are consistent. If not, this is a bug.
+    /// Whether the verdicts are consistent. An inconsistency is a bug in paramcheck.
     pub agrees: bool,
-    /// The outcome as a phrase.
+    /// The outcome of the comparison, as a phrase.
     pub text: String,
 }

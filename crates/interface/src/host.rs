@@ -1,13 +1,14 @@
-//! Access to other programs. The libraries open no file and start no process; the caller lends them a [`Host`].
+//! Access to external programs. The libraries neither open files nor start processes themselves; they use a
+//! [`Host`] that the caller provides.
 
 use std::fmt::Debug;
 use std::path::{Path, PathBuf};
 
 use paramcheck_text::limits::{Budget, Stop};
 
-/// The machine on which other verifiers run.
+/// The machine on which external verifiers run.
 pub trait Host: Debug + Sync {
-    /// The path of the first of these programs that is installed.
+    /// Returns the path of the first program in `names` that is installed.
     fn find(&self, names: &[&str]) -> Option<PathBuf>;
 
     /// Creates an empty scratch folder, which is removed when the result is dropped.
@@ -19,22 +20,23 @@ pub trait Host: Debug + Sync {
 
 /// A scratch folder in which programs run.
 pub trait Scratch {
-    /// The folder's path.
+    /// Returns the folder's path.
     fn path(&self) -> &Path;
 
-    /// Writes the file `name`.
+    /// Writes `text` to the file `name` in this folder.
     ///
     /// # Errors
     /// The file cannot be written.
     fn write(&self, name: &str, text: &str) -> Result<(), HostError>;
 
-    /// Whether the file `name` exists.
+    /// Whether this folder contains a file called `name`.
     fn contains(&self, name: &str) -> bool;
 
-    /// Runs a program to its end, with empty input. It and its children may use `memory` bytes together.
+    /// Runs a program to completion, with empty standard input. `memory` limits the total memory of the
+    /// program and its children, in bytes.
     ///
     /// # Errors
-    /// The program cannot be started, writes too much, or exceeds a limit.
+    /// The program cannot be started, produces too much output, or exceeds a limit.
     fn run(
         &self,
         program: &Path,
@@ -44,18 +46,18 @@ pub trait Scratch {
     ) -> Result<Finished, HostError>;
 }
 
-/// A program that has run to its end.
+/// The outcome of a program that has terminated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Finished {
-    /// The exit code, unless a signal ended the program.
+    /// The exit code, unless a signal terminated the program.
     pub code: Option<i32>,
-    /// The signal that ended the program.
+    /// The signal that terminated the program, if any.
     pub signal: Option<i32>,
-    /// Its standard output.
+    /// The program's standard output.
     pub stdout: String,
-    /// Its standard error.
+    /// The program's standard error.
     pub stderr: String,
-    /// Its peak memory in bytes, if the system reports it.
+    /// The peak memory use in bytes, if the operating system reports it.
     pub memory: Option<u64>,
 }
 

@@ -1,4 +1,5 @@
-//! A modeling language: its capabilities as data, and the operations on its texts.
+//! The interface of a modeling language: a description of its capabilities, and the operations on its source
+//! text.
 
 use std::sync::Arc;
 
@@ -9,31 +10,32 @@ use paramcheck_text::source::SourceFile;
 use crate::editor::{Completion, Index};
 use crate::{Failure, Model, Schedule, Settings};
 
-/// A modeling language. No method panics, whatever the text.
+/// A modeling language. No method may panic on any input.
 pub trait Language: Sync {
-    /// The language's name and capabilities.
+    /// Returns the language's name and capabilities.
     fn info(&self) -> &'static Info;
 
-    /// Parses and checks a text. The driver has validated `settings` against [`Info`].
+    /// Parses and validates a model. The driver has already validated `settings` against [`Info`].
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, budget: &Budget) -> Loaded;
 
-    /// The text in canonical form, with its comments.
+    /// Formats the source in canonical form, preserving comments.
     ///
     /// # Errors
-    /// The syntax errors of the text.
+    /// The source has syntax errors.
     fn format(&self, source: &SourceFile, settings: &Settings) -> Result<String, Vec<Diagnostic>>;
 
-    /// Warnings about the result of [`Language::format`], such as constructs that another tool rejects.
+    /// Returns warnings about the output of [`Language::format`], such as constructs that another tool
+    /// rejects.
     fn format_warnings(&self, _source: &SourceFile, _settings: &Settings) -> Vec<Diagnostic> {
         Vec::new()
     }
 
-    /// The symbols of a text, which may have errors.
+    /// Builds the symbol index of a source text, which may contain errors.
     fn index(&self, _source: &SourceFile) -> Index {
         Index::default()
     }
 
-    /// The words that may appear at the byte `offset`.
+    /// Returns the completions at the byte `offset`.
     fn complete(&self, _source: &SourceFile, _offset: usize) -> Vec<Completion> {
         Vec::new()
     }
@@ -46,16 +48,16 @@ pub struct Loaded {
     pub model: Option<Box<dyn Model>>,
     /// Errors and warnings.
     pub diagnostics: Vec<Diagnostic>,
-    /// The parameters that the text declares, including those without a value.
+    /// The parameters that the model declares, including those without a value.
     pub parameters: Vec<String>,
 }
 
-/// The capabilities of a language. The driver rejects whatever a language does not declare here.
+/// The capabilities of a language. The driver rejects any setting or option that is not declared here.
 #[derive(Clone, Copy, Debug)]
 pub struct Info {
     /// The value of `--language`.
     pub name: &'static str,
-    /// The name in prose.
+    /// The name used in messages.
     pub title: &'static str,
     /// File extensions without the dot, the preferred one first.
     pub extensions: &'static [&'static str],
@@ -63,7 +65,7 @@ pub struct Info {
     pub has_parameters: bool,
     /// The supported schedules.
     pub schedules: &'static [Schedule],
-    /// The language's own options.
+    /// The language-specific options.
     pub options: &'static [LanguageOption],
     /// All values of `--engine`; [`Model::engines`] lists those that apply to one model.
     pub engines: &'static [Choice],
@@ -80,7 +82,7 @@ pub struct Info {
     pub pictures: &'static [Output],
     /// The templates of `paramcheck new`, the default first.
     pub templates: &'static [Template],
-    /// Example calls for `--help`, without the program's name, each with its description.
+    /// Example commands for `--help`, without the program's name, each with a description.
     pub examples: &'static [Choice],
 }
 
@@ -103,7 +105,7 @@ impl Info {
         examples: &[],
     };
 
-    /// The failure for a format or picture that is not declared.
+    /// Returns the error for a format or picture that the language does not declare.
     pub fn no_such_output(&self, name: &str) -> Failure {
         Failure::unsupported(
             format!("{} has no output `{name}`", self.title),
@@ -117,38 +119,38 @@ impl Info {
 pub struct Choice {
     /// The value.
     pub name: &'static str,
-    /// Its description, in one line.
+    /// A one-line description.
     pub help: &'static str,
 }
 
-/// An option that belongs to one language. Its value is passed in [`Settings::options`].
+/// A language-specific option. Its value is passed in [`Settings::options`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LanguageOption {
     /// The name, without dashes.
     pub name: &'static str,
-    /// Its description, in one line.
+    /// A one-line description.
     pub help: &'static str,
     /// The possible values, the default first; empty for a flag.
     pub values: &'static [&'static str],
-    /// Whether it affects only [`Language::format`].
+    /// Whether the option affects only [`Language::format`].
     pub is_for_formatting: bool,
 }
 
-/// A format or a picture.
+/// An output format or a kind of picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Output {
     /// The value of `--as` (for a format) or `--what` (for a picture).
     pub name: &'static str,
-    /// Its description, in one line.
+    /// A one-line description.
     pub help: &'static str,
-    /// The usual file extensions of a format, without the dot. Pictures have none of their own.
+    /// The usual file extensions of a format, without the dot. Empty for a picture.
     pub extensions: &'static [&'static str],
-    /// The input that it requires besides the model.
+    /// The input that this output requires besides the model.
     pub needs: Needs,
 }
 
 impl Output {
-    /// An output without a file extension of its own.
+    /// Creates an output without a file extension.
     pub const fn new(name: &'static str, needs: Needs, help: &'static str) -> Self {
         Output { name, help, extensions: &[], needs }
     }
@@ -157,25 +159,25 @@ impl Output {
 /// The input that an [`Output`] requires besides the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Needs {
-    /// None.
+    /// Only the model.
     Nothing,
-    /// A single system: of a [`Family`](crate::Family), a selected instance.
+    /// A single system. For a [`Family`](crate::Family), an instance must be selected.
     Instance,
-    /// [`About::trace`](crate::About::trace).
+    /// A trace, in [`About::trace`](crate::About::trace).
     Trace,
-    /// [`About::result`](crate::About::result).
+    /// A result, in [`About::result`](crate::About::result).
     CheckResult,
 }
 
-/// A model to start from.
+/// A starter model for `paramcheck new`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Template {
     /// The value of `--shape`.
     pub name: &'static str,
-    /// Its description, in one line.
+    /// A one-line description.
     pub help: &'static str,
     /// The text of the model.
     pub text: &'static str,
-    /// Values for its parameters, as in `n=3`.
+    /// Values for the model's parameters, such as `n=3`.
     pub parameters: &'static [&'static str],
 }

@@ -1,11 +1,11 @@
-//! The interface between the languages and everything that uses them.
+//! The interface between the modeling languages and the rest of the program.
 //!
-//! A [`Language`] loads a text into a [`Model`]. A model has [`Property`]s, which a [`Checker`] decides, giving an
-//! [`CheckResult`] for each. A violation comes with a [`Trace`], which can be replayed on the model's reference
-//! [`Semantics`]. A parameterized model is also a [`Family`] of instances. The command line, the web page and the
-//! language server see nothing else of a language.
+//! A [`Language`] loads source text into a [`Model`]. A [`Checker`] decides each [`Property`] of the model
+//! and returns a [`CheckResult`]. A violation comes with a [`Trace`], which can be replayed on the model's
+//! reference [`Semantics`]. A parameterized model is also a [`Family`] of instances. The command line, the
+//! web page and the language server access a language only through these traits.
 //!
-//! This crate holds traits and plain data only. The algorithms over them are in `paramcheck-driver`.
+//! This crate contains only traits and plain data. The algorithms that use them are in `paramcheck-driver`.
 
 pub mod cluster;
 pub mod editor;

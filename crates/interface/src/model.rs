@@ -1,4 +1,4 @@
-//! A loaded model, its properties, and the operations that every command is built from.
+//! A loaded model, its properties, and the operations on which all commands are built.
 
 use std::time::Duration;
 
@@ -12,36 +12,38 @@ use crate::result::milliseconds;
 use crate::{Bug, CheckResult, Detail, Failure, Family, Options, Scope, Simulator, Trace, Unknown};
 
 paramcheck_text::define_index! {
-    /// A position in [`Model::properties`].
+    /// An index into [`Model::properties`].
     pub struct PropertyId;
 }
 
 /// A well-formed model under fixed [`Settings`](crate::Settings).
 ///
-/// Every method that returns a [`Failure`] fails if the request does not fit the model, or if a limit is reached.
+/// A method returns a [`Failure`] if the request is invalid for the model or a limit is reached.
 pub trait Model: Send + Sync {
-    /// A short description.
+    /// Returns a short description of the model.
     fn summary(&self) -> Summary;
 
-    /// The properties, built-in and declared, in the order in which they are reported.
+    /// Returns the built-in and declared properties, in the order in which they are reported.
     fn properties(&self) -> &[Property];
 
-    /// Adds a property from a declaration, written as in a model; the keyword and the semicolon are optional.
-    /// `kind` resolves the ambiguity if the keyword is missing. For every [`Property`] `p` that was defined, the text
-    /// `{p.name} = {p.formula}` with the kind `p.kind` defines it again.
+    /// Adds a property from a declaration in the model's syntax. The keyword and the semicolon are optional;
+    /// if the keyword is missing, `kind` determines the kind of property.
+    ///
+    /// Definitions must round-trip: for every defined [`Property`] `p`, the text `{p.name} = {p.formula}`
+    /// with the kind `p.kind` defines the same property.
     fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined;
 
-    /// The engines that apply to this model, the default first.
+    /// Returns the engines that apply to this model, the default first.
     fn engines(&self) -> Vec<&'static str>;
 
-    /// Prepares one of [`Model::engines`]. Only `paramcheck_driver::check` calls this.
+    /// Creates a checker for one of [`Model::engines`]. Only `paramcheck_driver::check` calls this method.
     ///
     /// # Errors
     /// The engine is not installed, or does not support the options.
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure>;
 
-    /// Counts the reachable states of each system that the model stands for. A search that reaches a limit is
-    /// reported with [`StateSpace::incomplete`].
+    /// Counts the reachable states of each system that the model describes, and passes the counts to `each`.
+    /// A search that reaches a limit is reported with [`StateSpace::incomplete`].
     fn explore(
         &self,
         options: &Options<'_>,
@@ -49,37 +51,39 @@ pub trait Model: Send + Sync {
         each: &mut dyn FnMut(StateSpace),
     ) -> Result<(), Failure>;
 
-    /// Calls `with` on a simulator of the model's reference [`Semantics`](crate::Semantics). A model of several
-    /// instances uses the most balanced of the largest ones.
+    /// Calls `with` on a simulator of the model's reference [`Semantics`](crate::Semantics). A model with
+    /// several instances uses the most balanced instance of the largest size.
     fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure>;
 
-    /// Writes the model in one of [`Info::formats`](crate::Info::formats).
+    /// Returns the model translated to one of [`Info::formats`](crate::Info::formats).
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
 
     /// Draws one of [`Info::pictures`](crate::Info::pictures), as SVG unless [`About::as_dot`] is set.
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure>;
 
-    /// The instances of a parameterized model. A model returned by [`Family::select`] has none.
+    /// Returns the family of instances if the model is parameterized. A model returned by [`Family::select`]
+    /// is not parameterized.
     fn family(&self) -> Option<&dyn Family> {
         None
     }
 }
 
-/// One engine, ours or foreign, with the data that it keeps between properties.
+/// A built-in or external engine, with the data that it caches between properties.
 pub trait Checker {
-    /// Decides properties of one [`Property::group`]. Returns one entry for each, in the same order. All evidence
-    /// has been rechecked. May be called again for the same properties, with a larger budget.
+    /// Decides properties that belong to one [`Property::group`]. Returns one entry per property, in the same
+    /// order, after rechecking the evidence. The driver may call this method again for the same properties
+    /// with a larger budget.
     ///
     /// # Errors
-    /// The model cannot be checked at all, for example because it has no initial state. Reaching a limit is no
-    /// error: it gives *unknown*.
+    /// The model cannot be checked at all, for example because it has no initial state. Reaching a limit is
+    /// not an error; it gives the verdict *unknown*.
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure>;
 }
 
-/// The result for one property.
+/// The result for one property, or the internal error found while rechecking it.
 pub type Decided = Result<CheckResult, Bug>;
 
-/// The callback to which [`Model::simulate`] lends its simulator.
+/// The callback to which [`Model::simulate`] passes its simulator.
 pub type WithSimulator<'a> = &'a mut (dyn FnMut(&mut dyn Simulator) + Send);
 
 /// The result of [`Model::define`].
@@ -96,7 +100,7 @@ pub struct Defined {
 pub struct Summary {
     /// A phrase such as `Ring, any number of Node` or `4 agents`.
     pub title: String,
-    /// The scope of results about the model, unless an engine narrows it.
+    /// The scope of results for this model, unless an engine narrows it.
     pub scope: Scope,
     /// Statistics for `--verbose`.
     pub details: Vec<Detail>,
@@ -108,23 +112,23 @@ pub struct Property {
     /// The name, unique within the model.
     #[serde(rename = "property")]
     pub name: String,
-    /// The kind.
+    /// The kind of property.
     pub kind: Kind,
-    /// The formula, in the model's syntax and with the parentheses that matter.
+    /// The formula in the model's syntax, with parentheses where they are needed.
     pub formula: String,
-    /// The position of the declaration, if it is in the model's text.
+    /// The position of the declaration, if it is in the model's source.
     #[serde(skip)]
     pub span: Option<Span>,
-    /// Properties of the same group are decided in one search.
+    /// The number of the property's group. All properties of a group are decided in one search.
     #[serde(skip)]
     pub group: usize,
-    /// Whether it is checked when the user selects no property.
+    /// The policy for checking the property when the user has not selected it.
     #[serde(skip)]
     pub inclusion: Inclusion,
 }
 
 impl Property {
-    /// A property of the first group that has no position in the model's file.
+    /// Creates a property in group 0, without a source position.
     pub fn new(
         name: impl Into<String>,
         kind: Kind,
@@ -146,19 +150,19 @@ pub enum Kind {
     Invariant,
     /// A liveness property: something eventually happens, or remains possible.
     Liveness,
-    /// A formula of linear temporal logic.
+    /// A formula of linear temporal logic (LTL).
     Ltl,
 }
 
-/// The rule for checking a property that the user has not selected.
+/// The policy for checking a property that the user has not selected.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Inclusion {
-    /// It is checked unless other properties are selected.
+    /// The property is checked unless the user selects other properties.
     #[default]
     Default,
-    /// It is not checked.
+    /// The property is checked only if the user selects it.
     OnRequest,
-    /// It is checked with the other properties of its group, and reported only if it is violated. This is for
+    /// The property is checked with the others in its group, and reported only if it is violated. Used for
     /// runtime errors of the model.
     IfViolated,
 }
@@ -166,34 +170,34 @@ pub enum Inclusion {
 /// The size of the reachable state space of one system.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct StateSpace {
-    /// The system.
+    /// The system that was explored.
     pub scope: Scope,
-    /// The number of states, in decimal.
+    /// The number of states, as a decimal string.
     pub states: String,
-    /// The number of transitions, in decimal, if they were counted.
+    /// The number of transitions, as a decimal string, if they were counted.
     pub transitions: Option<String>,
-    /// The number of deadlock states, in decimal, if they were counted.
+    /// The number of deadlock states, as a decimal string, if they were counted.
     pub deadlocks: Option<String>,
     /// The greatest distance of a state from the initial states, if it is known.
     pub depth: Option<usize>,
-    /// The limit that ended the search. If there is one, the counts are lower bounds.
+    /// The limit that stopped the search, if any. In that case, the counts are lower bounds.
     pub incomplete: Option<Unknown>,
     /// Further results, such as the reduction that was applied.
     pub details: Vec<Detail>,
-    /// The time taken.
+    /// The elapsed time.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
     #[schemars(with = "f64")]
     pub elapsed: Duration,
 }
 
-/// The subject of an emitted text or a picture.
+/// The inputs and options of [`Model::emit`] and [`Model::draw`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct About<'a> {
     /// The selected properties; empty if the user has selected none.
     pub properties: &'a [PropertyId],
     /// A trace that has been replayed on the model.
     pub trace: Option<&'a Trace>,
-    /// Show the state after this many steps of the trace, instead of the last one.
+    /// The number of steps of the trace after which the state is shown. By default, the last state is shown.
     pub step: Option<usize>,
     /// The result for the selected property.
     pub result: Option<&'a CheckResult>,
@@ -201,13 +205,13 @@ pub struct About<'a> {
     pub set: Option<&'a str>,
     /// The verifier that will read the output.
     pub engine: Option<&'a str>,
-    /// Limits and invariants.
+    /// The search limits and the kinds of invariants to use.
     pub options: Options<'a>,
-    /// Whether repetitive parts of a picture are drawn, too.
+    /// Whether the repetitive parts of a picture are drawn in full.
     pub is_full: bool,
     /// Whether the web page animates the picture. If so, its layout must not depend on the state.
     pub is_animated: bool,
-    /// Whether a picture is written for Graphviz.
+    /// Whether a picture is written in Graphviz's DOT language instead of SVG.
     pub as_dot: bool,
 }
 
@@ -220,12 +224,12 @@ pub struct Picture {
     pub title: String,
     /// The SVG document. Groups that can be highlighted have a `data-key` attribute.
     pub svg: Option<String>,
-    /// The reason why there is no document.
+    /// The reason why the picture could not be drawn, if `svg` is absent.
     pub missing: Option<String>,
 }
 
 impl Picture {
-    /// A picture, or the reason why it could not be drawn.
+    /// Creates a picture from an SVG document, or from the reason why drawing failed.
     pub fn new(kind: &str, title: &str, drawn: Result<String, impl ToString>) -> Self {
         let missing = drawn.as_ref().err().map(ToString::to_string);
         Picture { kind: kind.to_owned(), title: title.to_owned(), svg: drawn.ok(), missing }

@@ -6,34 +6,35 @@ use crate::host::Host;
 /// The default of [`Options::max_states`].
 pub const DEFAULT_MAX_STATES: usize = 100_000_000;
 
-/// Limits on a search, and the resources that it may use. Time and interruption are in its `Budget`.
+/// The limits of a search and the resources that it may use. The time limit and the interrupt flag are in
+/// `Budget`.
 #[derive(Clone, Copy, Debug)]
 pub struct Options<'a> {
-    /// The maximum number of states of one search, if the user has set one; see [`Options::state_limit`].
+    /// The maximum number of states in one search, if the user has set a limit; see [`Options::state_limit`].
     pub max_states: Option<usize>,
-    /// Only runs of at most this many steps are examined.
+    /// The maximum length of the runs to examine, in steps.
     pub max_steps: Option<usize>,
     /// The number of random runs to examine instead of the whole state space.
     pub simulate: Option<u64>,
-    /// The seed of random runs.
+    /// The seed for random runs.
     pub seed: u64,
     /// The maximum number of threads. Verdicts do not depend on it.
     pub threads: usize,
-    /// The maximum size in bytes of the tables of a search, or of another verifier's processes.
+    /// The memory limit for the tables of a search, or for an external verifier's processes, in bytes.
     pub memory: Option<u64>,
     /// The kinds of invariants to use, as in `trap,mutex`; by default the engine chooses.
     pub invariants: Option<&'a str>,
     /// The state-space reduction, one of [`Info::reductions`](crate::Info::reductions); by default the engine
     /// chooses.
     pub reduction: Option<&'a str>,
-    /// The processes that explore together, if there are several.
+    /// The cluster, if the exploration is distributed.
     pub cluster: Option<&'a dyn Cluster>,
-    /// Access to other programs. Without it, only built-in engines are available.
+    /// Access to external programs. Without a host, only the built-in engines are available.
     pub host: Option<&'a dyn Host>,
 }
 
 impl Options<'_> {
-    /// The maximum number of states of an exhaustive search.
+    /// Returns the maximum number of states in an exhaustive search.
     pub fn state_limit(&self) -> usize {
         self.max_states.unwrap_or(DEFAULT_MAX_STATES)
     }

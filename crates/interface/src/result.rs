@@ -1,4 +1,4 @@
-//! The result of checking a property: one format for all languages and engines.
+//! The result of checking a property, in one format for all languages and engines.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -17,36 +17,37 @@ pub struct CheckResult {
     /// The property.
     #[serde(flatten)]
     pub property: Property,
-    /// The systems and runs that the verdict is about.
+    /// The systems and runs that the verdict covers.
     pub scope: Scope,
     /// The verdict with its evidence.
     #[serde(flatten)]
     pub status: Status,
-    /// The engines that ran; filled in by the driver.
+    /// The outcome of each engine that ran. The driver fills in this field.
     pub engines: Vec<EngineRun>,
-    /// Observations that help to interpret the verdict, one sentence each.
+    /// Remarks that help to interpret the verdict, one sentence per entry.
     pub remarks: Vec<String>,
     /// Suggestions for what to try next.
     pub advice: Vec<Advice>,
-    /// Results that only one engine has.
+    /// Engine-specific results.
     pub details: Vec<Detail>,
-    /// The time taken; filled in by the driver if it is zero.
+    /// The elapsed time. The driver fills in this field if the engine leaves it at zero.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
     #[schemars(with = "f64")]
     pub elapsed: Duration,
     /// Warnings about the model that were found while checking it.
     #[serde(skip)]
     pub warnings: Vec<Diagnostic>,
-    /// The input and output of another verifier, for [`Bug::transcript`](crate::Bug::transcript).
+    /// The input and output of an external verifier, for [`Bug::transcript`](crate::Bug::transcript).
     #[serde(skip)]
     pub transcript: String,
-    /// The engine's own result, such as a certificate. Only the language that produced it can read it.
+    /// The engine's internal result, such as a certificate. Only the language that produced it can downcast
+    /// it.
     #[serde(skip)]
     pub evidence: Option<Arc<dyn Any + Send + Sync>>,
 }
 
 impl CheckResult {
-    /// A result without annotations.
+    /// Creates a result without remarks, advice or details.
     pub fn new(property: Property, scope: Scope, status: Status) -> Self {
         CheckResult {
             property,
@@ -63,7 +64,7 @@ impl CheckResult {
         }
     }
 
-    /// The verdict.
+    /// Returns the verdict without its evidence.
     pub fn verdict(&self) -> Verdict {
         match self.status {
             Status::Proved { .. } => Verdict::Proved,
@@ -72,7 +73,7 @@ impl CheckResult {
         }
     }
 
-    /// The counterexample, if the property is violated.
+    /// Returns the counterexample, if the property is violated.
     pub fn trace(&self) -> Option<&Trace> {
         match &self.status {
             Status::Violated { trace } => Some(trace),
@@ -80,7 +81,7 @@ impl CheckResult {
         }
     }
 
-    /// The limit that prevented a verdict, if one did.
+    /// Returns the resource limit that caused an unknown verdict, if any.
     pub fn stop(&self) -> Option<Stop> {
         match &self.status {
             Status::Unknown { unknown } => unknown.reason.stop(),
@@ -95,7 +96,7 @@ impl CheckResult {
 pub enum Status {
     /// The property holds.
     Proved {
-        /// The method, and who checked it.
+        /// The proof method, and the way in which the proof was rechecked.
         proof: Proof,
     },
     /// The property does not hold.
@@ -103,9 +104,9 @@ pub enum Status {
         /// The counterexample.
         trace: Box<Trace>,
     },
-    /// Neither was shown.
+    /// The property was neither proved nor refuted.
     Unknown {
-        /// The reason.
+        /// The reason why the result is unknown.
         unknown: Unknown,
     },
 }
@@ -136,12 +137,12 @@ pub enum Verdict {
     Proved,
     /// The property does not hold.
     Violated,
-    /// Neither was shown.
+    /// The property was neither proved nor refuted.
     Unknown,
 }
 
 impl Verdict {
-    /// The spelling in text and JSON.
+    /// Returns the name used in text and JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Verdict::Proved => "proved",
@@ -151,27 +152,28 @@ impl Verdict {
     }
 }
 
-/// The systems and runs that a result is about.
+/// The systems and runs that a result covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Scope {
-    /// The systems.
+    /// The systems that are covered.
     #[serde(flatten)]
     pub extent: Extent,
-    /// The parameters, schedule and fairness. A proof gives the weakest fairness that it is known to need.
+    /// The parameters, schedule and fairness. For a proof, the fairness is the weakest assumption known to
+    /// suffice.
     #[serde(flatten)]
     pub settings: Settings,
-    /// The bound on the length of runs, if there is one.
+    /// The maximum length of the runs in steps, if they are bounded.
     pub max_steps: Option<usize>,
 }
 
 impl Scope {
-    /// All runs of `extent` under `settings`.
+    /// Creates the scope of all runs of `extent` under `settings`.
     pub fn new(extent: Extent, settings: &Settings) -> Self {
         Scope { extent, settings: settings.clone(), max_steps: None }
     }
 }
 
-/// The systems that a result is about.
+/// The systems that a result covers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub enum Extent {
@@ -184,7 +186,7 @@ pub enum Extent {
         /// The largest size.
         max_size: usize,
     },
-    /// One instance of a parameterized model. This is the extent of every violation of such a model.
+    /// One instance of a parameterized model. Every violation in a parameterized model has this extent.
     Instance {
         /// The instance, as accepted by `--tree`.
         instance: String,
@@ -193,7 +195,7 @@ pub enum Extent {
         /// The components by type, as in `3 Phil and 3 Fork`.
         components: String,
     },
-    /// A concrete system.
+    /// A single system that is not parameterized.
     System,
 }
 
@@ -210,7 +212,7 @@ pub struct Proof {
 }
 
 impl Proof {
-    /// A proof that uses no invariants.
+    /// Creates a proof that uses no invariants.
     pub fn new(method: impl Into<String>, checked_by: CheckedBy) -> Self {
         Proof { method: method.into(), invariants: Vec::new(), checked_by }
     }
@@ -221,32 +223,32 @@ impl Proof {
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
 pub enum CheckedBy {
-    /// The certificate checker has accepted its certificate.
+    /// The certificate checker has accepted the proof's certificate.
     Certificate,
-    /// It was repeated on the reference semantics.
+    /// The check was repeated on the reference semantics.
     ReferenceSemantics,
-    /// None: it is the result of one of our engines.
+    /// The proof comes from a built-in engine and was not rechecked.
     None,
-    /// None: it is the result of another verifier.
+    /// The proof comes from an external verifier and was not rechecked.
     OtherVerifier,
 }
 
-/// The reason why there is no verdict.
+/// The reason for an unknown verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Unknown {
-    /// The reason, for programs.
+    /// The machine-readable reason.
     pub reason: Reason,
-    /// The reason and what is known nevertheless, as a phrase: `no counterexample with up to 5 Cache`.
+    /// The reason and any partial result, as a phrase: `no counterexample with up to 5 Cache`.
     pub text: String,
 }
 
 impl Unknown {
-    /// An unknown result with this reason.
+    /// Creates an unknown result with this reason and description.
     pub fn new(reason: Reason, text: impl Into<String>) -> Self {
         Unknown { reason, text: text.into() }
     }
 
-    /// The result of a search that has visited `limit` states.
+    /// Creates the result of a search that stopped at its limit of `limit` states.
     pub fn state_limit(limit: usize) -> Self {
         Unknown::new(Reason::StateLimit, format!("the limit of {limit} states was reached (--max-states)"))
     }
@@ -265,7 +267,7 @@ impl From<Stop> for Unknown {
     }
 }
 
-/// The kinds of reasons for *unknown*.
+/// The machine-readable reason for an unknown verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[schemars(inline)]
@@ -274,15 +276,15 @@ pub enum Reason {
     TimeLimit,
     /// The memory limit was reached.
     MemoryLimit,
-    /// A signal ended the run.
+    /// A signal interrupted the check.
     Interrupted,
-    /// The engine's limit on effort was reached.
+    /// The engine's internal work limit was reached.
     WorkLimit,
     /// A process of the cluster was lost.
     LostProcess,
-    /// The limit on states was reached.
+    /// The limit on the number of states was reached.
     StateLimit,
-    /// Only bounded or random runs were examined, and none violates the property.
+    /// Only bounded or random runs were examined, and none of them violates the property.
     Bounded,
     /// The method found neither a proof nor a counterexample.
     Inconclusive,
@@ -290,12 +292,12 @@ pub enum Reason {
     RuntimeError,
     /// The engine does not support this model or property.
     Unsupported,
-    /// Another verifier failed.
+    /// An external verifier failed.
     EngineFailed,
 }
 
 impl Reason {
-    /// The exhausted budget that this reason stands for, if any.
+    /// Returns the resource limit that corresponds to this reason, if any.
     pub fn stop(self) -> Option<Stop> {
         Stop::ALL.into_iter().find(|&stop| Unknown::from(stop).reason == self)
     }
@@ -307,11 +309,11 @@ impl Reason {
 pub struct EngineRun {
     /// The engine's name.
     pub engine: String,
-    /// Its verdict.
+    /// The engine's verdict.
     pub verdict: Verdict,
-    /// The reason for *unknown*.
+    /// The reason, if the verdict is unknown.
     pub unknown: Option<Unknown>,
-    /// The time taken.
+    /// The elapsed time.
     #[serde(rename = "time_ms", serialize_with = "milliseconds")]
     #[schemars(with = "f64")]
     pub elapsed: Duration,
@@ -322,19 +324,20 @@ pub struct EngineRun {
 pub struct Advice {
     /// The suggestion. It may have several lines.
     pub text: String,
-    /// A command that follows it: its name (`check`, `draw`, …), then its options. The caller inserts the model's
+    /// The suggested command: its name (`check`, `draw`, …), then its options. The caller inserts the model's
     /// file and settings after the name. Empty if there is no command.
     pub command: Vec<String>,
 }
 
-/// A fact that only one engine or language has. All details are printed alike, and no code branches on one.
+/// An engine-specific or language-specific result. All details are printed in the same way, and no code
+/// branches on them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Detail {
     /// A short label in kebab case, as in `dropped-interactions`.
     pub key: &'static str,
-    /// The fact as text. It may have several lines.
+    /// The detail as text. It may have several lines.
     pub text: String,
-    /// The fact for programs; `null` if the text is all there is.
+    /// The machine-readable value; `null` if there is only text.
     pub value: serde_json::Value,
     /// Whether the text is printed only with `--verbose`.
     #[serde(skip)]
@@ -342,22 +345,22 @@ pub struct Detail {
 }
 
 impl Detail {
-    /// A detail that is printed by default.
+    /// Creates a detail that is printed by default.
     pub fn new(key: &'static str, text: impl Into<String>) -> Self {
         Detail { key, text: text.into(), value: serde_json::Value::Null, is_verbose: false }
     }
 
-    /// A detail that is printed only with `--verbose`.
+    /// Creates a detail that is printed only with `--verbose`.
     pub fn verbose(key: &'static str, text: impl Into<String>) -> Self {
         Detail { is_verbose: true, ..Detail::new(key, text) }
     }
 
-    /// The remark that the processes of a cluster did not share the work on a property.
+    /// Creates the detail reporting that the work on a property was not distributed over the cluster.
     pub fn not_distributed() -> Self {
         Detail::new("not-distributed", "each process decided this property alone")
     }
 
-    /// Adds the value for programs.
+    /// Adds the machine-readable value.
     #[must_use]
     pub fn with_value(self, value: impl Into<serde_json::Value>) -> Self {
         Detail { value: value.into(), ..self }

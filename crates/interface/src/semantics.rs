@@ -1,4 +1,5 @@
-//! The reference semantics of one system, over which replay, simulation and traces are written once.
+//! The reference semantics of one system. Replay, simulation and traces are implemented once, against these
+//! traits.
 
 use std::fmt;
 use std::hash::Hash;
@@ -8,27 +9,28 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::{Change, End, Event, Failure, Property, PropertyId, Step, Trace, Value, Variable};
 
-/// The operational semantics of one system, as its language defines it. It never uses an engine's packed states, so
-/// replaying a trace on it checks the engine.
+/// The operational semantics of one system, as its language defines it. It never uses an engine's packed
+/// states, so replaying a trace on it is an independent check of the engine.
 ///
-/// Methods take `&mut self` so that they may cache. They return [`Halt`] if the model has a runtime error or a
-/// limit is reached.
+/// Methods take `&mut self` so that they can cache results. They return [`Halt`] if the model has a runtime
+/// error or a limit is reached.
 pub trait Semantics {
-    /// A state, including whose turn it is and pending messages.
+    /// A state, including the scheduler's state and any pending messages.
     type State: Clone + Eq + Hash;
     /// A step. Together with its source state, it determines the target state.
     type Step: Clone;
 
-    /// A trace without steps and initial values: the language, settings, instance and variables.
+    /// Returns a trace that has only the language, settings, instance and variables filled in.
     fn header(&self) -> Trace;
 
-    /// Sets the bound under which [`Semantics::judge`] interprets properties. Replay passes [`Trace::max_steps`].
+    /// Sets the step bound under which [`Semantics::judge`] evaluates properties. Replay passes
+    /// [`Trace::max_steps`].
     fn set_max_steps(&mut self, _max_steps: Option<usize>) {}
 
-    /// The value of each of the header's variables.
+    /// Returns the value of each variable of the header.
     fn values(&self, state: &Self::State) -> Vec<Value>;
 
-    /// The variables that differ between two states, in ascending order.
+    /// Returns the new values of the variables that differ between two states, in ascending order of index.
     fn changes(&self, from: &Self::State, to: &Self::State) -> Vec<Change> {
         let pairs = self.values(from).into_iter().zip(self.values(to)).enumerate();
         pairs
@@ -37,26 +39,28 @@ pub trait Semantics {
             .collect()
     }
 
-    /// The observable part of a step.
+    /// Returns the observable part of a step.
     fn event(&self, from: &Self::State, step: &Self::Step) -> Event;
 
-    /// The keys of the nodes in the model's pictures at which the agents are.
+    /// Returns the picture keys of the agents' current control locations.
     fn locations(&self, _state: &Self::State) -> Vec<String> {
         Vec::new()
     }
 
-    /// An initial state, given values for some variables (`chosen` has an entry for each variable). Values of
-    /// variables that have only one initial value may be ignored: the caller compares them.
+    /// Returns the initial state with the `chosen` values, or the next variable whose value must be chosen.
+    /// `chosen` has one entry per variable. An implementation may ignore the entry of a variable that has
+    /// only one initial value, because the caller compares the values afterward.
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Self::State>, Halt>;
 
-    /// The number of enabled steps, and those whose numbers (from 0, in a fixed order) are in `range`.
+    /// Counts the enabled steps, and returns those whose numbers are in `range`. Steps are numbered from 0,
+    /// in a fixed order.
     fn enabled(&mut self, state: &Self::State, range: Range<u64>) -> Result<Enabled<Self::Step>, Halt>;
 
-    /// The target of an enabled step.
+    /// Returns the target state of an enabled step.
     fn apply(&mut self, state: &Self::State, step: &Self::Step) -> Result<Self::State, Halt>;
 
-    /// The enabled steps that may be `wanted`; the caller compares events and changes. Override this if there can
-    /// be too many steps to list.
+    /// Returns the enabled steps that might match a step of a trace; the caller then compares events and
+    /// changes. Override this method if there can be too many steps to list.
     fn matching(&mut self, state: &Self::State, _wanted: &Step) -> Result<Vec<Self::Step>, Halt> {
         Ok(self.enabled(state, 0..u64::MAX)?.steps)
     }
@@ -69,26 +73,27 @@ pub trait Semantics {
     /// Whether the runtime error `message` occurs in a state: while its steps are computed or taken, or while a
     /// property is evaluated in it.
     fn has_fault(&mut self, state: &Self::State, message: &str) -> Result<bool, Halt> {
-        let is_it = |halt: Halt| match halt {
+        let is_expected = |halt: Halt| match halt {
             Halt::Fault(found) => Ok(found == message),
             other => Err(other),
         };
         let steps = match self.enabled(state, 0..u64::MAX) {
             Ok(enabled) => enabled.steps,
-            Err(halt) => return is_it(halt),
+            Err(halt) => return is_expected(halt),
         };
         for step in steps {
-            if self.apply(state, &step).map_or_else(is_it, |_| Ok(false))? {
+            if self.apply(state, &step).map_or_else(is_expected, |_| Ok(false))? {
                 return Ok(true);
             }
         }
         Ok(false)
     }
 
-    /// Whether a state violates a safety property by itself. Properties about whole runs give `false`.
+    /// Whether a state violates a safety property on its own. Always `false` for a property of whole runs.
     fn violates(&mut self, property: PropertyId, state: &Self::State) -> Result<bool, Halt>;
 
-    /// The truth of a property on a run, under the model's fairness. A lasso that is unfair violates nothing.
+    /// Evaluates a property on a run, under the model's fairness assumption. An unfair lasso violates no
+    /// property.
     fn judge(
         &mut self,
         property: PropertyId,
@@ -96,13 +101,13 @@ pub trait Semantics {
         budget: &Budget,
     ) -> Result<Truth, Halt>;
 
-    /// Whether an enabled step, or the state after it, satisfies a condition that the user has typed. By default,
-    /// a condition is a part of the step's label.
+    /// Whether an enabled step, or its target state, satisfies a condition that the user has typed. By
+    /// default, the condition is matched as a substring of the step's label.
     fn satisfies(&mut self, condition: &str, from: &Self::State, step: &Self::Step) -> Result<bool, Halt> {
         Ok(self.event(from, step).label.contains(condition))
     }
 
-    /// The reasons why the steps that match `pattern` are disabled in a state, as lines of text.
+    /// Explains why the steps that match `pattern` are disabled in a state, as lines of text.
     fn why_disabled(&mut self, _pattern: &str, _state: &Self::State) -> Result<String, Halt> {
         Err(Halt::Rejected("this language cannot explain disabled steps".to_owned()))
     }
@@ -113,11 +118,11 @@ pub trait Semantics {
 pub enum Start<State> {
     /// The choices determine this state.
     State(State),
-    /// A variable is still open.
+    /// The initial value of a variable must still be chosen.
     Open {
-        /// Its position in the header's variables.
+        /// The index of the variable in the header.
         variable: usize,
-        /// Its possible values; of a huge range, the first ones.
+        /// The possible values. For a very large range, only the first values are listed.
         values: Vec<Value>,
     },
 }
@@ -125,14 +130,14 @@ pub enum Start<State> {
 /// Some of the steps that are enabled in a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Enabled<Step> {
-    /// The number of all enabled steps, saturating.
+    /// The total number of enabled steps, saturating at `u64::MAX`.
     pub count: u64,
-    /// The requested ones.
+    /// The steps in the requested range.
     pub steps: Vec<Step>,
 }
 
 impl<Step> Enabled<Step> {
-    /// The steps of `all` whose numbers are in `range`.
+    /// Counts the steps of `all`, and keeps those whose numbers are in `range`.
     pub fn slice(all: impl IntoIterator<Item = Step>, range: Range<u64>) -> Self {
         let mut enabled = Enabled { count: 0, steps: Vec::new() };
         for step in all {
@@ -145,12 +150,12 @@ impl<Step> Enabled<Step> {
     }
 }
 
-/// The reason why the semantics cannot go on.
+/// The reason why the semantics cannot continue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
     /// The model has a runtime error, such as an overflow.
     Fault(String),
-    /// The request is invalid, for example a value that is not initial.
+    /// The request is invalid, for example because a chosen value is not a possible initial value.
     Rejected(String),
     /// A limit was reached.
     Stopped(Stop),
@@ -183,75 +188,79 @@ impl From<Halt> for Failure {
     }
 }
 
-/// A run in the types of one [`Semantics`]. The states in between follow from [`Semantics::apply`].
+/// A run, in the state and step types of one [`Semantics`]. [`Semantics::apply`] computes the intermediate
+/// states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run<State, Step> {
     /// The initial state.
     pub initial: State,
     /// The steps.
     pub steps: Vec<Step>,
-    /// The continuation after the last step.
+    /// The behavior of the run after its last step.
     pub end: End,
 }
 
-/// The truth of a property on one run.
+/// The truth value of a property on one run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Truth {
     /// The run is a counterexample.
     Violated,
-    /// The run is no counterexample, for the reason given as a phrase: `the cycle is not weakly fair to Node#2`.
+    /// The run is not a counterexample. The reason is a phrase, such as
+    /// `the cycle is not weakly fair to Node#2`.
     NotViolated(String),
-    /// This cannot be decided with reasonable effort, for the reason given.
+    /// The property cannot be evaluated with reasonable effort, for the given reason.
     Undecided(String),
 }
 
 /// The reason why a trace could not be replayed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mismatch {
-    /// It is not a run of the model.
+    /// The trace is not a run of the model.
     Invalid {
         /// The number of steps that were replayed.
         replayed: usize,
-        /// The first difference, as a sentence.
+        /// A sentence that describes the first mismatch.
         message: String,
     },
     /// A limit was reached.
     Stopped(Stop),
 }
 
-/// A position on a run of a [`Semantics`], without its types. `paramcheck_driver::Walk` is the only implementation.
+/// A type-erased cursor on a run of a [`Semantics`]. `paramcheck_driver::Walk` is the only implementation.
 ///
-/// While an initial value is open, the enabled steps are the choices of that value.
+/// Until all initial values are chosen, the enabled steps are the possible values of the next variable.
+/// Methods return [`Halt`] if the request is invalid, the model has a runtime error or a limit is reached.
 pub trait Simulator {
-    /// The variables of a state.
+    /// Returns the variables of a state.
     fn variables(&self) -> &[Variable];
-    /// The current values; absent while an initial value is open.
+    /// Returns the current values, or `None` until all initial values are chosen.
     fn values(&self) -> Option<Vec<Value>>;
     /// See [`Semantics::locations`].
     fn locations(&self) -> Vec<String>;
-    /// The number of steps and choices that lead to the current state.
+    /// Returns the number of choices and steps that lead to the current state.
     fn position(&self) -> usize;
-    /// The number of steps and choices that are known, including those after the current position.
+    /// Returns the number of recorded choices and steps, including those after the current position.
     fn length(&self) -> usize;
-    /// The number of choices of initial values at the start of the run.
+    /// Returns the number of choices of initial values at the start of the run.
     fn choices(&self) -> usize;
-    /// The step or choice that led to the current state.
+    /// Returns the step or choice that led to the current state.
     fn last(&self) -> Option<Step>;
     /// See [`Semantics::enabled`].
     fn enabled(&mut self, range: Range<u64>) -> Result<Enabled<Event>, Halt>;
-    /// Takes the enabled step with this number, from 0, and forgets the steps that were known after this position.
+    /// Takes the enabled step with this number (starting at 0), and discards the recorded steps after the
+    /// current position.
     fn take(&mut self, number: u64) -> Result<(), Halt>;
-    /// Moves to a position up to [`Simulator::length`].
+    /// Moves to a position between 0 and [`Simulator::length`].
     fn go_to(&mut self, position: usize) -> Result<(), Halt>;
-    /// Replays a trace, which replaces the known run, and moves to its end.
+    /// Replaces the recorded run by replaying a trace, and moves to its end.
     fn load(&mut self, trace: &Trace, budget: &Budget) -> Result<(), Mismatch>;
-    /// The trace up to the current position.
+    /// Returns the trace up to the current position.
     fn save(&mut self, property: Option<&Property>, budget: &Budget) -> Result<Trace, Halt>;
     /// See [`Semantics::violates`].
     fn violates(&mut self, property: PropertyId) -> Result<bool, Halt>;
-    /// The truth of a property on the run up to the current position.
+    /// Evaluates a property on the run up to the current position.
     fn judge(&mut self, property: PropertyId, budget: &Budget) -> Result<Truth, Halt>;
-    /// The continuation of the run at the current position.
+    /// Returns how the run ends or continues at the current position.
     fn end(&mut self) -> Result<End, Halt>;
     /// Whether the enabled step with this number satisfies a condition; see [`Semantics::satisfies`].
     fn satisfies(&mut self, condition: &str, number: u64) -> Result<bool, Halt>;

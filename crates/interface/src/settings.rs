@@ -1,11 +1,11 @@
-//! The settings that, together with its text, determine the meaning of a model.
+//! The settings that, together with the source, determine the meaning of a model.
 
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// Everything apart from the text that affects verdicts. Traces and `expected.toml` store the same value.
+/// The settings that affect verdicts. Traces and `expected.toml` store them in the same form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Settings {
@@ -13,19 +13,19 @@ pub struct Settings {
     pub parameters: BTreeMap<String, i64>,
     /// The order in which agents act.
     pub schedule: Schedule,
-    /// The fairness assumption; absent for the one that the model declares, if any.
+    /// The fairness assumption. If it is absent, the model's own fairness declarations apply.
     pub fairness: Option<Fairness>,
-    /// The values of the language's own options, by name. A flag that is set has the value `true`.
+    /// The values of the language-specific options, by name. A flag that is set has the value `true`.
     pub options: BTreeMap<String, String>,
 }
 
 impl Settings {
-    /// The value of the language's option `name`, if it is set.
+    /// Returns the value of the language-specific option `name`, if it is set.
     pub fn option(&self, name: &str) -> Option<&str> {
         self.options.get(name).map(String::as_str)
     }
 
-    /// Whether the language's flag `name` is set.
+    /// Whether the language-specific flag `name` is set.
     pub fn flag(&self, name: &str) -> bool {
         self.option(name) == Some("true")
     }
@@ -35,7 +35,7 @@ impl Settings {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Schedule {
-    /// Any enabled agent acts next.
+    /// Any enabled agent may act next.
     #[default]
     Any,
     /// Agents take turns; an agent that cannot act is skipped.
@@ -48,7 +48,7 @@ impl Schedule {
     /// All schedules.
     pub const ALL: [Self; 3] = [Self::Any, Self::RoundRobin, Self::StrictTurns];
 
-    /// The spelling on the command line and in JSON.
+    /// Returns the name used on the command line and in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::Any => "any",
@@ -58,24 +58,24 @@ impl Schedule {
     }
 }
 
-/// The assumption that restricts the infinite runs on which liveness is checked.
+/// The fairness assumption, which restricts the infinite runs on which liveness properties are checked.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fairness {
-    /// All runs count.
+    /// No fairness: all runs are considered.
     #[default]
     None,
-    /// Whatever is continuously enabled eventually happens.
+    /// Weak fairness: an action that stays enabled is eventually taken.
     Weak,
-    /// Whatever is enabled infinitely often eventually happens.
+    /// Strong fairness: an action that is enabled infinitely often is eventually taken.
     Strong,
 }
 
 impl Fairness {
-    /// All levels, the weakest assumption first.
+    /// All fairness levels, from weakest to strongest.
     pub const ALL: [Self; 3] = [Self::None, Self::Weak, Self::Strong];
 
-    /// The spelling on the command line and in JSON.
+    /// Returns the name used on the command line and in JSON.
     pub fn name(self) -> &'static str {
         match self {
             Self::None => "none",

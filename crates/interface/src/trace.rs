@@ -1,4 +1,4 @@
-//! The recorded run of a model: one format for all languages.
+//! Traces: recorded runs of a model, in one format for all languages.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,18 +9,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Property, Settings};
 
-/// A run, as a sequence of events and of changes to named variables. It can be replayed without further input.
+/// A recorded run: a sequence of events, each with its changes to named variables. A trace contains
+/// everything that is needed to replay it on the model.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Trace {
     /// The model's language.
     pub language: String,
-    /// The settings under which it is a run of the model.
+    /// The settings under which the trace is a run of the model.
     pub settings: Settings,
     /// The instance of a parameterized model, as accepted by `--tree`.
     pub instance: Option<String>,
     /// The property that the run violates, if it is a counterexample.
     pub property: Option<Property>,
-    /// The bound on the length of runs under which it is a counterexample, if there is one.
+    /// The step bound under which the trace is a counterexample, if any.
     #[serde(default)]
     pub max_steps: Option<usize>,
     /// The variables of a state.
@@ -29,15 +30,16 @@ pub struct Trace {
     pub initial: Vec<Value>,
     /// The steps.
     pub steps: Vec<Step>,
-    /// The continuation after the last step.
+    /// The behavior of the run after its last step.
     pub end: End,
-    /// The agents that witness the violation: they satisfy the error condition, or they starve.
+    /// The agents that witness the violation: those that satisfy the error condition, or those that starve.
     #[serde(default)]
     pub witnesses: Vec<String>,
 }
 
 impl Trace {
-    /// A trace without an instance, initial values or steps; see [`Semantics::header`](crate::Semantics::header).
+    /// Creates a trace without an instance, initial values or steps; see
+    /// [`Semantics::header`](crate::Semantics::header).
     pub fn new(language: &str, settings: Settings, variables: Vec<Variable>) -> Self {
         Trace {
             language: language.to_owned(),
@@ -53,7 +55,7 @@ impl Trace {
         }
     }
 
-    /// The value of each variable after the first `steps` steps.
+    /// Returns the value of each variable after the first `steps` steps.
     pub fn values_after(&self, steps: usize) -> Vec<Value> {
         let mut values = self.initial.clone();
         self.steps.iter().take(steps).for_each(|step| step.apply(&mut values));
@@ -65,11 +67,12 @@ impl Trace {
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Variable {
-    /// The agent or component that owns it, as in `Phil#1`; empty for a global variable.
+    /// The agent or component that owns the variable, such as `Phil#1`; empty for a global variable.
     pub agent: String,
     /// The name; absent for the agent's control state.
     pub name: Option<String>,
-    /// Whether it is bookkeeping, such as a pending message. It is replayed, but printed only with `--full`.
+    /// Whether the variable holds internal data, such as a pending message. Internal variables are replayed,
+    /// but printed only with `--full`.
     #[serde(default)]
     pub internal: bool,
     /// The key of the agent's box in the model's pictures.
@@ -80,7 +83,7 @@ pub struct Variable {
     pub colors: Arc<[String]>,
 }
 
-/// Compares what a trace file stores.
+/// Compares only the fields that a trace file stores.
 impl PartialEq for Variable {
     fn eq(&self, other: &Self) -> bool {
         (&self.agent, &self.name, self.internal) == (&other.agent, &other.name, other.internal)
@@ -105,7 +108,7 @@ pub enum Value {
     Bool(bool),
     /// An integer.
     Int(i64),
-    /// Anything else, in the model's syntax: a state, a process term, `undef`.
+    /// Any other value, in the model's syntax: a control state, a process term or `undef`.
     Text(String),
 }
 
@@ -125,7 +128,7 @@ pub struct Step {
     /// The action and its participants.
     #[serde(flatten)]
     pub event: Event,
-    /// The variables that change, in ascending order.
+    /// The new values of the variables that change, in ascending order of index.
     pub changes: Vec<Change>,
 }
 
@@ -145,7 +148,7 @@ impl Step {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Change {
-    /// The position in the trace's variables.
+    /// The index into the trace's variables.
     pub variable: usize,
     /// The value after the step.
     pub value: Value,
@@ -154,38 +157,39 @@ pub struct Change {
 /// The observable part of a step.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 pub struct Event {
-    /// The whole step in one line, including who takes it: `out(Node#1) in(Node#2)`, `sensor: warn *() -> ann`.
+    /// A one-line description of the step and its participants, such as `out(Node#1) in(Node#2)` or
+    /// `sensor: warn *() -> ann`.
     pub label: String,
     /// The agents that take part, the initiator first.
     pub participants: Vec<Participant>,
     /// The kind of communication.
     #[serde(skip)]
     pub form: Form,
-    /// The position of the action in the model's text.
+    /// The position of the action in the model's source.
     #[serde(skip)]
     pub span: Option<Span>,
-    /// The keys of the parts of the model's pictures that the step highlights.
+    /// The picture keys of the elements that the step highlights.
     #[serde(skip)]
     pub keys: Vec<String>,
-    /// The keys of the parts of the model's pictures on which a click selects the step.
+    /// The picture keys of the elements that select this step when clicked.
     #[serde(skip)]
     pub handles: Vec<String>,
 }
 
-/// Compares what a trace file stores.
+/// Compares only the fields that a trace file stores.
 impl PartialEq for Event {
     fn eq(&self, other: &Self) -> bool {
         self.label == other.label && self.participants == other.participants
     }
 }
 
-/// An agent's part in a step.
+/// An agent that takes part in a step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Participant {
     /// The agent, as in [`Variable::agent`].
     pub agent: String,
-    /// Its port or action; may be empty.
+    /// The agent's port or action; may be empty.
     pub action: String,
 }
 
@@ -203,12 +207,12 @@ pub enum Form {
     Broadcast,
 }
 
-/// The continuation of a run after its last step.
+/// The behavior of a run after its last step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 #[schemars(inline)]
 pub enum End {
-    /// Unspecified: the run is a prefix.
+    /// The trace is a finite prefix, and the rest of the run is unspecified.
     Open,
     /// No step is enabled, and the system has not terminated.
     Deadlock,

@@ -11,11 +11,12 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// The maximum size of a document that is analyzed.
+/// The maximum size of a document that is analyzed, in bytes.
 pub(crate) const MAX_DOCUMENT_BYTES: usize = 1 << 20;
 /// The maximum number of properties of a document that are checked and shown.
 const MAX_PROPERTIES: usize = 1_000;
-/// Parameters have no values in an editor. A diagnostic is shown if it occurs with both of these.
+/// Stand-in values for parameters, which have no values in an editor. A diagnostic is shown only if it occurs
+/// with both values.
 pub(crate) const SAMPLE_VALUES: [i64; 2] = [3, 5];
 
 /// The results of analyzing a text.
@@ -38,7 +39,8 @@ pub(crate) struct Anchor {
 }
 
 impl Analysis {
-    /// The analysis of a text that is too expensive: one diagnostic with this `message`.
+    /// Creates the analysis of a document that is too expensive to analyze. Its only diagnostic has this
+    /// `message`.
     pub(crate) fn skipped(message: String) -> Self {
         let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
             .help("it is not analyzed in the editor: run `paramcheck` on the file");
@@ -62,7 +64,7 @@ impl Analysis {
             loaded.diagnostics.retain(|diagnostic| others.contains(&key(diagnostic)));
         }
         let index = language.index(source);
-        // In reverse, so that the first declaration of a name wins.
+        // Iterate in reverse, so that the first declaration of a name wins.
         let declared: FxHashMap<&str, Span> = (index.declarations.iter().rev())
             .filter(|declaration| declaration.kind.category == Category::Property)
             .map(|declaration| (declaration.name.as_str(), declaration.span))
@@ -79,7 +81,7 @@ impl Analysis {
     }
 }
 
-/// The position at which a diagnostic is shown.
+/// Returns the position at which a diagnostic is shown.
 pub(crate) fn primary_span(diagnostic: &Diagnostic) -> Span {
     diagnostic.labels.first().map(|label| label.span).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Diagnostics in the protocol's form. Secondary labels become related information.
+//! Converts diagnostics to LSP types. Secondary labels become related information.
 
 use itertools::Itertools;
 use lsp_types::{Command, DiagnosticRelatedInformation, DiagnosticSeverity, NumberOrString, Range};
@@ -13,7 +13,7 @@ pub(crate) const EXPLAIN: &str = "paramcheck.explain";
 /// The maximum number of diagnostics that are published for a document.
 const MAX_PUBLISHED: usize = 1_000;
 
-/// The diagnostics of a document.
+/// Returns the diagnostics to publish for a document. If there are too many, errors take priority.
 pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
     let analysis = document.analysis();
     let mut all = Vec::from_iter(&analysis.diagnostics);
@@ -21,13 +21,16 @@ pub(crate) fn diagnostics(document: &Document) -> Vec<lsp_types::Diagnostic> {
         all.sort_by_key(|diagnostic| !diagnostic.is_error());
     }
     let mut allowance = document.allowance();
-    let fits = |one: &&Diagnostic| {
-        allowance.admits(one.labels.len().saturating_sub(1), one.message.len() + one.code.explanation.len())
+    let fits = |diagnostic: &&Diagnostic| {
+        allowance.admits(
+            diagnostic.labels.len().saturating_sub(1),
+            diagnostic.message.len() + diagnostic.code.explanation.len(),
+        )
     };
     all.into_iter().take(MAX_PUBLISHED).filter(fits).map(|diagnostic| convert(diagnostic, document)).collect()
 }
 
-/// The commands that explain the codes of the diagnostics in a range.
+/// Returns a command that explains each diagnostic code that occurs in `range`.
 pub(crate) fn explanations(document: &Document, range: Range) -> Vec<Command> {
     let (start, end) = (document.offset(range.start), document.offset(range.end));
     (document.analysis().diagnostics.iter())

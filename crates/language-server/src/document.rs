@@ -1,10 +1,10 @@
-//! An open document. Edits are applied at once, but the analysis is deferred until it is needed.
+//! Open documents. Edits are applied immediately, but the analysis is deferred until it is needed.
 
 use std::cell::OnceCell;
 use std::sync::Arc;
 
 use lsp_types::{Location, Position, Range, TextDocumentContentChangeEvent, TextDocumentItem, TextEdit, Uri};
-use paramcheck_driver::claims;
+use paramcheck_driver::matches_extension;
 use paramcheck_interface::{Language, Settings};
 use paramcheck_text::limits::Stop;
 use paramcheck_text::source::{SourceFile, Span};
@@ -20,7 +20,8 @@ pub(crate) struct Document {
     pub(crate) language: &'static dyn Language,
     pub(crate) version: i32,
     pub(crate) source: Arc<SourceFile>,
-    /// The reason why the text was dropped. Edits are then ignored, until one replaces the whole text.
+    /// The reason why the text was discarded, if it was. Edits are then ignored until one of them replaces
+    /// the whole text.
     dropped: Option<String>,
     lines: Lines,
     encoding: Encoding,
@@ -28,16 +29,17 @@ pub(crate) struct Document {
     analysis: OnceCell<Analysis>,
 }
 
-/// The memory that one response may still take. Lists are cut short when it is used up.
+/// The remaining memory budget of one response. Lists are truncated when it is exhausted.
 pub(crate) struct Allowance {
     bytes: u64,
     uri_bytes: usize,
 }
 
 impl Allowance {
-    /// Whether one more item fits, which has this many locations and bytes of text.
+    /// Reserves memory for an item with the given number of locations and bytes of text. Returns whether the
+    /// item fits.
     pub(crate) fn admits(&mut self, locations: usize, text_bytes: usize) -> bool {
-        /// An upper estimate for an item as a JSON value, without its strings.
+        /// An upper estimate of an item's size as a JSON value, in bytes, excluding its strings.
         const ITEM_BYTES: usize = 4_000;
         let cost = locations.max(1) * ITEM_BYTES + 6 * (locations * self.uri_bytes + text_bytes);
         let left = self.bytes.checked_sub(cost as u64);
@@ -47,7 +49,7 @@ impl Allowance {
 }
 
 impl Document {
-    /// Opens a document; `None` if it is in none of the languages.
+    /// Opens a document. Returns `None` if its language is not supported.
     pub(crate) fn open(
         item: TextDocumentItem,
         encoding: Encoding,
@@ -88,19 +90,20 @@ impl Document {
         self.analysis.take();
     }
 
-    /// Forgets the text, and shows `reason` instead of its diagnostics.
+    /// Discards the text, and shows `reason` instead of its diagnostics.
     pub(crate) fn drop_text(&mut self, reason: String) {
         self.source = Arc::new(SourceFile::new(&self.source.name, ""));
         (self.lines, self.dropped) = (Lines::new("", self.encoding), Some(reason));
         self.analysis.take();
     }
 
-    /// The analysis of the current text.
+    /// Returns the analysis of the current text, computing it on first use.
     pub(crate) fn analysis(&self) -> &Analysis {
         self.analysis.get_or_init(|| self.analyze(&self.source))
     }
 
-    /// Analyzes a text in the document's language, unless a trial in a child process exceeds a limit.
+    /// Analyzes `source` in the document's language. The analysis is skipped if a trial run in a child
+    /// process exceeds a limit.
     pub(crate) fn analyze(&self, source: &Arc<SourceFile>) -> Analysis {
         if let Some(reason) = self.dropped.clone().or_else(|| rejection(&source.text, &self.configuration)) {
             return Analysis::skipped(format!("{reason}; it is ignored until it is opened again"));
@@ -111,7 +114,8 @@ impl Document {
         }
     }
 
-    /// The edit that formats the document; none if it is formatted, has a syntax error or was not analyzed.
+    /// Returns the edit that formats the document. There is no edit if the document is already formatted, has
+    /// a syntax error or was not analyzed.
     pub(crate) fn format(&self) -> Vec<TextEdit> {
         if self.analysis().is_skipped {
             return Vec::new();
@@ -126,29 +130,29 @@ impl Document {
             .collect()
     }
 
-    /// The allowance of a new response: half of the server's free memory, and at least a few MiB.
+    /// Returns the allowance for a new response: half of the server's free memory, but at least 6 MiB.
     pub(crate) fn allowance(&self) -> Allowance {
         let bytes = ((self.configuration.memory_left)() / 2).max(6 << 20);
         Allowance { bytes, uri_bytes: self.uri.as_str().len() }
     }
 
-    /// The byte offset of a position.
+    /// Converts an LSP position to a byte offset.
     pub(crate) fn offset(&self, position: Position) -> usize {
         self.lines.offset(&self.source.text, position)
     }
 
-    /// The range of a span.
+    /// Converts a span to an LSP range.
     pub(crate) fn range(&self, span: Span) -> Range {
         self.lines.range(&self.source.text, span)
     }
 
-    /// The location of a span.
+    /// Converts a span to an LSP location.
     pub(crate) fn location(&self, span: Span) -> Location {
         Location { uri: self.uri.clone(), range: self.range(span) }
     }
 }
 
-/// The reason why the server does not keep a text, if it does not.
+/// Returns the reason why the server cannot keep `text`, if there is one.
 fn rejection(text: &str, configuration: &Configuration) -> Option<String> {
     if text.len() > MAX_DOCUMENT_BYTES {
         return Some(format!("the document is larger than {} MiB", MAX_DOCUMENT_BYTES >> 20));
@@ -169,6 +173,6 @@ fn language_of(
     let by_id = |language: &&dyn Language| {
         language.info().name == id || language.info().extensions.first() == Some(&id)
     };
-    let by_extension = |language: &&dyn Language| claims(language.info(), file_name.as_ref());
+    let by_extension = |language: &&dyn Language| matches_extension(language.info(), file_name.as_ref());
     languages.iter().copied().find(by_id).or_else(|| languages.iter().copied().find(by_extension))
 }

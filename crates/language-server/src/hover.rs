@@ -12,10 +12,11 @@ use crate::analysis::Anchor;
 use crate::document::Document;
 use crate::job::Report;
 
-/// The maximum number of notes, and of lines in a block of code.
+/// The maximum number of notes in a hover text, and of lines in a code block.
 const MAX_LINES: usize = 40;
 
-/// The hover text at the byte `offset`. It includes the result of the property there, for editors without lenses.
+/// Returns the hover text at the byte `offset`. For a property, it includes the result, because some editors
+/// have no code lenses.
 pub(crate) fn hover(
     document: &Document,
     offset: usize,
@@ -43,7 +44,8 @@ pub(crate) fn hover(
         paragraphs.push(singulars.into_iter().find_map(glossary)?.trim_end().to_owned());
         span
     } else {
-        // Some keywords contain a dash, and others may be followed by one.
+        // Some keywords contain a hyphen, and others may be followed by one, so try both ways to delimit the
+        // word.
         let mut words = ['-', '_'].into_iter().filter_map(|joiner| word_at(text, offset, joiner));
         let (span, word, meaning) =
             words.find_map(|(span, word)| Some((span, word, keyword(index.keywords, word)?)))?;
@@ -55,7 +57,7 @@ pub(crate) fn hover(
     Some(Hover { contents: HoverContents::Markup(contents), range: Some(document.range(span)) })
 }
 
-/// The paragraphs about a symbol.
+/// Returns the paragraphs that describe a symbol.
 fn describe(document: &Document, symbol: &Symbol) -> Vec<String> {
     let parent = if symbol.parent.is_empty() { String::new() } else { format!(" of `{}`", symbol.parent) };
     let mut paragraphs = vec![format!("{} `{}`{parent}", symbol.kind.noun, symbol.name)];
@@ -67,7 +69,7 @@ fn describe(document: &Document, symbol: &Symbol) -> Vec<String> {
     paragraphs
 }
 
-/// The lines of a part of the text, without the indentation of its first line.
+/// Returns the lines of `span`, with the indentation of the first line removed from each.
 fn excerpt(text: &str, span: Span) -> impl Iterator<Item = &str> {
     let before = text.get(line::start_of(text, span.start)..span.start).unwrap_or_default();
     let indentation = &before[..before.len() - before.trim_start().len()];
@@ -83,7 +85,7 @@ fn keyword(keywords: &str, word: &str) -> Option<String> {
     Some(meaning.trim_end().replace("\n  ", " "))
 }
 
-/// The letters, digits and `joiner` characters around the byte `offset`.
+/// Returns the word at the byte `offset`. A word consists of letters, digits and `joiner`.
 fn word_at(text: &str, offset: usize, joiner: char) -> Option<(Span, &str)> {
     let is_part = |character: char| character.is_alphanumeric() || character == joiner;
     let (before, after) = text.split_at_checked(offset)?;

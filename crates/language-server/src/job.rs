@@ -1,11 +1,11 @@
-//! Jobs: the protocol between the server and a child process that checks one property.
+//! The protocol between the server and a child process that checks one property.
 //!
-//! The child reads a [`Job`] as one line of JSON and prints a [`Reply`] as one line. The server keeps the child's
-//! standard input open, and the child must exit when it is closed. So no child outlives the server, even if the
-//! server is killed.
+//! The child reads a [`Job`] as one line of JSON and prints a [`Reply`] as one line. The server keeps the
+//! child's standard input open, and the child must exit when that stream closes. As a result, no child
+//! outlives the server, even if the server is killed.
 //!
-//! The server analyzes and formats documents in its own memory. A child tries both first ([`Job::trial`]), so that
-//! the server can decline a document that exceeds the limits.
+//! The server analyzes and formats documents in its own process. A child first tries both operations
+//! ([`Job::trial`]), so that the server can skip a document that would exceed the limits.
 
 use std::hint::black_box;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -17,7 +17,7 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::Itertools;
-use paramcheck_driver::{Request, language_of, load, prepare, replay_on, results, select, text};
+use paramcheck_driver::{Request, check_with_defaults, language_of, load, prepare, replay_on, select, text};
 use paramcheck_interface::{
     Bug, CheckResult, End, Failure, Language, Model, Options, Settings, Trace, Verdict,
 };
@@ -28,13 +28,14 @@ use serde::{Deserialize, Serialize};
 use crate::Configuration;
 use crate::analysis::Analysis;
 
-/// The time after its limit at which a child is killed. It should have stopped by itself before.
+/// The grace period after the time limit, after which a child is killed. Normally the child stops on its own
+/// before then.
 const GRACE: Duration = Duration::from_secs(1);
 /// The time limit for analyzing and formatting a document.
 const TRIAL_TIME_LIMIT: Duration = Duration::from_secs(10);
 /// The maximum number of steps of a counterexample that are listed with their positions.
 const MAX_STEPS: usize = 10_000;
-/// The maximum size of a reply. The server keeps every reply in memory.
+/// The maximum size of a reply, in bytes. The server keeps every reply in memory.
 const MAX_REPLY_BYTES: u64 = 16 << 20;
 
 /// One property of one document, to be checked by a child process.
@@ -50,9 +51,10 @@ pub struct Job {
 /// The purpose of a child process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JobKind {
-    /// It tries what the server will then do itself, so it may only use the memory that the server has left.
+    /// A trial run of an analysis that the server will then repeat. The child may use only as much memory as
+    /// the server has left.
     Trial,
-    /// It checks a property.
+    /// The check of one property.
     Check,
 }
 
@@ -80,7 +82,7 @@ pub struct Report {
     pub(crate) steps: Vec<ReportedStep>,
 }
 
-/// A step of a counterexample, with the position of its action in the text.
+/// A step of a counterexample, with the byte range of its action in the source.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct ReportedStep {
     pub(crate) label: String,
@@ -88,24 +90,24 @@ pub(crate) struct ReportedStep {
 }
 
 impl Report {
-    /// The report about a property whose job has failed.
+    /// Creates the report for a property whose job has failed.
     pub(crate) fn unknown(property: &str, reason: &str) -> Self {
         let title = format!("unknown {property}: {reason}");
         Report { verdict: Verdict::Unknown, text: format!("{title}\n"), title, steps: Vec::new() }
     }
 
-    /// Only the verdict line.
+    /// Reduces the report to its verdict line, to save memory.
     pub(crate) fn without_details(self) -> Self {
         let text = format!("{}\n{} before the details could be kept\n", self.title, Stop::Memory);
         Report { text, steps: Vec::new(), ..self }
     }
 }
 
-/// The first steps of a counterexample. They have no positions if the budget is exhausted.
+/// Returns the first steps of a counterexample. They have no source positions if the budget is exhausted.
 fn steps(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Vec<ReportedStep> {
     let mut prefix = Trace { property: None, end: End::Open, ..trace.clone() };
     prefix.steps.truncate(MAX_STEPS);
-    // Engines need not record positions, but replay adds them.
+    // Engines need not record source positions, but replay adds them.
     if prefix.steps.iter().all(|step| step.event.span.is_none()) {
         let replayed =
             prepare(model, &prefix, budget).ok().and_then(|model| replay_on(&*model, &prefix, budget).ok());
@@ -123,7 +125,7 @@ impl Job {
         Job { language: language.info().name.to_owned(), name, text, property }
     }
 
-    /// Runs the job in this process, with the default settings and engine and on one thread.
+    /// Runs the job in this process, on one thread, with the default settings and engine.
     pub fn run(self, languages: &[&'static dyn Language], budget: &Budget) -> Reply {
         self.try_run(languages, budget).unwrap_or_else(|failure| Reply::Failed(failure.to_string()))
     }
@@ -141,26 +143,28 @@ impl Job {
             return Err(Bug::new("the model loads in the server, but not in its child").into());
         };
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
-        let mut results = results(model.as_ref(), &selected.properties, &Options::default(), budget)?;
-        // Advice suggests commands, which are for the command line.
-        results.iter_mut().for_each(|response| response.advice.clear());
-        let response = results.iter().find(|response| response.property.name == property);
-        let response = response.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
-        // The other results are runtime errors that the search has found.
-        let trace = response.trace().or_else(|| results.iter().find_map(CheckResult::trace));
-        let print = |response| text::result(response, &text::Style::default(), &|_| String::new());
+        let mut results =
+            check_with_defaults(model.as_ref(), &selected.properties, &Options::default(), budget)?;
+        // Advice suggests shell commands, which are of no use in an editor.
+        results.iter_mut().for_each(|result| result.advice.clear());
+        let result = results.iter().find(|result| result.property.name == property);
+        let result = result.ok_or_else(|| Bug::new(format!("there is no result for `{property}`")))?;
+        // Any other result is a runtime error that the search has found.
+        let trace = result.trace().or_else(|| results.iter().find_map(CheckResult::trace));
+        let print = |result| text::result(result, &text::Style::default(), &|_| String::new());
         Ok(Reply::Checked(Report {
-            verdict: response.verdict(),
-            title: text::verdict_line(response, false).split_whitespace().join(" "),
+            verdict: result.verdict(),
+            title: text::verdict_line(result, false).split_whitespace().join(" "),
             text: results.iter().map(print).collect(),
             steps: trace.map(|trace| steps(model, trace, budget)).unwrap_or_default(),
         }))
     }
 
-    /// Runs a job without a property in a child process.
+    /// Runs a job that has no property in a child process, to test whether the analysis stays within the
+    /// limits.
     ///
     /// # Errors
-    /// The reason why it did not finish.
+    /// The job did not finish. The error gives the reason.
     pub(crate) fn trial(&self, configuration: &Configuration) -> Result<(), String> {
         // If no child can be started, the limit on the document's size is the only protection.
         let Ok((_process, pipes)) =
@@ -175,7 +179,7 @@ impl Job {
     }
 }
 
-/// A child process, which is killed when this is dropped.
+/// A child process that is killed on drop.
 pub(crate) struct Process(Child);
 
 impl Process {
@@ -202,11 +206,11 @@ pub(crate) struct Pipes {
 }
 
 impl Pipes {
-    /// Sends `job` and waits for the reply, until the child ends or is overdue.
+    /// Sends `job` and waits for the reply, until the child exits or exceeds the time limit.
     pub(crate) fn run(self, job: &Job, time_limit: Duration) -> Reply {
         let request = serde_json::to_string(job).unwrap_or_default() + "\n";
         let (sender, receiver) = mpsc::channel();
-        // Pipes have no timeout. The thread ends when the child is killed, at the latest.
+        // Pipes have no timeout, so a thread does the I/O. It ends at the latest when the child is killed.
         let _ = thread::Builder::new().spawn(move || sender.send(self.exchange(&request)));
         match receiver.recv_timeout(time_limit.saturating_add(GRACE)) {
             Ok(Some(reply)) => reply,
@@ -216,7 +220,7 @@ impl Pipes {
     }
 
     fn exchange(mut self, request: &str) -> Option<Reply> {
-        // A child that was stopped before it had read everything has still printed why.
+        // Ignore write errors: a child that was stopped before reading the whole job still prints the reason.
         let _ = self.input.write_all(request.as_bytes());
         let mut line = String::new();
         BufReader::new(self.output.take(MAX_REPLY_BYTES)).read_line(&mut line).ok()?;
@@ -229,12 +233,12 @@ impl Pipes {
 mod tests {
     use super::*;
 
-    /// The reason why a job fails when a shell script plays the child.
+    /// Runs a shell script in place of the child, and returns the reason why the job failed.
     fn failure(script: &str, time_limit: Duration) -> String {
         let mut command = Command::new("sh");
         command.args(["-c", script]);
         let (_process, pipes) = Process::start(command).unwrap();
-        // More than a pipe holds, and no script reads it.
+        // The job is larger than a pipe's buffer, and none of the scripts reads it.
         let job =
             Job { language: String::new(), name: String::new(), text: " ".repeat(1 << 20), property: None };
         match pipes.run(&job, time_limit) {

@@ -15,7 +15,7 @@ use crate::job::Report;
 /// The command that shows a result. An editor that does not implement it gets the text from the server.
 pub(crate) const SHOW_TRACE: &str = "paramcheck.showTrace";
 
-/// The maximum number of lenses that report missing parameters. Each lists all parameters.
+/// The maximum number of lenses that report missing parameter values. Each such lens lists all parameters.
 const MAX_UNCHECKED: usize = 100;
 
 /// The argument of [`SHOW_TRACE`].
@@ -37,7 +37,7 @@ struct LocatedStep<'a> {
     location: Option<Location>,
 }
 
-/// The lenses of a document, given the results for its first properties.
+/// Returns the code lenses of a document. `reports` holds the results so far, in the order of the properties.
 pub(crate) fn lenses(document: &Document, reports: &[Arc<Report>]) -> Vec<CodeLens> {
     let analysis = document.analysis();
     let label = |title| Command { title, command: String::new(), arguments: None };

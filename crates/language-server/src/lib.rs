@@ -48,10 +48,10 @@ use paramcheck_interface::Language;
 pub use job::{Job, JobKind, Reply};
 pub use server::serve;
 
-/// The usual value of [`Configuration::time_limit`].
+/// The default value of [`Configuration::time_limit`].
 pub const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(5);
 
-/// The server's environment.
+/// The languages, limits and callbacks that the server needs.
 #[derive(Clone)]
 pub struct Configuration {
     /// The languages to serve.
@@ -60,7 +60,8 @@ pub struct Configuration {
     pub job_command: Arc<dyn Fn(JobKind, Duration) -> Command + Send + Sync>,
     /// The time limit for one property. A child process that overruns it by a second is killed.
     pub time_limit: Duration,
-    /// The number of bytes that the server's own process may still use. At 0, it keeps no further documents.
+    /// Returns the number of bytes that the server's own process may still use. At 0, the server accepts no
+    /// further documents.
     pub memory_left: fn() -> u64,
     /// Looks up the definition of a term, which is shown when the user hovers over the term in a comment.
     pub glossary: fn(&str) -> Option<String>,

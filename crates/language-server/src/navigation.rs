@@ -1,4 +1,4 @@
-//! Definitions, references, highlights, the outline and completions, in the protocol's form.
+//! Definitions, references, highlights, the outline and completions, as LSP types.
 
 use itertools::Itertools;
 use lsp_types::{
@@ -10,7 +10,7 @@ use paramcheck_text::source::Span;
 
 use crate::document::Document;
 
-/// All occurrences of the symbols that the name at `offset` denotes, in text order.
+/// Returns all occurrences of the symbols that the name at `offset` denotes, in text order.
 fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occurrence> {
     let index = &document.analysis().index;
     let names = index.at(offset);
@@ -21,7 +21,7 @@ fn occurrences(document: &Document, offset: usize) -> impl Iterator<Item = &Occu
     all.dedup_by(|left, right| left.span == right.span)
 }
 
-/// The locations of as many occurrences as fit into a response.
+/// Returns the locations of as many occurrences as fit in a response.
 fn locations<'a>(document: &Document, found: impl Iterator<Item = &'a Occurrence>) -> Vec<Location> {
     let mut allowance = document.allowance();
     found
@@ -30,7 +30,7 @@ fn locations<'a>(document: &Document, found: impl Iterator<Item = &'a Occurrence
         .collect()
 }
 
-/// The definitions of the name at `offset`, or its first use if it has none.
+/// Returns the definitions of the name at `offset`, or its first use if it has no definition.
 pub(crate) fn definitions(document: &Document, offset: usize) -> Vec<Location> {
     let mut found = occurrences(document, offset).filter(|occurrence| occurrence.is_definition).collect_vec();
     if found.is_empty() {
@@ -39,14 +39,14 @@ pub(crate) fn definitions(document: &Document, offset: usize) -> Vec<Location> {
     locations(document, found.into_iter())
 }
 
-/// The uses of the name at `offset`.
+/// Returns the uses of the name at `offset`, and optionally its definitions.
 pub(crate) fn references(document: &Document, offset: usize, with_definitions: bool) -> Vec<Location> {
     let found =
         occurrences(document, offset).filter(|occurrence| with_definitions || !occurrence.is_definition);
     locations(document, found)
 }
 
-/// The occurrences of the name at `offset`.
+/// Returns a highlight for each occurrence of the name at `offset`.
 pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHighlight> {
     let highlight = |occurrence: &Occurrence| DocumentHighlight {
         range: document.range(occurrence.span),
@@ -60,7 +60,7 @@ pub(crate) fn highlights(document: &Document, offset: usize) -> Vec<DocumentHigh
     occurrences(document, offset).take_while(|_| allowance.admits(0, 0)).map(highlight).collect()
 }
 
-/// The declarations of a document, in two levels.
+/// Returns the declarations of a document as a two-level tree.
 pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
     let (mut outline, mut outer) = (Vec::<DocumentSymbol>::new(), Span::default());
     let (declarations, mut allowance) = (&document.analysis().index.declarations, document.allowance());
@@ -89,7 +89,7 @@ pub(crate) fn outline(document: &Document) -> Vec<DocumentSymbol> {
     outline
 }
 
-/// The words that may appear at `offset`. The editor filters them by what has been typed.
+/// Returns the completions at `offset`. The editor filters them by the prefix that the user has typed.
 pub(crate) fn completions(document: &Document, offset: usize) -> Vec<CompletionItem> {
     if document.analysis().is_skipped {
         return Vec::new();
@@ -103,7 +103,7 @@ pub(crate) fn completions(document: &Document, offset: usize) -> Vec<CompletionI
     document.language.complete(&document.source, offset).into_iter().map(item).collect()
 }
 
-/// The icons of a category in the outline and in the list of completions.
+/// Returns the icons of a category, for the outline and for the completion list.
 fn icons(category: Category) -> (SymbolKind, CompletionItemKind) {
     match category {
         Category::Module => (SymbolKind::MODULE, CompletionItemKind::MODULE),

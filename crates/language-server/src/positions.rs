@@ -1,32 +1,32 @@
-//! Conversion between byte offsets and the protocol's positions, whose columns count UTF-16 units or bytes.
+//! Conversion between byte offsets and LSP positions, whose columns count UTF-16 code units or bytes.
 //!
-//! A line ends with `\n`, `\r\n` or `\r`. A position beyond the end of its line, or within a character, is rounded
-//! down.
+//! A line ends with `\n`, `\r\n` or `\r`. A position beyond the end of its line, or inside a character, is
+//! rounded down.
 
 use lsp_types::{Position, PositionEncodingKind, Range};
 use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
-/// The unit of columns.
+/// The unit in which columns are counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Encoding {
-    /// Bytes, if the editor offers it.
+    /// Bytes. Used if the editor supports it.
     Utf8,
-    /// UTF-16 units, which every editor supports.
+    /// UTF-16 code units, which every editor supports.
     #[default]
     Utf16,
 }
 
 impl Encoding {
-    /// The best of those that an editor offers.
-    pub(crate) fn of_offered(offered: Option<&[PositionEncodingKind]>) -> Self {
+    /// Chooses the best of the encodings that an editor offers.
+    pub(crate) fn negotiate(offered: Option<&[PositionEncodingKind]>) -> Self {
         match offered {
             Some(kinds) if kinds.contains(&PositionEncodingKind::UTF8) => Encoding::Utf8,
             _ => Encoding::Utf16,
         }
     }
 
-    /// Its name in the protocol.
+    /// Returns the encoding's name in the protocol.
     pub(crate) fn kind(self) -> PositionEncodingKind {
         match self {
             Encoding::Utf8 => PositionEncodingKind::UTF8,
@@ -42,18 +42,18 @@ impl Encoding {
     }
 }
 
-/// The start of each line of a text.
+/// A line index for a text.
 #[derive(Clone, Debug)]
 pub(crate) struct Lines {
     starts: Vec<usize>,
-    /// For each character outside ASCII, its offset and the number of bytes minus the number of columns up to
-    /// its end. This keeps [`Lines::position`] fast in a very long line.
+    /// For each non-ASCII character: its offset, and the excess of bytes over columns from the start of the
+    /// text to the end of that character. This table keeps [`Lines::position`] fast on very long lines.
     wide: Vec<(usize, usize)>,
     encoding: Encoding,
 }
 
 impl Lines {
-    /// The lines of `text`.
+    /// Indexes the lines of `text`.
     pub(crate) fn new(text: &str, encoding: Encoding) -> Self {
         let starts = std::iter::once(0).chain(line::starts(text)).collect();
         let mut excess = 0;
@@ -65,14 +65,14 @@ impl Lines {
         Lines { starts, wide: wide.collect(), encoding }
     }
 
-    /// The text of a line, without its ending.
+    /// Returns the text of a line, without its line terminator.
     fn line<'a>(&self, text: &'a str, line: usize) -> &'a str {
         let start = self.starts.get(line).copied().unwrap_or(text.len());
         let end = self.starts.get(line + 1).copied().unwrap_or(text.len());
         text.get(start..end).unwrap_or("").trim_end_matches(line::BREAKS)
     }
 
-    /// The position of a byte.
+    /// Converts a byte offset to a position.
     pub(crate) fn position(&self, text: &str, offset: usize) -> Position {
         let offset = offset.min(text.len());
         let line = self.starts.partition_point(|&start| start <= offset).saturating_sub(1);
@@ -82,18 +82,18 @@ impl Lines {
         Position { line: number(line), character: number(column) }
     }
 
-    /// Returns the number of columns before `offset`, in all lines together.
+    /// Returns the total number of columns before `offset`, summed over all lines.
     fn columns_before(&self, offset: usize) -> usize {
         let earlier = &self.wide[..self.wide.partition_point(|&(at, _)| at < offset)];
         offset - earlier.last().map_or(0, |&(_, excess)| excess)
     }
 
-    /// The range of a span.
+    /// Converts a span to a range.
     pub(crate) fn range(&self, text: &str, span: Span) -> Range {
         Range { start: self.position(text, span.start), end: self.position(text, span.end.max(span.start)) }
     }
 
-    /// The byte at a position.
+    /// Converts a position to a byte offset.
     pub(crate) fn offset(&self, text: &str, position: Position) -> usize {
         let line = position.line as usize;
         let Some(&start) = self.starts.get(line) else { return text.len() };
@@ -109,7 +109,7 @@ impl Lines {
         start + content.len()
     }
 
-    /// The span of a range; an end before its start is taken as the start.
+    /// Converts a range to a span. A range that ends before it starts becomes an empty span.
     pub(crate) fn span(&self, text: &str, range: Range) -> Span {
         let start = self.offset(text, range.start);
         Span::new(start, self.offset(text, range.end).max(start))
@@ -124,16 +124,17 @@ fn number(count: usize) -> u32 {
 mod tests {
     use super::*;
 
-    /// `a𝜈b`, a line of CRLF, a lone CR, no end of line at last.
+    /// A text with a character outside the Basic Multilingual Plane, a CRLF, a lone CR and no final line
+    /// break.
     const TEXT: &str = "a\u{1d708}b\r\nc\rd\n\ne";
 
     #[test]
-    fn every_offset_comes_back() {
+    fn every_offset_round_trips() {
         for encoding in [Encoding::Utf8, Encoding::Utf16] {
             let lines = Lines::new(TEXT, encoding);
             for (offset, _) in TEXT.char_indices().chain([(TEXT.len(), ' ')]) {
-                let is_within_end = TEXT[offset..].starts_with('\n') && TEXT[..offset].ends_with('\r');
-                let expected = if is_within_end { offset - 1 } else { offset };
+                let is_inside_crlf = TEXT[offset..].starts_with('\n') && TEXT[..offset].ends_with('\r');
+                let expected = if is_inside_crlf { offset - 1 } else { offset };
                 assert_eq!(
                     lines.offset(TEXT, lines.position(TEXT, offset)),
                     expected,
@@ -149,7 +150,8 @@ mod tests {
         assert_eq!(position(Encoding::Utf16, 5), Position::new(0, 3));
         assert_eq!(position(Encoding::Utf8, 5), Position::new(0, 5));
         assert_eq!(position(Encoding::Utf16, 10), Position::new(2, 0));
-        // Within the letter: before it. Beyond the line: its end. Beyond the text: the end.
+        // A position is rounded down to the start of its character, the end of its line or the end of the
+        // text.
         let lines = Lines::new(TEXT, Encoding::Utf16);
         let offsets = [(0, 2), (0, 99), (9, 0)].map(|(line, at)| lines.offset(TEXT, Position::new(line, at)));
         assert_eq!(offsets, [1, 6, TEXT.len()]);

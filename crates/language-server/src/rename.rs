@@ -1,7 +1,8 @@
-//! Renaming of symbols.
+//! Renames symbols.
 //!
-//! The renamed text is analyzed before the edit is offered. Every name must denote what it did before, and the
-//! diagnostics must be the same. This one rule rejects invalid names, keywords, clashes and shadowing.
+//! The renamed text is analyzed before the edit is offered. Every name must denote the same symbol as before,
+//! and the diagnostics must be unchanged. This single rule rejects invalid names, keywords, clashes and
+//! shadowing.
 
 use std::sync::Arc;
 
@@ -13,10 +14,11 @@ use paramcheck_text::source::{SourceFile, Span};
 use crate::analysis::{Analysis, MAX_DOCUMENT_BYTES};
 use crate::document::Document;
 
-/// The edit that renames the symbol at the byte `offset`.
+/// Returns the edit that renames the symbol at the byte `offset`.
 ///
 /// # Errors
-/// The reason why it cannot have that name.
+/// There is no unique symbol at `offset`, or the symbol cannot have the new name. The error is a message for
+/// the user.
 pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Result<WorkspaceEdit, String> {
     let before = document.analysis();
     let symbol = match before.index.at(offset) {
@@ -51,7 +53,7 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
     Ok(WorkspaceEdit::new([(document.uri.clone(), edits.collect())].into()))
 }
 
-/// Replaces each of the ascending `spans` of `text`.
+/// Replaces each of `spans` in `text`. The spans must be in ascending order.
 fn replace(text: &str, spans: &[Span], replacement: &str) -> String {
     let starts = std::iter::once(0).chain(spans.iter().map(|span| span.end));
     let ends = spans.iter().map(|span| span.start).chain([text.len()]);

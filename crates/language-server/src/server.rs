@@ -31,8 +31,8 @@ use crate::worker::Worker;
 mod capabilities;
 mod requests;
 
-/// The time without messages after which changed documents are analyzed.
-const QUIET: Duration = Duration::from_millis(5);
+/// The idle time after which changed documents are analyzed.
+const DEBOUNCE: Duration = Duration::from_millis(5);
 
 /// The phase of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,13 +44,14 @@ enum Phase {
     ShutDown,
 }
 
-/// The result of a request as JSON text, or an error. A [`Value`] would take twenty times as much memory.
+/// The result of a request as JSON text, or an error. Text is used because a [`Value`] would take twenty
+/// times as much memory.
 type Response = Result<String, (ErrorCode, String)>;
 
-/// Serves one editor until it sends `exit` or closes its stream. No child process is left afterwards.
+/// Serves one editor until it sends `exit` or closes its stream. No child process remains afterward.
 ///
 /// # Errors
-/// The reason why the session ended, unless `shutdown` came first.
+/// The stream is unreadable, or the session ended without a `shutdown` request. The error gives the reason.
 pub fn serve(
     input: impl BufRead + Send + 'static,
     output: impl Write + Send + 'static,
@@ -58,7 +59,8 @@ pub fn serve(
 ) -> Result<(), String> {
     let outgoing = Arc::new(Outgoing::new(output));
     let worker = Worker::start(configuration.clone(), Arc::clone(&outgoing));
-    // Messages that cannot be handled yet wait in the pipe, not in memory.
+    // The channel has no buffer, so messages that cannot be handled yet wait in the pipe rather than in
+    // memory.
     let (sender, receiver) = mpsc::sync_channel(0);
     let memory_left = configuration.memory_left;
     // The reader is never joined: it may be blocked until the program exits.
@@ -79,17 +81,17 @@ pub fn serve(
         phase: Phase::New,
         encoding: Encoding::default(),
         documents: BTreeMap::new(),
-        waiting: Vec::new(),
+        unpublished: Vec::new(),
         outgoing,
         worker,
         configuration,
     };
     loop {
-        let incoming = match receiver.recv_timeout(QUIET) {
+        let incoming = match receiver.recv_timeout(DEBOUNCE) {
             Ok(incoming) => Some(incoming),
             Err(RecvTimeoutError::Disconnected) => None,
             Err(RecvTimeoutError::Timeout) => {
-                server.settle();
+                server.publish_changes();
                 receiver.recv().ok()
             }
         };
@@ -120,14 +122,14 @@ struct Server {
     encoding: Encoding,
     documents: BTreeMap<String, Document>,
     /// The documents whose diagnostics are still to be published.
-    waiting: Vec<Uri>,
+    unpublished: Vec<Uri>,
     outgoing: Arc<Outgoing>,
     worker: Worker,
     configuration: Configuration,
 }
 
 impl Server {
-    /// The result of the session: `reason`, unless it was shut down.
+    /// Returns the outcome of the session: success after `shutdown`, and the error `reason` otherwise.
     fn end(&self, reason: &str) -> Result<(), String> {
         if self.phase == Phase::ShutDown { Ok(()) } else { Err(reason.to_owned()) }
     }
@@ -156,12 +158,12 @@ impl Server {
         let params: InitializeParams = parse(params)?;
         let general = params.capabilities.general.as_ref();
         self.encoding =
-            Encoding::of_offered(general.and_then(|general| general.position_encodings.as_deref()));
+            Encoding::negotiate(general.and_then(|general| general.position_encodings.as_deref()));
         let workspace = params.capabilities.workspace.as_ref();
         let lenses = workspace.and_then(|workspace| workspace.code_lens.as_ref());
         self.worker.set_refreshing(lenses.and_then(|lenses| lenses.refresh_support).unwrap_or(false));
         self.phase = Phase::Running;
-        to_json(capabilities::result(self.encoding))
+        to_json(capabilities::initialize_result(self.encoding))
     }
 
     fn notification(&mut self, notification: Notification) {
@@ -189,7 +191,7 @@ impl Server {
             return self.publish(PublishDiagnosticsParams::new(uri, diagnostics(&document), version));
         }
         self.forget(&document.uri);
-        self.waiting.push(document.uri.clone());
+        self.unpublished.push(document.uri.clone());
         self.documents.insert(document.uri.as_str().to_owned(), document);
     }
 
@@ -198,8 +200,8 @@ impl Server {
         let Some(document) = self.documents.get_mut(uri.as_str()) else { return };
         self.worker.cancel(uri.as_str());
         document.change(params.text_document.version, params.content_changes);
-        if !self.waiting.contains(&uri) {
-            self.waiting.push(uri);
+        if !self.unpublished.contains(&uri) {
+            self.unpublished.push(uri);
         }
     }
 
@@ -209,27 +211,28 @@ impl Server {
         self.publish(PublishDiagnosticsParams::new(uri.clone(), Vec::new(), None));
     }
 
-    /// The message may have been an edit, so no document can be trusted to be up to date.
+    /// Discards all documents after a message was skipped. That message may have been an edit, so any
+    /// document could be out of date.
     fn skipped_message(&mut self) {
         let reason = format!("{} while a message was read", Stop::Memory);
         self.outgoing.malformed(&reason);
-        self.waiting.clear();
+        self.unpublished.clear();
         for document in self.documents.values_mut() {
             self.worker.cancel(document.uri.as_str());
             document.drop_text(reason.clone());
-            self.waiting.push(document.uri.clone());
+            self.unpublished.push(document.uri.clone());
         }
     }
 
     fn forget(&mut self, uri: &Uri) {
         self.worker.cancel(uri.as_str());
         self.documents.remove(uri.as_str());
-        self.waiting.retain(|waiting| waiting != uri);
+        self.unpublished.retain(|unpublished| unpublished != uri);
     }
 
     /// Publishes the diagnostics of changed documents, and starts checking their properties.
-    fn settle(&mut self) {
-        for uri in std::mem::take(&mut self.waiting) {
+    fn publish_changes(&mut self) {
+        for uri in std::mem::take(&mut self.unpublished) {
             let published = catch_unwind(AssertUnwindSafe(|| {
                 let document = self.documents.get(uri.as_str())?;
                 let found = diagnostics(document);

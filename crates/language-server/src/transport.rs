@@ -1,8 +1,8 @@
-//! Messages on a pair of streams: a header with a length, then JSON.
+//! The LSP base protocol: each message is a header with a length, followed by a JSON body.
 //!
-//! Reading continues after a malformed body. It stops at a header without a valid length, because the start of
-//! the next message is then unknown. A body is shortened while it is read ([`Body`]), so a message of any size
-//! takes a bounded amount of memory.
+//! Reading continues after a malformed body. It stops at a header without a valid length, because the start
+//! of the next message is then unknown. Long strings are truncated as they are read ([`Body`]), so a message
+//! of any size takes a bounded amount of memory.
 
 use std::io::{self, BufRead, Read, Write};
 use std::sync::{Mutex, PoisonError};
@@ -11,18 +11,19 @@ use lsp_server::{Message, RequestId, Response};
 
 use crate::analysis::MAX_DOCUMENT_BYTES;
 
-/// The maximum size of a message.
+/// The maximum size of a message, in bytes.
 const MAX_MESSAGE_BYTES: u64 = 1 << 28;
-/// The maximum size of a header line.
+/// The maximum size of a header line, in bytes.
 const MAX_HEADER_BYTES: u64 = 1 << 12;
 
-/// The memory that a message may take even when the server has none left, in bytes.
+/// The memory that a message may use even when the server has reached its limit, in bytes.
 const RESERVE: u64 = 6 << 20;
-/// Upper estimates of the memory that parsing takes, in bytes: for each byte, and for each object, array or entry.
+/// Upper estimates of the memory needed for parsing, in bytes: per input byte, and per object, array or
+/// entry.
 const COST_PER_BYTE: u64 = 4;
 const COST_PER_ENTRY: u64 = 700;
 
-/// The position within JSON text.
+/// The state of the JSON scanner.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Position {
     #[default]
@@ -34,7 +35,7 @@ enum Position {
     InCodeUnit(u8),
 }
 
-/// The body of a message, without the ends of very long strings. A shortened string is still longer than
+/// The body of a message, with very long strings truncated. A truncated string is still longer than
 /// [`MAX_DOCUMENT_BYTES`], so it is never mistaken for a whole document.
 #[derive(Default)]
 struct Body {
@@ -56,7 +57,8 @@ impl Body {
         self.kept.len() as u64 * COST_PER_BYTE + self.entries * COST_PER_ENTRY > self.room
     }
 
-    /// Whether `byte` starts a character of a string, and does not continue a UTF-8 sequence or a surrogate pair.
+    /// Whether `byte` starts a new character of a string, rather than continuing a UTF-8 sequence or a
+    /// surrogate pair.
     fn starts_character(&self, byte: u8) -> bool {
         let is_in_pair = matches!(
             self.kept[self.code_unit..],
@@ -111,17 +113,17 @@ impl Write for Body {
 pub(crate) enum Incoming {
     /// A message.
     Message(Message),
-    /// A body that is not a message of the protocol, with the reason.
+    /// A body that is not a valid LSP message, with the reason.
     Malformed(String),
-    /// A message that was skipped, because it does not fit into memory.
+    /// A message that was skipped because it does not fit in memory.
     TooLarge,
-    /// The input has ended, between two messages.
+    /// The input ended between two messages.
     End,
     /// The stream cannot be read any further, for this reason.
     Broken(String),
 }
 
-/// Reads the next message, if it fits into the bytes that `memory_left` returns.
+/// Reads the next message. `memory_left` returns the number of bytes available for parsing it.
 pub(crate) fn read(input: &mut impl BufRead, memory_left: fn() -> u64) -> Incoming {
     let length = match header(input) {
         Ok(Some(length)) => length,
@@ -147,10 +149,10 @@ pub(crate) fn read(input: &mut impl BufRead, memory_left: fn() -> u64) -> Incomi
     }
 }
 
-/// Reads a header and returns the length of the body; `None` at the end of the input.
+/// Reads a header and returns the length of the body in bytes, or `None` at the end of the input.
 ///
 /// # Errors
-/// The reason why the stream cannot be read any further.
+/// The header is unreadable, incomplete or invalid.
 fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
     let (mut length, mut is_first) = (None, true);
     loop {
@@ -176,7 +178,7 @@ fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
             && name.trim().eq_ignore_ascii_case("content-length")
         {
             let number = value.trim().parse::<u64>();
-            length = Some(number.map_err(|_| format!("`{}` is not a valid length", shown(line)))?);
+            length = Some(number.map_err(|_| format!("`{}` is not a valid length", excerpt(line)))?);
         }
     }
     match length {
@@ -188,8 +190,8 @@ fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
     }
 }
 
-/// Escapes and shortens a line for a message.
-fn shown(line: &str) -> String {
+/// Escapes and truncates a line for use in an error message.
+fn excerpt(line: &str) -> String {
     /// The maximum number of characters.
     const MAX_SHOWN: usize = 60;
     let end = if line.chars().nth(MAX_SHOWN).is_some() { "…" } else { "" };
@@ -200,12 +202,12 @@ fn shown(line: &str) -> String {
 pub(crate) struct Outgoing(Mutex<Box<dyn Write + Send>>);
 
 impl Outgoing {
-    /// Writes to `output`.
+    /// Wraps `output`.
     pub(crate) fn new(output: impl Write + Send + 'static) -> Self {
         Outgoing(Mutex::new(Box::new(output)))
     }
 
-    /// Sends a message. Errors are ignored: the reader notices when the editor is gone.
+    /// Sends a message. Errors are ignored, because the reader thread notices when the editor disconnects.
     pub(crate) fn send(&self, message: impl Into<Message>) {
         let mut output = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let _: io::Result<()> = message.into().write(&mut *output);
@@ -228,7 +230,7 @@ impl Outgoing {
         let _ = output.flush();
     }
 
-    /// Answers a request with a result in JSON text, or with an error.
+    /// Responds to a request with a result in JSON text, or with an error.
     pub(crate) fn respond(&self, id: RequestId, result: Result<String, (lsp_server::ErrorCode, String)>) {
         match result {
             Ok(result) => {

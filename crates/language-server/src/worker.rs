@@ -1,7 +1,8 @@
-//! The background thread that checks one property after another, each in a child process.
+//! The background thread that checks one property at a time, each in a child process.
 //!
-//! Documents take turns, so a hard one does not starve the others. An edit kills the process that works on that
-//! document and discards its results. After each result, the editor is asked to refresh its lenses.
+//! Documents are scheduled round-robin, so a hard document does not starve the others. Editing a document
+//! kills the process that is checking it and discards its results. After each result, the editor is asked to
+//! refresh its code lenses.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -76,7 +77,8 @@ impl Worker {
         state.current.take_if(|(current, _)| current == uri);
     }
 
-    /// Starts checking the properties of a document, unless that has happened since it was last canceled.
+    /// Starts checking the properties of a document, unless a check has already started since the last
+    /// cancellation.
     pub(crate) fn check(&self, document: &Document) {
         let (analysis, uri) = (document.analysis(), document.uri.as_str().to_owned());
         let mut state = self.0.lock();
@@ -92,7 +94,7 @@ impl Worker {
         }
     }
 
-    /// The results for the first properties of a document.
+    /// Returns the results so far for a document, in the order of its properties.
     pub(crate) fn reports(&self, document: &Document) -> Vec<Arc<Report>> {
         self.0.lock().reports.get(document.uri.as_str()).cloned().unwrap_or_default()
     }

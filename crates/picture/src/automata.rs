@@ -1,7 +1,7 @@
-//! Automata: states are rounded boxes, and transitions are labeled arrows.
+//! Draws automata: states are rounded boxes, and transitions are labeled arrows.
 //!
-//! An arrow from nowhere marks an initial state, and a double border a final state. Transitions with the same
-//! source and target share one arrow.
+//! An arrow without a source marks an initial state, and a double border marks a final state. Transitions
+//! with the same source and target share one arrow.
 
 use std::f64::consts::{PI, TAU};
 
@@ -36,9 +36,9 @@ const STROKE: f64 = 1.3;
 pub struct Automaton {
     /// The heading.
     pub name: String,
-    /// The states. Their positions determine their colors.
+    /// The states. A state's index determines its color.
     pub states: Vec<State>,
-    /// The initial states.
+    /// The indices of the initial states.
     pub initial: Vec<usize>,
     /// The transitions.
     pub transitions: Vec<Transition>,
@@ -49,22 +49,22 @@ pub struct Automaton {
 /// A state of an automaton.
 #[derive(Clone, Debug)]
 pub struct State {
-    /// The text in its box.
+    /// The text in the state's box.
     pub name: String,
     /// The full description.
     pub tooltip: String,
-    /// Whether it has a double border.
+    /// Whether the state is final, and thus has a double border.
     pub is_final: bool,
 }
 
 /// A transition of an automaton.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The source state.
+    /// The index of the source state.
     pub from: usize,
-    /// The target state.
+    /// The index of the target state.
     pub to: usize,
-    /// The text at its arrow.
+    /// The label of the arrow.
     pub label: String,
 }
 
@@ -73,14 +73,14 @@ pub struct Transition {
 pub struct LegendEntry {
     /// The label of a transition.
     pub label: String,
-    /// The text that it abbreviates.
+    /// The text that the label abbreviates.
     pub meaning: String,
 }
 
-/// Checks that `picture` is the name of this picture.
+/// Checks that `picture` is `automata`, for languages that have no other picture.
 ///
 /// # Errors
-/// It is another name.
+/// `picture` is any other name.
 pub fn check_name(picture: &str) -> Result<(), Failure> {
     if picture == OUTPUT.name {
         return Ok(());
@@ -88,7 +88,7 @@ pub fn check_name(picture: &str) -> Result<(), Failure> {
     Err(Failure::unsupported(format!("there is no picture `{picture}`"), "see `paramcheck draw --help`"))
 }
 
-/// The name of a state in which the automata with these names run in parallel.
+/// Returns the name of a state in which the automata named in `operands` run in parallel.
 pub fn parallel_name(operands: &[String]) -> String {
     match operands {
         [first, _, _, .., last] => format!("{first} | … | {last}"),
@@ -130,7 +130,7 @@ struct Arrow<'a> {
 }
 
 impl Arrow<'_> {
-    /// The lines of its label: three names per line, but only one phrase.
+    /// Returns the lines of the arrow's label: three names per line, or one per line if any contains a space.
     fn lines(&self) -> Vec<String> {
         let per_line = if self.labels.iter().any(|label| label.contains(' ')) { 1 } else { 3 };
         self.labels
@@ -152,7 +152,7 @@ impl Automaton {
         arrows
     }
 
-    /// The box of each state.
+    /// Computes the box of each state.
     fn layout(&self, arrows: &[Arrow<'_>]) -> Vec<Area> {
         let sizes = self.states.iter().map(|state| {
             let border = if state.is_final { 8.0 } else { 0.0 };
@@ -248,13 +248,13 @@ impl Automaton {
                 canvas.arrow(curve, STROKE, INK);
                 // The label of a bent arrow goes on its outer side, so that it is not between two arrows.
                 let outward =
-                    [curve.bulge(), curve.at(0.5) - center].into_iter().find(|way| way.length() > 1.0);
+                    [curve.bulge(), curve.at(0.5) - center].into_iter().find(|vector| vector.length() > 1.0);
                 labels.at_middle(curve, &arrow.lines(), outward.map(Point::unit).unwrap_or_default());
             } else {
                 let (area, up) = (areas[arrow.from], point(0.0, -1.0));
                 let outward =
                     if (area.center - center).length() < 1.0 { up } else { (area.center - center).unit() };
-                // Boxes are wide, so there is most room above and below them.
+                // Boxes are wider than they are high, so a self-loop fits best above or below.
                 let preferred = if outward.y > 0.5 { point(0.0, 1.0) } else { up + outward * 0.3 };
                 let direction = occupy(&mut occupied[arrow.from], preferred);
                 draw_self_loop(canvas, labels, area, direction, &arrow.lines());
@@ -264,7 +264,7 @@ impl Automaton {
     }
 }
 
-/// A layout with all states in one row.
+/// Lays out all states in one row.
 fn row(graph: &Graph) -> Vec<Point> {
     let mut x = 0.0;
     let mut positions = Vec::new();
@@ -304,19 +304,20 @@ fn draw_self_loop(canvas: &mut Canvas, labels: &mut Labels, area: Area, directio
     labels.beyond(apex, direction, lines);
 }
 
-/// Chooses a direction close to `preferred` but far from the `occupied` ones, and adds it to them.
+/// Chooses a direction close to `preferred` but far from the `occupied` directions, and marks it as occupied.
 fn occupy(occupied: &mut Vec<Point>, preferred: Point) -> Point {
     let direction = |turn: i32| Point::at_angle(preferred.angle() + f64::from(turn) * TAU / 24.0);
     let best = cheapest((0..=12).flat_map(|turn| [-turn, turn]), |&turn| {
-        let crowding = occupied.iter().map(|other| direction(turn).dot(*other).max(0.0).powi(2) * 6.0);
-        crowding.sum::<f64>() + f64::from(turn.abs()) * 0.1
+        let proximity = occupied.iter().map(|other| direction(turn).dot(*other).max(0.0).powi(2) * 6.0);
+        proximity.sum::<f64>() + f64::from(turn.abs()) * 0.1
     });
     let chosen = direction(best.unwrap_or(0));
     occupied.push(chosen);
     chosen
 }
 
-/// The curve of an arrow that best avoids other states and the `earlier` arrows; `None` for a self-loop.
+/// Returns the curve for an arrow that best avoids other states and the `earlier` arrows, or `None` for a
+/// self-loop.
 fn route(arrow: &Arrow<'_>, all: &[Arrow<'_>], areas: &[Area], earlier: &[Option<Curve>]) -> Option<Curve> {
     let &Arrow { from, to, .. } = arrow;
     let bends: &[f64] = if from == to {

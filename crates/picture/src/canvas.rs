@@ -1,4 +1,5 @@
-//! The SVG writer: shapes, escaped text, and the bounding box of everything drawn.
+//! The SVG writer. It draws shapes and escaped text, and tracks their bounding box. All lengths are in
+//! pixels.
 
 use std::fmt::Write;
 
@@ -23,7 +24,7 @@ pub enum Anchor {
     End,
 }
 
-/// A picture under construction. It grows to cover whatever is drawn.
+/// A picture under construction. Its bounds grow to cover everything that is drawn.
 #[derive(Clone, Debug, Default)]
 pub struct Canvas {
     body: String,
@@ -32,12 +33,12 @@ pub struct Canvas {
     depth: usize,
 }
 
-/// The corner radius for boxes of the type with this number, so that types differ in shape.
+/// Returns the corner radius for the boxes of a component type, so that types differ in shape.
 pub fn corner_radius(type_number: usize, area: Area) -> f64 {
     [7.0, 0.0, area.half.y][type_number % 3]
 }
 
-/// A number for an attribute, rounded to a tenth of a pixel.
+/// Formats a number for an attribute, rounded to a tenth of a pixel.
 fn number(value: f64) -> String {
     let text = format!("{value:.1}");
     let text = text.strip_suffix(".0").unwrap_or(&text);
@@ -48,7 +49,7 @@ fn coordinates(point: Point) -> String {
     format!("{} {}", number(point.x), number(point.y))
 }
 
-/// `text` as character data or an attribute value. Characters that XML forbids become U+FFFD.
+/// Escapes `text` for use as character data or an attribute value. Characters that XML forbids become U+FFFD.
 fn escaped(text: &str) -> String {
     let allowed = text.chars().map(|character| match character {
         '\t' | '\n' => character,
@@ -68,12 +69,12 @@ impl Canvas {
         let _ = writeln!(self.body, "{:indent$}{text}", "", indent = 2 + 2 * self.depth);
     }
 
-    /// The bounding box of everything drawn so far.
+    /// Returns the bounding box of everything drawn so far.
     pub fn bounds(&self) -> Area {
         self.bounds.unwrap_or_default()
     }
 
-    /// The point that is `gap` below the bottom left corner of the picture.
+    /// Returns the point `gap` pixels below the bottom left corner of the picture.
     pub fn below(&self, gap: f64) -> Point {
         point(self.bounds().left(), self.bounds().bottom() + gap)
     }
@@ -176,7 +177,7 @@ impl Canvas {
         self.abbreviation(&font::shortened(name), name, at, anchor, font);
     }
 
-    /// Writes `shown`, with the tooltip `full` if that differs.
+    /// Writes `shown`, with `full` as its tooltip if the two differ.
     pub fn abbreviation(&mut self, shown: &str, full: &str, at: Point, anchor: Anchor, font: Font) {
         if shown == full {
             return self.text(shown, at, anchor, font);
@@ -221,13 +222,13 @@ impl Canvas {
         self.element(&format!("<text {attributes}{style} fill=\"{}\">{text}</text>", font.color));
     }
 
-    /// Writes a line below the picture.
+    /// Writes a line of text `gap` pixels below the picture.
     pub fn note(&mut self, text: &str, gap: f64) {
         self.text(text, self.below(gap), Anchor::Start, Font::NOTE);
     }
 
-    /// Writes paragraphs above the picture. If `explains_marks` is set, they start with a sample of the frame that
-    /// highlights a part of the picture.
+    /// Writes paragraphs above the picture. If `explains_marks` is set, the first line starts with a sample
+    /// of the highlight frame, as a legend.
     pub fn caption(&mut self, paragraphs: &[String], explains_marks: bool) {
         let lines: Vec<String> = paragraphs.iter().flat_map(|paragraph| font::wrapped(paragraph)).collect();
         let mut at = point(self.bounds().left(), self.bounds().top() - 18.0 * lines.len() as f64);
@@ -254,7 +255,7 @@ impl Canvas {
         self.element("</g>");
     }
 
-    /// The SVG document.
+    /// Returns the SVG document.
     pub fn finish(&self, title: &str) -> String {
         let area = self.bounds().grown(MARGIN);
         let size = area.half * 2.0;

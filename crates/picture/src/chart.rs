@@ -1,8 +1,8 @@
 //! The sequence chart of a trace: one lifeline per agent, and one numbered row per step, from top to bottom.
 //!
-//! A lifeline has the color of its agent's control state, and new values are written next to it. Global variables
-//! share one lifeline. The middle of a long trace is omitted, and so are the agents of a large system that take part
-//! in no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
+//! A lifeline has the color of its agent's control state, and new values are written next to it. Global
+//! variables share one lifeline. The chart omits the middle of a long trace and, in a large system, the
+//! agents that take no step. This module extracts a [`Chart`] from a trace; [`render`] draws it.
 
 mod render;
 
@@ -22,13 +22,13 @@ const LIFELINES: Bound = Bound {
     max: MAX_LIFELINES,
     help: "`paramcheck replay` prints the trace as text",
 };
-/// The maximum number of steps in a trace that is always drawn in full.
+/// The maximum length of a trace that is drawn in full by default, in steps.
 const MAX_UNABRIDGED: usize = 60;
 /// The number of steps that are drawn at each end of a longer trace.
 const KEPT: usize = 20;
-/// The maximum number of agents in a system whose idle agents are always drawn.
+/// The number of agents up to which idle agents are always drawn.
 const MAX_SMALL_SYSTEM: usize = 4;
-/// The maximum number of lifelines in a chart that includes idle witnesses, or all agents for an animation.
+/// The maximum number of lifelines up to which idle agents are added, as witnesses or for an animation.
 const MAX_WITH_IDLE: usize = 24;
 /// The maximum length of a note or a label, in characters.
 const MAX_LINE: usize = 140;
@@ -53,7 +53,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     }
     let omitted = if style.is_full || length <= MAX_UNABRIDGED { 0..0 } else { KEPT..length - KEPT };
     let mut reader = Reader::new(trace);
-    let mut notes = Vec::from_iter(ending(&trace.end));
+    let mut notes = Vec::from_iter(end_note(&trace.end));
     let mut lifelines = (0..reader.agents.len()).map(|agent| reader.lifeline(agent)).collect_vec();
     let mut rows = Vec::new();
     for number in 0..length {
@@ -82,7 +82,7 @@ pub fn chart(trace: &Trace, style: &ChartStyle) -> Result<String, TooLarge> {
     Ok(Chart { trace, style, lifelines, order, rows, notes }.render())
 }
 
-/// A caption for a state or run that violates `property`.
+/// Returns the caption for a state or run that violates `property`.
 pub fn violation(property: &Property) -> String {
     let Property { name, formula, kind, .. } = property;
     let verb = if *kind == Kind::Error { "error" } else { "violates" };
@@ -93,7 +93,7 @@ pub fn violation(property: &Property) -> String {
     }
 }
 
-fn ending(end: &End) -> Option<String> {
+fn end_note(end: &End) -> Option<String> {
     match end {
         End::Open | End::Loop { .. } => None,
         End::Deadlock => Some("deadlock: no step is enabled".to_owned()),
@@ -125,7 +125,7 @@ struct Lifeline {
 }
 
 struct LocalState {
-    /// The values that are new.
+    /// The changed values, as text.
     text: String,
     color: usize,
 }
@@ -151,7 +151,8 @@ struct Move<'a> {
 struct Agent<'a> {
     name: &'a str,
     variables: Vec<usize>,
-    /// The control states in the order of their colors: the declared ones, then the others as they occur.
+    /// The control states in the order of their colors: first the declared states, then the others in order
+    /// of appearance.
     colors: Vec<String>,
     shape: usize,
 }
@@ -176,7 +177,7 @@ impl<'a> Reader<'a> {
             let agent = &mut agents[index[variable.agent.as_str()]];
             agent.variables.push(number);
             if variable.name.is_none() {
-                // Agents with the same control states are taken to have the same type.
+                // Agents with the same control states are assumed to have the same type.
                 let next = types.len();
                 agent.shape = *types.entry(&variable.colors).or_insert(next);
                 agent.colors = variable.colors.to_vec();
@@ -189,7 +190,8 @@ impl<'a> Reader<'a> {
         self.trace.variables[variable].name.is_none()
     }
 
-    /// The current values of an agent's visible variables that pass a filter, as in `busy: x = 1, y = 2`.
+    /// Formats the current values of an agent's visible variables that pass `filter`, as in
+    /// `busy: x = 1, y = 2`.
     fn describe(&self, agent: usize, filter: impl Fn(usize) -> bool) -> String {
         let (mut control, mut data) = (Vec::new(), Vec::new());
         for &number in self.agents[agent].variables.iter().filter(|&&number| filter(number)) {
@@ -203,7 +205,7 @@ impl<'a> Reader<'a> {
         [control, data].iter().filter(|part| !part.is_empty()).map(|part| part.join(", ")).join(": ")
     }
 
-    /// The color of an agent's current control state.
+    /// Returns the palette index of an agent's current control state.
     fn color(&mut self, agent: usize) -> usize {
         let control = self.agents[agent].variables.iter().find(|&&variable| self.is_control(variable));
         let Some(state) = control.map(|&variable| self.values[variable].to_string()) else { return 0 };
@@ -214,7 +216,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// An agent's lifeline, starting in the current state.
+    /// Creates an agent's lifeline, starting in the current state.
     fn lifeline(&mut self, agent: usize) -> Lifeline {
         let Agent { name, shape, .. } = self.agents[agent];
         let name = if name.is_empty() { "environment" } else { name }.to_owned();
@@ -233,7 +235,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Takes the next steps and returns their row.
+    /// Applies `steps` and returns their row.
     fn row(&mut self, steps: Range<usize>, event: Option<&'a Event>) -> Row<'a> {
         let trace = self.trace;
         let mut old_values = BTreeMap::new();
@@ -262,7 +264,7 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// The agents to draw, from left to right.
+/// Returns the agents to draw, from left to right.
 fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result<Vec<usize>, TooLarge> {
     let steps = || rows.iter().filter(|row| row.event.is_some());
     let mut shown: BTreeSet<usize> = steps().flat_map(|row| &row.moves).map(|step| step.agent).collect();
@@ -277,7 +279,8 @@ fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result
         shown.extend(idle);
     }
     let mut order = Vec::from_iter(shown);
-    // Partners in a rendezvous move next to each other. Systems that send messages keep their declared order.
+    // Rendezvous partners are placed next to each other. In a message-passing system, agents keep their
+    // declared order.
     let is_message = |event: &Event| matches!(event.form, Form::Message | Form::Broadcast);
     if !rows.iter().filter_map(|row| row.event).any(is_message) {
         let groups =

@@ -1,4 +1,4 @@
-//! Output in the DOT language, which Graphviz lays out. It has no size limits.
+//! Output in the DOT language, for layout by Graphviz. Unlike SVG output, it has no size limits.
 
 use paramcheck_text::dot::Graph;
 
@@ -11,7 +11,8 @@ pub const FONT: (&str, &str) = ("fontname", "Helvetica");
 /// The attributes of a rounded, filled box.
 pub const BOX: [(&str, &str); 3] = [("shape", "box"), ("style", "rounded,filled"), FONT];
 
-/// A graph with one cluster for each automaton. Labels that have an entry in the legend are replaced by it.
+/// Returns a graph with one cluster per automaton. Abbreviated labels are replaced by their meanings from the
+/// legend.
 pub(crate) fn automata(title: &str, automata: &[Automaton]) -> String {
     let mut graph = Graph::directed(title, "");
     graph.defaults("graph", &[("rankdir", "LR")]);

@@ -1,7 +1,7 @@
 //! Text styles, and estimates of the width of text.
 //!
-//! The reader's fonts are unknown, so ASCII characters get their widths in Helvetica, which the common sans-serif
-//! fonts nearly share. Other characters are measured in terminal cells.
+//! The viewer's fonts are unknown, so ASCII characters are measured in Helvetica, whose widths are close to
+//! those of the common sans-serif fonts. Other characters are measured in terminal cells.
 
 use unicode_width::UnicodeWidthChar;
 
@@ -28,7 +28,7 @@ pub struct Font {
     pub is_bold: bool,
     /// The color.
     pub color: &'static str,
-    /// Whether a white outline separates the text from lines behind it.
+    /// Whether a white outline separates the text from the lines underneath.
     pub has_outline: bool,
 }
 
@@ -40,22 +40,23 @@ impl Font {
     /// The style of a note outside the drawing.
     pub const NOTE: Font = Font::plain(11.0).colored(FAINT);
 
-    /// Regular black text of the given size.
+    /// Returns the style of regular black text of `size` pixels.
     pub const fn plain(size: f64) -> Font {
         Font { size, is_bold: false, color: INK, has_outline: false }
     }
 
-    /// This style in bold.
+    /// Returns this style in bold.
     pub const fn bold(self) -> Font {
         Font { is_bold: true, ..self }
     }
 
-    /// This style in another color.
+    /// Returns this style in another color.
     pub const fn colored(self, color: &'static str) -> Font {
         Font { color, ..self }
     }
 
-    /// The width of `text`. It is slightly overestimated, so that text does not overflow its box.
+    /// Returns the width of `text` in pixels. The estimate is slightly high, so that text does not overflow
+    /// its box.
     pub fn width(self, text: &str) -> f64 {
         let width = |character: char| match WIDTHS.get((character as usize).wrapping_sub(0x20)) {
             Some(&width) => f64::from(width),
@@ -65,18 +66,18 @@ impl Font {
         if self.is_bold { regular * 1.06 } else { regular }
     }
 
-    /// The width of a name after it is [`shortened`].
+    /// Returns the width of a name after it is [`shortened`].
     pub fn name_width(self, name: &str) -> f64 {
         self.width(&shortened(name))
     }
 
-    /// The width of the widest of `texts`.
+    /// Returns the width of the widest of `texts`.
     pub fn max_width(self, texts: impl IntoIterator<Item = impl AsRef<str>>) -> f64 {
         texts.into_iter().map(|text| self.width(text.as_ref())).fold(0.0, f64::max)
     }
 }
 
-/// `name`, with an ellipsis in place of its middle if it is very long.
+/// Replaces the middle of a very long name by an ellipsis.
 pub fn shortened(name: &str) -> String {
     const TAIL: usize = 12;
     let count = name.chars().count();
@@ -88,7 +89,7 @@ pub fn shortened(name: &str) -> String {
     format!("{head}…{tail}")
 }
 
-/// The first `max` characters of `text`, followed by an ellipsis if there are more.
+/// Returns the first `max` characters of `text`, followed by an ellipsis if there are more.
 pub fn truncated(text: &str, max: usize) -> String {
     match text.char_indices().nth(max) {
         None => text.to_owned(),
@@ -96,7 +97,7 @@ pub fn truncated(text: &str, max: usize) -> String {
     }
 }
 
-/// The words of `text`, wrapped into lines of a readable width.
+/// Wraps `text` into lines of a readable width.
 pub fn wrapped(text: &str) -> Vec<String> {
     const MAX_WIDTH: f64 = 620.0;
     let font = Font::plain(13.0);

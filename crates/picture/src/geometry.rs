@@ -5,13 +5,13 @@ use std::ops::{Add, Mul, Sub};
 /// A point or a vector.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
-    /// The distance to the right.
+    /// The horizontal coordinate, which increases to the right.
     pub x: f64,
-    /// The distance downward.
+    /// The vertical coordinate, which increases downward.
     pub y: f64,
 }
 
-/// The point with these coordinates.
+/// Creates a point.
 pub const fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
@@ -38,44 +38,44 @@ impl Mul<f64> for Point {
 }
 
 impl Point {
-    /// The Euclidean length.
+    /// Returns the Euclidean length.
     pub fn length(self) -> f64 {
         self.x.hypot(self.y)
     }
 
-    /// The unit vector in this direction. For the zero vector, it points to the right.
+    /// Returns the unit vector in this direction. For the zero vector, the result points to the right.
     pub fn unit(self) -> Point {
         let length = self.length();
         if length < 1e-9 { point(1.0, 0.0) } else { self * (1.0 / length) }
     }
 
-    /// This vector, rotated clockwise by a right angle.
+    /// Returns this vector rotated clockwise by a right angle.
     pub(crate) fn perpendicular(self) -> Point {
         point(-self.y, self.x)
     }
 
-    /// The unit vector at this angle, measured clockwise from the x axis.
+    /// Returns the unit vector at `angle`, in radians clockwise from the x axis.
     pub(crate) fn at_angle(angle: f64) -> Point {
         point(angle.cos(), angle.sin())
     }
 
-    /// The angle, measured clockwise from the x axis.
+    /// Returns the angle, in radians clockwise from the x axis.
     pub(crate) fn angle(self) -> f64 {
         self.y.atan2(self.x)
     }
 
-    /// The dot product.
+    /// Returns the dot product.
     pub(crate) fn dot(self, other: Point) -> f64 {
         self.x * other.x + self.y * other.y
     }
 
-    /// The cross product, which is positive if `other` lies clockwise.
+    /// Returns the cross product, which is positive if `other` is clockwise from this vector.
     pub(crate) fn cross(self, other: Point) -> f64 {
         self.x * other.y - self.y * other.x
     }
 }
 
-/// The mean of some points, or the origin if there are none.
+/// Returns the mean of `points`, or the origin if there are none.
 pub fn centroid(points: impl IntoIterator<Item = Point>) -> Point {
     let (sum, count) =
         points.into_iter().fold((Point::default(), 0.0), |(sum, n), next| (sum + next, n + 1.0));
@@ -92,39 +92,39 @@ pub struct Area {
 }
 
 impl Area {
-    /// The rectangle with this center, width and height.
+    /// Creates a rectangle from its center and its full width and height.
     pub fn new(center: Point, size: Point) -> Area {
         Area { center, half: size * 0.5 }
     }
 
-    /// The x coordinate of the left edge.
+    /// Returns the x coordinate of the left edge.
     pub fn left(self) -> f64 {
         self.center.x - self.half.x
     }
 
-    /// The x coordinate of the right edge.
+    /// Returns the x coordinate of the right edge.
     pub fn right(self) -> f64 {
         self.center.x + self.half.x
     }
 
-    /// The y coordinate of the top edge.
+    /// Returns the y coordinate of the top edge.
     pub fn top(self) -> f64 {
         self.center.y - self.half.y
     }
 
-    /// The y coordinate of the bottom edge.
+    /// Returns the y coordinate of the bottom edge.
     pub fn bottom(self) -> f64 {
         self.center.y + self.half.y
     }
 
-    /// The smallest rectangle that covers both.
+    /// Returns the smallest rectangle that covers both rectangles.
     pub(crate) fn union(self, other: Area) -> Area {
         let low = point(self.left().min(other.left()), self.top().min(other.top()));
         let high = point(self.right().max(other.right()), self.bottom().max(other.bottom()));
         Area::new((low + high) * 0.5, high - low)
     }
 
-    /// This rectangle with a margin on each side.
+    /// Returns this rectangle extended by `margin` on each side.
     pub fn grown(self, margin: f64) -> Area {
         Area { center: self.center, half: self.half + point(margin, margin) }
     }
@@ -140,7 +140,7 @@ impl Area {
         offset.x.abs() < self.half.x && offset.y.abs() < self.half.y
     }
 
-    /// The point at which a ray from the center crosses the border.
+    /// Returns the point at which a ray from the center crosses the border.
     pub(crate) fn border(self, direction: Point) -> Point {
         let direction = direction.unit();
         let distance =
@@ -168,7 +168,7 @@ impl Area {
     }
 }
 
-/// The two ends of a straight line.
+/// A line segment, given by its endpoints.
 pub(crate) type Segment = [Point; 2];
 
 /// Whether two segments cross at a point that is interior to both.
@@ -183,22 +183,22 @@ pub(crate) fn segments_cross(first: Segment, second: Segment) -> bool {
 /// A quadratic Bézier curve.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Curve {
-    /// The start.
+    /// The start point.
     pub from: Point,
     /// The control point.
     pub control: Point,
-    /// The end.
+    /// The end point.
     pub to: Point,
 }
 
 impl Curve {
-    /// The straight line between two points.
+    /// Creates the straight line between two points.
     pub fn straight(from: Point, to: Point) -> Curve {
         Curve { from, control: (from + to) * 0.5, to }
     }
 
-    /// The curve from the border of one box to the border of another. Its middle is `bend` to the right of the
-    /// line between their centers.
+    /// Creates a curve from the border of one box to the border of another. Its midpoint is `bend` pixels to
+    /// the right of the line between their centers.
     pub fn between(from: Area, to: Area, bend: f64) -> Curve {
         let mut whole = Curve::straight(from.center, to.center);
         whole.control = whole.control + (to.center - from.center).unit().perpendicular() * (2.0 * bend);
@@ -208,7 +208,8 @@ impl Curve {
         Curve { from: first, control: first + whole.slope(start) * (end - start), to: whole.at(end) }
     }
 
-    /// The parameter at which the curve leaves `area`, going from the parameter `end` in the direction `sign`.
+    /// Returns the parameter at which the curve leaves `area`, searching from the parameter `end` in the
+    /// direction `sign`.
     fn exit(self, area: Area, end: f64, sign: f64) -> f64 {
         const SAMPLES: u32 = 64;
         let mut inner = end;
@@ -227,12 +228,12 @@ impl Curve {
         end
     }
 
-    /// This curve in the opposite direction.
+    /// Returns this curve in the opposite direction.
     pub fn reversed(self) -> Curve {
         Curve { from: self.to, control: self.control, to: self.from }
     }
 
-    /// The point at the parameter `t`, from 0 to 1.
+    /// Returns the point at the parameter `t`, which ranges from 0 to 1.
     pub fn at(self, t: f64) -> Point {
         let u = 1.0 - t;
         self.from * (u * u) + self.control * (2.0 * u * t) + self.to * (t * t)
@@ -242,23 +243,23 @@ impl Curve {
         (self.control - self.from) * (1.0 - t) + (self.to - self.control) * t
     }
 
-    /// The unit tangent at the parameter `t`.
+    /// Returns the unit tangent at the parameter `t`.
     pub fn direction(self, t: f64) -> Point {
         self.slope(t).unit()
     }
 
-    /// The vector from the middle of the straight line to the control point.
+    /// Returns the vector from the midpoint of the chord to the control point.
     pub(crate) fn bulge(self) -> Point {
         self.control - (self.from + self.to) * 0.5
     }
 
-    /// Sample points, including both ends.
+    /// Returns sample points on the curve, including both ends.
     pub(crate) fn points(self) -> impl Iterator<Item = Point> {
         const PARTS: u32 = 12;
         (0..=PARTS).map(move |part| self.at(f64::from(part) / f64::from(PARTS)))
     }
 
-    /// An approximation by straight segments.
+    /// Approximates the curve by line segments.
     pub(crate) fn segments(self) -> impl Iterator<Item = Segment> {
         self.points().zip(self.points().skip(1)).map(Segment::from)
     }

@@ -1,4 +1,4 @@
-//! Label placement: each text goes next to its line, at the position where it covers the least.
+//! Label placement: each label goes next to its line, at the position where it overlaps the least.
 
 use crate::canvas::{Anchor, Canvas};
 use crate::font::Font;
@@ -21,7 +21,7 @@ struct Label {
     lines: Vec<String>,
 }
 
-/// A possible center for a label, with a penalty for its distance from the ideal one.
+/// A possible center for a label, with a penalty for its distance from the ideal position.
 struct Candidate {
     center: Point,
     penalty: f64,
@@ -31,14 +31,14 @@ fn size(lines: &[String]) -> Point {
     point(Font::LABEL.max_width(lines) + 2.0, LEADING * lines.len() as f64)
 }
 
-/// Half the extent of a label in the direction of a unit vector.
+/// Returns half the extent of a label in the direction of a unit vector.
 fn reach(lines: &[String], direction: Point) -> f64 {
     let half = size(lines) * 0.5;
     half.x * direction.x.abs() + half.y * direction.y.abs()
 }
 
-/// Candidates on both sides of a curve, at the given parameters with their penalties. The side that faces `outward`
-/// is preferred.
+/// Returns candidates on both sides of a curve. Each entry of `positions` is a curve parameter with its
+/// penalty. The side that faces `outward` is preferred.
 fn beside(curve: Curve, lines: &[String], outward: Point, positions: &[(f64, f64)]) -> Vec<Candidate> {
     let mut candidates = Vec::new();
     for &(t, penalty) in positions {
@@ -68,14 +68,14 @@ impl Labels {
         self.segments.extend(curve.segments());
     }
 
-    /// The cost of the boxes and labels that a label in `area` would cover.
+    /// Returns the cost of the boxes and labels that a label in `area` would cover.
     fn overlap_cost(&self, area: Area) -> usize {
         let area = area.grown(-0.5);
         let boxes = self.areas.iter().filter(|other| area.overlaps(**other)).count();
         boxes * 40 + self.placed.iter().filter(|label| area.overlaps(label.area)).count() * 30
     }
 
-    /// The label at the first of the cheapest candidates.
+    /// Returns the label at the cheapest candidate position. Ties go to the first candidate.
     fn best(&self, lines: &[String], candidates: impl IntoIterator<Item = Candidate>) -> Option<Label> {
         let size = size(lines);
         let (mut least, mut best) = (f64::INFINITY, None);

@@ -1,10 +1,11 @@
-//! Graph layout. A caller computes several layouts of a [`Graph`] and keeps the one with the least [`clutter`].
+//! Graph layout. A caller computes several layouts of a [`Graph`] and keeps the one with the least
+//! [`clutter`].
 //!
-//! [`stress()`] suits every graph. [`circle()`], [`two_hubs`], [`snake`] and [`tree()`] give exact shapes to the graphs
-//! that have them. All are deterministic.
+//! [`stress()`] works for every graph. [`circle()`], [`two_hubs`], [`snake`] and [`tree()`] give regular
+//! layouts for rings, stars, chains and trees. All layouts are deterministic.
 //!
-//! Existing libraries do not fit: layered layouts (`layout-rs`, `rust-sugiyama`) turn a ring into a ladder,
-//! force-directed ones (`fdg`) start from random positions, and none leaves room for labels on the edges.
+//! Existing libraries are unsuitable: layered layouts (`layout-rs`, `rust-sugiyama`) turn a ring into a
+//! ladder, force-directed layouts (`fdg`) start from random positions, and none leaves room for edge labels.
 
 mod junctions;
 mod shapes;
@@ -30,21 +31,21 @@ pub struct Graph {
 /// An edge between two boxes.
 #[derive(Clone, Copy, Debug)]
 pub struct Edge {
-    /// One end.
+    /// The index of one box.
     pub from: usize,
-    /// The other end.
+    /// The index of the other box.
     pub to: usize,
-    /// The desired visible length.
+    /// The desired length between the borders of the boxes, in pixels.
     pub gap: f64,
 }
 
 impl Graph {
-    /// The boxes at the given positions.
+    /// Returns the boxes centered at `positions`.
     pub fn areas(&self, positions: &[Point]) -> Vec<Area> {
         positions.iter().zip(&self.sizes).map(|(&position, &size)| Area::new(position, size)).collect()
     }
 
-    /// The neighbors of each box, in ascending order and without duplicates.
+    /// Returns the neighbors of each box, in ascending order and without duplicates.
     pub fn neighbors(&self) -> Vec<Vec<usize>> {
         let mut all = vec![Vec::new(); self.sizes.len()];
         for edge in self.edges.iter().filter(|edge| edge.from != edge.to) {
@@ -58,19 +59,19 @@ impl Graph {
         all
     }
 
-    /// The greatest width and the greatest height of a box.
+    /// Returns the maximum width and the maximum height of the boxes.
     pub fn max_size(&self) -> Point {
         self.sizes.iter().fold(Point::default(), |max, size| point(max.x.max(size.x), max.y.max(size.y)))
     }
 }
 
-/// The first of the candidates with the least cost.
+/// Returns the candidate with the lowest cost. Ties go to the first candidate.
 pub fn cheapest<T>(candidates: impl IntoIterator<Item = T>, cost: impl Fn(&T) -> f64) -> Option<T> {
     let priced = candidates.into_iter().map(|candidate| (cost(&candidate), candidate));
     priced.min_by(|first, second| first.0.total_cmp(&second.0)).map(|(_, candidate)| candidate)
 }
 
-/// A measure of how hard a layout with straight edges is to read. It counts crossings and overlaps.
+/// Measures how hard a layout with straight edges is to read, by counting crossings and overlaps.
 pub fn clutter(graph: &Graph, positions: &[Point]) -> f64 {
     let areas = graph.areas(positions);
     let mut sum = 0.0;

@@ -38,9 +38,9 @@ pub const MAX_LIFELINES: usize = 60;
 /// A bound on the size of a picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bound {
-    /// The things that are counted, in the plural.
+    /// A plural noun for the items that are counted.
     pub things: &'static str,
-    /// Their maximum number.
+    /// The maximum number of items.
     pub max: usize,
     /// Advice for a user whose picture exceeds the bound.
     pub help: &'static str,
@@ -56,10 +56,10 @@ impl Bound {
     }
 }
 
-/// A picture that would not be legible.
+/// The error for a picture that would be too large to read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooLarge {
-    /// The bound that it exceeds.
+    /// The bound that the picture exceeds.
     pub bound: Bound,
     /// The actual count.
     pub found: usize,
@@ -80,7 +80,7 @@ impl From<TooLarge> for Failure {
     }
 }
 
-/// The failure for a picture that cannot be drawn.
+/// Creates the error for a picture that cannot be drawn.
 pub fn undrawable(message: impl Into<String>, help: impl Into<String>) -> Failure {
     Failure::input(&UNDRAWABLE, message, help)
 }

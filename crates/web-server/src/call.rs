@@ -1,6 +1,7 @@
-//! One call: a child process that gets the request, and whose lines are the response.
+//! Runs one API call in a child process. The request goes to the child's standard input, and its output lines
+//! form the response.
 //!
-//! When the connection closes, whatever holds the [`Running`] call is dropped, and the child is killed.
+//! When the connection closes, the task that owns the [`Running`] call is dropped, which kills the child.
 
 use std::convert::Infallible;
 use std::io;
@@ -15,19 +16,19 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::Answerer;
+use crate::Handler;
 use crate::connections::{Connection, Stage};
 use crate::response::{self, JSON, rejection, rejection_line};
 use crate::upload::Upload;
 
-/// What is said where a child ends without an answer or a refusal.
-const DIED: &str = "the work on this model ended without an answer";
-const DIED_HELP: &str = "the terminal of `paramcheck serve` may say why";
+/// The error message for a child that crashes or is killed.
+const CRASHED: &str = "the work on this model ended without an answer";
+const CRASHED_HELP: &str = "the terminal of `paramcheck serve` may say why";
 
 struct Running {
     child: Child,
     output: BufReader<ChildStdout>,
-    /// Its end tells the child that the server is gone, however that came about.
+    /// The child's standard input. The child reads end-of-file when the server exits, for whatever reason.
     _input: ChildStdin,
     _permit: OwnedSemaphorePermit,
     connection: Connection,
@@ -39,16 +40,16 @@ impl Drop for Running {
     }
 }
 
-/// Answers a call, as soon as there is room for it among `calls`.
-pub(crate) async fn result(
-    answerer: Answerer,
+/// Handles a call, after waiting for a permit from `calls`.
+pub(crate) async fn handle(
+    handler: Handler,
     request: Upload,
     connection: Connection,
     calls: Arc<Semaphore>,
 ) -> Response {
     connection.enter(Stage::Calling);
-    match Running::start(answerer.command.into(), request, connection, calls).await {
-        Ok(running) if answerer.streams => running.streamed(),
+    match Running::start(handler.command.into(), request, connection, calls).await {
+        Ok(running) if handler.streams => running.streamed(),
         Ok(running) => running.whole().await,
         Err(error) => {
             let message = format!("cannot start the work on this model: {error}");
@@ -68,21 +69,22 @@ impl Running {
         let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()?;
         let (mut input, output) =
             child.stdin.take().zip(child.stdout.take()).ok_or(io::ErrorKind::BrokenPipe)?;
-        // JSON allows a tab exactly where it allows a line break.
+        // The request must be a single line. In JSON, a tab is allowed exactly where a line break is.
         request.bytes.iter_mut().filter(|byte| **byte == b'\n').for_each(|byte| *byte = b'\t');
         input.write_all(&request.bytes).await?;
         input.write_all(b"\n").await?;
         Ok(Running { child, output: BufReader::new(output), _input: input, _permit: permit, connection })
     }
 
-    /// The next whole line.
+    /// Reads the next complete line of output.
     async fn line(&mut self) -> Option<String> {
         let mut line = String::new();
         self.output.read_line(&mut line).await.ok()?;
         line.ends_with('\n').then_some(line)
     }
 
-    /// What the end of the child means; `None` where it died.
+    /// Waits for the child, and maps its exit code to an HTTP status. Returns `None` if the child crashed or
+    /// was killed.
     async fn status(mut self) -> Option<StatusCode> {
         match self.child.wait().await.ok()?.code()? {
             0 => Some(StatusCode::OK),
@@ -94,7 +96,7 @@ impl Running {
     async fn whole(mut self) -> Response {
         match self.line().await.zip(self.status().await) {
             Some((line, status)) => response::of(status, JSON, line),
-            None => rejection(StatusCode::INTERNAL_SERVER_ERROR, DIED, DIED_HELP),
+            None => rejection(StatusCode::INTERNAL_SERVER_ERROR, CRASHED, CRASHED_HELP),
         }
     }
 
@@ -104,7 +106,7 @@ impl Running {
             if let Some(line) = running.line().await {
                 return Some((Ok::<_, Infallible>(line), Some(running)));
             }
-            running.status().await.is_none().then(|| (Ok(rejection_line(DIED, DIED_HELP)), None))
+            running.status().await.is_none().then(|| (Ok(rejection_line(CRASHED, CRASHED_HELP)), None))
         });
         response::of(StatusCode::OK, "application/x-ndjson", Body::from_stream(lines))
     }

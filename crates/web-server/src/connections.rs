@@ -1,4 +1,4 @@
-//! Accepting connections, with limits that keep slow or idle clients from locking out the page.
+//! Accepts connections, with limits that keep slow or idle clients from locking out the page.
 //!
 //! Each [`Stage`] has its own limit, so clients without the token can only displace each other.
 
@@ -14,26 +14,26 @@ use hyper_util::service::TowerToHyperService;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-/// The maximum number of connections in each stage. Together they stay well below the usual limit of 1,024
-/// open files.
+/// The maximum number of connections in each stage. The total stays well below the usual limit of 1,024 open
+/// files.
 const MAX_CONNECTIONS: usize = 128;
 /// The maximum size of a connection's read buffer, and thus of the headers of a request, in bytes.
 const MAX_BUFFER: usize = 64 << 10;
 /// The pause after a failed `accept`, which usually means that the process is out of file descriptors.
 const RETRY: Duration = Duration::from_millis(50);
 
-/// The progress of a connection.
+/// The stage that a connection has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
-    /// It has not shown the token.
+    /// The client has not presented the token.
     Anonymous,
-    /// It has shown the token, and is idle or sending a request.
+    /// The client has presented the token, and is idle or sending a request.
     Admitted,
-    /// It has sent a complete call and is waiting for the response.
+    /// The client has sent a complete call and is waiting for the response.
     Calling,
 }
 
-/// The shared, current stage of a connection. Every request has it as an extension.
+/// A shared handle to the stage of a connection. It is attached to every request as an extension.
 #[derive(Clone, Debug)]
 pub(crate) struct Connection(Arc<AtomicU8>);
 
@@ -49,7 +49,7 @@ impl Connection {
 
 /// Serves connections until the process ends.
 pub(crate) async fn serve(listener: TcpListener, router: Router, header_timeout: Duration) -> ! {
-    // Oldest first.
+    // The open connections, oldest first.
     let mut open: Vec<(Connection, JoinHandle<()>)> = Vec::new();
     loop {
         let Ok((stream, _)) = listener.accept().await else {
@@ -60,30 +60,36 @@ pub(crate) async fn serve(listener: TcpListener, router: Router, header_timeout:
         open.retain(|(_, task)| !task.is_finished());
         open.push((
             connection.clone(),
-            tokio::spawn(converse(stream, connection, router.clone(), header_timeout)),
+            tokio::spawn(serve_connection(stream, connection, router.clone(), header_timeout)),
         ));
         for stage in [Stage::Anonymous, Stage::Admitted, Stage::Calling] {
             let mut tasks: Vec<_> = open.iter().filter(|(connection, _)| connection.is_in(stage)).collect();
-            // The oldest calls are running, whereas the oldest of the others are the slowest.
+            // Keep the oldest calls, which are already running. In the other stages, keep the newest
+            // connections, because the oldest are the slowest.
             if stage != Stage::Calling {
                 tasks.reverse();
             }
             tasks.iter().skip(MAX_CONNECTIONS).for_each(|(_, task)| task.abort());
         }
-        // During a flood, the accepted connections need a chance to show the token.
+        // During a flood of connections, give the accepted clients a chance to present the token.
         tokio::task::yield_now().await;
     }
 }
 
-async fn converse(stream: TcpStream, connection: Connection, router: Router, header_timeout: Duration) {
-    // An event is a small packet, and must not wait for the next.
+async fn serve_connection(
+    stream: TcpStream,
+    connection: Connection,
+    router: Router,
+    header_timeout: Duration,
+) {
+    // Each event is a small packet that must be sent without waiting for the next one.
     let _ = stream.set_nodelay(true);
     let router = TowerToHyperService::new(router);
     let service = service_fn(move |mut request| {
         request.extensions_mut().insert(connection.clone());
         router.call(request)
     });
-    // An error concerns only this client.
+    // An error affects only this client, so it is ignored.
     let _ = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(header_timeout)

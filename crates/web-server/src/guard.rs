@@ -1,17 +1,18 @@
-//! Who may ask: the page itself, and programs of whoever saw its address.
+//! Access control. Only the page itself, and programs that know its address, may send requests.
 //!
-//! Loopback alone is no wall. Other users of the machine can connect: they lack the token. A foreign site can
-//! make the browser connect: it shows in `Origin`, or in `Host` where its name was bound to this machine.
+//! Binding to the loopback interface is not enough. Other users of the machine can connect, so every path
+//! must contain a secret token. Another website can make the browser connect, so the `Origin` header is
+//! checked, and so is the `Host` header, which reveals DNS rebinding.
 
 use std::io;
 
 use axum::http::HeaderMap;
 use axum::http::header::{HOST, ORIGIN};
 
-/// The names of this machine that no foreign site can have.
+/// The host names of this machine that no other website can use.
 const HOSTS: [&str; 2] = ["127.0.0.1", "localhost"];
 
-/// What a request must show.
+/// The port and token that every request must match.
 #[derive(Debug)]
 pub(crate) struct Guard {
     port: u16,
@@ -19,24 +20,24 @@ pub(crate) struct Guard {
 }
 
 impl Guard {
-    /// With a new token of 128 random bits.
+    /// Creates a guard with a new token of 128 random bits.
     pub(crate) fn new(port: u16) -> io::Result<Self> {
         let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
+        getrandom::fill(&mut bytes).map_err(|error| io::Error::right(error.to_string()))?;
         Ok(Guard { port, token: format!("{:032x}", u128::from_le_bytes(bytes)) })
     }
 
-    /// The path of the page.
+    /// Returns the path of the page.
     pub(crate) fn home(&self) -> String {
         format!("/{}/", self.token)
     }
 
-    /// The address of the page.
+    /// Returns the URL of the page.
     pub(crate) fn address(&self) -> String {
         format!("http://{}:{}{}", HOSTS[0], self.port, self.home())
     }
 
-    /// Lets a request pass, or says why not.
+    /// Checks the host, origin and token of a request. The error is the reason for rejecting it.
     pub(crate) fn admit(&self, headers: &HeaderMap, path: &str) -> Result<(), &'static str> {
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let (name, port) = host.split_once(':').unwrap_or((host, "80"));
@@ -53,11 +54,12 @@ impl Guard {
         Ok(())
     }
 
-    /// Looks at every byte, so that the time does not tell how many were right.
-    fn is_token(&self, shown: &str) -> bool {
+    /// Compares `candidate` with the token in constant time, so that timing does not reveal how many bytes
+    /// match.
+    fn is_token(&self, candidate: &str) -> bool {
         let differences =
-            shown.bytes().zip(self.token.bytes()).fold(0, |all, (one, other)| all | one ^ other);
-        shown.len() == self.token.len() && differences == 0
+            candidate.bytes().zip(self.token.bytes()).fold(0, |all, (left, right)| all | left ^ right);
+        candidate.len() == self.token.len() && differences == 0
     }
 }
 
@@ -75,11 +77,11 @@ mod tests {
     #[test]
     fn the_page_and_programs_are_admitted() {
         assert!(admits("127.0.0.1:81", None, "/abc/"));
-        assert!(admits("localhost:81", Some("http://localhost:81"), "/abc/api/v1/ask"));
+        assert!(admits("localhost:81", Some("http://localhost:81"), "/abc/api/v1/check"));
     }
 
     #[test]
-    fn what_is_nearly_right_is_rejected() {
+    fn near_misses_are_rejected() {
         for host in ["", "localhost", "localhost:82", "localhost.example:81", "localhost:81@example"] {
             assert!(!admits(host, None, "/abc/"), "{host}");
         }

@@ -1,12 +1,12 @@
-//! The HTTP server behind `paramcheck serve`: files of the page go out, calls come in.
+//! The HTTP server for `paramcheck serve`. It serves the page's static files and handles API calls.
 //!
-//! It knows nothing of models. Whoever starts it provides the files and the [`Calls`], each with
-//! the command that answers it. Each call runs in a process of its own (`call`), so it has its own memory, and
-//! ends when its connection closes. Nothing is kept between calls. `guard` says who may ask.
-//! `connections` and `upload` bound the time and memory that unfinished requests can take.
+//! The server is independent of models: the caller provides the files, and [`Calls`] maps each call to a
+//! command. Each call runs in its own child process (`call`), which has its own memory and is killed when the
+//! connection closes. No state is kept between calls. `guard` controls access, and `connections` and `upload`
+//! limit the time and memory that unfinished requests can use.
 //!
-//! A child reads one line of JSON and prints lines of JSON. Its standard input stays open for as long as
-//! somebody waits for the answer.
+//! A child reads one line of JSON and prints lines of JSON. Its standard input stays open as long as the
+//! client is waiting for the response.
 
 mod call;
 mod connections;
@@ -33,60 +33,61 @@ use connections::{Connection, Stage};
 use guard::Guard;
 use response::rejection;
 
-/// The largest body of a call, in bytes.
+/// The maximum size of a request body, in bytes.
 pub const MAX_BODY: usize = 16 << 20;
-/// How many calls are answered at once; others wait. A browser opens six connections.
+/// The maximum number of calls that run at once; further calls wait. A browser opens up to six connections.
 const MAX_CALLS: usize = 8;
 
-/// A file of the page.
+/// A static file of the page.
 #[derive(Clone, Copy, Debug)]
 pub struct Asset {
-    /// Its name in the address; empty for the page itself.
+    /// The file's name in the URL; empty for the page itself.
     pub name: &'static str,
-    /// Its media type.
+    /// The media type.
     pub media_type: &'static str,
-    /// What it holds.
+    /// The contents.
     pub text: &'static str,
 }
 
-/// How a call is answered.
+/// The handler of an API call.
 #[derive(Debug)]
-pub struct Answerer {
-    /// The program. It exits with 0 after an answer, with 2 after a refusal.
+pub struct Handler {
+    /// The command of the child process. It must exit with code 0 on success, and with code 2 if it rejects
+    /// the request.
     pub command: Command,
-    /// Whether each line is passed on as it comes.
+    /// Whether output lines are streamed to the client as they arrive.
     pub streams: bool,
 }
 
-/// Finds the answerer of a call by its name; `None` if there is no such call.
-pub type Calls = Box<dyn Fn(&str) -> Option<Answerer> + Send + Sync>;
+/// A function that returns the handler for a call's name, or `None` if there is no such call.
+pub type Calls = Box<dyn Fn(&str) -> Option<Handler> + Send + Sync>;
 
-/// A server that has its port and its token.
+/// A server that is bound to a port and has a token, but is not yet running.
 #[derive(Debug)]
 pub struct Server {
-    /// The time within which the headers of the next request must be complete. It also closes idle connections.
+    /// The timeout for receiving the headers of the next request. It also closes idle connections.
     pub header_timeout: Duration,
-    /// The time that a body may wait for memory, and then the time within which it must be complete.
+    /// The timeout for reserving memory for a body. The same timeout then applies to receiving the body.
     pub body_timeout: Duration,
     listener: TcpListener,
     guard: Guard,
 }
 
-/// What all requests share.
+/// The state shared by all requests.
 struct Shared {
-    answerer: Calls,
+    handler: Calls,
     guard: Guard,
     calls: Arc<Semaphore>,
-    /// The memory that is free for bodies, in bytes.
+    /// The memory available for request bodies, with one permit per byte.
     memory: Arc<Semaphore>,
     body_timeout: Duration,
 }
 
 impl Server {
-    /// Takes a port of the loopback interface; 0 is any that is free.
+    /// Binds to a port on the loopback interface. Port 0 selects any free port.
     ///
     /// # Errors
-    /// The port is not to be had, or the system has no random numbers.
+    /// The port is unavailable, or the operating system cannot provide random numbers.
     pub fn bind(port: u16) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
         let guard = Guard::new(listener.local_addr()?.port())?;
@@ -98,19 +99,19 @@ impl Server {
         })
     }
 
-    /// The address of the page, with the token.
+    /// Returns the URL of the page, including the token.
     pub fn address(&self) -> String {
         self.guard.address()
     }
 
-    /// Serves until the process ends.
+    /// Serves requests until the process ends.
     ///
     /// # Errors
-    /// The system refuses what it takes to wait for connections.
-    pub fn run(self, assets: &[Asset], answerer: Calls) -> io::Result<()> {
+    /// The listener or the asynchronous runtime cannot be set up.
+    pub fn run(self, assets: &[Asset], handler: Calls) -> io::Result<()> {
         let Server { header_timeout, body_timeout, listener, guard } = self;
         let shared = Shared {
-            answerer,
+            handler,
             guard,
             calls: Arc::new(Semaphore::new(MAX_CALLS)),
             memory: Arc::new(Semaphore::new(upload::MAX_BUFFERED)),
@@ -126,7 +127,7 @@ impl Server {
 
 fn router(assets: &[Asset], shared: Arc<Shared>) -> Router {
     let home = shared.guard.home();
-    let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(result));
+    let mut router = Router::new().route(&format!("{home}api/v1/{{call}}"), post(handle_call));
     for &Asset { name, media_type, text } in assets {
         let file = move || async move { response::of(StatusCode::OK, media_type, text) };
         router = router.route(&format!("{home}{name}"), get(file));
@@ -158,15 +159,15 @@ async fn guarded(
     })
 }
 
-async fn result(
+async fn handle_call(
     State(shared): State<Arc<Shared>>,
     Path(call): Path<String>,
     Extension(connection): Extension<Connection>,
     body: Body,
 ) -> Response {
-    let Some(answerer) = (shared.answerer)(&call) else { return not_found() };
+    let Some(handler) = (shared.handler)(&call) else { return not_found() };
     match upload::receive(body, Arc::clone(&shared.memory), shared.body_timeout).await {
-        Ok(request) => call::result(answerer, request, connection, Arc::clone(&shared.calls)).await,
+        Ok(request) => call::handle(handler, request, connection, Arc::clone(&shared.calls)).await,
         Err(response) => *response,
     }
 }

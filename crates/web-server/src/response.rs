@@ -1,4 +1,4 @@
-//! What goes out: a body with its type, a refusal, and the headers that every response has.
+//! Builds responses: bodies with their media types, errors, and the security headers of every response.
 
 use axum::body::Body;
 use axum::http::header::CONTENT_TYPE;
@@ -6,10 +6,11 @@ use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use serde_json::json;
 
-/// The media type of one answer.
+/// The media type of a response that is not streamed.
 pub(crate) const JSON: &str = "application/json";
 
-/// The browser loads nothing from elsewhere, runs no script that a model brings, and tells nobody the token.
+/// The security headers. They keep the browser from loading resources from other sites, running scripts
+/// embedded in a model, and leaking the token.
 const HEADERS: [(&str, &str); 5] = [
     (
         "content-security-policy",
@@ -27,7 +28,7 @@ pub(crate) fn of(status: StatusCode, media_type: &'static str, body: impl Into<B
 }
 
 pub(crate) fn rejection_line(message: &str, help: &str) -> String {
-    format!("{}\n", json!({ "event": "refusal", "message": message, "help": help }))
+    format!("{}\n", json!({ "event": "rejection", "message": message, "help": help }))
 }
 
 pub(crate) fn rejection(status: StatusCode, message: &str, help: &str) -> Response {

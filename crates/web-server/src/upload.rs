@@ -1,4 +1,4 @@
-//! Receiving the body of a call, within limits on its size, its duration and the memory of all bodies together.
+//! Receives request bodies, with limits on their size, their upload time and their total memory.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,34 +25,36 @@ pub(crate) struct Upload {
     _reservation: Option<OwnedSemaphorePermit>,
 }
 
-/// Reads a body, after reserving its size from `memory`, which has one permit per byte. `patience` limits the wait
-/// for memory, and then the wait for the body.
+/// Reads a body after reserving its size from `memory`, which has one permit per byte. `time_limit` applies
+/// first to the reservation, and then again to the upload.
 ///
 /// # Errors
-/// The response to a body that is too large, too slow or incomplete, or for which no memory became free.
+/// The body is too large, too slow or incomplete, or no memory became available. The error is the response to
+/// send.
 pub(crate) async fn receive(
     body: Body,
     memory: Arc<Semaphore>,
-    patience: Duration,
+    time_limit: Duration,
 ) -> Result<Upload, Box<Response>> {
     let declared = body.size_hint().upper().and_then(|size| usize::try_from(size).ok());
     let size = declared.map_or(MAX_BODY, |size| size.min(MAX_BODY));
     let mut reservation = None;
     if size > MAX_SMALL_BODY {
-        let Ok(Ok(permits)) = timeout(patience, memory.acquire_many_owned(size as u32)).await else {
+        let Ok(Ok(permits)) = timeout(time_limit, memory.acquire_many_owned(size as u32)).await else {
             let message = "the server is busy with other large requests";
             return Err(rejection(StatusCode::SERVICE_UNAVAILABLE, message, "try again later").into());
         };
         reservation = Some(permits);
     }
-    let Ok(bytes) = timeout(patience, read(body, size)).await else {
-        let help = format!("send the whole request within {} seconds", patience.as_secs());
+    let Ok(bytes) = timeout(time_limit, read(body, size)).await else {
+        let help = format!("send the whole request within {} seconds", time_limit.as_secs());
         return Err(rejection(StatusCode::REQUEST_TIMEOUT, "the request timed out", &help).into());
     };
     Ok(Upload { bytes: bytes?, _reservation: reservation })
 }
 
-/// Copies each chunk at once: keeping tiny chunks would take many times their size.
+/// Reads at most `size` bytes. Each chunk is copied immediately, because keeping tiny chunks would use many
+/// times their size in memory.
 async fn read(body: Body, size: usize) -> Result<Vec<u8>, Box<Response>> {
     let (mut bytes, mut chunks) = (Vec::with_capacity(size), body.into_data_stream());
     while let Some(chunk) = chunks.next().await {

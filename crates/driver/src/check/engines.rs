@@ -1,4 +1,4 @@
-//! Running several engines side by side, and combining their results.
+//! Runs several engines in parallel and combines their results.
 
 use std::thread;
 use std::time::Instant;
@@ -14,14 +14,16 @@ use super::ALL_ENGINES;
 use crate::load::no_such_value;
 use crate::select::property;
 
-/// The stack of a thread that runs an engine, in bytes. Formulas and terms are traversed recursively.
+/// The stack size of an engine's thread, in bytes. It is large because formulas and terms are traversed
+/// recursively.
 const STACK_BYTES: usize = 64 << 20;
 
-/// The engines of one call.
+/// The engines selected for one call to `check`.
 pub(super) struct Engines<'a> {
-    /// It runs on the caller's thread, and keeps its data between groups.
+    /// The engine that runs on the caller's thread. It keeps its caches between groups.
     first: Engine<'a>,
-    /// A checker cannot move between threads, so each of these is prepared again for each group.
+    /// The names of the other engines. A checker cannot move between threads, so these are recreated for each
+    /// group.
     others: Vec<&'static str>,
     options: Options<'a>,
 }
@@ -32,15 +34,20 @@ struct Engine<'a> {
 }
 
 impl<'a> Engines<'a> {
-    pub(super) fn new(model: &'a dyn Model, wanted: &[&str], options: &Options<'a>) -> Result<Self, Failure> {
+    pub(super) fn new(
+        model: &'a dyn Model,
+        requested: &[&str],
+        options: &Options<'a>,
+    ) -> Result<Self, Failure> {
         let available = model.engines();
-        if let Some(name) = wanted.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
+        if let Some(name) = requested.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
             let possible = available.iter().copied().chain([ALL_ENGINES]);
             return Err(no_such_value("engine for this model named", name, possible));
         }
-        let (wants_all, mut engines) = (wanted.contains(&ALL_ENGINES), Vec::new());
+        let (wants_all, mut engines) = (requested.contains(&ALL_ENGINES), Vec::new());
         for (position, name) in available.into_iter().enumerate() {
-            let is_required = wanted.contains(&name) || position == 0 && (wants_all || wanted.is_empty());
+            let is_required =
+                requested.contains(&name) || position == 0 && (wants_all || requested.is_empty());
             if is_required || wants_all {
                 match model.checker(name, options) {
                     Ok(checker) => engines.push(Engine { name, checker }),
@@ -54,7 +61,7 @@ impl<'a> Engines<'a> {
         Ok(Engines { first, others: engines.map(|engine| engine.name).collect(), options: *options })
     }
 
-    /// One result for each property of `group`.
+    /// Runs all engines, and returns one combined result for each property of `group`.
     pub(super) fn decide(
         &mut self,
         model: &dyn Model,
@@ -125,8 +132,11 @@ impl Engine<'_> {
     }
 }
 
-/// A runtime error that one engine finds contradicts every proof by another engine that has found none, unless
-/// that engine's result about runtime errors is inconclusive: some proofs need only a part of the state space.
+/// Detects a contradiction: one engine finds a runtime error, and another engine misses it and proves a
+/// property.
+///
+/// An engine whose own result for runtime errors is inconclusive is exempt, because some proofs need only a
+/// part of the state space.
 fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
     let is_fault = |it: &&CheckResult| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
     let fault = by_engine.iter().flatten().flatten().find(is_fault)?;
@@ -144,7 +154,8 @@ fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
     )))
 }
 
-/// The first conclusive result of several engines about one property, with the outcomes of all.
+/// Combines the engines' results for one property: returns the first conclusive result, with every engine's
+/// outcome attached. A proof together with a counterexample is a [`Bug`].
 fn combine(by_engine: impl Iterator<Item = Decided>) -> Decided {
     let mut results: Vec<CheckResult> = by_engine.try_collect()?;
     let runs = results.iter().flat_map(|result| result.engines.clone()).collect_vec();

@@ -1,4 +1,5 @@
-//! The context of a completion. The text is usually incomplete, so it consists of tokens rather than a tree.
+//! The context of a completion. The source is usually incomplete, so the context is a list of tokens, not a
+//! syntax tree.
 
 use paramcheck_interface::editor::{Category, Completion, Index, Symbol, SymbolKind};
 use paramcheck_text::reading::{Comment, TokenKind, Vocabulary, lex};
@@ -18,7 +19,8 @@ pub struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    /// The completions that `suggest` adds at the byte `offset`, without duplicates; none inside a comment.
+    /// Returns the completions that `suggest` adds at the byte `offset`, without duplicates. There are no
+    /// completions inside a comment.
     pub fn complete(
         vocabulary: impl Vocabulary,
         text: &str,
@@ -59,17 +61,18 @@ impl<'a> Cursor<'a> {
         cursor.completions
     }
 
-    /// The tokens before the word that is being typed.
+    /// Returns the tokens before the word that is being typed.
     pub fn before(&self) -> &'a [&'a str] {
         self.before
     }
 
-    /// The previous token if `count` is 0, the one before it if 1, and so on; empty if there is none.
+    /// Returns an earlier token, counting backward: 0 is the previous token. Returns the empty string if
+    /// there is no such token.
     pub fn back(&self, count: usize) -> &'a str {
         self.before.iter().nth_back(count).copied().unwrap_or_default()
     }
 
-    /// Whether one of the earlier tokens is a name, as opposed to a keyword, number or operator.
+    /// Whether `token` occurs before the cursor as a name, as opposed to a keyword, number or operator.
     pub fn is_name(&self, token: &str) -> bool {
         self.names.contains(token)
     }

@@ -1,4 +1,4 @@
-//! Traces and states as text.
+//! Formats traces and states.
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Step, Trace, Value, Variable};
@@ -11,7 +11,7 @@ const SHOWN_STEPS: usize = 30;
 /// The maximum number of lines of a state, unless it is shown in full.
 const MAX_STATE_LINES: usize = 12;
 
-/// The length of a trace: `in 3 steps`, `on a lasso: prefix of 1 step, cycle of 8`.
+/// Describes the length of a trace: `in 3 steps`, `on a lasso: prefix of 1 step, cycle of 8`.
 pub fn length(trace: &Trace) -> String {
     let steps = trace.steps.len();
     match trace.end {
@@ -24,8 +24,8 @@ pub fn length(trace: &Trace) -> String {
     }
 }
 
-/// A trace: the initial state, each step with its effect, and the end. Unless `is_full`, the middle of a long trace
-/// and internal variables are left out.
+/// Formats a trace: the initial state, each step with its effect, and the end of the run. Unless `is_full` is
+/// set, internal variables and the middle of a long trace are omitted.
 pub fn trace(trace: &Trace, is_full: bool, indent: usize) -> String {
     let (variables, count) = (&trace.variables, trace.steps.len());
     let mut text = wrap("initial state:", indent) + &state(variables, &trace.initial, is_full, indent + 2);
@@ -61,7 +61,7 @@ pub fn trace(trace: &Trace, is_full: bool, indent: usize) -> String {
     text
 }
 
-/// The end of a run as a phrase, without a line break.
+/// Describes the end of a run in a phrase, without a line break.
 pub fn end(end: &End) -> String {
     match end {
         End::Open => "the run goes on".to_owned(),
@@ -72,19 +72,19 @@ pub fn end(end: &End) -> String {
     }
 }
 
-/// The values of a state, by agent.
+/// Formats the values of a state, grouped by agent.
 pub fn state(variables: &[Variable], values: &[Value], is_full: bool, indent: usize) -> String {
     assignments(variables.iter().zip(values), is_full, indent)
 }
 
-/// The values that a step changes, by agent.
+/// Formats the values that a step changes, grouped by agent.
 pub fn changes(variables: &[Variable], step: &Step, is_full: bool, indent: usize) -> String {
     let changed =
         step.changes.iter().filter_map(|change| Some((variables.get(change.variable)?, &change.value)));
     assignments(changed, is_full, indent)
 }
 
-/// One line for each agent; agents that have only a control state share lines.
+/// Formats values with one line per agent. If all values are control states, the agents share lines.
 fn assignments<'a>(
     pairs: impl Iterator<Item = (&'a Variable, &'a Value)>,
     is_full: bool,
@@ -111,7 +111,7 @@ fn assignments<'a>(
     kept + &wrap("… (--full shows all)", indent)
 }
 
-/// Items separated by commas, after an optional heading. Empty if there are no items.
+/// Formats a comma-separated list with an optional heading. Returns the empty string if there are no items.
 fn list(heading: Option<String>, items: impl ExactSizeIterator<Item = String>, indent: usize) -> String {
     let count = items.len();
     let items =

@@ -1,4 +1,4 @@
-//! Numbers, durations and paragraphs.
+//! Formats numbers and durations, and wraps lines.
 
 use std::time::Duration;
 
@@ -8,17 +8,17 @@ use paramcheck_text::printable;
 /// The width to which text is wrapped, in characters.
 pub(super) const WIDTH: usize = 110;
 
-/// A count with its noun: `1 rule`, `12,345 rules`.
+/// Formats a count with its noun: `1 rule`, `12,345 rules`.
 pub fn plural(count: usize, noun: &str) -> String {
     format!("{} {noun}{}", grouped(count), if count == 1 { "" } else { "s" })
 }
 
-/// A number with thousands separators.
+/// Formats a number with thousands separators.
 pub fn grouped(number: usize) -> String {
     decimal(&number.to_string())
 }
 
-/// A string of decimal digits with thousands separators.
+/// Inserts thousands separators into a string of decimal digits.
 pub fn decimal(digits: &str) -> String {
     let mut text = String::new();
     for (position, digit) in digits.char_indices() {
@@ -30,7 +30,7 @@ pub fn decimal(digits: &str) -> String {
     text
 }
 
-/// A duration with about two significant digits: `0.3 ms`, `12 ms`, `1.2 s`, `3 min 20 s`.
+/// Formats a duration with about two significant digits: `0.3 ms`, `12 ms`, `1.2 s`, `3 min 20 s`.
 pub fn time(duration: Duration) -> String {
     let seconds = duration.as_secs_f64();
     match seconds {
@@ -42,7 +42,7 @@ pub fn time(duration: Duration) -> String {
     }
 }
 
-/// The current activity of a run: `exploring, 12,345 states`.
+/// Describes the current activity for the progress line: `exploring, 12,345 states`.
 pub fn progress(progress: &Progress) -> String {
     let (phase, count) = progress.get();
     let (activity, noun) = match phase {

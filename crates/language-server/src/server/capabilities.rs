@@ -10,8 +10,8 @@ use crate::diagnostics::EXPLAIN;
 use crate::lenses::SHOW_TRACE;
 use crate::positions::Encoding;
 
-/// The response to `initialize`.
-pub(super) fn result(encoding: Encoding) -> InitializeResult {
+/// Returns the response to `initialize`.
+pub(super) fn initialize_result(encoding: Encoding) -> InitializeResult {
     let triggers = ["#", ".", "<", "(", "[", "-", "'", "@", "{", ","];
     let capabilities = ServerCapabilities {
         position_encoding: Some(encoding.kind()),

@@ -1,4 +1,4 @@
-//! The dispatch of requests to features.
+//! Dispatches each request to the module that implements it.
 
 use lsp_server::ErrorCode;
 use lsp_types::{
@@ -16,7 +16,7 @@ use crate::hover::hover;
 use crate::lenses::{SHOW_TRACE, lenses};
 use crate::{navigation, rename};
 
-/// The part that the parameters of all requests about a document share.
+/// The parameters common to all requests about a document.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct DocumentParams {
@@ -24,8 +24,8 @@ struct DocumentParams {
 }
 
 impl Server {
-    /// Handles a request of a running session.
-    pub(super) fn response(&self, method: &str, params: Value) -> Response {
+    /// Handles a request in an initialized session.
+    pub(super) fn respond(&self, method: &str, params: Value) -> Response {
         match method {
             "textDocument/hover" => self.at(params, &|document, offset| {
                 to_json(hover(document, offset, &self.worker.reports(document), self.configuration.glossary))
@@ -69,13 +69,14 @@ impl Server {
         }
     }
 
-    /// The document of a request, if it is open.
+    /// Returns the document that a request refers to, if it is open.
     fn document(&self, params: Value) -> Result<Option<&Document>, (ErrorCode, String)> {
         let DocumentParams { text_document } = parse(params)?;
         Ok(self.documents.get(text_document.uri.as_str()))
     }
 
-    /// Calls `respond` with the document and the byte offset of a request. Returns `null` if it is not open.
+    /// Calls `respond` with the document and the byte offset of a request. Returns `null` if the document is
+    /// not open.
     fn at(&self, params: Value, respond: &dyn Fn(&Document, usize) -> Response) -> Response {
         let TextDocumentPositionParams { text_document, position } = parse(params)?;
         match self.documents.get(text_document.uri.as_str()) {
@@ -85,7 +86,7 @@ impl Server {
     }
 }
 
-/// Runs a command. Each returns a text.
+/// Runs a workspace command. Every command returns a string.
 fn execute(params: &ExecuteCommandParams) -> Response {
     let argument = params.arguments.first();
     let text = match params.command.as_str() {

@@ -1,4 +1,4 @@
-//! The geometry of a sequence chart.
+//! Lays out and draws a sequence chart. All lengths are in pixels.
 
 use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
@@ -11,7 +11,7 @@ use crate::palette::{self, FAINT, INK, MARK, WHITE};
 use crate::{key, plural};
 
 const ROW_HEIGHT: f64 = 44.0;
-/// Half the height of the band that stands for omitted steps.
+/// Half the height of the band that represents omitted steps.
 const BAND: f64 = 11.0;
 /// Half the width of a lifeline.
 const LIFELINE: f64 = 5.0;
@@ -21,7 +21,7 @@ const STATE: Font = Font::LABEL.colored(FAINT);
 const MARKED: Font = Font::plain(11.5).bold().colored(MARK);
 const NUMBER: Font = Font::plain(12.0).bold();
 
-/// The y coordinate of a row.
+/// Returns the y coordinate of a row.
 fn row_y(row: usize) -> f64 {
     ROW_HEIGHT * (row + 1) as f64
 }
@@ -61,7 +61,8 @@ impl Chart<'_> {
         row_y(self.rows.len()) - 8.0
     }
 
-    /// Lays out the lifelines from x = 0 on, with room for the texts to the right of each.
+    /// Lays out the lifelines from left to right, starting at x = 0, with room for labels to the right of
+    /// each.
     fn heads(&self) -> Vec<Option<Area>> {
         let mut heads = vec![None; self.lifelines.len()];
         let mut left = 0.0;
@@ -140,7 +141,7 @@ impl Chart<'_> {
         canvas.end();
     }
 
-    /// Draws the band that stands for omitted steps, and below it the values that they change.
+    /// Draws the band that represents omitted steps, and below it the values that those steps change.
     fn draw_band(&self, canvas: &mut Canvas, heads: &Heads, row: &Row<'_>, y: f64) {
         let steps = &row.steps;
         let text = format!("… {} …", plural(steps.len(), "more step"));
@@ -176,8 +177,8 @@ impl Chart<'_> {
     }
 }
 
-/// The content of a message: its label without the participants and the sender's action, which the chart shows
-/// elsewhere.
+/// Returns the payload of a message: its label without the participants and the sender's action, which the
+/// chart shows elsewhere.
 fn message(event: &Event) -> &str {
     let (Form::Message | Form::Broadcast, Some(sender)) = (event.form, event.participants.first()) else {
         return "";
@@ -186,13 +187,13 @@ fn message(event: &Event) -> &str {
     label.strip_prefix(&format!("{}: {}", sender.agent, sender.action)).unwrap_or(label).trim_start()
 }
 
-/// The moves of a row whose agents are drawn, each with the x coordinate of its lifeline.
+/// Returns the moves of a row whose agents are drawn, each with the x coordinate of its lifeline.
 fn positioned<'a>(heads: &Heads, row: &'a Row<'a>) -> Vec<(f64, &'a Move<'a>)> {
     row.moves.iter().filter_map(|step| Some((heads[step.agent]?.center.x, step))).collect()
 }
 
-/// Draws the arrow to the receiver at `to`. It starts at the sender, whose lifeline is the first of `xs`, or at the
-/// nearest receiver in between.
+/// Draws the arrow to the receiver at `to`. The arrow starts at the sender, whose lifeline is at `xs[0]`, or
+/// at the nearest receiver in between.
 fn draw_arrow(canvas: &mut Canvas, xs: &[f64], to: Point, is_dashed: bool) {
     let Some(&sender) = xs.first() else { return };
     let sign = (to.x - sender).signum();

@@ -1,12 +1,13 @@
-//! The placement of junctions: the dots at which the lines of a hyperedge meet.
+//! Places junctions, the dots at which the lines of a hyperedge meet.
 
 use std::f64::consts::TAU;
 
 use super::Graph;
 use crate::geometry::{Area, Point, centroid, point, segments_cross};
 
-/// Extends the positions of the first nodes of `graph` with positions for the remaining nodes, which are junctions.
-/// Every edge of a junction must point to it.
+/// Appends the positions of the junctions to `positions`, which initially holds those of the boxes. The boxes
+/// are the first nodes of `graph`, and all remaining nodes are junctions. A junction must be the `to` end of
+/// each of its edges.
 pub fn place_junctions(graph: &Graph, positions: &mut Vec<Point>) {
     let boxes = graph.areas(positions);
     let center = centroid(positions.iter().copied());
@@ -30,7 +31,7 @@ struct Junction<'a> {
     graph: &'a Graph,
     boxes: &'a [Area],
     node: usize,
-    /// The boxes that it connects.
+    /// The boxes that the junction connects.
     ends: Vec<usize>,
 }
 
@@ -57,7 +58,8 @@ impl Junction<'_> {
         best
     }
 
-    /// The cost of a position, or some value of at least `limit` if the cost reaches it.
+    /// Returns the cost of a position. Stops early, with a value of at least `limit`, if the cost reaches
+    /// that limit.
     fn cost(&self, position: Point, known: &[Point], limit: f64) -> f64 {
         let Junction { graph, boxes, node, ends } = self;
         let mut cost = 0.0;
@@ -85,7 +87,7 @@ impl Junction<'_> {
             });
             cost += (covered.count() * 12 + crossed.count() * 4) as f64;
         }
-        // A junction on an unrelated line would seem to be part of it.
+        // A junction on an unrelated line would look like a part of that line.
         let vicinity = Area::new(position, point(16.0, 16.0));
         cost + edges().filter(|edge| vicinity.meets([known[edge.from], known[edge.to]])).count() as f64 * 8.0
     }

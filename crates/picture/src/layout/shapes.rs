@@ -1,4 +1,4 @@
-//! Exact layouts for rings, stars and chains.
+//! Regular layouts for rings, stars and chains.
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
@@ -21,7 +21,7 @@ pub fn circle(graph: &Graph, hints: &[Point], gap: f64) -> Option<Circle> {
     let neighbors = graph.neighbors();
     let is_hub = |&node: &usize| neighbors[node].len() >= 3 && neighbors[node].len() * 3 >= (count - 1) * 2;
     let mut hubs: Vec<usize> = (0..count).filter(is_hub).collect();
-    // In a small clique, no box is special.
+    // In a small clique, no box counts as a hub.
     if hubs.len() > 2 || hubs.len() + 3 > count {
         hubs.clear();
     }
@@ -52,7 +52,7 @@ pub fn circle(graph: &Graph, hints: &[Point], gap: f64) -> Option<Circle> {
     Some(Circle { positions, is_ring: hubs.is_empty() })
 }
 
-/// The boxes of `rim` in a clockwise order that keeps edges short, starting with the first box.
+/// Orders the boxes of `rim` clockwise so that edges are short. The first box stays first.
 fn ordered(mut rim: Vec<usize>, neighbors: &[Vec<usize>], hints: &[Point]) -> Vec<usize> {
     let total_length = |order: &[usize]| -> usize {
         let mut index_of = vec![None; neighbors.len()];
@@ -69,7 +69,7 @@ fn ordered(mut rim: Vec<usize>, neighbors: &[Vec<usize>], hints: &[Point]) -> Ve
     let angle = |node: usize| (hints[node] - center).angle();
     let mut hinted = rim.clone();
     hinted.sort_by(|&first, &second| angle(first).total_cmp(&angle(second)));
-    // Sifting takes quartic time, and large rings usually come in the right order.
+    // Sifting takes quartic time, and large rings are usually in the right order already.
     let rounds = if rim.len() > 40 { 0 } else { usize::MAX };
     let first = rim[0];
     if sift(&mut hinted, rounds, total_length) < sift(&mut rim, rounds, total_length) {
@@ -83,7 +83,8 @@ fn ordered(mut rim: Vec<usize>, neighbors: &[Vec<usize>], hints: &[Point]) -> Ve
     rim
 }
 
-/// The hubs of a star with exactly two hubs and at least three leaves, each connected to both.
+/// Returns the hubs if the graph is a star with exactly two hubs and at least three leaves, each connected to
+/// both hubs.
 pub fn two_hubs(graph: &Graph) -> Option<[usize; 2]> {
     let neighbors = graph.neighbors();
     let count = neighbors.len();
@@ -104,7 +105,7 @@ pub fn between_hubs(graph: &Graph, [above, below]: [usize; 2], gap: f64) -> Opti
     }
     let mut positions = vec![Point::default(); graph.sizes.len()];
     let mut left = -width / 2.0;
-    // The hubs are so far away that no edge passes through a neighboring leaf.
+    // Move the hubs far enough away that no edge passes through a neighboring leaf.
     let mut height = gap * 2.0;
     for leaf in leaves() {
         let size = graph.sizes[leaf];
@@ -117,8 +118,8 @@ pub fn between_hubs(graph: &Graph, [above, below]: [usize; 2], gap: f64) -> Opti
     Some(positions)
 }
 
-/// Places a long chain in rows of alternating direction. Returns `None` if the graph is not a chain, or if it fits
-/// into one row.
+/// Places a long chain in rows of alternating direction. Returns `None` if the graph is not a chain, or if it
+/// fits in one row.
 pub fn snake(graph: &Graph, gap: f64) -> Option<Vec<Point>> {
     const MAX_WIDTH: f64 = 1_200.0;
     let neighbors = graph.neighbors();

@@ -9,7 +9,7 @@ use crate::geometry::{Point, centroid, point};
 const MAX_ROUNDS: usize = 300;
 const POWER_ITERATIONS: usize = 60;
 
-/// A layout that is centered at the origin, with its principal axis horizontal.
+/// Computes a layout that is centered at the origin, with its principal axis horizontal.
 pub fn stress(graph: &Graph) -> Vec<Point> {
     let distances = distances(graph);
     let mut positions = classical_scaling(&distances);
@@ -37,8 +37,8 @@ pub fn stress(graph: &Graph) -> Vec<Point> {
     positions
 }
 
-/// The lengths of all shortest paths, including the sizes of boxes. Disconnected nodes are slightly farther apart
-/// than any connected ones.
+/// Computes all shortest-path lengths (Floyd–Warshall), including the sizes of the boxes. Disconnected nodes
+/// are slightly farther apart than any connected nodes.
 fn distances(graph: &Graph) -> Vec<Vec<f64>> {
     let count = graph.sizes.len();
     let mut matrix = vec![vec![f64::INFINITY; count]; count];
@@ -97,7 +97,8 @@ fn classical_scaling(distances: &[Vec<f64>]) -> Vec<Point> {
     (0..count).map(|node| point(xs[node] * x_scale, ys[node] * y_scale + node as f64 * 1e-3)).collect()
 }
 
-/// The leading eigenvector that is orthogonal to `known`, and the square root of its eigenvalue.
+/// Computes the leading eigenvector orthogonal to `known` by power iteration. Also returns the square root of
+/// its eigenvalue.
 fn eigenvector(matrix: &[Vec<f64>], phase: f64, known: &[f64]) -> (Vec<f64>, f64) {
     // An irregular start vector is unlikely to be orthogonal to the result.
     let mut vector: Vec<f64> =

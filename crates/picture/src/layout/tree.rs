@@ -25,7 +25,8 @@ impl Extent {
     }
 }
 
-/// The centers of the nodes, with `gap` between neighbors and `level` between levels. Node 0 is the root.
+/// Computes the centers of the nodes, with `gap` pixels between neighbors and `level` pixels between levels.
+/// Node 0 is the root.
 pub fn tree(nodes: &[TreeNode], gap: f64, level: f64) -> Vec<Point> {
     // Each node's offset from its parent, and the contour of its subtree.
     let mut offsets = vec![0.0; nodes.len()];

@@ -1,7 +1,8 @@
-//! A time slice for one piece of work.
+//! Runs a task within a time slice.
 //!
-//! A slice is an interruption, not a deadline: engines plan by the time that is left, and a short deadline would give
-//! poorer results. Work that finishes within its slice does exactly what it would do without one.
+//! A slice ends with an interrupt rather than a deadline. Engines plan their work by the remaining time, so a
+//! short deadline would give worse results. A task that finishes within its slice behaves exactly as it would
+//! without one.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,11 +12,11 @@ use std::time::{Duration, Instant};
 
 use paramcheck_text::limits::Budget;
 
-/// The interval at which the caller's own interruption is passed on.
+/// The interval at which the timer checks the slice and the caller's interrupt flag.
 const POLL: Duration = Duration::from_millis(20);
 
-/// The result of `work`, unless it takes longer than `length` or `budget` is interrupted.
-pub(super) fn take<T>(budget: &Budget, length: Duration, work: impl FnOnce(&Budget) -> T) -> Option<T> {
+/// Runs `work`. Returns `None` if it takes longer than `length` or if `budget` is interrupted.
+pub(super) fn run<T>(budget: &Budget, length: Duration, work: impl FnOnce(&Budget) -> T) -> Option<T> {
     let is_over = &Arc::new(AtomicBool::new(false));
     let slice = Budget { interrupted: Arc::clone(is_over), ..budget.clone() };
     let begin = Instant::now();
@@ -45,8 +46,8 @@ mod tests {
                 thread::yield_now();
             }
         };
-        assert_eq!(take(&budget, Duration::ZERO, endless), None);
+        assert_eq!(run(&budget, Duration::ZERO, endless), None);
         assert_eq!(budget.check(), Ok(()));
-        assert_eq!(take(&budget, Duration::MAX, |_| 7), Some(7));
+        assert_eq!(run(&budget, Duration::MAX, |_| 7), Some(7));
     }
 }
