@@ -27,21 +27,22 @@ const MAX_UNTIL: usize = 1_000;
 
 const HELP: &str = "  NUMBER            take the enabled step with this number
   take CONDITION    take a step that satisfies the condition
-  random, r [N]     take a random step, or N; stops where a property becomes violated
-  until CONDITION   take random steps until one satisfies the condition, at most 1000
-  back, b [N]       undo the last step, or the last N
-  next, n [N]       follow the known run: a loaded trace, or steps that were undone
-  goto, g STEP      go to a step of the known run; 0 is the start
-  list, l [COND]    list all enabled steps, or those that satisfy the condition
-  why [WHICH]       explain why steps are disabled, if the language can
+  random, r [N]     take N random steps (default 1), or stop at a new violation
+  until CONDITION   take up to 1000 random steps until one satisfies CONDITION
+  back, b [N]       undo the last N steps (default 1)
+  next, n [N]       redo N undone steps, or follow a loaded trace (default 1)
+  goto, g STEP      go to a step of the recorded run; 0 is the start
+  list, l [COND]    list all enabled steps, or those that satisfy COND
+  why [PATTERN]     explain why steps are disabled (not in every language)
   state, m          print the current state
   properties, e     evaluate each property on the run so far
-  save, s PATH      write the trace up to here to a file
-  load PATH         replay a trace, and go to its start
+  save, s PATH      write the run so far to a trace file
+  load PATH         replay a trace file and go to its start
   reset             go back to the start
   help, h, ?        print this list
-  quit, q           exit; so does the end of the input
-A condition is a part of a step's label, or an expression if the language has them for steps.
+  quit, q           exit (also at the end of the input)
+A condition is a substring of a step's label, or an expression if the language
+supports conditions on steps.
 ";
 
 /// The action that the caller must perform to complete a command.
@@ -96,7 +97,7 @@ impl<'a> Interpreter<'a> {
             .go_to(0)
             .map_err(|halt| Mismatch::Invalid { replayed: 0, message: halt.to_string() })?;
         self.loaded = Some(trace.clone());
-        Ok(format!("loaded a trace ({}); `next` follows it\n", text::length(trace)))
+        Ok(format!("loaded a trace ({}); use `next` to follow it\n", text::length(trace)))
     }
 
     /// Describes the current position, the violated properties and the enabled steps.
@@ -126,12 +127,14 @@ impl<'a> Interpreter<'a> {
             "b" | "back" if position == 0 => reject("already at the start"),
             "b" | "back" => self.go_to(position.saturating_sub(count(rest)?)),
             "n" | "next" if position == length => {
-                reject("the known run ends here; choose a step, or `random`")
+                reject("the recorded run ends here; choose a step or use `random`")
             }
             "n" | "next" => self.go_to((position + count(rest)?).min(length)),
-            "g" | "goto" => self.go_to(rest.parse().or_else(|_| reject("give a step, as in `goto 3`"))?),
+            "g" | "goto" => {
+                self.go_to(rest.parse().or_else(|_| reject("expected a step number, as in `goto 3`"))?)
+            }
             "r" | "random" => self.walk(count(rest)?, None),
-            "take" | "until" if rest.is_empty() => reject("give a condition; `help` explains them"),
+            "take" | "until" if rest.is_empty() => reject("expected a condition; see `help`"),
             "until" => self.walk(MAX_UNTIL, Some(rest)),
             "take" => {
                 let numbers = self.satisfying(rest)?;
@@ -166,7 +169,7 @@ impl<'a> Interpreter<'a> {
     fn reset(&mut self) -> Result<String, Halt> {
         self.random = Random::new(self.seed);
         if let Some(trace) = self.loaded.clone() {
-            self.load(&trace).or_else(|_| reject("the trace could not be loaded again"))?;
+            self.load(&trace).or_else(|_| reject("the trace could not be reloaded"))?;
         }
         self.go_to(0)
     }
@@ -321,7 +324,7 @@ fn unknown_command(word: &str) -> Result<String, Halt> {
     let names = HELP.lines().filter_map(|line| line.strip_prefix("  ")?.split([',', ' ']).next());
     let hint = nearest(word, names).map_or_else(String::new, |near| format!("did you mean `{near}`? "));
     reject(&format!(
-        "there is no command `{}`; {hint}`help` lists all",
+        "unknown command `{}`; {hint}`help` lists the commands",
         word.chars().take(40).collect::<String>()
     ))
 }
@@ -331,7 +334,7 @@ fn count(text: &str) -> Result<usize, Halt> {
     match text.parse() {
         _ if text.is_empty() => Ok(1),
         Ok(number @ 1..=MAX_STEPS) => Ok(number),
-        _ => reject(&format!("give a number of steps from 1 to {MAX_STEPS}")),
+        _ => reject(&format!("expected a number of steps from 1 to {MAX_STEPS}")),
     }
 }
 
@@ -339,8 +342,8 @@ fn count(text: &str) -> Result<usize, Halt> {
 fn path(text: &str) -> Result<String, Halt> {
     let unquoted = ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote));
     match unquoted.unwrap_or(text) {
-        "" => reject("give the name of a file, as in `save trace.json`"),
-        name if unquoted.is_none() && name.starts_with(['"', '\'']) => reject("the quotation is not closed"),
+        "" => reject("expected a file name, as in `save trace.json`"),
+        name if unquoted.is_none() && name.starts_with(['"', '\'']) => reject("the closing quote is missing"),
         name => Ok(name.to_owned()),
     }
 }

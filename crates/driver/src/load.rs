@@ -31,7 +31,9 @@ pub fn language_of<'a>(
             .or(languages.first()),
     };
     let names = languages.iter().map(|language| language.info().name);
-    found.copied().ok_or_else(|| no_such_value("language", explicit.unwrap_or_default(), names))
+    found
+        .copied()
+        .ok_or_else(|| no_such_value(format!("unknown language `{}`", explicit.unwrap_or_default()), names))
 }
 
 /// Whether `path` has one of the language's extensions.
@@ -54,7 +56,8 @@ pub fn load(
         && !language.info().has_parameters
         && language.load(source, &Settings::default(), budget).model.is_some_and(|it| it.family().is_some())
     {
-        diagnostic = diagnostic.help("the model covers all sizes; `--size 3` or `--size 2..5` selects some");
+        diagnostic =
+            diagnostic.help("the model covers all sizes; select sizes with `--size 3` or `--size 2..5`");
     }
     Loaded { diagnostics: vec![diagnostic], ..Loaded::default() }
 }
@@ -82,7 +85,10 @@ pub fn validate_settings(
         let values = declared(info).map(|option| option.values).filter(|values| !values.is_empty());
         let values = values.unwrap_or(&["true", "false"]);
         if !values.contains(&value.as_str()) {
-            return Err(no_such_value(&format!("value of `--{name}`"), value, values.iter().copied()));
+            return Err(no_such_value(
+                format!("invalid value `{value}` for `--{name}`"),
+                values.iter().copied(),
+            ));
         }
     }
     Ok(())
@@ -104,7 +110,7 @@ pub fn validate(languages: &[&dyn Language], info: &Info, options: &Options<'_>)
     let names = info.reductions.iter().map(|choice| choice.name);
     match names.clone().contains(&reduction) {
         true => Ok(()),
-        false => Err(no_such_value("reduction", reduction, names)),
+        false => Err(no_such_value(format!("unknown reduction `{reduction}`"), names)),
     }
 }
 
@@ -131,15 +137,8 @@ pub fn require(
     Err(Failure::unsupported(format!("no support for {feature} in {}", info.title), help))
 }
 
-pub(crate) fn no_such_value<'a>(
-    what: &str,
-    value: &str,
-    mut possible: impl Iterator<Item = &'a str>,
-) -> Failure {
-    Failure::invalid(
-        format!("there is no {what} `{value}`"),
-        format!("possible values: {}", possible.join(", ")),
-    )
+pub(crate) fn no_such_value<'a>(message: String, mut possible: impl Iterator<Item = &'a str>) -> Failure {
+    Failure::invalid(message, format!("possible values: {}", possible.join(", ")))
 }
 
 /// Parses the value of a parameter, `n=3`, or an inclusive range of values, `n=2..5`.
@@ -159,8 +158,8 @@ mod tests {
     fn a_parameter_is_a_value_or_a_nonempty_range() {
         assert_eq!(parse_parameter("n=-3"), Some(("n".to_owned(), -3..=-3)));
         assert_eq!(parse_parameter("n=2..5"), Some(("n".to_owned(), 2..=5)));
-        for wrong in ["n", "=1", "n=", "n=5..2", "n=1..", "a/b=1", "n=99999999999999999999"] {
-            assert_eq!(parse_parameter(wrong), None, "{wrong}");
+        for invalid in ["n", "=1", "n=", "n=5..2", "n=1..", "a/b=1", "n=99999999999999999999"] {
+            assert_eq!(parse_parameter(invalid), None, "{invalid}");
         }
     }
 }

@@ -88,10 +88,10 @@ pub(crate) fn mismatch(replayed: usize, halt: Halt) -> Mismatch {
 fn initial_state<S: Semantics>(semantics: &mut S, trace: &Trace) -> Result<S::State, Halt> {
     let header = semantics.header();
     if header.language != trace.language {
-        return Err(Halt::Rejected(format!("the trace is in the language `{}`", trace.language)));
+        return Err(Halt::Rejected(format!("the trace is for the language `{}`", trace.language)));
     }
     if header.variables != trace.variables || trace.initial.len() != trace.variables.len() {
-        return Err(Halt::Rejected("the trace has other variables than the model".to_owned()));
+        return Err(Halt::Rejected("the trace's variables differ from the model's".to_owned()));
     }
     let Start::State(state) = semantics.initial(&trace.initial.iter().cloned().map(Some).collect_vec())?
     else {
@@ -121,7 +121,7 @@ fn advance<S: Semantics>(
             if semantics.event(&branch.state, &step) != expected.event {
                 continue;
             }
-            problem = "has another effect than the trace says";
+            problem = "does not have the recorded effect";
             let Some(state) = unless_faulty(semantics.apply(&branch.state, &step))? else { continue };
             if semantics.changes(&branch.state, &state) == expected.changes {
                 let next = Branch { state, cycle_start: branch.cycle_start.clone() };
@@ -170,7 +170,7 @@ fn final_branch<S: Semantics>(
         End::Loop { .. } => "the cycle does not return to the state in which it began",
         End::Fault { .. } => "the runtime error does not occur in the last state",
         End::Terminated => "the system has not terminated in the last state",
-        End::Deadlock | End::Open => "the last state is no deadlock",
+        End::Deadlock | End::Open => "the last state is not a deadlock",
     };
     Err(Halt::Rejected(problem.to_owned()))
 }
@@ -203,8 +203,8 @@ pub fn prepare(model: Box<dyn Model>, trace: &Trace, budget: &Budget) -> Result<
         let defined = model.define(&SourceFile::new("trace", format!("{name} = {formula}")), Some(*kind));
         if defined.property.is_none() {
             let reason = defined.diagnostics.iter().map(|diagnostic| &diagnostic.message).join("; ");
-            let message = format!("the trace's property `{name}` does not fit the model: {reason}");
-            return Err(Failure::input(&BAD_TRACE, message, "is the trace from another model?"));
+            let message = format!("the trace's property `{name}` is not valid for this model: {reason}");
+            return Err(Failure::input(&BAD_TRACE, message, "was the trace recorded for a different model?"));
         }
     }
     Ok(model)

@@ -248,7 +248,7 @@ impl<S: Semantics> Simulator for Walk<S> {
     fn go_to(&mut self, position: usize) -> Result<(), Halt> {
         if position > self.length() {
             return Err(Halt::Rejected(format!(
-                "there is no step {position}: the run has {}",
+                "there is no step {position}: the run ends at step {}",
                 self.length()
             )));
         }

@@ -357,7 +357,7 @@ impl Detail {
 
     /// Creates the detail reporting that the work on a property was not distributed over the cluster.
     pub fn not_distributed() -> Self {
-        Detail::new("not-distributed", "each process decided this property alone")
+        Detail::new("not-distributed", "each process checked this property on its own")
     }
 
     /// Adds the machine-readable value.

@@ -43,7 +43,7 @@ impl Analysis {
     /// `message`.
     pub(crate) fn skipped(message: String) -> Self {
         let too_large = Diagnostic::new(&TOO_LARGE, message, Span::default(), "")
-            .help("it is not analyzed in the editor: run `paramcheck` on the file");
+            .help("the editor does not analyze this document; run `paramcheck` on the file");
         Analysis { diagnostics: vec![too_large], is_skipped: true, ..Analysis::default() }
     }
 

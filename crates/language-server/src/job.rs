@@ -98,7 +98,7 @@ impl Report {
 
     /// Reduces the report to its verdict line, to save memory.
     pub(crate) fn without_details(self) -> Self {
-        let text = format!("{}\n{} before the details could be kept\n", self.title, Stop::Memory);
+        let text = format!("{}\n{} before the details could be stored\n", self.title, Stop::Memory);
         Report { text, steps: Vec::new(), ..self }
     }
 }
@@ -140,7 +140,7 @@ impl Job {
         };
         let Some(mut model) = load(languages, language, source, &Settings::default(), budget).model else {
             budget.check()?;
-            return Err(Bug::new("the model loads in the server, but not in its child").into());
+            return Err(Bug::new("the model loads in the server, but not in the child process").into());
         };
         let selected = select(model.as_mut(), &[Request { text: property.clone(), kind: None }]);
         let mut results =

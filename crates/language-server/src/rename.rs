@@ -22,7 +22,7 @@ use crate::document::Document;
 pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Result<WorkspaceEdit, String> {
     let before = document.analysis();
     let symbol = match before.index.at(offset) {
-        [] => return Err("there is no name here".to_owned()),
+        [] => return Err("there is no symbol at this position".to_owned()),
         [name] => name.symbol,
         names => {
             let symbols = names.iter().filter_map(|name| before.index.symbols.get(name.symbol));
@@ -46,7 +46,9 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
     }
     let has_name = after.index.symbols.get(symbol).is_some_and(|renamed| renamed.name == new_name);
     if !has_name || !is_isomorphic(&before.index, &after.index) || known != codes(&after) {
-        return Err(format!("cannot rename to `{new_name}`: the name is in use, or not valid here"));
+        return Err(format!(
+            "cannot rename to `{new_name}`: the name is already in use or is not valid here"
+        ));
     }
     let edits =
         spans.iter().map(|&span| TextEdit { range: document.range(span), new_text: new_name.to_owned() });

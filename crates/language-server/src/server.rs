@@ -104,7 +104,7 @@ pub fn serve(
             Some(Incoming::Message(Message::Response(_))) => {}
             Some(Incoming::Message(Message::Notification(notification))) => {
                 if notification.method == "exit" {
-                    return server.end("`exit` came before `shutdown`");
+                    return server.end("received `exit` before `shutdown`");
                 }
                 server.notification(notification);
             }
@@ -142,14 +142,18 @@ impl Server {
                 self.phase = Phase::ShutDown;
                 to_json(Value::Null)
             }
-            (Phase::New, _) => Err((ErrorCode::ServerNotInitialized, "`initialize` comes first".to_owned())),
+            (Phase::New, _) => {
+                Err((ErrorCode::ServerNotInitialized, "the first request must be `initialize`".to_owned()))
+            }
             (Phase::ShutDown, _) => Err((ErrorCode::InvalidRequest, "the server is shut down".to_owned())),
             (Phase::Running, "initialize") => {
                 Err((ErrorCode::InvalidRequest, "the server is already initialized".to_owned()))
             }
             // A bug in one feature must not disable the others.
             (Phase::Running, _) => catch_unwind(AssertUnwindSafe(|| self.respond(&method, params)))
-                .unwrap_or_else(|_| Err((ErrorCode::InternalError, "a bug: please report it".to_owned()))),
+                .unwrap_or_else(|_| {
+                    Err((ErrorCode::InternalError, "internal error; please report it".to_owned()))
+                }),
         };
         self.outgoing.respond(id, response);
     }
@@ -214,7 +218,7 @@ impl Server {
     /// Discards all documents after a message was skipped. That message may have been an edit, so any
     /// document could be out of date.
     fn skipped_message(&mut self) {
-        let reason = format!("{} while a message was read", Stop::Memory);
+        let reason = format!("{} while reading a message", Stop::Memory);
         self.outgoing.malformed(&reason);
         self.unpublished.clear();
         for document in self.documents.values_mut() {

@@ -164,7 +164,7 @@ fn header(input: &mut impl BufRead) -> Result<Option<u64>, String> {
         }
         if !line.ends_with(b"\n") {
             return Err(match read as u64 {
-                MAX_HEADER_BYTES => format!("a line of a header is longer than {MAX_HEADER_BYTES} bytes"),
+                MAX_HEADER_BYTES => format!("a header line is longer than {MAX_HEADER_BYTES} bytes"),
                 _ => "the input ended within the header of a message".to_owned(),
             });
         }

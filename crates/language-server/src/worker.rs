@@ -132,7 +132,7 @@ fn run_next_job(shared: &Shared, configuration: &Configuration, outgoing: &Outgo
         Reply::Checked(report) if (configuration.memory_left)() > 0 => report,
         Reply::Checked(report) => report.without_details(),
         Reply::Failed(reason) => Report::unknown(&property, &reason),
-        Reply::Analyzed => Report::unknown(&property, "the child process did not check it"),
+        Reply::Analyzed => Report::unknown(&property, "the child process did not check the property"),
     }));
     state.tasks.push_back(task);
     if state.is_refreshing {

@@ -22,8 +22,8 @@ use crate::response::{self, JSON, rejection, rejection_line};
 use crate::upload::Upload;
 
 /// The error message for a child that crashes or is killed.
-const CRASHED: &str = "the work on this model ended without an answer";
-const CRASHED_HELP: &str = "the terminal of `paramcheck serve` may say why";
+const CRASHED: &str = "the worker process ended without a result";
+const CRASHED_HELP: &str = "see the output of `paramcheck serve` for the cause";
 
 struct Running {
     child: Child,
@@ -52,8 +52,8 @@ pub(crate) async fn handle(
         Ok(running) if handler.streams => running.streamed(),
         Ok(running) => running.whole().await,
         Err(error) => {
-            let message = format!("cannot start the work on this model: {error}");
-            rejection(StatusCode::INTERNAL_SERVER_ERROR, &message, "start `paramcheck serve` again")
+            let message = format!("cannot start a worker process: {error}");
+            rejection(StatusCode::INTERNAL_SERVER_ERROR, &message, "restart `paramcheck serve`")
         }
     }
 }

@@ -23,7 +23,7 @@ impl Guard {
     /// Creates a guard with a new token of 128 random bits.
     pub(crate) fn new(port: u16) -> io::Result<Self> {
         let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes).map_err(|error| io::Error::right(error.to_string()))?;
+        getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
         Ok(Guard { port, token: format!("{:032x}", u128::from_le_bytes(bytes)) })
     }
 
@@ -42,14 +42,14 @@ impl Guard {
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let (name, port) = host.split_once(':').unwrap_or((host, "80"));
         if !HOSTS.contains(&name) || port.parse() != Ok(self.port) {
-            return Err("the request is meant for another host");
+            return Err("the request is addressed to another host");
         }
         let own = format!("http://{host}");
         if headers.get_all(ORIGIN).iter().any(|origin| *origin != own) {
             return Err("the request comes from another site");
         }
         if !self.is_token(path.split('/').nth(1).unwrap_or_default()) {
-            return Err("the address lacks the token of this server");
+            return Err("the URL does not contain this server's token");
         }
         Ok(())
     }

@@ -136,7 +136,11 @@ fn router(assets: &[Asset], shared: Arc<Shared>) -> Router {
         .route(home.trim_end_matches('/'), get(axum::response::Redirect::temporary(&home)))
         .fallback(async || not_found())
         .method_not_allowed_fallback(async || {
-            rejection(StatusCode::METHOD_NOT_ALLOWED, "this method is not served here", "a call is a POST")
+            rejection(
+                StatusCode::METHOD_NOT_ALLOWED,
+                "this HTTP method is not allowed here",
+                "use POST for API calls",
+            )
         })
         .layer(middleware::from_fn_with_state(Arc::clone(&shared), guarded))
         .with_state(shared)
@@ -173,5 +177,9 @@ async fn handle_call(
 }
 
 fn not_found() -> Response {
-    rejection(StatusCode::NOT_FOUND, "there is nothing at this address", "docs/guides/web.md lists the calls")
+    rejection(
+        StatusCode::NOT_FOUND,
+        "there is nothing at this address",
+        "docs/guides/web.md lists the API calls",
+    )
 }

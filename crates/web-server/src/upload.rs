@@ -64,7 +64,7 @@ async fn read(body: Body, size: usize) -> Result<Vec<u8>, Box<Response>> {
             );
         };
         if bytes.len() + chunk.len() > size {
-            let help = format!("a request may have at most {} MiB", MAX_BODY >> 20);
+            let help = format!("the maximum size of a request is {} MiB", MAX_BODY >> 20);
             return Err(rejection(StatusCode::PAYLOAD_TOO_LARGE, "the request is too large", &help).into());
         }
         bytes.extend_from_slice(&chunk);

@@ -42,7 +42,7 @@ impl<'a> Engines<'a> {
         let available = model.engines();
         if let Some(name) = requested.iter().find(|name| **name != ALL_ENGINES && !available.contains(name)) {
             let possible = available.iter().copied().chain([ALL_ENGINES]);
-            return Err(no_such_value("engine for this model named", name, possible));
+            return Err(no_such_value(format!("this model has no engine `{name}`"), possible));
         }
         let (wants_all, mut engines) = (requested.contains(&ALL_ENGINES), Vec::new());
         for (position, name) in available.into_iter().enumerate() {
@@ -116,7 +116,11 @@ impl Engine<'_> {
             by_engine.iter_mut().zip(group).filter_map(|(it, id)| Some((it.as_mut().ok()?, id)))
         {
             if result.property.name != property(model, id)?.name {
-                return Err(Bug::new(format!("the engine `{}` confused two properties", self.name)).into());
+                return Err(Bug::new(format!(
+                    "the engine `{}` returned a result for the wrong property",
+                    self.name
+                ))
+                .into());
             }
             if result.elapsed.is_zero() {
                 result.elapsed = begin.elapsed();

@@ -64,7 +64,7 @@ pub fn trace(trace: &Trace, is_full: bool, indent: usize) -> String {
 /// Describes the end of a run in a phrase, without a line break.
 pub fn end(end: &End) -> String {
     match end {
-        End::Open => "the run goes on".to_owned(),
+        End::Open => "the run continues".to_owned(),
         End::Deadlock => "deadlock: no step is enabled".to_owned(),
         End::Terminated => "the system has terminated".to_owned(),
         End::Loop { from } => format!("the run returns to step {}", from + 1),

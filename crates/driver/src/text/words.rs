@@ -51,7 +51,7 @@ pub fn progress(progress: &Progress) -> String {
         Phase::Certifying => ("checking the proof", None),
         Phase::Exploring => ("exploring", Some("state")),
         Phase::Listing => ("listing", Some("instance")),
-        Phase::Asking => ("running other verifiers", Some("result")),
+        Phase::RunningVerifiers => ("running other verifiers", Some("result")),
     };
     match (usize::try_from(count), noun) {
         (Ok(count @ 1..), Some(noun)) => format!("{activity}, {}", plural(count, noun)),
