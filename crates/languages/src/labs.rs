@@ -50,7 +50,7 @@ static INFO: Info = Info {
         option(
             "semantics",
             &["paper", "sliver"],
-            "The rules for messages: those of the papers, or of SLiVER",
+            "The semantics of messages: as in the papers, or as in SLiVER",
         ),
         option("sync", &[], "Deliver all messages within the step that causes them"),
         option("int-bits", &["16", "8", "32"], "The width of integers"),

@@ -74,9 +74,10 @@ impl Checker for Engine<'_, LabsModel> {
             }
             let unknown = match self.rejection(meaning) {
                 Some(text) => Unknown::new(Reason::Unsupported, text),
-                None => {
-                    Unknown::new(Reason::Inconclusive, "none was found; `-p fault` alone searches all states")
-                }
+                None => Unknown::new(
+                    Reason::Inconclusive,
+                    "no runtime error was found; use `-p fault` alone to search all states",
+                ),
             };
             self.to_result(property, finding.unwrap_or_else(|| Finding::unknown(unknown)), budget)
         });
@@ -91,10 +92,10 @@ impl Engine<'_, LabsModel> {
             Meaning::Written(written)
                 if self.options.max_steps.is_some() && written.modality.is_unbounded() =>
             {
-                Some("it is about runs of any length; omit --max-steps")
+                Some("this property concerns runs of any length; omit --max-steps")
             }
             Meaning::Deadlock if self.verifier.is_some() || self.options.simulate.is_some() => {
-                Some("only an exhaustive search decides it; omit --engine and --simulate")
+                Some("deadlock requires an exhaustive search; omit --engine and --simulate")
             }
             _ => None,
         }

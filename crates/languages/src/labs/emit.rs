@@ -33,7 +33,7 @@ pub(super) const FORMATS: &[Output] = &[
     export::LTS_DOT,
     export::LTS_REDUCED,
     export::LTS_REDUCED_DOT,
-    format("labs", &["labs"], "The model as it was read, with the values of its parameters"),
+    format("labs", &["labs"], "The formatted model, with the values of its parameters"),
     Output { needs: Needs::Trace, ..format("sliver", &[], "A trace as SLiVER prints it") },
     format(
         "sliver-simulation",

@@ -68,7 +68,7 @@ fn rules(settings: &Settings) -> Result<Rules, Diagnostic> {
     };
     if schedule != Schedule::Free && fairness != Fairness::None {
         let message = format!("`--schedule {}` cannot be combined with fairness", settings.schedule.name());
-        return Err(error(&INVALID_VALUE, message, None, "every agent gets its turn; omit --fairness"));
+        return Err(error(&INVALID_VALUE, message, None, "this schedule is already fair; omit --fairness"));
     }
     let width = match settings.option("int-bits") {
         None => Width::default(),
@@ -176,7 +176,7 @@ impl LabsModel {
         let help = match reason {
             NoStart::OutOfRange(cell, value) => return self.out_of_range(&sections, cell, value),
             NoStart::NoInitialState => "weaken the assumptions, or give the variables more initial values",
-            NoStart::Assumption(_) => "an assumption must have a value for all initial values",
+            NoStart::Assumption(_) => "an assumption must not cause a runtime error for any initial values",
             NoStart::NotFound(_) => "give the variables fewer initial values, or omit --simulate",
         };
         let keyword = sections.iter().find_map(|section| match section {
@@ -237,7 +237,7 @@ fn describe(written: &model::Property, text: &str) -> Property {
 
 fn foreign_call(name: &str, span: Option<Span>) -> Diagnostic {
     let message = format!("`${name}(…)` calls a C function, which is not supported");
-    error(&MISPLACED, message, span, "write what it computes as a LAbS expression")
+    error(&MISPLACED, message, span, "replace the call with a LAbS expression")
 }
 
 fn error(code: Code, message: String, span: Option<Span>, help: &str) -> Diagnostic {

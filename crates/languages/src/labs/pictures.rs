@@ -24,7 +24,7 @@ pub(super) use atlas::Atlas;
 /// The pictures that [`draw`] supports.
 pub(super) const PICTURES: &[Output] = &[automata::OUTPUT];
 
-const AUTOMATA: Bound = Bound { things: "kinds and operands", max: 60, help: automata::HELP };
+const AUTOMATA: Bound = Bound { things: "agent types and operands", max: 60, help: automata::HELP };
 /// The maximum length of an arrow's label. If any label is longer, all labels of its automaton move to the
 /// legend.
 const MAX_LABEL: usize = 30;

@@ -175,19 +175,21 @@ impl<'a> Reference<'a> {
             End::Deadlock | End::Terminated => Ending::Stuck,
             End::Loop { from } => Ending::BackTo(from),
         };
-        let too_expensive = || Truth::Undecided("it takes too much work to decide".to_owned());
+        let too_expensive = || Truth::Undecided("the property is too expensive to evaluate".to_owned());
         let mut replayed = match replay_all(system, *rules, &stores, &ending, budget) {
             Ok(replayed) => replayed,
             Err(NoRun::Stopped(stop)) => return Err(stop.into()),
             Err(NoRun::TooMuch) => return Ok(too_expensive()),
             Err(NoRun::Ending) => return Ok(Truth::NotViolated("the cycle is not fair".to_owned())),
-            Err(NoRun::Initial | NoRun::Step(_)) => return Err(Halt::Rejected("this is no run".to_owned())),
+            Err(NoRun::Initial | NoRun::Step(_)) => {
+                return Err(Halt::Rejected("the trace is not a run of the model".to_owned()));
+            }
         };
         Ok(match judge(system, *rules, property, &mut replayed, &ending, self.recorder.max_steps, budget) {
             Ok(Judgement::Violated(_)) => Truth::Violated,
             Ok(Judgement::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
             Ok(Judgement::TooMuch) => too_expensive(),
-            Err(_) => Truth::NotViolated("its formula causes a runtime error".to_owned()),
+            Err(_) => Truth::NotViolated("the formula causes a runtime error".to_owned()),
         })
     }
 }

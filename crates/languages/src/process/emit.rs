@@ -58,7 +58,11 @@ pub(super) fn emit(
             paper::NotPrinted::NotEncoded(reason) => export::not_encoded(reason),
             reason => {
                 let message = format!("the paper's tables define no triples for `{name}`: {reason}");
-                Failure::input(&NOT_IN_THE_PAPER, message, "all verdicts rest on `--as triples`")
+                Failure::input(
+                    &NOT_IN_THE_PAPER,
+                    message,
+                    "use `--as triples`, the encoding on which all verdicts are based",
+                )
             }
         }),
         "peers" if system.language == Language::Chor => peers(system, budget),
@@ -69,7 +73,7 @@ pub(super) fn emit(
             let query = &match export::property(format, about, &model.properties)? {
                 None => export::no_query(),
                 Some(id) => query_of_check(&system.checks[id.index()]).ok_or_else(|| {
-                    export::not_writable("LTL properties are not written for other verifiers")
+                    export::not_writable("LTL properties cannot be exported to other verifiers")
                 })?,
             };
             let program = Program { model: name, structure: &structure()?, query, schedule: model.schedule };

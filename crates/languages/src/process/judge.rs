@@ -72,7 +72,7 @@ pub(super) fn judge(
         _ if atoms.is_violated(&system::Run { positions: positions.iter().map(letters).collect(), end }) => {
             Ok(Truth::Violated)
         }
-        system::End::Open => not_violated("it depends on later steps"),
-        system::End::Loop(_) | system::End::Stops => not_violated("the run satisfies it"),
+        system::End::Open => not_violated("the verdict depends on later steps"),
+        system::End::Loop(_) | system::End::Stops => not_violated("the run satisfies the property"),
     }
 }

@@ -48,7 +48,7 @@ pub(super) fn load(
     let schedule = schedule(settings);
     if schedule == Schedule::RoundRobin && settings.fairness.is_some_and(|level| level != Fairness::None) {
         let message = "--fairness cannot be combined with --schedule round-robin".to_owned();
-        let help = Some("round-robin is already fair; leave out one of them".to_owned());
+        let help = Some("round-robin is already fair; omit one of the two options".to_owned());
         let error = Diagnostic { code: &INVALID_VALUE, message, labels: Vec::new(), help };
         return Loaded { diagnostics: vec![error], ..Loaded::default() };
     }

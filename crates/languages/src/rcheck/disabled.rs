@@ -68,7 +68,7 @@ pub(super) fn explain(system: &System, state: &State, filter: Filter<'_>) -> Res
     Ok(match filter {
         _ if !text.is_empty() => text,
         Filter::Instance(id) => format!("  {} has no send or GET here\n", name(id)),
-        _ => "  no send or GET is blocked; `why NUMBER` shows who receives a message\n".to_owned(),
+        _ => "  no send or GET is blocked; `why NUMBER` shows which instances receive a message\n".to_owned(),
     })
 }
 
@@ -156,5 +156,5 @@ fn command_name(system: &System, (id, command): Executed) -> String {
 }
 
 fn not_sent(system: &System, field: MessageId) -> String {
-    format!("{} is needed and not sent", system.messages[field].name)
+    format!("{} is required but not sent", system.messages[field].name)
 }

@@ -104,7 +104,8 @@ impl<'a> Indexer<'a> {
                     let symbol = self.builder.declare(LABEL, &agent.name.text, label, span);
                     let is_producer = matches!(command.action, Action::Send(..) | Action::Supply { .. });
                     let when = if is_producer { "before" } else { "after" };
-                    self.builder.note(symbol, format!("In a property, it holds just {when} its step."));
+                    self.builder
+                        .note(symbol, format!("In a property, this label holds just {when} its step."));
                 }
             }
             ItemKind::System(instances) => {

@@ -191,7 +191,7 @@ impl Semantics for Rules<'_> {
             return Ok(if is_violated {
                 Truth::Violated
             } else {
-                Truth::NotViolated("the run does not end in such a state".into())
+                Truth::NotViolated("the run does not end in an error state".into())
             });
         };
         if let Some(id) = starved(self.system, fairness, run) {
@@ -202,8 +202,8 @@ impl Semantics for Rules<'_> {
         }
         Ok(match truth(self.system, &self.system.specs[position], run) {
             Ok(Some(false)) => Truth::Violated,
-            Ok(Some(true)) => Truth::NotViolated("the run satisfies it".to_owned()),
-            Ok(None) => Truth::NotViolated("it depends on later steps".to_owned()),
+            Ok(Some(true)) => Truth::NotViolated("the run satisfies the property".to_owned()),
+            Ok(None) => Truth::NotViolated("the verdict depends on later steps".to_owned()),
             Err(reason) => Truth::Undecided(reason),
         })
     }
@@ -236,7 +236,7 @@ impl Semantics for Rules<'_> {
             (None, None) if pattern.is_empty() => disabled::Filter::Blocked,
             _ => {
                 return Err(Halt::Rejected(
-                    "give the number of an enabled step, an instance, or nothing".into(),
+                    "`why` takes the number of an enabled step, an instance, or no argument".into(),
                 ));
             }
         };

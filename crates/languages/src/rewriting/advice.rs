@@ -145,7 +145,7 @@ impl Advisor<'_> {
             || match is_by_mona {
                 true => self.with_command("try the direct engine", "check", &["--engine", "direct"]),
                 false => without_command(
-                    "try `--engine mona`, or express the property by counts, local patterns or `deadlock`",
+                    "try `--engine mona`, or express the property with counts, local patterns or `deadlock`",
                 ),
             },
         )
@@ -225,7 +225,7 @@ impl Advisor<'_> {
         let (name, kinds) = (&self.property.name, kinds.iter().join(" + "));
         let mut text = format!("{changes}. Then `{name}` is proved, by {kinds}");
         if error.formula.has_structure() {
-            text += ". In its formula, replace each state by all its copies";
+            text += ". In its formula, replace each state with all its copies";
         }
         // A pattern in a rule that names a split state would have to be changed too.
         let is_split = |&(component, state): &(TypeId, StateId)| {
@@ -352,7 +352,7 @@ impl Advisor<'_> {
         let NeverFired { rule, interaction, all, never, example, others, up_to_size } = found;
         let others = match others {
             0 => String::new(),
-            _ => format!("; there are such combinations in {}", plural(*others, "other interaction")),
+            _ => format!("; such combinations also occur in {}", plural(*others, "other interaction")),
         };
         format!(
             "{never} of the {all} combinations of transitions for {} never fire with up to {}, such as {}{others}",

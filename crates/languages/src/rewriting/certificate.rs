@@ -70,7 +70,7 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
             }
             (check::live::check(system, live, &granted, certificate, budget), result)
         }
-        _ => return Ok(Certified::Rejected(format!("the model's `{name}` is another kind of property"))),
+        _ => return Ok(Certified::Rejected(format!("the model's `{name}` is a different kind of property"))),
     };
     if declared.is_none() {
         let (name, formula) = (&property.name, &property.formula);
@@ -86,18 +86,16 @@ pub(super) fn certify(core: &Core, file: &SourceFile, budget: &Budget) -> Result
 fn read(file: &SourceFile) -> Result<Document, Failure> {
     // Strings from the file are quoted in messages, so they must not contain control characters.
     let json = printable::blank_json(&file.text);
-    let (document, page) = match serde_json::from_str(&json) {
-        Ok(Heading { live: Some(_) }) => {
-            (serde_json::from_str(&json).map(Document::Liveness), "docs/internals/certificates.md")
-        }
-        _ => (serde_json::from_str(&json).map(Document::Safety), "docs/internals/certificates.md"),
+    let document = match serde_json::from_str(&json) {
+        Ok(Heading { live: Some(_) }) => serde_json::from_str(&json).map(Document::Liveness),
+        _ => serde_json::from_str(&json).map(Document::Safety),
     };
     document.map_err(|error| {
         let help = match error.classify() {
             Category::Eof => "the file is incomplete".to_owned(),
-            _ => format!(
-                "`paramcheck MODEL -p NAME --certificate PATH` writes one; {page} describes the format"
-            ),
+            _ => "`paramcheck MODEL -p NAME --certificate PATH` writes a certificate; \
+                  docs/internals/certificates.md describes the format"
+                .to_owned(),
         };
         Failure::input(&BAD_CERTIFICATE, format!("`{}` is not a certificate: {error}", file.name), help)
     })

@@ -89,7 +89,7 @@ impl<'a> AllSizesChecker<'a> {
             Goal::Ltl(_) | Goal::Marking(_) => {
                 let unknown = Unknown::new(
                     Reason::Unsupported,
-                    "this property is checked on instances only; add --size",
+                    "this property can be checked only on instances; add --size",
                 );
                 return Ok(CheckResult::new(
                     property.clone(),
@@ -104,7 +104,7 @@ impl<'a> AllSizesChecker<'a> {
 
 impl Checker for AllSizesChecker<'_> {
     fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
-        self.tuning.budget = Budget { most_evidence: Some(EVIDENCE_TIME), ..budget.clone() };
+        self.tuning.budget = Budget { max_grace_period: Some(EVIDENCE_TIME), ..budget.clone() };
         Ok(properties.iter().map(|&id| self.decide_one(id)).collect())
     }
 }

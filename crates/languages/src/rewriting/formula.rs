@@ -29,7 +29,7 @@ pub(super) fn emit(core: &Core, format: &str, about: &About<'_>) -> Result<Strin
     };
     let Some((property, Goal::Error(error))) = selected else {
         return Err(Failure::unsupported(
-            "a formula is about one error condition",
+            "a formula needs exactly one error condition",
             "select one with `--error`",
         ));
     };

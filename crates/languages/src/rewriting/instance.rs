@@ -155,7 +155,7 @@ impl Model for InstanceModel {
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
         if options.invariants.is_some() {
             let message = "--invariants applies to proofs for all sizes, but instances are selected";
-            return Err(Failure::invalid(message, "leave out --invariants, or the selection"));
+            return Err(Failure::invalid(message, "omit either --invariants or the selection"));
         }
         crate::concrete::checker(self, engine, options)
     }

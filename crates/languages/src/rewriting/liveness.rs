@@ -49,7 +49,9 @@ pub(super) fn to_result(
             }
             if let Some(&(strength, None)) = verdict.fairness_levels.last() {
                 let under = under(strength);
-                result.remarks.push(format!("it may also hold {under}: a brief attempt was inconclusive"));
+                result.remarks.push(format!(
+                    "the property may also hold {under}; a brief proof attempt was inconclusive"
+                ));
             }
             let LivenessCertificate { never_proof, ending, sets, configurations, .. } = &*proved.certificate;
             result.details.push(certificate_size(
@@ -129,13 +131,13 @@ fn more_fairness(system: &System, more: MoreFairness) -> String {
     match more {
         MoreFairness::MayHelp(strength) => {
             format!(
-                "more fairness may help: this instance has the property with `--fairness {}`",
+                "stronger fairness may help: the property holds in this instance with `--fairness {}`",
                 level(strength).name()
             )
         }
         MoreFairness::InVain(size) => {
             format!(
-                "fairness does not help: it is violated with {} even with `--fairness strong`",
+                "fairness does not help: the property fails with {}, even under `--fairness strong`",
                 words::size(system, size)
             )
         }
@@ -160,7 +162,7 @@ fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     }
     let scene = Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking };
     let mut detail =
-        potential_counterexample(scene, is_spurious.then_some("this instance has the property"), &lines);
+        potential_counterexample(scene, is_spurious.then_some("the property holds in this instance"), &lines);
     detail.value["starving"] = json!(starving);
     detail.value["recurring"] = json!(steps);
     detail

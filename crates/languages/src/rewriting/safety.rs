@@ -74,7 +74,7 @@ pub(super) fn kind_names(kinds: &[InvariantKind], has_pairs: bool) -> Vec<String
 
 fn proof(proved: &Proved) -> Proof {
     let invariants = kind_names(&proved.invariants, proved.exclusive > 0);
-    let method = invariants_phrase(&invariants).unwrap_or_else(|| "no state satisfies it".to_owned());
+    let method = invariants_phrase(&invariants).unwrap_or_else(|| "no invariant needed".to_owned());
     match proved.certificate {
         Some(_) => Proof { method, invariants, checked_by: CheckedBy::Certificate },
         None => Proof { method: format!("{method}, by MONA"), invariants, checked_by: CheckedBy::None },
@@ -183,7 +183,7 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
         unresolved.candidate.iter().chain(&unresolved.others).enumerate()
     {
         let (scene, lines) = (Scene { system, tree, net, marking }, [words::marking(system, net, marking)]);
-        let spurious = (*reach == Reach::Unreached).then_some("it is unreachable");
+        let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
         details
             .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
     }

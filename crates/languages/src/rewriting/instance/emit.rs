@@ -51,8 +51,8 @@ pub(super) fn emit(
     budget: &Budget,
 ) -> Result<String, Failure> {
     if FORMATS.iter().all(|output| output.name != format) {
-        let message = format!("`--as {format}` is not a format of instances");
-        return Err(Failure::unsupported(message, "leave out --size and --tree"));
+        let message = format!("`--as {format}` does not apply to instances");
+        return Err(Failure::unsupported(message, "omit --size and --tree"));
     }
     let (system, model, Instance { tree, net, .. }) = (&*core.system, core.source.name.as_str(), instance);
     if net.transition_count() > MAX_WRITTEN {
@@ -61,7 +61,7 @@ pub(super) fn emit(
     if !about.properties.is_empty() && !export::is_program(format) {
         return Err(Failure::invalid(
             format!("`--as {format}` contains no properties"),
-            "leave out --property and --error",
+            "omit --property and --error",
         ));
     }
     let errors = &errors(core, about)?;
@@ -104,8 +104,9 @@ fn errors(core: &Core, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
     }
     let selected = about.properties.iter().map(|&id| {
         let (property, goal) = core.get(id)?;
-        let message = format!("`{}` cannot be written: only error conditions can", property.name);
-        error_of(goal).ok_or_else(|| Failure::input(&NOT_WRITABLE, message, "select one with --error"))
+        let message = format!("`{}` cannot be exported because it is not an error condition", property.name);
+        error_of(goal)
+            .ok_or_else(|| Failure::input(&NOT_WRITABLE, message, "select an error condition with --error"))
     });
     selected.collect()
 }
@@ -115,7 +116,7 @@ fn not_emitted(subject: &emit::Instance<'_>, reason: NotEmitted) -> Failure {
         NotEmitted::Error(position, reason) => {
             let name = subject.errors.get(position).map_or("", |error| error.name.as_str());
             let help = "select other properties, or a smaller instance";
-            Failure::input(&NOT_WRITABLE, format!("`{name}` cannot be written: {reason}"), help)
+            Failure::input(&NOT_WRITABLE, format!("`{name}` cannot be exported: {reason}"), help)
         }
         NotEmitted::Choices(rule, interaction) => {
             let rule = &subject.system.rules[rule];

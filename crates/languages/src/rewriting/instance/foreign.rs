@@ -16,7 +16,7 @@ impl InstanceModel {
     pub(super) fn run_verifier(&self, verifier: &Verifier<'_>, id: PropertyId, budget: &Budget) -> Decided {
         let (core, (property, goal)) = (&self.core, self.core.get(id)?);
         let Goal::Error(error) = goal else {
-            let text = "only the engine `explicit` checks this property of an instance";
+            let text = "only the engine `explicit` can check this kind of property";
             return Ok(CheckResult::new(
                 property.clone(),
                 self.scope(),

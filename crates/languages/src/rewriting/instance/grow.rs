@@ -159,7 +159,7 @@ fn invalid(message: String) -> Failure {
 
 fn too_large(limit: &str) -> Failure {
     Failure::invalid(
-        format!("a tree that is grown by hand has at most {limit}"),
+        format!("an interactively built tree can have at most {limit}"),
         "select an instance by its size",
     )
 }

@@ -33,8 +33,10 @@ impl Target {
             let (name, state) = (name.trim(), state.trim());
             let Some((id, component)) = net.components().enumerate().find(|(_, known)| known.name == name)
             else {
-                let help =
-                    format!("it has {}; those of each type are numbered from 1", components(system, net));
+                let help = format!(
+                    "it has {}; the components of each type are numbered from 1",
+                    components(system, net)
+                );
                 return Err(invalid(format!("--marking: the instance has no component `{name}`"), help));
             };
             let component_type = &system.types[component.component_type];

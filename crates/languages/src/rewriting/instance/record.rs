@@ -68,7 +68,7 @@ impl Recorder<'_> {
             Some(property),
             &Budget::unlimited(),
         )
-        .map_err(|halt| Bug::new(format!("the counterexample to `{}` is no run: {halt}", property.name)))
+        .map_err(|halt| Bug::new(format!("the counterexample to `{}` is not a run: {halt}", property.name)))
     }
 
     /// Whether every component is in a final state.
@@ -94,6 +94,7 @@ pub(in crate::rewriting) fn starvation(live: &NamedLiveness, net: &Net, lasso: &
         (form, Some(name)) if form.is_possibility() => format!("{name} cannot reach the goal {since}"),
         (form, None) if form.is_possibility() => format!("no component can reach the goal {since}"),
         (_, Some(name)) => format!("{name} starves {since}{end}"),
+        (_, None) if lasso.waits_from == 0 => format!("no component ever reaches the goal{end}"),
         (_, None) => format!("no component reaches the goal {since}{end}"),
     }
 }

@@ -32,7 +32,7 @@ pub(super) use diagram::links;
 /// The advice for an instance that is too large to draw.
 pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
 const COMPONENTS: Bound = Bound { things: "components", max: MAX_COMPONENTS, help: HELP };
-const LINE_ENDS: Bound = Bound { things: "ends of lines", max: 300, help: HELP };
+const LINE_ENDS: Bound = Bound { things: "line endpoints", max: 300, help: HELP };
 
 pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     let diagram = Diagram::new(scene, view);

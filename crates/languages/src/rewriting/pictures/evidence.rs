@@ -97,7 +97,7 @@ pub(in crate::rewriting) fn framed(scene: Scene<'_>, components: &[ComponentId])
 
 /// Draws an invariant, given as the weight of each state of each component.
 pub(in crate::rewriting) fn invariant(scene: Scene<'_>, weights: &[Vec<i64>]) -> Result<String, TooLarge> {
-    let legend = vec!["the states of the invariant; bold ones are initial".to_owned()];
+    let legend = vec!["the states of the invariant; initial states are bold".to_owned()];
     let chips =
         weighted_places(scene, weights).map(|(component, state, _)| Chip { component, state, color: 0 });
     draw_full_if_legible(scene, View { legend, chips: chips.collect(), ..View::default() })
@@ -144,9 +144,7 @@ pub(in crate::rewriting) fn limit(
 }
 
 fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
-    about
-        .result
-        .ok_or_else(|| Failure::invalid("this picture is about a property", "select one with `-p NAME`"))
+    about.result.ok_or_else(|| Failure::invalid("this picture needs a property", "select one with `-p NAME`"))
 }
 
 /// Draws the picture `limit`.
@@ -160,8 +158,8 @@ pub(super) fn draw_limit(system: &System, about: &About<'_>) -> Result<String, F
     }
     let (name, verdict) = (&result.property.name, result.verdict().name());
     Err(undrawable(
-        format!("there is no limit to draw for `{name}`, whose verdict is {verdict}"),
-        "a limit is a potential counterexample to a liveness property; `draw --trace PATH` draws a real one",
+        format!("there is no potential counterexample to draw for `{name}`, whose verdict is {verdict}"),
+        "`limit` is for liveness properties with the verdict unknown; `draw --trace PATH` draws a counterexample",
     ))
 }
 
@@ -270,9 +268,9 @@ fn draw_members(
     }
     view.caption = match members {
         [only] => {
-            vec![format!("{}:", only.family.says), "the framed states; bold ones are initial".to_owned()]
+            vec![format!("{}:", only.family.says), "the framed states; initial states are bold".to_owned()]
         }
-        _ => vec!["each color of frames is one invariant; bold states are initial".to_owned()],
+        _ => vec!["each frame color marks one invariant; initial states are bold".to_owned()],
     };
     Ok(architecture::draw(scene, &view)?)
 }
