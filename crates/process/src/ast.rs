@@ -1,20 +1,20 @@
-//! The syntax tree of a process file: what was written, with its places.
+//! The syntax tree of a process file, with source spans.
 //!
-//! One tree for both languages; which constructs a language has is decided by the parser. Sequences,
-//! choices, parallel compositions, prefixes and postfix operators are lists, so that the depth of a
-//! tree is bounded by that of its parentheses, and with it the recursion of everything that walks it.
+//! Both languages share the tree; the parser decides which constructs each language allows. Sequences,
+//! choices, parallel compositions, prefixes and postfix operators are stored as lists. The nesting of
+//! parentheses therefore bounds the depth of the tree, and the recursion depth of every traversal.
 
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// A file.
+/// A parsed file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Model {
-    /// What it consists of, in source order.
+    /// The items, in source order.
     pub items: Vec<Item>,
 }
 
-/// A part of a file.
+/// A top-level item of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Item {
     /// `NAME = P;`
@@ -26,7 +26,7 @@ pub enum Item {
 }
 
 impl Item {
-    /// Its place.
+    /// Returns the span of the item.
     pub fn span(&self) -> Span {
         match self {
             Item::Definition(definition) => definition.span,
@@ -39,38 +39,38 @@ impl Item {
 /// `NAME = P;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
-    /// The constant.
+    /// The name of the constant.
     pub name: Ident,
-    /// What it stands for.
+    /// The process that the constant denotes.
     pub(crate) body: Process,
-    /// The whole, without `;`.
+    /// The span of the definition, without the `;`.
     pub span: Span,
 }
 
 /// `system P;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SystemItem {
-    /// The system.
+    /// The process to verify.
     pub(crate) body: Process,
-    /// The whole, without `;`.
+    /// The span of the item, without the `;`.
     pub span: Span,
 }
 
-/// `check NAME = …;` or `check deadlock;`
+/// A property declaration: `check NAME = …;` or `check deadlock;`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CheckItem {
-    /// Its name; `None` for an unnamed `deadlock`.
+    /// The name of the property; `None` for an unnamed `deadlock`.
     pub name: Option<Ident>,
-    /// What is checked.
+    /// The requirement to verify.
     pub(crate) goal: Goal,
-    /// The whole, without `;`.
+    /// The span of the item, without the `;`.
     pub span: Span,
 }
 
-/// The property of a check.
+/// The requirement that a `check` item states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// `deadlock`: no state is reached that can't move and is not terminated.
+    /// `deadlock`: every reachable state has a step or is terminated.
     Deadlock,
     /// `always φ`
     Always(Formula),
@@ -89,21 +89,21 @@ pub(crate) enum Atom {
     Can(Action),
     /// `terminated`
     Terminated(Span),
-    /// What stands in `<<a>>` and `[[a]]`: the step that is taken.
+    /// The `a` in `<<a>>` and `[[a]]`: the next step is labeled `a`.
     Takes(Action),
-    /// `true` in their place: any step.
+    /// The `true` in `<<true>>` and `[[true]]`: any step is taken.
     TakesAny(Span),
 }
 
-/// A formula. That of `always` or `eventually` has only `!`, `&`, `|` and atoms about one moment of a run.
+/// A formula. After `always` or `eventually`, it contains only `!`, `&`, `|`, `did`, `can` and `terminated`.
 pub(crate) type Formula = paramcheck_temporal::formula::Formula<Atom>;
 
-/// An action where it is written.
+/// An occurrence of an action in the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Action {
-    /// Which one.
+    /// The action.
     pub(crate) kind: ActionKind,
-    /// Its place.
+    /// The span of the occurrence.
     pub(crate) span: Span,
 }
 
@@ -114,19 +114,20 @@ pub(crate) enum ActionKind {
     Tau,
     /// `a`, `'a`, `a@x`, `a@[x, y]`
     Visible {
-        /// Its name.
+        /// The name of the action.
         name: Ident,
-        /// Whether it is the co-action.
+        /// Whether this is the co-action.
         is_co: bool,
-        /// Who takes it (choreographies).
+        /// The peers that perform the action, in a choreography.
         place: Place,
     },
 }
 
-/// Who takes an action of a choreography.
+/// The peers that perform an action of a choreography.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Place {
-    /// No place is given: actions of CCS, and of any place in a property.
+    /// No peer is given. This is the case for all CCS actions; in a property of a choreography, it matches
+    /// any peers.
     Anywhere,
     /// `@x`
     At(Ident),
@@ -137,32 +138,32 @@ pub(crate) enum Place {
 /// A process or choreography.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Process {
-    /// Which one.
+    /// The outermost construct.
     pub(crate) kind: ProcessKind,
-    /// Its place.
+    /// The span of the process.
     pub(crate) span: Span,
 }
 
-/// The constructs.
+/// The constructs of both languages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ProcessKind {
     /// `0`
     Nil,
     /// `NAME`
     Constant(String),
-    /// `a.b.P` (CCS): at least one action; the process behind it is no prefix.
+    /// `a.b.P` (CCS), with at least one action. The continuation is not itself a prefix.
     Prefix(Vec<Action>, Box<Process>),
     /// `a@x`, `a@[x, y]`, `tau` (choreographies)
     Action(Action),
     /// `*(P)` (choreographies)
     Loop(Box<Process>),
-    /// `P \ {a} [b/a] ^ 2` (CCS): at least one; the process in front of them has none.
+    /// `P \ {a} [b/a] ^ 2` (CCS), with at least one operator. The operand has no postfix operator of its own.
     Postfix(Box<Process>, Vec<Postfix>),
-    /// `P; Q; …`, at least two
+    /// `P; Q; …`, with at least two operands.
     Sequence(Vec<Process>),
-    /// `P + Q + …`, at least two
+    /// `P + Q + …`, with at least two operands.
     Choice(Vec<Process>),
-    /// `P | Q | …`, at least two, all joined by the same operator
+    /// `P | Q | …`, with at least two operands, all joined by the same operator.
     Parallel(Vec<Process>, ParallelOperator),
 }
 
@@ -177,12 +178,12 @@ pub(crate) enum ParallelOperator {
     Interleave,
 }
 
-/// A postfix operator with its place.
+/// An occurrence of a postfix operator in the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Postfix {
-    /// Which one.
+    /// The operator.
     pub(crate) kind: PostfixKind,
-    /// Its place.
+    /// The span of the operator.
     pub(crate) span: Span,
 }
 
@@ -200,8 +201,8 @@ pub(crate) enum PostfixKind {
 /// `new/old` in a relabeling.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Renaming {
-    /// The action that is shown.
+    /// The action as seen from outside.
     pub(crate) new: Ident,
-    /// The action that is done.
+    /// The action that the operand performs.
     pub(crate) old: Ident,
 }

@@ -1,8 +1,8 @@
-//! A text in canonical form, with its comments.
+//! The formatter: rewrites a source text in canonical form and keeps its comments.
 //!
-//! Items are printed one below the other as [`print`](mod@super::print) does, blank lines between them kept
-//! (at most one). A comment behind an item in the same line stays there; one inside of an item goes before
-//! it.
+//! Items are printed one below the other by [`print`](mod@super::print), with at most one blank line kept
+//! between them. A comment that follows an item on the same line stays there. A comment inside an item moves
+//! above the item.
 
 use super::Language;
 use super::parser::parse;
@@ -11,10 +11,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::line;
 use paramcheck_text::reading::Comment;
 
-/// The canonical form of a text.
+/// Returns the canonical form of `text`.
 ///
 /// # Errors
-/// The diagnostics of a text that can't be read completely: the rest would be lost.
+/// The diagnostics of a text with syntax errors. Formatting such a text would lose the parts that were not
+/// parsed.
 pub fn format(text: &str, language: Language) -> Result<String, Vec<Diagnostic>> {
     let parsed = parse(text, language);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
@@ -25,9 +26,9 @@ pub fn format(text: &str, language: Language) -> Result<String, Vec<Diagnostic>>
         let span = item.span();
         layout.comments_until(span.start, span.end);
         layout.line(span.start, &print::item(item));
-        // Up to the `;`, which the tree does not keep.
+        // Skip the `;`, which is not part of the item's span.
         layout.end = span.end + text.get(span.end..).and_then(|rest| rest.find(';')).map_or(0, |at| at + 1);
-        layout.comments_behind();
+        layout.trailing_comments();
     }
     layout.comments_until(text.len(), text.len());
     if !layout.output.is_empty() {
@@ -38,31 +39,31 @@ pub fn format(text: &str, language: Language) -> Result<String, Vec<Diagnostic>>
 
 struct Layout<'a> {
     source: &'a str,
-    /// Those not yet written.
+    /// The comments that remain to be written.
     comments: &'a [Comment],
-    /// How far the source is written.
+    /// The source offset up to which output has been written.
     end: usize,
     output: String,
 }
 
 impl Layout<'_> {
-    /// Writes the comments that begin before `end`, each on lines of its own. A blank line is kept before
-    /// those that begin before `start`.
+    /// Writes the comments that begin before `end`, each on its own lines. Blank lines are kept only before
+    /// comments that begin before `start`.
     fn comments_until(&mut self, start: usize, end: usize) {
         while let Some((comment, rest)) = self.comments.split_first()
             && comment.span.start < end
         {
             self.comments = rest;
             let text = self.source.get(comment.span.start..comment.span.end).unwrap_or("");
-            // A comment inside of an item goes before the item, without a blank line.
+            // A comment inside an item moves above the item, without a blank line.
             let at = comment.span.start.min(start);
             self.line(at, text);
             self.end = self.end.max(comment.span.end.min(start));
         }
     }
 
-    /// Writes the comments that stand in the line of the end of what is written.
-    fn comments_behind(&mut self) {
+    /// Writes the comments that follow the last written item on the same line.
+    fn trailing_comments(&mut self) {
         while let Some((comment, rest)) = self.comments.split_first() {
             let between = self.source.get(self.end.min(comment.span.start)..comment.span.start).unwrap_or("");
             if between.contains(line::BREAKS) || !between.trim().is_empty() {
@@ -78,7 +79,7 @@ impl Layout<'_> {
         }
     }
 
-    /// Begins a line with what stands at `at` in the source.
+    /// Starts a new line with `text`, which is at offset `at` in the source.
     fn line(&mut self, at: usize, text: &str) {
         let before = self.source.get(self.end.min(at)..at).unwrap_or("");
         let space = before.get(before.trim_end().len()..).unwrap_or("");

@@ -1,17 +1,17 @@
-//! Processes: CCS with CSP's parallel operator (`.ccs`) and choreographies (`.chor`), from a text to a
-//! resolved [`System`](model::System) and its operational semantics.
+//! Two process languages: CCS with the parallel operator of CSP (`.ccs`), and choreographies (`.chor`).
 //!
-//! [`parser::parse`] reads a text, [`lower::lower`] gives the tree its meaning, [`load`] does both;
-//! [`print`](mod@print) and [`format`](mod@format) go the other way. Both languages end in the same terms: a
-//! choreography means its peers in parallel, each a term made by natural projection. [`semantics`] has the
-//! rules: labeled transition systems, bisimulation, checks under a scheduler.
+//! [`parser::parse`] builds a syntax tree from source text, and [`lower::lower`] turns the tree into a
+//! resolved [`System`](model::System) or diagnostics. [`load`] does both. [`print`](mod@print) and
+//! [`format`](mod@format) turn a tree back into text. Both languages are lowered to the same terms: a
+//! choreography becomes the parallel composition of its peers, each obtained by natural projection.
+//! [`semantics`] is the reference semantics: it builds labeled transition systems, decides bisimilarity, and
+//! checks properties under a scheduler.
 //!
-//! Triples and programs for other verifiers are not here (crate `emulation`), nor is the recheck of answers
-//! (`verdict`). Sources: the papers on *sequential emulation*, Table 1 (CCS), Table 2 (`|[…]|`), section 5
-//! (choreographies); `docs/reference/processes.md` shows the languages.
+//! Transition triples and programs for other verifiers belong to the crate `emulation`, and the recheck of
+//! results to `verdict`. `docs/reference/processes.md` describes the languages.
 //!
-//! A text comes in as a string. A system and diagnostics go out, of a system its states and the answers to
-//! its checks.
+//! Source: Di Stefano, De Nicola and Inverso, *Verification of Distributed Systems via Sequential Emulation*
+//! (TOSEM 2022), Table 1 (CCS), Table 2 (`|[…]|`) and Section 5 (choreographies).
 //!
 //! # Example
 //!
@@ -22,7 +22,7 @@
 //! use paramcheck_text::limits::Budget;
 //!
 //! let text = "PING = a.'b.PING; PONG = 'a.b.PONG; system (PING | PONG) \\ {a, b}; check deadlock;";
-//! let system = load(text, Language::Ccs).system.expect("the text has a meaning");
+//! let system = load(text, Language::Ccs).system.expect("the model is valid");
 //! let budget = Budget::unlimited();
 //! let space = explore(&system, 1_000, &budget);
 //! assert_eq!(space.lts.states(), 2);
@@ -52,7 +52,7 @@ pub enum Language {
 }
 
 impl Language {
-    /// The language of files whose names end in `.extension`.
+    /// Returns the language of files with this extension, given without the dot.
     pub fn of_extension(extension: &str) -> Option<Language> {
         match extension {
             "ccs" => Some(Language::Ccs),
@@ -61,7 +61,7 @@ impl Language {
         }
     }
 
-    /// How names of files in it end.
+    /// Returns the file extension of the language, without the dot.
     pub fn extension(self) -> &'static str {
         match self {
             Language::Ccs => "ccs",
@@ -70,8 +70,8 @@ impl Language {
     }
 }
 
-/// Reads a text and gives it its meaning. A text that can't be read in full is not given a meaning: what
-/// is missing would be complained of as unknown.
+/// Parses and lowers `text`. A text with syntax errors is not lowered, because the definitions that failed to
+/// parse would be reported as unknown.
 pub fn load(text: &str, language: Language) -> lower::Lowered {
     let parsed = parser::parse(text, language);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {

@@ -1,12 +1,13 @@
-//! From syntax tree to [`System`]: names become ids, and everything that the model's types promise is
-//! checked.
+//! Lowering from a syntax tree to a [`System`]: resolves names to ids and checks that the system is
+//! well-formed.
 //!
-//! `reach` finds what is reachable from the system, `terms` makes terms (in an `arena`), `recursion` looks at
-//! cycles of constants, `projection` makes the peers of a choreography, `property` the checks, `unused`
-//! and `vacuous` warn. All definitions are searched for errors; the system is made of those reachable from it.
+//! `reach` finds the definitions that are reachable from the system. `terms` builds terms in an `arena`, and
+//! `recursion` checks the cycles of constants. `projection` computes the peers of a choreography, and
+//! `property` resolves the properties. `unused` and `vacuous` produce warnings. All definitions are checked
+//! for errors, but only the reachable ones become part of the system.
 //!
-//! All steps take time near-linear in the text and what is made of it, and recurse over
-//! nothing but the tree, whose depth the parser bounds.
+//! Every pass takes nearly linear time in the size of its input and output. Passes recurse only over the
+//! syntax tree, whose depth is bounded by the parser.
 
 use crate::Language;
 use crate::ast::Model;
@@ -24,16 +25,16 @@ mod terms;
 mod unused;
 mod vacuous;
 
-/// What a syntax tree means.
+/// The result of lowering a syntax tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lowered {
-    /// The system; there is one exactly if no diagnostic is an error.
+    /// The system, which is present if and only if no diagnostic is an error.
     pub system: Option<System>,
-    /// What is wrong, by place.
+    /// The errors and warnings, in source order.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Gives a syntax tree its meaning. Total: any tree gives a system or at least one error.
+/// Lowers a syntax tree. Every tree yields either a system or at least one error.
 pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
     let mut report = Report::default();
     let system = system(model, language, &mut report);
@@ -52,7 +53,7 @@ fn system(model: &Model, language: Language, report: &mut Report) -> Option<Syst
     if report.has_errors() {
         return None;
     }
-    // Nothing is left to be wrong in this part, so nothing is reported twice.
+    // These definitions were checked above, so this pass discards its diagnostics.
     let used = terms::lower(&scope, &reach.definitions, &reach.peers, language, &mut Report::default());
     let lowered = projection::project(used, &reach, language, report)?;
     let system = property::with_checks(lowered, model, report);

@@ -1,13 +1,15 @@
-//! The resolved process model: terms, labels, constants and checks, all by id; no text is read again.
+//! The resolved process model: terms, labels, constants and properties, which refer to each other by id.
 //!
-//! A [`System`] is made by [`lower`](super::lower) only and is well-formed: every id is valid; every cycle
-//! of constants is guarded and in tail position; the parts of a term come before it in the arena, and
-//! equal terms are one term (so a term's id is the term up to spelling). A term's depth is not bounded
-//! (a prefix may be a million actions long): walk terms without recursion, in the order of their ids or with
-//! a stack. Constants that refer to each other make the unfolding deep as well.
+//! Only [`lower`](super::lower) creates a [`System`], and it guarantees that the system is well-formed:
 //!
-//! Prefixes carry a label only. Guards, assignments and variables (LAbS) will stand beside the label in
-//! [`Term::Prefix`], and atoms over variables beside those of [`Formula`].
+//! - Every id is valid.
+//! - Every cycle of constants is guarded and in tail position.
+//! - The operands of a term precede it in the arena.
+//! - Terms are hash-consed, so two terms are structurally equal if and only if their ids are equal.
+//!
+//! The depth of a term is unbounded: a prefix may be a million actions long, and chains of constants unfold
+//! to deep terms too. Traverse terms without recursion, either in the order of their ids or with an explicit
+//! stack.
 
 use std::collections::BTreeMap;
 
@@ -18,29 +20,29 @@ use paramcheck_text::source::Span;
 pub use paramcheck_reference::LabelId;
 
 paramcheck_text::define_index! {
-    /// A term.
+    /// The id of a term.
     pub struct TermId;
-    /// A constant.
+    /// The id of a constant.
     pub struct ConstantId;
-    /// How the operands of a parallel composition come together.
-    pub struct SynchronisationId;
-    /// A set of restricted labels.
+    /// The id of a synchronization algebra.
+    pub struct SynchronizationId;
+    /// The id of a set of restricted labels.
     pub struct RestrictionId;
-    /// A relabeling.
+    /// The id of a relabeling.
     pub struct RelabelingId;
-    /// A peer of a choreography.
+    /// The id of a peer of a choreography.
     pub struct PeerId;
 }
 
-/// The invisible action: the first label of every system.
+/// Returns the invisible action, which is the first label of every system.
 pub fn tau() -> LabelId {
     LabelId::new(0)
 }
 
-/// A model with its meaning.
+/// A resolved, well-formed process model.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct System {
-    /// The language it was written in.
+    /// The source language.
     pub language: Language,
     /// All labels; the first is `tau`.
     pub labels: IndexVec<LabelId, Label>,
@@ -48,45 +50,46 @@ pub struct System {
     pub peers: IndexVec<PeerId, Peer>,
     /// All terms; the first is [`Term::Nil`].
     pub terms: IndexVec<TermId, Term>,
-    /// All constants, in source order. None are left in the projections of a choreography.
+    /// All constants, in source order. The projections of a choreography do not refer to any.
     pub constants: IndexVec<ConstantId, Constant>,
-    /// All synchronizations.
-    pub synchronizations: IndexVec<SynchronisationId, Synchronization>,
-    /// All restrictions: their labels, actions and co-actions, ascending.
+    /// All synchronization algebras.
+    pub synchronizations: IndexVec<SynchronizationId, Synchronization>,
+    /// The labels that each restriction forbids, both actions and co-actions, in ascending order.
     pub restrictions: IndexVec<RestrictionId, Vec<LabelId>>,
-    /// All relabelings: what changes; actions and co-actions, never `tau`.
+    /// The labels that each relabeling changes, both actions and co-actions, with their images. `tau` never
+    /// changes.
     pub relabelings: IndexVec<RelabelingId, BTreeMap<LabelId, LabelId>>,
-    /// The system. For a choreography: its peers in parallel.
+    /// The term of the whole system. For a choreography, it is the parallel composition of the peers.
     pub root: TermId,
-    /// Its checks, in source order.
+    /// The properties, in source order.
     pub checks: Vec<Check>,
 }
 
-/// A label.
+/// The label of a step.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Label {
     /// The invisible action.
     Tau,
-    /// An action of CCS, or its co-action.
+    /// A CCS action or co-action.
     Action {
-        /// Its name.
+        /// The name of the action.
         name: String,
-        /// Whether it is `'name`.
+        /// Whether this is the co-action `'name`.
         is_co: bool,
     },
-    /// `name@peer`
+    /// A local action, `name@peer`.
     Local {
-        /// The action's name.
+        /// The name of the action.
         name: String,
-        /// Who takes it.
+        /// The peer that performs the action.
         peer: PeerId,
     },
-    /// `name@[first,second]`
+    /// A communication, `name@[first,second]`.
     Communication {
-        /// The action's name.
+        /// The name of the action.
         name: String,
-        /// Who takes it: two different peers, in the order in which they are first written. No other label
-        /// has the same name and peers.
+        /// Two distinct peers, in the order of the label's first occurrence. No other label has the same name
+        /// and the same set of peers.
         peers: [PeerId; 2],
     },
 }
@@ -94,41 +97,41 @@ pub enum Label {
 /// A peer of a choreography.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// Its name.
+    /// The name of the peer.
     pub name: String,
-    /// What it does: the natural projection.
+    /// The behavior of the peer: the natural projection of the choreography.
     pub projection: TermId,
 }
 
-/// A constant.
+/// A process constant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Constant {
-    /// Its name.
+    /// The name of the constant.
     pub(crate) name: String,
-    /// What it stands for.
+    /// The process that the constant denotes.
     pub body: TermId,
 }
 
-/// A term. What each does is defined in Tables 1 and 2 of the paper and, for `;` and for choreographies, in
-/// `semantics`.
+/// A process term. Tables 1 and 2 of Di Stefano, De Nicola and Inverso (TOSEM 2022) define its semantics,
+/// except for `;` and choreographies, which are defined in `semantics`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Term {
-    /// `0`: terminated.
+    /// `0`, the terminated process.
     Nil,
-    /// `a.P`; `a@x` alone is `a@x` before [`Term::Nil`].
+    /// `a.P`. An action of a choreography, such as `a@x`, is a prefix of [`Term::Nil`].
     Prefix(LabelId, TermId),
-    /// A constant.
+    /// A reference to a constant.
     Constant(ConstantId),
-    /// `P; Q`. `P; Q; R` is `P; (Q; R)`.
+    /// `P; Q`. Longer sequences associate to the right: `P; Q; R` is `P; (Q; R)`.
     Sequence(TermId, TermId),
-    /// `P + Q`, decided by the first step of a side.
+    /// `P + Q` in CCS, resolved by the first step of an operand.
     Choice(Vec<TermId>),
-    /// `P + Q` of choreographies, decided by a `tau` step of its own.
+    /// `P + Q` in a choreography, resolved by a separate `tau` step.
     InternalChoice(Vec<TermId>),
-    /// `*(P)` of choreographies: a `tau` step to the end or to `P; *(P)`.
+    /// `*(P)` in a choreography, which takes a `tau` step either to termination or to `P; *(P)`.
     Loop(TermId),
-    /// Operands side by side.
-    Parallel(SynchronisationId, Vec<TermId>),
+    /// A parallel composition.
+    Parallel(SynchronizationId, Vec<TermId>),
     /// `P \ {…}`
     Restrict(TermId, RestrictionId),
     /// `P[…]`
@@ -136,7 +139,7 @@ pub enum Term {
 }
 
 impl Term {
-    /// The terms it is made of, in source order. A constant's body is not among them.
+    /// Returns the operands of the term, in source order. The body of a constant is not an operand.
     pub(crate) fn parts(&self) -> impl DoubleEndedIterator<Item = TermId> + '_ {
         let (two, many): ([Option<TermId>; 2], &[TermId]) = match self {
             Term::Nil | Term::Constant(_) => ([None, None], &[]),
@@ -152,63 +155,67 @@ impl Term {
     }
 }
 
-/// A synchronization algebra: which steps of operands are taken together, and as what.
+/// A synchronization algebra, which determines the steps that operands take together and the labels of these
+/// joint steps.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Synchronization {
-    /// `|`: every step of an operand alone; `a` of one and `'a` of another together as `tau`.
+    /// `|`: an operand may take any step alone, and `a` and `'a` of two different operands may synchronize to
+    /// `tau`.
     Ccs,
-    /// `|[L]|`: labels of L by all operands together, under the same label; others alone. Ascending.
+    /// `|[L]|`: all operands take a label in L together, and the joint step keeps the label. Other steps
+    /// interleave. L is in ascending order.
     Hoare(Vec<LabelId>),
-    /// The peers of a choreography, operand by operand in the order of their ids: a communication by its two
-    /// peers together, under the same label; others alone.
+    /// The composition of the peers of a choreography, with one operand per peer in the order of their ids.
+    /// The two peers of a communication take it together, and the joint step keeps the label. Other steps
+    /// interleave.
     Rendezvous,
 }
 
-/// What is checked of a system.
+/// A property of a system, declared by `check`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Check {
-    /// Its name, unique in the system.
+    /// The name, which is unique in the system.
     pub name: String,
-    /// What must hold.
+    /// The requirement to verify.
     pub goal: Goal,
-    /// Where it stands.
+    /// The span of the name, or of the whole item if it has no name.
     pub span: Span,
 }
 
-/// What a check demands.
+/// The requirement that a property states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Goal {
-    /// No state is reached that can't move and is not terminated.
+    /// Every reachable state has a step or is terminated.
     NoDeadlock,
-    /// The formula holds in every state that is reached.
+    /// The formula holds in every reachable state.
     Always(Formula),
-    /// Every maximal run has a state, the first included, in which the formula holds.
+    /// The formula holds in some state of every maximal run, possibly the initial state.
     Eventually(Formula),
-    /// Every maximal run satisfies the formula; where it has ended, its last state repeats forever.
+    /// Every maximal run satisfies the LTL formula. The last state of a finite run repeats forever.
     Ltl(Formula),
 }
 
-/// An atom of a temporal formula: about one moment of a run. Sets of labels are ascending and never empty.
+/// An atom of a temporal formula, evaluated at one position of a run. Label sets are sorted and never empty.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
-    /// The last step was one of these; false at first.
+    /// The previous step had one of these labels. False at the first position.
     Did(Vec<LabelId>),
-    /// A step with one of these labels is possible.
+    /// A step with one of these labels is enabled.
     Can(Vec<LabelId>),
     /// The state is terminated.
     Terminated,
-    /// The step that is taken is one of these.
+    /// The next step has one of these labels.
     Takes(Vec<LabelId>),
-    /// A step is taken.
+    /// There is a next step.
     TakesAny,
 }
 
-/// A formula. That of `always` or `eventually` is a *condition*: it has only `!`, `&`, `|` and the atoms `did`, `can`
-/// and `terminated`. Its depth is bounded by the parser.
+/// A formula, whose depth is bounded by the parser. The formula of `always` or `eventually` is a *condition*:
+/// it contains only `!`, `&`, `|` and the atoms `did`, `can` and `terminated`.
 pub type Formula = paramcheck_temporal::formula::Formula<Atom>;
 
 impl System {
-    /// For each label the co-action, if it has one that is a label of the system.
+    /// Maps each label to its complement, if the system has such a label.
     pub fn complements(&self) -> IndexVec<LabelId, Option<LabelId>> {
         let ids: BTreeMap<&Label, LabelId> = self.labels.enumerate().map(|(id, label)| (label, id)).collect();
         let complement = |label: &Label| match label {
@@ -220,15 +227,18 @@ impl System {
         self.labels.iter().map(complement).collect()
     }
 
-    /// The check of this name.
+    /// Returns the property called `name`.
     pub fn check_named(&self, name: &str) -> Option<&Check> {
         self.checks.iter().find(|check| check.name == name)
     }
 }
 
-/// Which terms are terminated as they are written: `0`; sequences, choices and parallel compositions if all
-/// operands are; restrictions, relabelings and constants if their inside is. Linear: a term is looked at
-/// when the last of its parts turns out to be. (A constant that only comes back to itself is not.)
+/// Computes, for each term, whether it is terminated before taking any step.
+///
+/// `0` is terminated. A sequence, CCS choice or parallel composition is terminated if all its operands are. A
+/// restriction, relabeling or constant is terminated if its body is. This is a least fixpoint, so a constant
+/// that only refers to itself is not terminated. It takes linear time, because a term is processed only once
+/// its last operand is known to be terminated.
 pub fn terminated(
     terms: &IndexVec<TermId, Term>,
     constants: &IndexVec<ConstantId, Constant>,

@@ -1,9 +1,11 @@
-//! Tokens to syntax tree, for both languages.
+//! The parser for both languages, from tokens to a syntax tree.
 //!
-//! [`parse`] is total: whatever the text, it returns every item that could be read and diagnostics for
-//! the rest, in linear time and with bounded recursion. After an error reading goes on at the next
-//! token that can only begin an item (`system`, `check`, `NAME =`). `expression` reads processes,
-//! `property` formulas, `item` the rest; `input` has what they share. `merge` reports one slip once.
+//! [`parse`] is total: for any text, it returns the items that could be parsed and diagnostics for the rest,
+//! in linear time and with bounded recursion. After an error, parsing resumes at the next token that can only
+//! begin an item (`system`, `check` or `NAME =`).
+//!
+//! `expression` parses processes, `property` parses formulas, and `item` parses the rest. `input` contains
+//! their shared helpers. `merge` combines diagnostics that have a common cause.
 
 use crate::Language;
 use crate::ast::Model;
@@ -21,23 +23,23 @@ mod tests;
 
 use input::{Input, ProcessInput};
 
-/// How deep parentheses and negations may be nested.
+/// The maximum nesting depth of parentheses and negations.
 pub(crate) const MAX_DEPTH: usize = 200;
 
-/// What [`parse`] makes of a text.
+/// The result of [`parse`].
 #[derive(Clone, Debug)]
 pub struct Parsed {
-    /// Every item that could be read, in source order. The tree of a text with errors is a best guess
-    /// and must not be given a meaning.
+    /// The items that could be parsed, in source order. If the text has errors, the tree is a best guess and
+    /// must not be lowered.
     pub model: Model,
     /// The comments of the text, in source order.
     pub comments: Vec<Comment>,
-    /// What is wrong, by place; at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) and one that reports
-    /// that there are more.
+    /// The diagnostics, in source order. After [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) of them, a final
+    /// one reports that there are more.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Reads a process file. Never fails: see [`Parsed::diagnostics`].
+/// Parses a process file. Errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str, language: Language) -> Parsed {
     let mut read = reading::read(language, text, |input| {
         reading::items(input, item::item, |input| input.skip_to(Input::begins_item))

@@ -1,7 +1,7 @@
-//! Syntax tree to canonical text: reading it again gives the same tree.
+//! Prints a syntax tree as canonical text, which parses to the same tree.
 //!
-//! One item per line; a line longer than 100 columns is broken before operators and after `;`. Comments
-//! are not in the tree: see [`format`](super::format).
+//! Each item starts a new line. A line longer than 80 columns is broken before operators and after `;`. The
+//! tree contains no comments; [`format`](super::format) preserves them.
 
 use super::ast::{
     Action, ActionKind, Atom, CheckItem, Formula, Goal, Item, Model, ParallelOperator, Place, Postfix,
@@ -26,7 +26,7 @@ impl std::fmt::Display for Atom {
     }
 }
 
-/// The canonical text of a tree, with a line break at the end of every item.
+/// Returns the canonical text of a tree, with a line break after every item.
 pub fn print(model: &Model) -> String {
     let mut text = String::new();
     for item in &model.items {
@@ -36,7 +36,7 @@ pub fn print(model: &Model) -> String {
     text
 }
 
-/// An item with its `;`, in one or several lines.
+/// Returns the text of an item, including its `;`. It may span several lines.
 pub(crate) fn item(item: &Item) -> String {
     let mut writer = Writer::default();
     match item {
@@ -55,7 +55,7 @@ pub(crate) fn item(item: &Item) -> String {
     writer.finish()
 }
 
-/// An action.
+/// Returns the text of an action.
 pub(crate) fn action(action: &Action) -> String {
     match &action.kind {
         ActionKind::Tau => "tau".to_owned(),
@@ -64,7 +64,7 @@ pub(crate) fn action(action: &Action) -> String {
             let place = match place {
                 Place::Anywhere => String::new(),
                 Place::At(peer) => format!("@{}", peer.text),
-                Place::Between(one, other) => format!("@[{},{}]", one.text, other.text),
+                Place::Between(first, second) => format!("@[{},{}]", first.text, second.text),
             };
             format!("{quote}{}{place}", name.text)
         }
@@ -84,14 +84,14 @@ fn level(process: &Process) -> Level {
     }
 }
 
-/// Collects text in pieces that stay on one line.
+/// Collects text as a list of unbreakable pieces.
 #[derive(Default)]
 struct Writer {
     pieces: Vec<String>,
 }
 
 impl Writer {
-    /// Goes on in the piece at hand.
+    /// Appends `text` to the current piece.
     fn text(&mut self, text: &str) {
         match self.pieces.last_mut() {
             Some(last) => last.push_str(text),
@@ -99,12 +99,12 @@ impl Writer {
         }
     }
 
-    /// A blank where the line may be broken.
+    /// Adds a space at which the line may be broken.
     fn blank(&mut self) {
         self.pieces.push(String::new());
     }
 
-    /// The pieces filled into lines.
+    /// Fills lines with the pieces.
     fn finish(self) -> String {
         let mut pieces = self.pieces.into_iter();
         let first = pieces.next().map(Doc::plain);
@@ -112,7 +112,8 @@ impl Writer {
         Layout::text(&Doc::Indented(parts), Source::default()).trim_end().to_owned()
     }
 
-    /// Recursion is bounded by the parser's limit on nesting.
+    /// Writes `process`, in parentheses if it binds more loosely than `least`. The parser's nesting limit
+    /// bounds the recursion.
     fn process(&mut self, process: &Process, least: Level) {
         let is_enclosed = level(process) < least;
         if is_enclosed {
@@ -224,8 +225,8 @@ impl Writer {
         }
     }
 
-    /// `least`: 0 for any formula, 1 for conjunctions, 2 for atoms and negations. Recursion is bounded by
-    /// the parser's limit on nesting.
+    /// Writes `formula`, in parentheses if its level is below `least`. The levels are 0 for disjunctions, 1
+    /// for conjunctions, and 2 for atoms and negations. The parser's nesting limit bounds the recursion.
     fn formula(&mut self, formula: &Formula, least: u8) {
         let level = match formula {
             Formula::Or(_) => 0,

@@ -1,11 +1,14 @@
-//! Structural operational semantics of processes: from a [`System`](crate::model::System) to its
-//! labeled transition system, and what holds of it.
+//! The structural operational semantics of processes: builds the labeled transition system of a
+//! [`System`](crate::model::System) and checks its properties.
 //!
-//! [`behavior`] has the rules (Tables 1 and 2 of the journal paper; `;` and choreographies as in
-//! `docs/reference/processes.md`), [`network`] puts agents together, [`inner`] takes an agent apart, [`explore`] builds
-//! the [`Lts`](lts::Lts), [`bisimulation`] compares and reduces, [`check`] decides `always`, `eventually` and
-//! `deadlock` under a scheduler and replays what it finds. This is the reference that other ways to execute a
-//! process are held against up to strong bisimilarity, so it uses nothing of them: only the resolved model.
+//! [`behavior`] implements the rules: Tables 1 and 2 of Di Stefano, De Nicola and Inverso (TOSEM 2022), and
+//! `;` and choreographies as described in `docs/reference/processes.md`. [`network`] composes agents, and
+//! [`inner`] decomposes a single agent. [`explore`] builds the [`Lts`](lts::Lts), and [`bisimulation`]
+//! compares and minimizes transition systems. [`check`] decides properties under a scheduler and replays
+//! counterexamples.
+//!
+//! This is the reference semantics. Other implementations are compared with it up to strong bisimilarity, so
+//! it shares only the resolved model with them.
 
 pub mod behavior;
 pub mod check;

@@ -1,7 +1,7 @@
-//! Labels and terms of a resolved system as text.
+//! Prints the labels and terms of a resolved system.
 //!
-//! Terms may be deep and share parts, so their text may be long: it is made without recursion and up to a
-//! limit.
+//! Terms may be deep and may share subterms, so their text can be very long. Printing therefore avoids
+//! recursion and stops at a length limit.
 
 use std::convert::Infallible;
 
@@ -14,7 +14,7 @@ use super::model::{
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// A label as it is written: `a`, `'a`, `tau`, `a@x`, `a@[x,y]`.
+/// Returns a label in source syntax: `a`, `'a`, `tau`, `a@x` or `a@[x,y]`.
 pub fn label(system: &System, id: LabelId) -> String {
     let peer = |peer| system.peers.get(peer).map_or("?", |peer| peer.name.as_str());
     match &system.labels[id] {
@@ -28,12 +28,13 @@ pub fn label(system: &System, id: LabelId) -> String {
     }
 }
 
-/// All labels as they are written.
+/// Returns all labels in source syntax.
 pub fn labels(system: &System) -> IndexVec<LabelId, String> {
     system.labels.indices().map(|id| label(system, id)).collect()
 }
 
-/// The names of agents that start as these terms: those of peers, or else the terms, numbered where they are equal.
+/// Returns names for the agents with these initial terms. The agents of a choreography are named after their
+/// peers. CCS agents are named after their terms, with a number to distinguish duplicates.
 pub fn agents(system: &System, agents: &[TermId]) -> Vec<String> {
     const MAX_SHOWN: usize = 24;
     if system.language == super::Language::Chor {
@@ -52,8 +53,8 @@ pub fn agents(system: &System, agents: &[TermId]) -> Vec<String> {
     names.iter().map(numbered).collect()
 }
 
-/// How tightly a construct binds, in trees of syntax as in resolved terms; a part that binds less needs
-/// parentheses.
+/// The precedence of a construct, in both syntax trees and resolved terms. An operand with a lower level than
+/// its position requires is parenthesized.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
     /// Parallel operators.
@@ -62,30 +63,30 @@ pub enum Level {
     Choice,
     /// `;`
     Sequence,
-    /// Restriction, relabeling.
+    /// Restriction and relabeling.
     Postfix,
     /// `a.`
     Prefix,
-    /// What never needs parentheses.
+    /// Constructs that never need parentheses.
     Atom,
 }
 
-/// What is still to be written.
+/// A pending piece of output.
 pub enum Todo<T> {
-    /// A text.
+    /// Literal text.
     Text(String),
-    /// A term where something that binds so tightly is wanted.
+    /// A term, and the lowest level at which it needs no parentheses.
     Term(T, Level),
 }
 
-/// Writes a term-like thing: `expand` gives how tightly it binds and what it consists of. Ends with `…` after
-/// about `limit` bytes.
+/// Prints a term or a similar tree. `expand` returns the level and the pieces of a node. The output is
+/// truncated with `…` after about `limit` bytes.
 pub fn write<T>(first: T, limit: usize, expand: impl FnMut(T) -> (Level, Vec<Todo<T>>)) -> String {
     let Ok(text) = try_write(first, limit, expand, &mut || Ok::<_, Infallible>(()));
     text
 }
 
-/// As [`write`](fn@write); `step` is called for every part, and may end the work.
+/// Like [`write`](fn@write), but calls `step` for every piece and stops at its first error.
 fn try_write<T, E>(
     first: T,
     limit: usize,
@@ -118,10 +119,10 @@ fn try_write<T, E>(
     Ok(output)
 }
 
-/// As [`term`], but whole: `None` if that takes more than `limit` bytes.
+/// Like [`term`], but returns `None` instead of truncating a text of more than `limit` bytes.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn whole_term(
     system: &System,
     id: TermId,
@@ -132,12 +133,12 @@ pub fn whole_term(
     Ok(Some(text).filter(|text| text.len() <= limit))
 }
 
-/// A term as it is written, up to about `limit` bytes.
+/// Returns a term in source syntax, truncated after about `limit` bytes.
 pub fn term(system: &System, id: TermId, limit: usize) -> String {
     write(id, limit, |id| expand(system, id, |part| part))
 }
 
-/// A term's level and its parts, each converted by `wrap`, for [`write`](fn@write).
+/// Returns the level and the pieces of a term, for [`write`](fn@write). `wrap` converts its operands.
 pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, Vec<Todo<T>>) {
     let text = |text: &str| Todo::Text(text.to_owned());
     let part = |part: &TermId, level| Todo::Term(wrap(*part), level);
@@ -173,7 +174,7 @@ pub fn expand<T>(system: &System, id: TermId, wrap: fn(TermId) -> T) -> (Level, 
     }
 }
 
-/// Parts with an operator between them.
+/// Returns the pieces for `parts` joined by `operator`.
 pub fn joined<T>(parts: impl Iterator<Item = T>, operator: &str, least: Level) -> Vec<Todo<T>> {
     let mut todo = Vec::new();
     for part in parts {
@@ -185,7 +186,7 @@ pub fn joined<T>(parts: impl Iterator<Item = T>, operator: &str, least: Level) -
     todo
 }
 
-/// A parallel operator with blanks around it.
+/// Returns a parallel operator with a space on each side.
 pub(crate) fn operator(system: &System, synchronization: &Synchronization) -> String {
     match synchronization {
         Synchronization::Ccs => " | ".to_owned(),
@@ -198,13 +199,13 @@ pub(crate) fn operator(system: &System, synchronization: &Synchronization) -> St
     }
 }
 
-/// ` \ {a, b}`
+/// Returns a restriction, such as ` \ {a, b}`.
 pub(crate) fn restriction(system: &System, id: RestrictionId) -> String {
     let names: Vec<&str> = system.restrictions[id].iter().filter_map(|id| plain(system, *id)).collect();
     format!(" \\ {{{}}}", names.join(", "))
 }
 
-/// `[b/a]`
+/// Returns a relabeling, such as `[b/a]`.
 pub(crate) fn relabeling(system: &System, id: RelabelingId) -> String {
     let pairs: Vec<String> = system.relabelings[id]
         .iter()
@@ -213,7 +214,7 @@ pub(crate) fn relabeling(system: &System, id: RelabelingId) -> String {
     format!("[{}]", pairs.join(", "))
 }
 
-/// The name of an action that is no co-action.
+/// Returns the name of a label if it is a CCS action rather than a co-action.
 fn plain(system: &System, id: LabelId) -> Option<&str> {
     match &system.labels[id] {
         Label::Action { name, is_co: false } => Some(name),
@@ -221,9 +222,9 @@ fn plain(system: &System, id: LabelId) -> Option<&str> {
     }
 }
 
-/// A check's goal: `always !did nok`.
+/// Returns a property in source syntax, such as `always !did nok`.
 pub fn goal(system: &System, goal: &Goal) -> String {
-    let formula = |formula: &Formula| formula.map(|one| atom(system, one));
+    let formula = |formula: &Formula| formula.map(|leaf| atom(system, leaf));
     match goal {
         Goal::NoDeadlock => "deadlock".to_owned(),
         Goal::Always(inner) => format!("always {}", formula(inner)),
@@ -232,7 +233,7 @@ pub fn goal(system: &System, goal: &Goal) -> String {
     }
 }
 
-/// An atom of a temporal formula.
+/// Returns an atom of a temporal formula in source syntax.
 fn atom(system: &System, atom: &Atom) -> String {
     match atom {
         Atom::Did(labels) => format!("did {}", action(system, labels)),
@@ -243,7 +244,8 @@ fn atom(system: &System, atom: &Atom) -> String {
     }
 }
 
-/// The action of a check that these labels stand for: several are one action at all its places.
+/// Returns the action of a property that resolved to `labels`. Several labels stem from an action that was
+/// written without peers.
 pub fn action(system: &System, labels: &[LabelId]) -> String {
     match labels {
         [only] => label(system, *only),

@@ -1,4 +1,4 @@
-//! The words and signs of processes and choreographies.
+//! The keywords and symbols of processes and choreographies.
 
 use super::Language;
 use paramcheck_text::define_spellings;
@@ -8,7 +8,7 @@ use paramcheck_text::reading::{self, Codes, Vocabulary};
 /// A token of a process file.
 pub(crate) type Token = reading::Token<Language>;
 
-/// What a token of a process file is.
+/// The kind of a token of a process file.
 pub(crate) type TokenKind = reading::TokenKind<Language>;
 
 impl Vocabulary for Language {
@@ -26,7 +26,7 @@ impl Vocabulary for Language {
         too_many: &codes::TOO_MANY,
     };
 
-    // A `-` that begins `->` would else be read by itself.
+    // Without this entry, the `-` would be lexed by itself, because it can begin `->`.
     const FOREIGN: &'static [(&'static str, &'static str)] = &[("--", "comments begin with `//`")];
 
     fn hint(unreadable: &str) -> Option<&'static str> {
@@ -47,7 +47,7 @@ impl Vocabulary for Language {
         })
     }
 
-    /// In choreographies a reserved word before `@` is the name of an action: `check@mk`.
+    /// Turns a reserved word before `@` into an action name in choreographies, as in `check@mk`.
     fn revise(self, tokens: &mut [Token]) {
         if self != Language::Chor {
             return;
@@ -62,7 +62,7 @@ impl Vocabulary for Language {
     }
 }
 
-/// The message about an arrow.
+/// The hint for a misplaced arrow.
 pub(crate) const ARROW: &str = "the prefix is written `a.P`, in checks `φ -> ψ` is `!φ | ψ` (but in `ltl` it stands as it is), in \
      choreographies what p and q do together is `a@[p, q]`";
 
@@ -114,7 +114,7 @@ define_spellings! {
     }
 }
 
-/// Whether other languages call the process that has ended so.
-pub(crate) fn is_foreign_end(name: &str) -> bool {
+/// Whether `name` denotes the terminated process in other process languages.
+pub(crate) fn is_foreign_nil(name: &str) -> bool {
     ["nil", "stop", "skip"].contains(&name.to_lowercase().as_str())
 }

@@ -1,8 +1,7 @@
-//! The value of a formula on a run that is known to its end, or to where it begins to repeat itself: the
-//! definition of what formulas mean, position by position.
+//! Evaluates formulas on lassos and finite prefixes, directly by the semantics of LTL.
 //!
-//! It shares nothing with automata and searches. Runs that those find are held against it. Of a run that is known up
-//! to some position only, a formula may have a value already ([`Prefix`]).
+//! This module shares no code with the automata and searches, so it can check the counterexamples that they
+//! find. A [`Word`] always determines the value of a formula, and a [`Prefix`] sometimes does.
 
 use crate::formula::{Atom, Binary, Formula, Modality, Unary};
 use crate::letter::{Letter, holds};
@@ -10,29 +9,29 @@ use crate::letter::{Letter, holds};
 #[cfg(test)]
 mod tests;
 
-/// A run without end, as letters: the last one is followed by the one at `back`.
+/// An ultimately periodic word, in which the letter at `back` follows the last letter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Word {
-    /// The letters; at least one.
+    /// The letters. There must be at least one.
     pub letters: Vec<Letter>,
-    /// Where it goes on behind the last letter.
+    /// The position that follows the last letter.
     pub back: usize,
-    /// Per letter, whether a step is taken there. Where a run has ended none is.
+    /// For each position, whether a step is taken there. No step is taken after a run has ended.
     pub is_step: Vec<bool>,
 }
 
 impl Word {
-    /// Whether the formula holds at the first position.
+    /// Whether `formula` holds at the first position.
     pub fn satisfies(&self, formula: &Formula<Atom>) -> bool {
         self.values(formula).first().copied().unwrap_or(false)
     }
 
-    /// Where the word goes on behind a position.
+    /// Returns the position that follows `at`.
     fn next(&self, at: usize) -> usize {
         if at + 1 < self.letters.len() { at + 1 } else { self.back }
     }
 
-    /// The value of a formula at each position. (Baier, Katoen 2008, section 5.1.2.)
+    /// Returns the value of `formula` at each position (Baier and Katoen 2008, Section 5.1.2).
     fn values(&self, formula: &Formula<Atom>) -> Vec<bool> {
         let count = self.letters.len();
         let each = |value: &dyn Fn(usize) -> bool| (0..count).map(value).collect::<Vec<bool>>();
@@ -89,11 +88,10 @@ impl Word {
         }
     }
 
-    /// Where `right` is reached, through positions with `left`: those who reach it in k steps, forever
-    /// greater k.
+    /// Returns the value of `left U right` at each position, computed as a least fixpoint.
     fn until(&self, left: &[bool], right: &[bool]) -> Vec<bool> {
         let mut values = right.to_vec();
-        // Once round the loop and once more from behind: then nothing changes any more.
+        // Two backward passes reach the fixpoint: the second propagates values across the end of the cycle.
         for _ in 0..2 {
             for at in (0..values.len()).rev() {
                 values[at] = values[at] || left[at] && values[self.next(at)];
@@ -108,21 +106,23 @@ impl Word {
     }
 }
 
-/// The beginning of a run.
+/// A finite prefix of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prefix {
-    /// The letters of positions at which a step is taken, and of the one behind them.
+    /// The letter of each position. A step is taken at every position except the last.
     pub letters: Vec<Letter>,
-    /// Which atoms are about the step that is taken: they are not known at the last position.
+    /// The atoms that refer to the next step. Their values are unknown at the last position.
     pub step_atoms: Letter,
 }
 
-/// A value per position, where it is the same however the run goes on.
+/// The value at each position, or `None` if the prefix does not determine it.
 type Values = Vec<Option<bool>>;
 
 impl Prefix {
-    /// The value of a formula at the first position, if it is seen to be the same however the run goes on. Values
-    /// are combined as Kleene does, so not everything is seen that is so: of `F (a & !a)`, nothing is.
+    /// Returns the value of `formula` at the first position, if the prefix determines it.
+    ///
+    /// The evaluation uses Kleene's three-valued logic, so it is sound but incomplete. For example, it
+    /// returns `None` for `F (a & !a)`, although no continuation satisfies that formula.
     pub fn value(&self, formula: &Formula<Atom>) -> Option<bool> {
         self.values(formula).first().copied().flatten()
     }
@@ -151,7 +151,7 @@ impl Prefix {
                 let (left, right) = (self.values(left), self.values(right));
                 each(&|at| Some(left[at]? == right[at]?))
             }
-            Formula::Unary(Unary::Next, inner) => later(&self.values(inner)),
+            Formula::Unary(Unary::Next, inner) => shifted(&self.values(inner)),
             Formula::Unary(Unary::Finally, inner) => until(&vec![Some(true); count], &self.values(inner)),
             Formula::Unary(Unary::Globally, inner) => {
                 not(until(&vec![Some(true); count], &not(self.values(inner))))
@@ -169,7 +169,7 @@ impl Prefix {
                 }
             }
             Formula::Observation(modality, observation, inner) => {
-                let next = later(&self.values(inner));
+                let next = shifted(&self.values(inner));
                 match modality {
                     Modality::Diamond => each(&|at| and(self.atom(*observation, at), next[at])),
                     Modality::Box => {
@@ -206,8 +206,8 @@ fn not(values: Values) -> Values {
     values.into_iter().map(|value| value.map(|value| !value)).collect()
 }
 
-/// The values one position later; what is behind the last one is not known.
-fn later(values: &Values) -> Values {
+/// Returns the value at the next position, for each position. The value after the last position is unknown.
+fn shifted(values: &Values) -> Values {
     values.iter().skip(1).copied().chain([None]).collect()
 }
 

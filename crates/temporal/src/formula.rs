@@ -1,22 +1,23 @@
-//! Formulas as they are written: linear temporal logic over the states and steps of a run.
+//! The syntax tree of linear temporal logic (LTL) over the states and steps of a run.
 //!
-//! A run is a sequence of states and the steps between them; where nothing can happen, the last state repeats
-//! forever. A formula is judged at a position of a run. What its atoms are is the language's: [`Formula`] is
-//! generic over them, [`parser`] reads them by a hook, and [`Formula::try_map`] gives them their meaning, an
-//! [`Atom`].
+//! A run is a sequence of states and the steps between them. If no step is enabled, the last state repeats
+//! forever. A formula is evaluated at a position of a run. Each language defines its own atoms: [`Formula`]
+//! is generic over them, [`parser`] calls the language to parse them, and [`Formula::try_map`] resolves each
+//! to an [`Atom`].
 //!
 //! | notation | holds at position i if |
 //! | --- | --- |
 //! | `X φ` | φ holds at i + 1 |
-//! | `F φ`, `G φ` | φ holds at some position, at every position from i on |
-//! | `φ U ψ` | ψ holds at some position from i on, and φ at all before it |
-//! | `φ W ψ` | the same, or φ holds forever: `(φ U ψ) \| G φ` |
-//! | `φ R ψ` | ψ holds up to and including the first position with φ, or forever: `!(!φ U !ψ)` |
-//! | `<<o>> φ` | a step is taken at i, it has o, and φ holds at i + 1 |
-//! | `[[o]] φ` | if a step is taken at i and it has o, φ holds at i + 1 |
+//! | `F φ` | φ holds at some position from i on |
+//! | `G φ` | φ holds at every position from i on |
+//! | `φ U ψ` | ψ holds at some position from i on, and φ holds from i until just before that position |
+//! | `φ W ψ` | `φ U ψ` holds, or φ holds forever: `(φ U ψ) \| G φ` |
+//! | `φ R ψ` | ψ holds up to and including the first position that satisfies φ, or forever: `!(!φ U !ψ)` |
+//! | `<<o>> φ` | a step that satisfies o is taken at i, and φ holds at i + 1 |
+//! | `[[o]] φ` | no step that satisfies o is taken at i, or φ holds at i + 1 |
 //!
-//! Conjunctions and disjunctions are lists, so that the depth of a formula is bounded by that of its
-//! parentheses and prefixes ([`parser::MAX_DEPTH`]), and with it the recursion of what walks it.
+//! Conjunctions and disjunctions are stored as lists. The parser's nesting limit ([`parser::MAX_DEPTH`])
+//! therefore bounds the depth of a formula, and the recursion depth of every traversal.
 
 pub mod parser;
 mod print;
@@ -26,11 +27,11 @@ mod tests;
 use std::cell::RefCell;
 use std::convert::Infallible;
 
-/// What an atom is about, once a language has given it a meaning: one bit of a [letter](crate::system).
+/// A resolved atom: the index of one bit in a [letter](crate::letter).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Atom(pub u32);
 
-/// An operator with one operand that looks ahead.
+/// A unary temporal operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Unary {
     /// `X`
@@ -41,7 +42,7 @@ pub enum Unary {
     Globally,
 }
 
-/// An operator with two operands that looks ahead.
+/// A binary temporal operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Binary {
     /// `U`
@@ -52,12 +53,12 @@ pub enum Binary {
     WeakUntil,
 }
 
-/// What an observation of a step demands.
+/// The modality of an observation, which constrains the next step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Modality {
-    /// `<<o>>`: a step that has o is taken.
+    /// `<<o>> φ`: the next step satisfies o, and φ holds after it.
     Diamond,
-    /// `[[o]]`: if a step that has o is taken.
+    /// `[[o]] φ`: if the next step satisfies o, then φ holds after it.
     Box,
 }
 
@@ -84,39 +85,40 @@ pub enum Formula<A> {
     Unary(Unary, Box<Formula<A>>),
     /// `φ U ψ`, `φ R ψ`, `φ W ψ`
     Binary(Binary, Box<Formula<A>>, Box<Formula<A>>),
-    /// `<<o>> φ`, `[[o]] φ`; o is an atom about the step that is taken.
+    /// `<<o>> φ` or `[[o]] φ`, where o is an atom about the next step.
     Observation(Modality, A, Box<Formula<A>>),
 }
 
 impl<A> Formula<A> {
-    /// `F φ`
+    /// Returns `F φ`.
     #[must_use]
     pub fn finally(self) -> Self {
         Formula::Unary(Unary::Finally, Box::new(self))
     }
 
-    /// `G φ`
+    /// Returns `G φ`.
     #[must_use]
     pub fn globally(self) -> Self {
         Formula::Unary(Unary::Globally, Box::new(self))
     }
 
-    /// `X φ`
+    /// Returns `X φ`.
     #[must_use]
     pub fn next(self) -> Self {
         Formula::Unary(Unary::Next, Box::new(self))
     }
 
-    /// `!φ`
+    /// Returns `!φ`.
     #[must_use]
     pub fn negated(self) -> Self {
         Formula::Not(Box::new(self))
     }
 
-    /// The formula with each atom replaced by what `atom` gives for it.
+    /// Replaces each atom by the formula that `atom` returns, and the atom of each observation by the result
+    /// of `observation`.
     ///
     /// # Errors
-    /// The first that `atom` gives, in source order.
+    /// The first error of `atom` or `observation`, in source order.
     pub fn try_map<'a, B, E>(
         &'a self,
         atom: &mut impl FnMut(&'a A) -> Result<Formula<B>, E>,
@@ -126,7 +128,7 @@ impl<A> Formula<A> {
         Ok(match self {
             Formula::True => Formula::True,
             Formula::False => Formula::False,
-            Formula::Atom(one) => return atom(one),
+            Formula::Atom(leaf) => return atom(leaf),
             Formula::Not(inner) => Formula::Not(Box::new(part(inner)?)),
             Formula::And(parts) => Formula::And(parts.iter().map(part).collect::<Result<_, E>>()?),
             Formula::Or(parts) => Formula::Or(parts.iter().map(part).collect::<Result<_, E>>()?),
@@ -136,34 +138,34 @@ impl<A> Formula<A> {
             Formula::Binary(operator, left, right) => {
                 Formula::Binary(*operator, Box::new(part(left)?), Box::new(part(right)?))
             }
-            Formula::Observation(modality, one, inner) => {
-                let one = observation(one)?;
-                Formula::Observation(*modality, one, Box::new(inner.try_map(atom, observation)?))
+            Formula::Observation(modality, leaf, inner) => {
+                let leaf = observation(leaf)?;
+                Formula::Observation(*modality, leaf, Box::new(inner.try_map(atom, observation)?))
             }
         })
     }
 
-    /// The formula with each atom, those of observations included, replaced by its image under `atom`.
+    /// Replaces each atom, including those of observations, by its image under `atom`.
     pub fn map<B>(&self, mut atom: impl FnMut(&A) -> B) -> Formula<B> {
-        self.substitute(|one| Formula::Atom(atom(one)))
+        self.substitute(|leaf| Formula::Atom(atom(leaf)))
     }
 
-    /// The formula with each atom replaced by a formula, in source order.
+    /// Replaces each atom by a formula, in source order.
     ///
     /// # Panics
-    /// The atom of an observation is not replaced by an atom.
+    /// The atom of an observation is replaced by a formula that is not an atom.
     pub fn substitute<'a, B>(&'a self, atom: impl FnMut(&'a A) -> Formula<B>) -> Formula<B> {
         let atom = RefCell::new(atom);
-        let mut observation = |one| match atom.borrow_mut()(one) {
+        let mut observation = |leaf| match atom.borrow_mut()(leaf) {
             Formula::Atom(image) => Ok(image),
             _ => unreachable!("an observation has an atom"),
         };
         let Ok(result) =
-            self.try_map::<B, Infallible>(&mut |one| Ok(atom.borrow_mut()(one)), &mut observation);
+            self.try_map::<B, Infallible>(&mut |leaf| Ok(atom.borrow_mut()(leaf)), &mut observation);
         result
     }
 
-    /// Its atoms, those of observations included, in source order.
+    /// Returns the atoms, including those of observations, in source order.
     pub fn atoms(&self) -> Vec<&A> {
         let mut atoms = Vec::new();
         let mut open = vec![self];
@@ -177,7 +179,7 @@ impl<A> Formula<A> {
         atoms
     }
 
-    /// Its direct parts, in source order.
+    /// Returns the immediate subformulas, in source order.
     pub fn parts(&self) -> impl Iterator<Item = &Formula<A>> {
         let (two, many): ([Option<&Formula<A>>; 2], &[Formula<A>]) = match self {
             Formula::True | Formula::False | Formula::Atom(_) => ([None, None], &[]),

@@ -1,10 +1,11 @@
-//! Linear temporal logic (LTL) over states and steps: its syntax and its meaning, for every language.
+//! The syntax and semantics of linear temporal logic (LTL) over states and steps, shared by all languages.
 //!
-//! [`formula`] has the tree, the parser and the printer. [`evaluate`] gives the value of a formula on a lasso or a
-//! prefix, by the definition, in terms of [`letter`]s. [`system`] has runs and the kinds of fairness.
+//! [`formula`] contains the syntax tree, the parser and the printer. [`evaluate`] computes the value of a
+//! formula on a lasso or a finite prefix of [`letter`]s, directly by the definition. [`system`] defines runs
+//! and the kinds of fairness.
 //!
-//! There is no automaton and no search here, because the searches (`explore`) and their rechecks (`reference`) both
-//! depend on this crate and must share neither.
+//! This crate contains no automata or searches. Both the searches (`explore`) and their rechecks
+//! (`reference`) depend on it, and they must not share such code.
 //!
 //! # Example
 //!
@@ -12,7 +13,7 @@
 //! use paramcheck_temporal::evaluate::Word;
 //! use paramcheck_temporal::formula::{Atom, Formula};
 //!
-//! // A light that is red, green, red, green, and so on.
+//! // A light that alternates between red and green.
 //! let word = Word { letters: vec![vec![0], vec![1]], back: 0, is_step: vec![true; 2] };
 //! let green = || Formula::Atom(Atom(0));
 //! assert!(word.satisfies(&green().finally().globally()));

@@ -1,47 +1,47 @@
-//! Runs of transition systems, and the kinds of atoms and of fairness.
+//! Runs of transition systems, the kinds of atoms, and the kinds of fairness.
 //!
-//! At each position of a run, a letter says which atoms hold. An atom is about the state, the step that is taken in
-//! it, or the step that led to it. A state without steps repeats forever.
+//! Each position of a run has a letter, the set of atoms that hold there. An atom refers to the current
+//! state, the next step or the previous step. A state without steps repeats forever.
 
-/// What an atom is about.
+/// The part of a run that an atom refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
     /// The state at this position.
     State,
-    /// The step that is taken at this position; false where none is.
+    /// The step taken at this position. The atom is false if there is no such step.
     Step,
-    /// The step that led to this position; false at the first one.
+    /// The step that led to this position. The atom is false at the first position.
     Last,
 }
 
-/// Which runs without end count. Runs that end always do.
+/// A fairness assumption, which excludes some infinite runs. Finite runs are always fair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Fairness {
-    /// All.
+    /// All runs are fair.
     #[default]
     None,
-    /// Those in which no unit stops acting forever while it can act in every state.
+    /// Every unit that is eventually always enabled acts infinitely often.
     Weak,
-    /// Those in which no unit stops acting forever while it can act infinitely often.
+    /// Every unit that is enabled infinitely often acts infinitely often.
     Strong,
 }
 
-/// A run: evidence for a violation, or the way to a fault.
+/// A run with states `S` and steps `M`, such as a counterexample or a path to a runtime error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run<S, M> {
-    /// The states, each with the step that is taken in it. Only the last one may have none.
+    /// The states, each with the step taken from it. Only the last state may have no step.
     pub positions: Vec<(S, Option<M>)>,
-    /// How it goes on.
+    /// The continuation after the last position.
     pub end: End,
 }
 
-/// How a run goes on behind its last position.
+/// The continuation of a run after its last position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// The step of the last position leads to the state of this one, and so on forever.
+    /// The last step leads back to the given position, so the run is a lasso.
     Loop(usize),
-    /// No step is possible in the last state.
+    /// No step is enabled in the last state.
     Stops,
-    /// However it goes on.
+    /// The run is a prefix, and may continue in any way.
     Open,
 }

@@ -1,6 +1,6 @@
 //! Machine words as sets of bit positions.
 
-/// The positions of the bits that are set in `word`, in ascending order.
+/// Returns the positions of the bits that are set in `word`, in ascending order.
 ///
 /// ```
 /// # use paramcheck_text::bits::ones;

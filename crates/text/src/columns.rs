@@ -1,11 +1,12 @@
-//! How wide the columns of a text are.
+//! Column widths for aligned output.
 
-/// The widest that a column of names gets.
+/// The maximum width of a column of names, in characters.
 pub const NAMES: usize = 60;
 
-/// The width of a column with these texts, in characters: as many as the longest has, but for those with more
-/// than `widest`, which stick out. (One long text does not push all others out; and `format!` pads to 65,535
-/// at the most.)
+/// Returns the width of a column of `texts`, in characters.
+///
+/// Texts longer than `widest` are ignored and overflow the column. This keeps one long text from widening
+/// every row, and `format!` cannot pad beyond 65,535 characters anyway.
 pub fn width<'a>(texts: impl IntoIterator<Item = &'a str>, widest: usize) -> usize {
     let widths = texts.into_iter().map(|text| text.chars().count());
     widths.filter(|width| *width <= widest).max().unwrap_or(0)
@@ -16,7 +17,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_too_wide_sticks_out() {
+    fn overlong_texts_are_ignored() {
         assert_eq!(width(["é", "four", "longer"], 4), 4);
         assert_eq!((width([], 4), width(["longer"], 4)), (0, 0));
     }

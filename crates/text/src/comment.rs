@@ -1,19 +1,21 @@
-//! Text in comments of other languages: whatever it is, it neither ends the comment nor begins another one.
+//! Embeds arbitrary text in the comments of other languages, so that it can neither end the comment nor begin
+//! another.
 //!
-//! Texts come from models (names, terms) and from calls (names of files). One function per syntax.
+//! The text comes from models (names and terms) and from the command line (file names). There is one function
+//! per comment syntax.
 
-/// How many letters of a text a line of comment has. MONA reads no comment of more than 8,192 bytes.
-const MAX_LINE_LETTERS: usize = 1_000;
+/// The maximum number of characters of text in a comment line. MONA rejects comments longer than 8,192 bytes.
+const MAX_LINE_CHARS: usize = 1_000;
 
-/// Comments to the end of the line, one per line of `text`, or several where it is very long; each begun by
-/// `mark` (`"// "`, `"-- "`, `"# "`).
+/// Returns one line comment for each line of `text`, splitting very long lines. Each comment starts with
+/// `mark`, such as `"// "`, `"-- "` or `"# "`.
 pub fn lines(mark: &str, text: &str) -> String {
     let mut comments = String::new();
     for line in text.lines() {
         let line = one_line(line);
         let mut rest = line.as_str();
         loop {
-            let end = rest.char_indices().nth(MAX_LINE_LETTERS).map_or(rest.len(), |(at, _)| at);
+            let end = rest.char_indices().nth(MAX_LINE_CHARS).map_or(rest.len(), |(at, _)| at);
             let (part, after) = rest.split_at(end);
             comments.push_str(format!("{mark}{part}").trim_end());
             comments.push('\n');
@@ -26,43 +28,43 @@ pub fn lines(mark: &str, text: &str) -> String {
     comments
 }
 
-/// The beginning of `text` for a comment to the end of the line, all of it unless it is very long.
+/// Like [`one_line`], but truncates a very long text.
 pub fn brief_line(text: &str) -> String {
-    let mut letters = text.chars();
-    let mut line = one_line(&letters.by_ref().take(MAX_LINE_LETTERS).collect::<String>());
-    if letters.next().is_some() {
+    let mut characters = text.chars();
+    let mut line = one_line(&characters.by_ref().take(MAX_LINE_CHARS).collect::<String>());
+    if characters.next().is_some() {
         line.push('…');
     }
     line
 }
 
-/// `text` for a comment to the end of the line.
+/// Makes `text` safe for a line comment by replacing control characters with spaces.
 pub fn one_line(text: &str) -> String {
     crate::printable::replace(text, ' ')
 }
 
-/// A comment of C and Promela with the lines of `text`, each on a line of its own.
+/// Returns a multi-line C or Promela comment with the lines of `text`.
 pub fn block(text: &str) -> String {
     format!("/*\n{} */\n", lines(" * ", &without_delimiters(text)))
 }
 
-/// A comment of C and Promela on one line.
+/// Returns a single-line C or Promela comment.
 pub fn remark(text: &str) -> String {
     format!("/* {} */", in_block(text))
 }
 
-/// `text` on one line, for a comment of C and Promela: between `/*` and `*/`.
+/// Makes `text` a single line that is safe between `/*` and `*/` in C and Promela.
 pub fn in_block(text: &str) -> String {
     one_line(&without_delimiters(text))
 }
 
-/// Removes comment delimiters, and C's trigraphs and line continuations.
+/// Breaks up comment delimiters, C trigraphs and line continuations.
 fn without_delimiters(text: &str) -> String {
     // Backslashes come first, because the slash that replaces one may complete a delimiter.
     text.replace('\\', "/").replace("*/", "* /").replace("/*", "/ *").replace("??", "? ?")
 }
 
-/// `text` for a comment of XML: between `<!--` and `-->`.
+/// Makes `text` safe between `<!--` and `-->` in XML.
 pub fn in_xml(text: &str) -> String {
     // Two hyphens in a row end the comment.
     text.replace("--", "- - ")
@@ -73,13 +75,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_leaves_its_comment() {
+    fn no_text_escapes_its_comment() {
         assert_eq!(lines("-- ", "a\n\nb\rc"), "-- a\n--\n-- b c\n");
-        let long = "ν".repeat(2 * MAX_LINE_LETTERS + 1);
+        let long = "ν".repeat(2 * MAX_LINE_CHARS + 1);
         let found = lines("# ", &format!("{long}\na"));
         assert_eq!(found.lines().map(|line| line.chars().count()).collect::<Vec<_>>(), [1_002, 1_002, 3, 3]);
         assert_eq!(found.replace("# ", "").replace('\n', ""), format!("{long}a"));
-        assert_eq!(brief_line(&long).chars().count(), MAX_LINE_LETTERS + 1);
+        assert_eq!(brief_line(&long).chars().count(), MAX_LINE_CHARS + 1);
         assert_eq!(brief_line("a\nb"), "a b");
         assert_eq!(block("a*/ b\n??/"), "/*\n * a* / b\n * ? ?/\n */\n");
         assert_eq!(remark("/*\na\\\n*/"), "/* / * a/ * / */");

@@ -1,4 +1,4 @@
-//! The six comparisons of a count with a bound.
+//! The six operators that compare a count with a bound.
 
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,7 +18,7 @@ pub enum Comparison {
 }
 
 impl Comparison {
-    /// Its spelling.
+    /// Returns the operator in source syntax.
     pub fn symbol(self) -> &'static str {
         match self {
             Comparison::AtLeast => ">=",
@@ -30,7 +30,7 @@ impl Comparison {
         }
     }
 
-    /// Whether `value` compares so with `bound`.
+    /// Whether the comparison holds with `value` on the left and `bound` on the right.
     pub fn holds(self, value: u64, bound: u64) -> bool {
         match self {
             Comparison::AtLeast => value >= bound,

@@ -1,43 +1,43 @@
-//! Diagnostics: what is wrong with a text, where, and what to do about it.
+//! Diagnostics: errors and warnings about a source text, with their locations and hints.
 //!
-//! A [`Diagnostic`] is plain data with a stable [`Code`]; it is turned into lines and carets by
-//! [`render`]. Parser and lowering only make them; nothing here prints.
+//! A [`Diagnostic`] is plain data with a stable [`Code`]. Parsers and lowering passes create diagnostics, and
+//! [`render`] turns them into text with source lines and carets. Nothing here prints.
 
 use crate::source::Span;
 
-/// How bad it is.
+/// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Severity {
-    /// The model has no meaning: nothing is decided.
+    /// The input is invalid, so no property is checked.
     Error,
-    /// The model has a meaning, perhaps not the intended one.
+    /// The model is valid, but may not mean what its author intended.
     Warning,
 }
 
-/// A place with a remark.
+/// A source span with an annotation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// The place.
+    /// The span to underline.
     pub span: Span,
-    /// The text of its label; may be empty.
+    /// The annotation, which may be empty.
     pub text: String,
 }
 
-/// One message about a source text.
+/// An error or warning about a source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// The stable code, e.g. `E0201`; `paramcheck explain` knows it.
+    /// The stable code, such as `E0201`, which `paramcheck explain` describes.
     pub code: Code,
-    /// One sentence, without a full stop.
+    /// One sentence, without a final period.
     pub message: String,
-    /// Where; the first label is the primary place.
+    /// The annotated spans. The first is the primary span.
     pub labels: Vec<Label>,
-    /// What the user can do, where something is known to help.
+    /// A suggested fix, if one is known.
     pub help: Option<String>,
 }
 
 impl Diagnostic {
-    /// A message with its primary place.
+    /// Creates a diagnostic with its primary span and that span's label.
     pub fn new(code: Code, message: impl Into<String>, span: Span, label: impl Into<String>) -> Self {
         Diagnostic {
             code,
@@ -47,44 +47,45 @@ impl Diagnostic {
         }
     }
 
-    /// Adds a secondary place.
+    /// Adds a secondary span.
     #[must_use]
     pub fn label(mut self, span: Span, text: impl Into<String>) -> Self {
         self.labels.push(Label { span, text: text.into() });
         self
     }
 
-    /// Adds a hint on what can be done.
+    /// Sets the suggested fix.
     #[must_use]
     pub fn help(mut self, text: impl Into<String>) -> Self {
         self.help = Some(text.into());
         self
     }
 
-    /// The primary place.
+    /// Returns the primary span.
     pub fn span(&self) -> Span {
         self.labels.first().map_or(Span::default(), |label| label.span)
     }
 
-    /// Whether the model has no meaning because of it.
+    /// Whether this is an error rather than a warning.
     pub fn is_error(&self) -> bool {
         self.code.severity == Severity::Error
     }
 }
 
-/// A kind of diagnostic; there is one static value per kind, in [`codes`].
+/// A kind of diagnostic. [`codes`] has one static value for each kind.
 pub type Code = &'static CodeInfo;
 
-/// What is known of a kind of diagnostic.
+/// The description of a kind of diagnostic.
 #[derive(Debug, PartialEq, Eq)]
 pub struct CodeInfo {
     /// The stable code: `E` or `W` and four digits. Codes are never reused.
     pub id: &'static str,
-    /// Error or warning.
+    /// The severity of diagnostics of this kind.
     pub severity: Severity,
-    /// The kind in a few words.
+    /// A summary in a few words.
     pub title: &'static str,
-    /// What `paramcheck explain` prints: a paragraph or two, and a small wrong and right example.
+    /// The text that `paramcheck explain` prints: a paragraph or two, then a small wrong example and its
+    /// correction.
     pub explanation: &'static str,
 }
 

@@ -1,9 +1,11 @@
-//! Laying out text: pieces, places where a line can be broken, groups that are broken as a whole.
+//! A pretty printer, which lays out a tree of [`Doc`] values as text.
 //!
-//! A tree of [`Doc`] comes in, text goes out. A group stays on one line if it fits, and is not to be broken
-//! anyway. Pieces know where they stand in the source, if there is one; comments of the source are written
-//! before the piece that follows them, a blank line is kept where there were some. A printer that
-//! allows comments only in certain places names these with [`Doc::Comments`] instead.
+//! A document consists of text pieces, optional line breaks and groups. A group stays on one line if it fits
+//! and is not forced to break; otherwise, all its optional line breaks are taken.
+//!
+//! Pieces may carry their offsets in a source text. Each source comment is then written before the piece that
+//! follows it, and a run of blank lines is kept as a single blank line. A printer that allows comments only
+//! at certain points marks these points with [`Doc::Comments`] instead.
 
 use crate::line;
 use crate::reading::Comment;
@@ -13,70 +15,71 @@ mod print;
 
 pub use print::Print;
 
-/// Longer lines are broken where they can be.
+/// The maximum line width, in characters. Longer lines are broken where possible.
 const WIDTH: usize = 80;
 
-/// How far the inner lines of a group are indented.
+/// The indentation of the inner lines of a group, in columns.
 pub const INDENT: usize = 4;
 
-/// A text to be laid out.
+/// A document to be laid out.
 #[derive(Debug)]
 pub enum Doc {
-    /// Letters on one line, and where they begin in the source.
+    /// Text without line breaks, and its start offset in the source.
     Text(String, Option<usize>),
-    /// A blank.
+    /// A space.
     Blank,
-    /// A blank, or the end of a line where the group around it is broken.
+    /// A space, or a line break if the enclosing group is broken.
     Line,
-    /// Nothing, or the end of a line where the group around it is broken.
+    /// Nothing, or a line break if the enclosing group is broken.
     Soft,
-    /// The end of a line.
+    /// A line break.
     Hard,
-    /// The end of a line, and without a source a blank line.
+    /// A line break, followed by a blank line if the document has no source text.
     Apart,
-    /// The end of a line, and a blank line unless the line ends with `{`.
+    /// A line break, followed by a blank line unless the line ends with `{`.
     BlankLine,
-    /// The remaining comments before an offset of the source. One that starts a line there starts a line here.
+    /// The unwritten comments before a source offset. A comment that starts a line in the source also starts
+    /// a line in the output.
     Comments {
-        /// The offset.
+        /// The source offset.
         before: usize,
         /// Whether a blank line before such a comment is kept.
         keeps_blank_lines: bool,
     },
-    /// Further in, if lines end inside.
+    /// Parts in which every new line is indented by one more level.
     Indented(Vec<Doc>),
     /// Like [`Doc::Indented`], but by the given number of columns.
     Nested(usize, Vec<Doc>),
-    /// Broken as a whole.
+    /// A group, whose optional line breaks are either all taken or all omitted.
     Group {
-        /// What is in it.
+        /// The contents of the group.
         parts: Vec<Doc>,
-        /// Its letters on one line.
+        /// The width of the group on a single line, in characters.
         width: usize,
-        /// The number of columns that must remain free after it if it is to stay on one line.
+        /// The number of columns that must remain free after the group for it to stay on one line.
         margin: usize,
-        /// Whether it does not stay on one line, even if it would fit.
+        /// Whether the group is broken even if it fits on one line.
         is_broken: bool,
     },
 }
 
 impl Doc {
-    /// Text that has no place in the source.
+    /// Creates a text piece without a source offset.
     pub fn plain(text: impl Into<String>) -> Doc {
         Doc::Text(text.into(), None)
     }
 
-    /// A group; its width is computed here.
+    /// Creates a group and computes its width.
     pub fn group(parts: Vec<Doc>) -> Doc {
         Doc::group_with_margin(parts, 0)
     }
 
-    /// A group that is also broken if fewer than `margin` columns would remain after it.
+    /// Creates a group that is also broken if fewer than `margin` columns would remain after it.
     pub fn group_with_margin(parts: Vec<Doc>, margin: usize) -> Doc {
         Doc::Group { width: width(&parts), is_broken: parts.iter().any(Doc::is_broken), parts, margin }
     }
 
-    /// This group, broken even if it fits in one line. Other documents are returned unchanged.
+    /// Forces this group to break even if it fits on one line. Other documents are returned unchanged.
     #[must_use]
     pub fn broken(mut self) -> Doc {
         if let Doc::Group { is_broken, .. } = &mut self {
@@ -91,7 +94,8 @@ impl Doc {
         if condition { self.broken() } else { self }
     }
 
-    /// A blank and `text` if they fit and leave `margin` columns free; otherwise `text` on a new line.
+    /// Creates a space and `text` if they fit and leave `margin` columns free, and otherwise puts `text` on a
+    /// new line.
     pub fn filled(text: impl Into<String>, margin: usize) -> Doc {
         Doc::group_with_margin(vec![Doc::Line, Doc::plain(text)], margin)
     }
@@ -106,7 +110,7 @@ impl Doc {
         }
     }
 
-    /// Whether a line ends within, whatever the room.
+    /// Whether the document contains a forced line break.
     fn is_broken(&self) -> bool {
         match self {
             Doc::Hard | Doc::Apart | Doc::BlankLine => true,
@@ -124,20 +128,21 @@ fn width(parts: &[Doc]) -> usize {
 /// A source text and its comments.
 #[derive(Clone, Copy, Default)]
 pub struct Source<'a> {
-    /// The text; empty where there is none.
+    /// The source text, or the empty string if there is none.
     pub text: &'a str,
-    /// Its comments, by place.
+    /// The comments of the text, in source order.
     pub comments: &'a [Comment],
 }
 
 impl Source<'_> {
-    /// Whether a comment begins from `start` to `end`.
+    /// Whether a comment begins in `start..end`.
     pub fn has_comment(self, start: usize, end: usize) -> bool {
         let first = self.comments.partition_point(|comment| comment.span.start < start);
         self.comments.get(first).is_some_and(|comment| comment.span.start < end)
     }
 
-    /// Where the next letter that is in no comment stands, from `at` on.
+    /// Returns the offset of the first character from `at` on that is neither white space nor part of a
+    /// comment.
     pub fn next(self, at: usize) -> Option<usize> {
         let mut at = at;
         loop {
@@ -151,8 +156,8 @@ impl Source<'_> {
         }
     }
 
-    /// Where this sign stands that is next from `at` on, or behind closing brackets.
-    pub fn sign_behind(self, sign: &str, at: usize) -> Option<usize> {
+    /// Returns the offset of `sign` if it is the next token from `at` on, ignoring closing brackets.
+    pub fn sign_after(self, sign: &str, at: usize) -> Option<usize> {
         let mut at = at;
         loop {
             at = self.next(at)?;
@@ -167,7 +172,7 @@ impl Source<'_> {
         }
     }
 
-    /// Where this word stands that is the last before `end`, or the last before a `=` there.
+    /// Returns the offset of `word` if it is the last token before `end`, ignoring `=` signs.
     pub fn word_before(self, word: &str, end: usize) -> Option<usize> {
         let mut end = end;
         loop {
@@ -181,53 +186,53 @@ impl Source<'_> {
         }
     }
 
-    /// How many lines end from `start` to `end`.
+    /// Returns the number of line breaks in `start..end`.
     fn line_ends(self, start: usize, end: usize) -> usize {
         self.text.get(start..end).map_or(0, |text| line::starts(text).count())
     }
 
-    /// The number of line breaks in the white space just before offset `at`.
+    /// Returns the number of line breaks in the white space just before offset `at`.
     pub fn breaks_before(self, at: usize) -> usize {
         self.line_ends(self.text.get(..at).map_or(at, |before| before.trim_end().len()), at)
     }
 
-    /// Whether a line ends from `start` to `end`.
+    /// Whether `start..end` contains a line break.
     pub fn ends_line(self, start: usize, end: usize) -> bool {
         self.line_ends(start, end) > 0
     }
 }
 
-/// What is to be written before the next piece.
+/// The white space to write before the next piece.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Pending {
     Nothing,
     Blank,
-    /// The end of a line, and how far the next one is indented.
+    /// A line break, with the indentation of the next line.
     Newline(usize),
-    /// The same, with a blank line between.
+    /// A line break and a blank line, with the indentation of the next line.
     BlankLine(usize),
 }
 
-/// Writes a document.
+/// The state of the pretty printer while it writes a document.
 pub struct Layout<'a> {
     source: Source<'a>,
-    /// How many comments are written.
+    /// The number of comments written so far.
     written: usize,
-    /// The span of the last piece or comment that is in the source.
+    /// The source span of the last written piece or comment that has one.
     last: Option<Span>,
     output: String,
     column: usize,
     pending: Pending,
-    /// Whether the last piece is an opening bracket.
+    /// Whether the last piece ends with an opening bracket.
     is_opened: bool,
     /// Whether the current line ends with a line comment.
     is_line_closed: bool,
-    /// How far lines are indented now.
+    /// The current indentation, in columns.
     indent: usize,
 }
 
 impl<'a> Layout<'a> {
-    /// The text of a document, and of the comments of the source, all of them.
+    /// Lays out `doc` together with all comments of `source`.
     pub fn text(doc: &Doc, source: Source<'a>) -> String {
         let mut layout = Layout {
             source,
@@ -250,7 +255,7 @@ impl<'a> Layout<'a> {
         output
     }
 
-    /// Recursion is bounded by that of the parser.
+    /// Writes `doc`. The parser's nesting limit bounds the recursion.
     fn write(&mut self, doc: &Doc, is_broken: bool) {
         match doc {
             Doc::Text(text, at) => self.piece(text, *at),
@@ -282,7 +287,7 @@ impl<'a> Layout<'a> {
         self.indent -= indent;
     }
 
-    /// Ends the line before the next piece. A blank line that is already pending stays so.
+    /// Ends the line before the next piece. A pending blank line is kept.
     fn end_line(&mut self) {
         self.pending = match self.pending {
             Pending::BlankLine(_) => Pending::BlankLine(self.indent),
@@ -312,7 +317,7 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// Writes what is pending; a blank line is kept before what stands at `at` in the source.
+    /// Writes the pending white space. Keeps a blank line if the source has one before offset `at`.
     fn separate(&mut self, at: Option<usize>) {
         match std::mem::replace(&mut self.pending, Pending::Nothing) {
             Pending::Nothing => {}
@@ -325,11 +330,11 @@ impl<'a> Layout<'a> {
                 let is_blank_due = matches!(pending, Pending::BlankLine(_)) && !self.output.ends_with('{');
                 self.output.push('\n');
                 self.is_line_closed = false;
-                let is_apart = match (at, self.last) {
+                let has_blank_line = match (at, self.last) {
                     (Some(at), Some(Span { end, .. })) => self.source.line_ends(end.min(at), at) > 1,
                     _ => false,
                 };
-                if is_apart || is_blank_due {
+                if has_blank_line || is_blank_due {
                     self.output.push('\n');
                 }
                 self.output.extend(std::iter::repeat_n(' ', indent));
@@ -365,8 +370,8 @@ impl<'a> Layout<'a> {
         }
     }
 
-    /// Writes the comments that begin before `end`: in the line of what stands before them, if they did so in
-    /// the source, otherwise in lines of their own.
+    /// Writes the comments that begin before `end`. A comment stays on the line of the preceding piece if it
+    /// was there in the source, and otherwise gets its own line.
     fn comments_before(&mut self, end: usize, is_closing: bool) {
         let indent = match self.pending {
             Pending::Newline(indent) | Pending::BlankLine(indent) => indent,
@@ -374,8 +379,8 @@ impl<'a> Layout<'a> {
         };
         while let Some((comment, text)) = self.next_comment(end) {
             let start = comment.span.start;
-            let is_behind = self.last.is_some_and(|last| !self.source.ends_line(last.start, start));
-            if is_behind {
+            let is_trailing = self.last.is_some_and(|last| !self.source.ends_line(last.start, start));
+            if is_trailing {
                 self.output.push(' ');
             } else {
                 self.pending = Pending::Newline(if is_closing { indent + INDENT } else { indent });

@@ -1,29 +1,29 @@
-//! Graphs in DOT, the language of Graphviz: the one writer for everything that is drawn.
+//! The writer for DOT, the graph language of Graphviz. All DOT output goes through this module.
 //!
-//! Identifiers of nodes are the caller's and must be words or numbers; all texts are quoted here.
+//! The caller chooses node identifiers, which must be words or numbers. All other text is quoted here.
 
 use std::fmt::{Display, Write as _};
 
-/// Attributes with their values, which are quoted.
+/// Pairs of attribute names and values. The writer quotes the values.
 pub(crate) type Attributes<'a> = &'a [(&'a str, &'a str)];
 
-/// A graph as far as it is written.
+/// A graph under construction.
 #[derive(Clone, Debug)]
 pub struct Graph {
     text: String,
-    /// Between the ends of an edge.
+    /// The edge operator, `->` or `--`.
     arrow: &'static str,
-    /// How many clusters are open.
+    /// The number of open clusters.
     depth: usize,
 }
 
 impl Graph {
-    /// A graph whose edges have a direction. `heading` goes into comments above it.
+    /// Starts a directed graph, with `heading` in comments above it.
     pub fn directed(name: &str, heading: &str) -> Graph {
         Graph::new("digraph", "->", name, heading)
     }
 
-    /// A graph whose edges have no direction.
+    /// Starts an undirected graph, with `heading` in comments above it.
     pub fn undirected(name: &str, heading: &str) -> Graph {
         Graph::new("graph", "--", name, heading)
     }
@@ -33,34 +33,35 @@ impl Graph {
         Graph { text: format!("{heading}{kind} {} {{\n", quoted(name)), arrow, depth: 0 }
     }
 
-    /// Attributes of all that follows of `what` (`graph`, `node` or `edge`) in the same graph or cluster.
+    /// Sets the default attributes for `what` (`graph`, `node` or `edge`) in the rest of the current graph or
+    /// cluster.
     pub fn defaults(&mut self, what: &str, attributes: Attributes<'_>) {
         self.statement(what, None, attributes);
     }
 
-    /// A node, or more about one.
+    /// Adds a node, or adds attributes to an existing node.
     pub fn node(&mut self, id: impl Display, attributes: Attributes<'_>) {
         self.statement(&id.to_string(), None, attributes);
     }
 
-    /// An edge.
+    /// Adds an edge.
     pub fn edge(&mut self, from: impl Display, to: impl Display, attributes: Attributes<'_>) {
         self.statement(&format!("{from} {} {to}", self.arrow), None, attributes);
     }
 
-    /// A node whose `label` is HTML, which the caller escapes.
+    /// Adds a node with an HTML `label`, which the caller must escape.
     pub fn html_node(&mut self, id: impl Display, label: &str, attributes: Attributes<'_>) {
         self.statement(&id.to_string(), Some(format!("label=<{label}>")), attributes);
     }
 
-    /// A node with a label of lines that begin at its left.
+    /// Adds a node whose label consists of left-aligned lines.
     pub fn note(&mut self, id: impl Display, lines: &[String], attributes: Attributes<'_>) {
         let lines: String = lines.iter().map(|line| escaped(line) + "\\l").collect();
         self.statement(&id.to_string(), Some(format!("label=\"{lines}\"")), attributes);
     }
 
-    /// Begins a cluster; `number` is no other's. What is written up to [`end_cluster`](Self::end_cluster)
-    /// is in it.
+    /// Begins a cluster, which contains everything up to [`end_cluster`](Self::end_cluster). `number` must be
+    /// unique in the graph.
     pub fn begin_cluster(&mut self, number: usize, attributes: Attributes<'_>) {
         let _ = writeln!(self.text, "{:1$}subgraph cluster_{number} {{", "", 2 * (self.depth + 1));
         self.depth += 1;
@@ -69,7 +70,7 @@ impl Graph {
         }
     }
 
-    /// Ends a cluster.
+    /// Ends the innermost cluster.
     pub fn end_cluster(&mut self) {
         let _ = writeln!(self.text, "{:1$}}}", "", 2 * self.depth);
         self.depth = self.depth.saturating_sub(1);
@@ -83,26 +84,26 @@ impl Graph {
         let _ = writeln!(self.text, "{:1$}{what}{attributes};", "", 2 * (self.depth + 1));
     }
 
-    /// The whole text.
+    /// Closes the graph and returns its text.
     pub fn finish(self) -> String {
         self.text + "}\n"
     }
 }
 
-/// `text` in quotes.
+/// Returns `text` as a quoted string.
 fn quoted(text: &str) -> String {
     format!("\"{}\"", escaped(text))
 }
 
-/// `text` for quotes. A backslash would begin an escape of Graphviz.
+/// Escapes `text` for a quoted string, in which a backslash would begin a Graphviz escape sequence.
 fn escaped(text: &str) -> String {
     let mut result = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '"' | '\\' => result.extend(['\\', letter]),
+    for character in text.chars() {
+        match character {
+            '"' | '\\' => result.extend(['\\', character]),
             '\n' => result.push_str("\\n"),
-            letter if crate::printable::is_control(letter) => result.push('\u{fffd}'),
-            letter => result.push(letter),
+            character if crate::printable::is_control(character) => result.push('\u{fffd}'),
+            character => result.push(character),
         }
     }
     result

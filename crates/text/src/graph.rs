@@ -1,10 +1,10 @@
-//! Reachability and strongly connected components in directed graphs. Nothing here is recursive.
+//! Reachability and strongly connected components in directed graphs, computed without recursion.
 
 use std::hash::Hash;
 
 use rustc_hash::FxHashSet;
 
-/// The nodes that are reachable from `starts`, including these.
+/// Returns the nodes that are reachable from `starts`, including `starts` themselves.
 ///
 /// ```
 /// # use paramcheck_text::graph::reachable;
@@ -24,9 +24,10 @@ pub fn reachable<N: Copy + Eq + Hash, S: IntoIterator<Item = N>>(
     found
 }
 
-/// For each of the nodes `0..count` the number of its component. Components are numbered so that every edge
-/// leads to the same component or to one with a smaller number. Linear, and without recursion (Tarjan's
-/// algorithm with a stack of its own).
+/// Returns the number of the strongly connected component of each node in `0..count`.
+///
+/// Components are numbered in reverse topological order: every edge leads to the same component or to one
+/// with a smaller number. This is Tarjan's algorithm with an explicit stack, and it takes linear time.
 pub fn components<'a, S>(count: usize, successors: S) -> Vec<u32>
 where
     S: Fn(usize) -> &'a [u32],
@@ -40,7 +41,7 @@ where
         next_number: 0,
         next_component: 0,
     };
-    // A node on the way and how many of its successors have been visited.
+    // The current search path: each node with the number of its successors visited so far.
     let mut path: Vec<(usize, usize)> = Vec::new();
     for root in 0..count {
         if search.number[root] != UNSEEN {
@@ -53,8 +54,8 @@ where
             let Some(&next) = successors(node).get(*position) else {
                 path.pop();
                 search.leave(node);
-                if let Some(&(above, _)) = path.last() {
-                    search.low[above] = search.low[above].min(search.low[node]);
+                if let Some(&(parent, _)) = path.last() {
+                    search.low[parent] = search.low[parent].min(search.low[node]);
                 }
                 continue;
             };
@@ -75,7 +76,7 @@ struct Search {
     component: Vec<u32>,
     number: Vec<u32>,
     low: Vec<u32>,
-    /// Nodes seen whose component is not known.
+    /// The visited nodes that have no component yet.
     open: Vec<usize>,
     next_number: u32,
     next_component: u32,
@@ -89,7 +90,8 @@ impl Search {
         self.open.push(node);
     }
 
-    /// All successors of `node` are done: if nothing below leads above it, its component is complete.
+    /// Finishes `node` after all its successors. If it is the root of a component, pops and numbers that
+    /// component.
     fn leave(&mut self, node: usize) {
         if self.low[node] != self.number[node] {
             return;
@@ -109,8 +111,8 @@ mod tests {
     use super::components;
 
     #[test]
-    fn components_are_numbered_against_the_edges() {
-        // 0 -> 1 <-> 2 -> 3, 4 -> 4, 5 alone.
+    fn components_are_in_reverse_topological_order() {
+        // 0 -> 1 <-> 2 -> 3, 4 -> 4, and 5 is isolated.
         let edges: Vec<Vec<u32>> = vec![vec![1], vec![2], vec![1, 3], vec![], vec![4], vec![]];
         let found = components(edges.len(), |node| edges[node].as_slice());
         assert_eq!(found, [2, 1, 1, 0, 3, 4]);

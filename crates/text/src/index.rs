@@ -1,18 +1,18 @@
 //! Typed 32-bit indices and the vectors they index.
 //!
-//! A plain `usize` lets a state be used in place of a rule; an index type per kind does not.
-//! Every arena of the model is an [`IndexVec`] over its own index type. Nothing here shrinks:
-//! an index, once handed out, stays valid.
+//! With a plain `usize`, a state could be used in place of a rule. A separate index type for each kind of
+//! element prevents this. Every arena of a model is an [`IndexVec`] with its own index type. Elements are
+//! never removed, so an index stays valid.
 
 use std::fmt;
 use std::marker::PhantomData;
 use std::ops::{Index, IndexMut};
 
-/// A typed index: a 32-bit number that names one element of one kind of arena.
+/// A typed 32-bit index into one kind of arena.
 pub trait Idx: Copy + Eq + Ord + std::hash::Hash + fmt::Debug {
-    /// The index of the `position`-th element (positions beyond `u32::MAX` are a caller's bug).
+    /// Returns the index of the element at `position`, which must not exceed `u32::MAX`.
     fn new(position: usize) -> Self;
-    /// The position in the arena.
+    /// Returns the position in the arena.
     fn index(self) -> usize;
 }
 
@@ -44,7 +44,7 @@ macro_rules! define_index {
     )*};
 }
 
-/// A vector indexed by `I` alone.
+/// A vector that can be indexed only by `I`.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct IndexVec<I, T> {
     raw: Vec<T>,
@@ -52,7 +52,7 @@ pub struct IndexVec<I, T> {
 }
 
 impl<I: Idx, T> IndexVec<I, T> {
-    /// An empty vector.
+    /// Creates an empty vector.
     pub fn new() -> Self {
         IndexVec { raw: Vec::new(), marker: PhantomData }
     }
@@ -64,42 +64,42 @@ impl<I: Idx, T> IndexVec<I, T> {
         id
     }
 
-    /// The number of elements.
+    /// Returns the number of elements.
     pub fn len(&self) -> usize {
         self.raw.len()
     }
 
-    /// Whether there is no element.
+    /// Whether the vector has no elements.
     pub fn is_empty(&self) -> bool {
         self.raw.is_empty()
     }
 
-    /// The elements in index order.
+    /// Iterates over the elements in index order.
     pub fn iter(&self) -> std::slice::Iter<'_, T> {
         self.raw.iter()
     }
 
-    /// The elements in index order, mutably.
+    /// Iterates mutably over the elements in index order.
     pub fn iter_mut(&mut self) -> std::slice::IterMut<'_, T> {
         self.raw.iter_mut()
     }
 
-    /// All valid indices, ascending.
+    /// Iterates over all valid indices in ascending order.
     pub fn indices(&self) -> impl DoubleEndedIterator<Item = I> + ExactSizeIterator + use<I, T> {
         (0..self.raw.len()).map(I::new)
     }
 
-    /// Index and element pairs, ascending.
+    /// Iterates over pairs of an index and its element, in index order.
     pub fn enumerate(&self) -> impl DoubleEndedIterator<Item = (I, &T)> + ExactSizeIterator {
         self.raw.iter().enumerate().map(|(position, value)| (I::new(position), value))
     }
 
-    /// The element at `id`, or `None` where there is none.
+    /// Returns the element at `id`, or `None` if `id` is out of range.
     pub fn get(&self, id: I) -> Option<&T> {
         self.raw.get(id.index())
     }
 
-    /// The elements as a slice, in index order.
+    /// Returns the elements as a slice, in index order.
     pub fn as_slice(&self) -> &[T] {
         &self.raw
     }

@@ -1,6 +1,6 @@
-//! Lists that are one thing: operands joined by a connective, unless there is only one.
+//! Joins operands with an n-ary connective, without wrapping a single operand.
 
-/// The only part, or all parts (none, or several) joined.
+/// Returns the only element of `parts`, or `join(parts)` if there are none or several.
 pub fn joined<T>(mut parts: Vec<T>, join: impl FnOnce(Vec<T>) -> T) -> T {
     match parts.pop() {
         Some(only) if parts.is_empty() => only,

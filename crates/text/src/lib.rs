@@ -1,16 +1,16 @@
-//! Texts, and what every other crate stands on: sources, diagnostics, typed indices, run limits, graph
-//! algorithms, the reading of languages.
+//! The foundation of all other crates: source texts, diagnostics, parsing support and general utilities.
 //!
-//! Here live places in texts ([`source`], [`line`](mod@line)), untrusted text in output ([`printable`]),
-//! messages with stable codes and their rendering ([`diagnostic`]),
-//! what the languages share when they are read ([`reading`]: lexer, tokens, the input of parsers; a language
-//! is a [`Vocabulary`](reading::Vocabulary)), what writers of other languages share ([`names`], [`comment`],
-//! [`dot`]), laying out text with its comments ([`document`]), typed indices ([`index`]), run limits
-//! ([`limits`]), numbers from a seed ([`random`]), words as sets ([`bits`])
-//! and small algorithms on graphs and columns of text. No
-//! language and no model lives here, no file is read and nothing is printed.
+//! - Input: [`source`] and [`line`](mod@line) locate positions in a text. [`reading`] has the lexer, tokens
+//!   and parser input that all languages share; each language provides a [`Vocabulary`](reading::Vocabulary).
+//! - Messages: [`diagnostic`] defines and renders messages with stable codes. [`printable`] makes untrusted
+//!   text safe to print.
+//! - Output: [`document`] is a pretty printer that keeps comments. [`names`], [`comment`] and [`dot`] help to
+//!   generate text in other languages.
+//! - Utilities: typed indices ([`index`]), resource limits ([`limits`]), seeded random numbers ([`random`]),
+//!   bit sets ([`bits`]), and small algorithms on graphs and columns of text.
 //!
-//! A text comes in as a string. Tokens, diagnostics and rendered messages go out.
+//! This crate defines no language or model. It takes text as strings and returns tokens, diagnostics and
+//! rendered messages; it never reads files or prints.
 //!
 //! # Example
 //!
@@ -19,11 +19,11 @@
 //! use paramcheck_text::source::{SourceFile, Span};
 //!
 //! let file = SourceFile::new("ring.rs", "error two = #busy >= 2;\nerror far = too;");
-//! let place = Span::new(36, 39);
-//! let diagnostic = Diagnostic::new(&NO_SUCH_ERROR, "there is no error `too`", place, "unknown")
+//! let span = Span::new(36, 39);
+//! let diagnostic = Diagnostic::new(&NO_SUCH_ERROR, "there is no error `too`", span, "unknown")
 //!     .help("did you mean `two`?");
 //!
-//! assert_eq!(file.line_column(place.start), (2, 13));
+//! assert_eq!(file.line_column(span.start), (2, 13));
 //! let shown = render(&file, &diagnostic);
 //! assert!(shown.starts_with("error[E0004]: there is no error `too`\n --> ring.rs:2:13"));
 //! assert!(shown.contains("^^^ unknown") && shown.ends_with("= help: did you mean `two`?"));

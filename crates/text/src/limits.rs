@@ -1,28 +1,30 @@
-//! Limits of a run: time, memory, interruption. All end a run as a value, never as an abort.
+//! Resource limits: time, memory, work and interruption. Reaching a limit yields an error value, never an
+//! abort.
 //!
-//! Long loops call [`Budget::check`] now and then. Who holds a [`StopSwitch`] (the command line's
-//! supervisor) or the budget's flag (its Ctrl-C) makes the next check fail; a deadline does so by itself.
-//! This module reads the clock and nothing else: how much memory is used is measured by the owner of the
-//! switch. A part of a run may be bounded by work too ([`Budget::with_work`]): then it ends at the same point on
-//! every machine.
+//! Long loops call [`Budget::check`] periodically. The check fails once the deadline has passed, the command
+//! line's supervisor has triggered the [`StopSwitch`], or its Ctrl-C handler has set the budget's flag. This
+//! module only reads the clock; the owner of the switch measures memory use.
+//!
+//! A computation can also be bounded by an amount of work ([`Budget::with_work`]), so that it stops at the
+//! same point on every machine.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-/// Why a run ended before its answer.
+/// The reason why a computation stopped without a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stop {
-    /// The time limit passed.
+    /// The time limit was reached.
     Time,
     /// The memory limit was reached.
     Memory,
     /// The run was interrupted (Ctrl-C).
     Interrupted,
-    /// The work is done that a part of the run may do.
+    /// The work limit of a part of the run was reached.
     Work,
-    /// Several processes work together, and one of them can't go on.
+    /// One of the processes of a distributed run cannot continue.
     Lost,
 }
 
@@ -30,17 +32,17 @@ impl Stop {
     /// All reasons, in the order of their codes.
     pub const ALL: [Stop; 5] = [Stop::Time, Stop::Memory, Stop::Interrupted, Stop::Work, Stop::Lost];
 
-    /// A number that is not 0, for other threads and processes.
+    /// Returns a nonzero code for passing the reason to other threads and processes.
     pub fn code(self) -> u8 {
         self as u8 + 1
     }
 
-    /// The reason with this [`code`](Stop::code); `None` for 0.
+    /// Returns the reason with this [`code`](Stop::code), or `None` for 0 and unknown codes.
     pub fn of_code(code: u8) -> Option<Stop> {
         Stop::ALL.get(usize::from(code.checked_sub(1)?)).copied()
     }
 
-    /// The word for it in documents.
+    /// Returns the name of the reason in machine-readable output.
     pub fn word(self) -> &'static str {
         match self {
             Stop::Time | Stop::Work => "time-limit",
@@ -63,23 +65,24 @@ impl std::fmt::Display for Stop {
     }
 }
 
-/// A switch that ends a run from another thread. Clones share the switch; the first reason stays.
+/// A switch that stops a run from another thread. Clones share the switch, and the first reason is kept.
 #[derive(Clone, Debug, Default)]
 pub struct StopSwitch(Arc<AtomicU8>);
 
 impl StopSwitch {
-    /// Ends every run whose budget watches this switch.
+    /// Stops every run whose budget has this switch.
     pub fn stop(&self, reason: Stop) {
         let _ = self.0.compare_exchange(0, reason.code(), Ordering::Relaxed, Ordering::Relaxed);
     }
 
-    /// The reason given, if the switch was flipped.
+    /// Returns the reason, if the switch has been triggered.
     pub fn reason(&self) -> Option<Stop> {
         Stop::of_code(self.0.load(Ordering::Relaxed))
     }
 }
 
-/// The current phase of a run and its verdicts so far, for a reader in another thread. Clones share them.
+/// The current phase of a run and its verdicts so far, for an observer in another thread. Clones share this
+/// state.
 #[derive(Clone, Debug, Default)]
 pub struct Progress(Arc<SharedProgress>);
 
@@ -102,22 +105,22 @@ pub enum Outcome {
 /// A phase of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// Nothing yet.
+    /// No phase has begun yet.
     Starting,
-    /// Building configurations; counted.
+    /// Searching for a proof. The count is the number of configurations built.
     Proving,
     /// Rechecking a certificate.
     Certifying,
-    /// Exploring an instance; states counted.
+    /// Exploring an instance. The count is the number of states.
     Exploring,
-    /// Listing instances; counted.
+    /// Listing instances. The count is the number of instances.
     Listing,
-    /// Other programs run; their answers are counted.
-    Asking,
+    /// Running other verifiers. The count is the number of their results.
+    RunningVerifiers,
 }
 
 impl Progress {
-    /// Enters `phase`, the count at zero.
+    /// Enters `phase` and resets the count to zero.
     pub fn enter(&self, phase: Phase) {
         self.0.count.store(0, Ordering::Relaxed);
         self.0.phase.store(phase as u8, Ordering::Relaxed);
@@ -128,7 +131,7 @@ impl Progress {
         self.0.count.store(count, Ordering::Relaxed);
     }
 
-    /// The phase and its count.
+    /// Returns the phase and its count.
     pub fn get(&self) -> (Phase, u64) {
         let phase = match self.0.phase.load(Ordering::Relaxed) {
             0 => Phase::Starting,
@@ -136,18 +139,18 @@ impl Progress {
             2 => Phase::Certifying,
             3 => Phase::Exploring,
             4 => Phase::Listing,
-            _ => Phase::Asking,
+            _ => Phase::RunningVerifiers,
         };
         (phase, self.0.count.load(Ordering::Relaxed))
     }
 
-    /// Records the verdict on `property`, so that it survives if the run has to be ended from outside. The verdict
-    /// must be final: its evidence has been checked, and nothing found later can retract it.
+    /// Records the verdict on `property`, so that it survives if the run has to be terminated from outside.
+    /// The verdict must be final: its evidence has been checked, and nothing found later can retract it.
     pub fn record(&self, property: &str, outcome: Outcome) {
         self.outcomes().insert(property.to_owned(), outcome);
     }
 
-    /// The recorded verdict on `property`.
+    /// Returns the recorded verdict on `property`.
     pub fn outcome(&self, property: &str) -> Option<Outcome> {
         self.outcomes().get(property).copied()
     }
@@ -162,89 +165,93 @@ impl Progress {
     }
 }
 
-/// How long what was found by then may be looked through, and evidence held against the rules, after time is
-/// up: as long again as the run took, but at least and at most so long. See [`Budget::for_evidence`].
-const MOMENT: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(10)];
+/// The minimum and maximum grace period for examining partial results and rechecking evidence after a run has
+/// been stopped. See [`Budget::for_evidence`].
+const GRACE_PERIOD: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(10)];
 
-/// How much work is left to a part of a run, in looks at its budget; by default there is no bound. Clones share
-/// it.
+/// The remaining work of a computation, measured in budget checks. The default is unlimited. Clones share the
+/// counter.
 #[derive(Clone, Debug, Default)]
 pub struct Work(Option<Arc<AtomicU64>>);
 
 impl Work {
-    /// So many looks less are left.
-    fn take(&self, looks: u64) -> Result<(), Stop> {
+    /// Subtracts `units` from the remaining work.
+    fn take(&self, units: u64) -> Result<(), Stop> {
         let Some(left) = &self.0 else { return Ok(()) };
-        let less = left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(looks));
-        less.map(|_| ()).map_err(|_| Stop::Work)
+        let updated = left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(units));
+        updated.map(|_| ()).map_err(|_| Stop::Work)
     }
 }
 
-/// What a run may use. The default is unlimited.
+/// The resources that a run may use. The default is unlimited.
 #[derive(Clone, Debug, Default)]
 pub struct Budget {
-    /// When the run began, where that is known.
+    /// The start time of the run, if known.
     pub begin: Option<Instant>,
-    /// When the run must end.
+    /// The time at which the run must stop.
     pub deadline: Option<Instant>,
-    /// Ends the run from outside.
+    /// The switch that stops the run from outside.
     pub switch: StopSwitch,
-    /// Ends from outside what [`Budget::for_evidence`] allows: memory may grow a little for it, but not
-    /// without end.
-    pub last_switch: StopSwitch,
-    /// Ends the run from outside too, once it is true: all that a signal handler may do is set a flag.
+    /// The switch that stops the grace period of [`Budget::for_evidence`], during which memory use may grow a
+    /// little further.
+    pub grace_switch: StopSwitch,
+    /// A flag that also stops the run. It exists because a signal handler can do no more than set a flag.
     pub interrupted: Arc<AtomicBool>,
-    /// What the run is doing now.
+    /// The current phase of the run.
     pub progress: Progress,
-    /// The most time that [`Budget::for_evidence`] gives, if it is to be less than by itself.
-    pub most_evidence: Option<Duration>,
-    /// How much work is left.
+    /// An optional upper bound on the grace period of [`Budget::for_evidence`].
+    pub max_grace_period: Option<Duration>,
+    /// The remaining work.
     pub work: Work,
 }
 
 impl Budget {
-    /// No limit at all.
+    /// Creates a budget without limits.
     pub fn unlimited() -> Self {
         Self::default()
     }
 
-    /// Ends `duration` from now (a duration beyond the clock's range is no limit).
+    /// Creates a budget that expires after `duration`. A duration beyond the range of the clock means no
+    /// limit.
     pub fn for_duration(duration: Duration) -> Self {
         Budget { deadline: Instant::now().checked_add(duration), ..Budget::default() }
     }
 
-    /// For the evidence of a run that must end: looking through what is there, and replaying it. A violation
-    /// that was seen should not be lost because time is up, or because the run was interrupted (a second
-    /// interrupt ends the program). As long again as the run took, but two to ten seconds, no longer than
-    /// `most_evidence`, and until `last_switch` is flipped.
+    /// Returns a budget for the grace period in which a stopped run examines its partial results and replays
+    /// counterexamples.
+    ///
+    /// A counterexample that has been found should not be lost to a timeout or an interrupt (a second
+    /// interrupt ends the program). The grace period is as long as the run itself, but between two and ten
+    /// seconds and at most `max_grace_period`. It ends early if `grace_switch` is triggered.
     pub fn for_evidence(&self) -> Self {
-        let [least, most] = MOMENT;
-        let moment = self.begin.map_or(most, |begin| begin.elapsed().clamp(least, most));
-        let moment = self.most_evidence.map_or(moment, |most| moment.min(most));
-        let (progress, last_switch) = (self.progress.clone(), self.last_switch.clone());
-        let switch = last_switch.clone();
-        let most_evidence = self.most_evidence;
-        Budget { progress, switch, last_switch, most_evidence, ..Budget::for_duration(moment) }
+        let [least, most] = GRACE_PERIOD;
+        let period = self.begin.map_or(most, |begin| begin.elapsed().clamp(least, most));
+        let period = self.max_grace_period.map_or(period, |most| period.min(most));
+        let (progress, grace_switch) = (self.progress.clone(), self.grace_switch.clone());
+        let switch = grace_switch.clone();
+        let max_grace_period = self.max_grace_period;
+        Budget { progress, switch, grace_switch, max_grace_period, ..Budget::for_duration(period) }
     }
 
-    /// The same, but for a part of the run that may take `duration` at the most, from now on.
+    /// Returns a copy of this budget that expires after at most `duration` from now.
     pub fn within(&self, duration: Duration) -> Self {
         let own = Instant::now().checked_add(duration);
         let deadline = [self.deadline, own].into_iter().flatten().min();
         Budget { deadline, ..self.clone() }
     }
 
-    /// The same, but for a part of the run that may look so often whether it may go on. Loops look after so many
-    /// steps, not after some time. So who works with one thread ends where he ended before, however quick he is.
+    /// Returns a copy of this budget that allows `units` calls of [`Budget::check`]. Loops check the budget
+    /// after a fixed number of steps rather than at time intervals, so a single-threaded computation always
+    /// stops at the same point, regardless of the speed of the machine.
     #[must_use]
-    pub fn with_work(&self, looks: u64) -> Self {
-        Budget { work: Work(Some(Arc::new(AtomicU64::new(looks)))), ..self.clone() }
+    pub fn with_work(&self, units: u64) -> Self {
+        Budget { work: Work(Some(Arc::new(AtomicU64::new(units)))), ..self.clone() }
     }
 
-    /// Whether the run may go on. Cheap enough for every few hundred steps.
+    /// Checks that the run may continue. This is cheap enough to call every few hundred steps.
     ///
     /// # Errors
-    /// Why the run must end.
+    /// The reason why the run must stop.
     pub fn check(&self) -> Result<(), Stop> {
         if let Some(reason) = self.switch.reason() {
             return Err(reason);
@@ -258,17 +265,17 @@ impl Budget {
         }
     }
 
-    /// A check before work that takes as long as so many looks more.
+    /// Like [`Budget::check`], but also charges `units` of work for an expensive operation that follows.
     ///
     /// # Errors
-    /// As [`Budget::check`].
-    pub fn spend(&self, looks: u64) -> Result<(), Stop> {
+    /// The reason why the run must stop.
+    pub fn spend(&self, units: u64) -> Result<(), Stop> {
         self.check()?;
-        self.work.take(looks)
+        self.work.take(units)
     }
 
-    /// A check for loops of quick steps: each call counts one, and every 256th, the first included, is a
-    /// [`Budget::check`], with its errors.
+    /// Returns a cheaper check for tight loops. It calls [`Budget::check`] on the first call and on every
+    /// 256th call after that.
     pub fn pace(&self) -> impl FnMut() -> Result<(), Stop> {
         let mut steps: u8 = 0;
         move || {
@@ -284,7 +291,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_ends_with_the_whole_or_before() {
+    fn a_derived_budget_ends_no_later_than_its_parent() {
         let minute = Duration::from_secs(60);
         assert_eq!(Budget::unlimited().within(Duration::ZERO).check(), Err(Stop::Time));
         assert_eq!(Budget::for_duration(Duration::ZERO).within(minute).check(), Err(Stop::Time));
@@ -295,16 +302,16 @@ mod tests {
     }
 
     #[test]
-    fn work_is_counted_in_looks() {
+    fn work_is_counted_in_budget_checks() {
         let budget = Budget::unlimited().with_work(3);
-        // Parts of the part, and its clones, work on the same account.
+        // Clones and derived budgets share the work counter.
         assert_eq!(budget.check(), Ok(()));
         assert_eq!(budget.clone().check(), Ok(()));
         assert_eq!(budget.within(Duration::from_secs(3600)).check(), Ok(()));
         assert_eq!([budget.check(), budget.check()], [Err(Stop::Work); 2]);
         let large = Budget::unlimited().with_work(3);
         assert_eq!([large.spend(1), large.spend(1)], [Ok(()), Err(Stop::Work)]);
-        // Another part has an account of its own, and what ends the run still ends it.
+        // A new work limit has its own counter, but still shares the stop switch.
         let other = budget.with_work(1);
         assert_eq!([other.check(), other.check()], [Ok(()), Err(Stop::Work)]);
         budget.switch.stop(Stop::Memory);
@@ -312,13 +319,13 @@ mod tests {
     }
 
     #[test]
-    fn evidence_is_looked_at_when_the_run_must_end() {
+    fn a_stopped_run_has_a_grace_period() {
         let budget = Budget::for_duration(Duration::ZERO);
         assert_eq!(budget.check(), Err(Stop::Time));
         assert_eq!(budget.for_evidence().check(), Ok(()));
         budget.switch.stop(Stop::Memory);
         assert_eq!(budget.for_evidence().check(), Ok(()));
-        budget.last_switch.stop(Stop::Memory);
+        budget.grace_switch.stop(Stop::Memory);
         assert_eq!(budget.for_evidence().check(), Err(Stop::Memory));
         assert_eq!(budget.for_evidence().for_evidence().check(), Err(Stop::Memory));
         let budget = Budget::unlimited();
@@ -328,16 +335,16 @@ mod tests {
     }
 
     #[test]
-    fn evidence_takes_as_long_again_as_the_run() {
+    fn the_grace_period_grows_with_the_run() {
         let now = Instant::now();
         let given = |took| {
             let begin = now.checked_sub(Duration::from_secs(took)).unwrap();
             let budget = Budget { begin: Some(begin), ..Budget::default() };
             budget.for_evidence().deadline.unwrap().duration_since(now).as_secs()
         };
-        let budget = Budget { begin: Some(now), most_evidence: Some(Duration::ZERO), ..Budget::default() };
+        let budget = Budget { begin: Some(now), max_grace_period: Some(Duration::ZERO), ..Budget::default() };
         assert_eq!(budget.for_evidence().check(), Err(Stop::Time));
-        // More only by what this test takes itself.
+        // The values exceed these bounds only by the running time of the test.
         assert!(given(0) >= 2 && given(5) >= 5 && given(3600) >= 10 && given(5) < given(3600));
     }
 }

@@ -1,14 +1,16 @@
 //! Lines of a source text. LF, CRLF and a lone CR each end a line, as in editors and in the language server
 //! protocol.
 //!
-//! Use these functions on source text instead of [`str::lines`], which does not know the lone CR.
+//! Use these functions on source text instead of [`str::lines`], which does not treat a lone CR as a line
+//! ending.
 
 use std::borrow::Cow;
 
-/// The characters of which line endings consist.
+/// The characters that make up line endings.
 pub const BREAKS: [char; 2] = ['\n', '\r'];
 
-/// Splits `text` into lines, each with its ending. Only the last line may have none, and no line is empty.
+/// Splits `text` into lines that include the line ending. Only the last line may lack one, and no line is
+/// empty.
 pub fn split_inclusive(text: &str) -> impl Iterator<Item = &str> {
     let mut rest = text;
     std::iter::from_fn(move || {
@@ -19,7 +21,7 @@ pub fn split_inclusive(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Splits `text` into lines without their endings.
+/// Splits `text` into lines without line endings.
 pub fn split(text: &str) -> impl Iterator<Item = &str> {
     split_inclusive(text).map(|line| line.trim_end_matches(BREAKS))
 }

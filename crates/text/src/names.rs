@@ -1,29 +1,30 @@
-//! Identifiers for texts in other languages: valid there, no reserved word, and all different.
+//! Generates identifiers for other languages that are valid, distinct and not reserved.
 //!
-//! A wanted name comes in, a free one goes out. It is kept as it is wherever that can be. Of what is not
-//! valid, `Node#3` becomes `Node_3`, `x'` becomes `x_prime`, another letter its number (`ν` becomes `u3bd`).
-//! Of a very long name only the beginning is kept. A reserved word gets a `_` at its end, and a name that is
-//! used already a number.
+//! A requested name is kept unchanged if possible. Invalid characters are replaced: `Node#3` becomes
+//! `Node_3`, `x'` becomes `x_prime`, and any other character becomes its code point (`ν` becomes `u3bd`). A
+//! very long name is truncated. A reserved word gets a trailing `_`, and a name that is already in use gets a
+//! numeric suffix.
 
 use std::collections::{HashMap, HashSet};
 
-/// How many letters a name may have, without a number at its end. Spin writes past its buffers from about 512
-/// on, MONA reads no more than 2,048.
-const MAX_NAME_LETTERS: usize = 200;
+/// The maximum length of a name, excluding its numeric suffix. Spin overflows its buffers from about 512
+/// characters on, and MONA accepts at most 2,048.
+const MAX_NAME_LENGTH: usize = 200;
 
-/// The names used in one text.
+/// The set of names used in one generated text.
 #[derive(Clone, Debug)]
 pub struct Names {
     reserved: HashSet<&'static str>,
     used: HashSet<String>,
-    /// Per name the next number to try, so that many equal names stay cheap.
+    /// The next suffix to try for each name, so that many requests for the same name stay cheap.
     numbers: HashMap<String, usize>,
-    /// What names may have beside ASCII letters, digits and `_`; `None` if every text is a name.
+    /// The valid characters besides ASCII letters, digits and `_`; `None` if every string is a valid name.
     others: Option<&'static str>,
 }
 
 impl Names {
-    /// ASCII letters, digits and `_`, beginning with a letter; none of `reserved`.
+    /// Creates a generator of names that start with a letter, consist of ASCII letters, digits and `_`, and
+    /// are not in `reserved`.
     pub fn new(reserved: &[&'static str]) -> Names {
         Names {
             reserved: reserved.iter().copied().collect(),
@@ -33,17 +34,17 @@ impl Names {
         }
     }
 
-    /// As these, but characters of `others` are valid too, though not first.
+    /// Also allows the characters in `others`, except at the start of a name.
     pub fn with_others(self, others: &'static str) -> Names {
         Names { others: Some(others), ..self }
     }
 
-    /// Every text is a name.
+    /// Creates a generator for which every string is a valid name.
     pub fn unrestricted() -> Names {
         Names { others: None, ..Names::new(&[]) }
     }
 
-    /// A name like `wanted` that is not used, and from now on is.
+    /// Returns an unused name that resembles `wanted`, and marks it as used.
     pub fn take(&mut self, wanted: &str) -> String {
         let mut base = match self.others {
             Some(others) => identifier(wanted, others),
@@ -66,7 +67,8 @@ impl Names {
     }
 }
 
-/// `wanted` in ASCII letters, digits, `_` and `others`, beginning with a letter.
+/// Converts `wanted` to a name that starts with a letter and consists of ASCII letters, digits, `_` and
+/// `others`.
 fn identifier(wanted: &str, others: &str) -> String {
     let mut name = String::with_capacity(wanted.len());
     let mut is_number_open = false;
@@ -83,13 +85,13 @@ fn identifier(wanted: &str, others: &str) -> String {
         }
         is_number_open = !is_plain && !matches!(character, '_' | '#' | '.');
     }
-    // Names that begin with `_` belong to the languages themselves.
+    // The target languages reserve names that start with `_`.
     let mut name = match name.trim_start_matches('_') {
         rest if rest.starts_with(|first: char| first.is_ascii_alphabetic()) => rest.to_owned(),
         rest => format!("n{rest}"),
     };
-    // All its letters are ASCII.
-    name.truncate(MAX_NAME_LETTERS);
+    // The name is ASCII, so any byte offset is a character boundary.
+    name.truncate(MAX_NAME_LENGTH);
     name
 }
 
@@ -123,25 +125,25 @@ mod tests {
     }
 
     #[test]
-    fn languages_differ_in_their_letters() {
+    fn valid_characters_depend_on_the_language() {
         let mut names = Names::new(&["in"]).with_others("'");
         assert_eq!(["x'", "in", "ν'a"].map(|name| names.take(name)), ["x'", "in_", "u3bd_'a"]);
         let mut names = Names::unrestricted();
         assert_eq!(["ν'", "ν'"].map(|name| names.take(name)), ["ν'", "ν'_2"]);
     }
     #[test]
-    fn long_names_are_shortened_and_kept_apart() {
+    fn long_names_are_truncated_and_stay_distinct() {
         let mut names = Names::new(&[]);
         for letter in ["x", "ν", "#", "'"] {
-            let long = letter.repeat(10 * MAX_NAME_LETTERS);
+            let long = letter.repeat(10 * MAX_NAME_LENGTH);
             let taken = [&long[..], &format!("{long}y"), &format!("{long}z")].map(|name| names.take(name));
-            assert!(taken.iter().all(|name| name.len() <= MAX_NAME_LETTERS + 2), "{taken:?}");
+            assert!(taken.iter().all(|name| name.len() <= MAX_NAME_LENGTH + 2), "{taken:?}");
             let [one, two, three] = &taken;
             assert!(one != two && two != three && one != three, "{taken:?}");
         }
-        let as_long = "x".repeat(MAX_NAME_LETTERS);
+        let as_long = "x".repeat(MAX_NAME_LENGTH);
         assert_eq!(Names::new(&[]).take(&as_long), as_long);
-        let long = "ν".repeat(10 * MAX_NAME_LETTERS);
+        let long = "ν".repeat(10 * MAX_NAME_LENGTH);
         assert_eq!(Names::unrestricted().take(&long), long);
     }
 }

@@ -1,18 +1,19 @@
-//! The known name that a word is probably a misspelling of.
+//! Spelling suggestions: finds the valid name that a misspelled word most resembles.
 //!
-//! In: a word, and the names that would be right in its place. Out: at most one of them, for a hint. Names of a
-//! rewriting system are compared by edits instead, within a budget: a file may have very many (crate *model*,
-//! `lower::names`).
+//! Rewriting systems may have very many names, so `lower::names` in the crate `model` instead compares them
+//! by edit distance, within a budget.
 
-/// How alike a name must be to be suggested.
-const MIN_LIKENESS: f64 = 0.8;
+/// The similarity that a name must exceed to be suggested.
+const MIN_SIMILARITY: f64 = 0.8;
 
-/// How alike two words are, whatever their case: from 0 to 1, the same.
-pub fn likeness(word: &str, name: &str) -> f64 {
+/// Returns the Jaro-Winkler similarity of two words, ignoring case. It ranges from 0 to 1, where 1 means
+/// equal.
+pub fn similarity(word: &str, name: &str) -> f64 {
     strsim::jaro_winkler(&word.to_lowercase(), &name.to_lowercase())
 }
 
-/// The name most like `word`, if one is like it; of several the alphabetically first.
+/// Returns the name that is most similar to `word`, if any is similar enough. Ties go to the alphabetically
+/// first name.
 ///
 /// ```
 /// # use paramcheck_text::nearest::nearest;
@@ -22,8 +23,8 @@ pub fn likeness(word: &str, name: &str) -> f64 {
 pub fn nearest<'a>(word: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     names
         .into_iter()
-        .map(|name| (likeness(word, name), name))
-        .filter(|(likeness, _)| *likeness > MIN_LIKENESS)
-        .max_by(|one, other| one.0.total_cmp(&other.0).then_with(|| other.1.cmp(one.1)))
+        .map(|name| (similarity(word, name), name))
+        .filter(|(similarity, _)| *similarity > MIN_SIMILARITY)
+        .max_by(|left, right| left.0.total_cmp(&right.0).then_with(|| right.1.cmp(left.1)))
         .map(|(_, name)| name)
 }

@@ -1,10 +1,10 @@
-//! Untrusted text in output: it must neither start a line nor control the terminal.
+//! Sanitizes untrusted text, so that it can neither start an output line nor control the terminal.
 //!
-//! Models, file names, traces and certificates may come from anyone. There are two defenses. First, such text is
-//! made a single printable line where it enters a message: by [`escape`], by
+//! Models, file names, traces and certificates may come from anyone. There are two defenses. First, such text
+//! is reduced to a single printable line where it enters a message: by [`escape`], by
 //! [`excerpt`](crate::reading::excerpt) for a part of a model, and by [`blank_json`] for a whole document.
-//! Second, everything printed passes through [`filter`], which cannot tell whose a line break is, but stops all
-//! other control characters.
+//! Second, all output passes through [`filter`], which cannot distinguish forged line breaks from real ones
+//! but escapes the other control characters.
 
 use std::borrow::Cow;
 use std::fmt::Write;
@@ -16,7 +16,8 @@ pub fn is_control(character: char) -> bool {
         || matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// Writes control characters as Rust does: `\n`, `\u{1b}`. Escaping twice is the same as escaping once.
+/// Escapes control characters in Rust syntax, such as `\n` and `\u{1b}`. Escaping twice is the same as
+/// escaping once.
 pub fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for character in text.chars() {
@@ -36,9 +37,9 @@ pub fn replace(text: &str, replacement: char) -> String {
 /// Whether output may contain color sequences.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Color {
-    /// It may.
+    /// Color sequences are allowed.
     On,
-    /// It is plain text.
+    /// The output is plain text.
     Off,
 }
 
@@ -62,8 +63,8 @@ pub fn filter(output: &str, color: Color) -> Cow<'_, str> {
     if copied == 0 { Cow::Borrowed(output) } else { Cow::Owned(filtered + &output[copied..]) }
 }
 
-/// Replaces the control characters in the strings of a JSON document by spaces, whether they are escaped or
-/// not. All offsets stay the same, and so do syntax errors.
+/// Replaces the control characters in the strings of a JSON document by spaces, whether or not they are
+/// escaped. Byte offsets and syntax errors are preserved.
 pub fn blank_json(json: &str) -> Cow<'_, str> {
     let (mut blanked, mut copied, mut is_in_string) = (String::new(), 0, false);
     let mut characters = json.char_indices();

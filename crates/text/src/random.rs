@@ -1,25 +1,25 @@
-//! Numbers from a seed. The same seed gives the same numbers on every machine and with every version of this
-//! program, which no library promises.
+//! Seeded pseudorandom numbers. A seed yields the same sequence on every machine and in every version of this
+//! program, which libraries do not guarantee.
 
-/// A small generator of random numbers (SplitMix64: Steele, Lea, Flood, *Fast splittable pseudorandom number
-/// generators*, OOPSLA 2014).
+/// A small pseudorandom number generator (SplitMix64: Steele, Lea and Flood, *Fast splittable pseudorandom
+/// number generators*, OOPSLA 2014).
 ///
 /// ```
 /// # use paramcheck_text::random::Random;
-/// let (mut one, mut other) = (Random::new(7), Random::new(7));
-/// assert_eq!(one.number(), other.number());
-/// assert!((0..100).all(|_| one.below(3) < 3));
+/// let (mut first, mut second) = (Random::new(7), Random::new(7));
+/// assert_eq!(first.number(), second.number());
+/// assert!((0..100).all(|_| first.below(3) < 3));
 /// ```
 #[derive(Clone, Debug)]
 pub struct Random(u64);
 
 impl Random {
-    /// The generator of this seed.
+    /// Creates a generator from `seed`.
     pub fn new(seed: u64) -> Random {
         Random(seed)
     }
 
-    /// The next number, of 64 bits.
+    /// Returns the next 64-bit number.
     pub fn number(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
@@ -28,9 +28,9 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `count`; 0 where that is 0.
+    /// Returns a number in `0..count`, or 0 if `count` is 0.
     pub fn below(&mut self, count: u64) -> u64 {
-        // The high half of a product: as even as 64 bits allow.
+        // The high half of the product is as uniform as 64 bits allow.
         ((u128::from(self.number()) * u128::from(count)) >> 64) as u64
     }
 }
@@ -40,7 +40,7 @@ mod tests {
     use super::Random;
 
     #[test]
-    fn the_numbers_of_a_seed_are_those_that_are_published() {
+    fn matches_the_reference_implementation() {
         // The first numbers of seed 1234567 in the reference implementation (prng.di.unimi.it/splitmix64.c).
         let mut random = Random::new(1_234_567);
         let numbers: Vec<u64> = (0..3).map(|_| random.number()).collect();

@@ -1,10 +1,9 @@
-//! Reading a text: what the languages of paramcheck (rewriting systems; processes) share between characters
-//! and syntax trees.
+//! The lexer and parser infrastructure that all input languages share.
 //!
-//! A language is a [`Vocabulary`]: its reserved words and signs, the codes of its diagnostics, hints about
-//! what it can't read. [`lex`] makes tokens and comments of a text, [`Input`] is how parsers read the
-//! tokens, [`read`] runs a parser on a text, [`items`] one item after the other, going on behind errors.
-//! [`operators`] parses by precedence. The grammars themselves are in the crates of the languages.
+//! A language provides a [`Vocabulary`]: its reserved words and symbols, its diagnostic codes, and hints for
+//! invalid characters. [`lex`] splits a text into tokens and comments, and parsers read the tokens through an
+//! [`Input`]. [`read`] runs a parser on a text, [`items`] parses a sequence of items with error recovery, and
+//! [`operators`] parses expressions by precedence. Each grammar is in the crate of its language.
 
 use crate::diagnostic::Diagnostic;
 use crate::printable;
@@ -36,7 +35,7 @@ macro_rules! define_spellings {
         }
 
         impl $name {
-            /// The canonical spelling.
+            /// Returns the canonical spelling.
             pub fn spelling(self) -> &'static str {
                 match self {
                     $(Self::$variant => $canonical,)*
@@ -51,14 +50,15 @@ macro_rules! define_spellings {
     };
 }
 
-/// What [`read`] makes of a text.
+/// The result of [`read`].
 #[derive(Clone, Debug)]
 pub struct Reading<T> {
     /// The result of the parser.
     pub value: T,
     /// The comments of the text, in source order.
     pub comments: Vec<Comment>,
-    /// What is wrong, by place; at most [`MAX_DIAGNOSTICS`] and one that reports that there are more.
+    /// The diagnostics, in source order. After [`MAX_DIAGNOSTICS`] of them, a final one reports that there
+    /// are more.
     pub diagnostics: Vec<Diagnostic>,
 }
 
@@ -71,7 +71,8 @@ pub fn read<V: Vocabulary, T>(language: V, text: &str, parser: impl FnOnce(Input
     Reading { value, comments: lexed.comments, diagnostics }
 }
 
-/// Reads a text that consists of one construct. The construct is returned even if mistakes in it were repaired.
+/// Parses a text that consists of one construct. The construct is returned even if the parser had to recover
+/// from errors in it.
 pub fn single<V: Vocabulary, T>(
     language: V,
     text: &str,
@@ -100,7 +101,7 @@ pub fn excerpt<V: Vocabulary>(language: V, text: &str, span: Span) -> String {
     printable::escape(&words.join(" "))
 }
 
-/// The diagnostics of lexer and parser by place, cut off at the limit.
+/// Merges the diagnostics of the lexer and the parser in source order, and truncates them at the limit.
 fn merged<V: Vocabulary>(mut diagnostics: Vec<Diagnostic>, more: Vec<Diagnostic>) -> Vec<Diagnostic> {
     diagnostics.extend(more);
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);

@@ -1,30 +1,30 @@
-//! Source text and places in it: files, spans, line and column numbers.
+//! Source texts and positions in them: files, spans, and line and column numbers.
 //!
-//! No file is read here; who reads one hands over name and text.
+//! This module reads no files. The caller supplies the name and the text.
 
 use crate::line;
 
 /// A half-open range of bytes in a source text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
-    /// First byte.
+    /// The offset of the first byte.
     pub start: usize,
-    /// One past the last byte.
+    /// The offset just past the last byte.
     pub end: usize,
 }
 
 impl Span {
-    /// The range `start..end`.
+    /// Creates the span `start..end`.
     pub fn new(start: usize, end: usize) -> Self {
         Span { start, end }
     }
 
-    /// The smallest span that covers all of `spans`; the empty span at offset 0 if there are none.
+    /// Returns the smallest span that covers all of `spans`, or the empty span at offset 0 if there are none.
     pub fn covering(spans: impl IntoIterator<Item = Span>) -> Span {
         spans.into_iter().reduce(Span::to).unwrap_or_default()
     }
 
-    /// The smallest span that covers both.
+    /// Returns the smallest span that covers both `self` and `other`.
     pub fn to(self, other: Span) -> Span {
         Span { start: self.start.min(other.start), end: self.end.max(other.end) }
     }
@@ -33,19 +33,19 @@ impl Span {
 /// A named source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SourceFile {
-    /// What to call it in messages: a path, or `<stdin>`.
+    /// The name used in messages: a path, or `<stdin>`.
     pub name: String,
-    /// The text. Bytes that are no UTF-8 have become U+FFFD.
+    /// The text, in which invalid UTF-8 has been replaced by U+FFFD.
     pub text: String,
 }
 
 impl SourceFile {
-    /// A source text with its name.
+    /// Creates a source file from its name and text.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
         SourceFile { name: name.into(), text: text.into() }
     }
 
-    /// Line and column (both from 1, columns in characters) of a byte offset.
+    /// Returns the line and column of a byte offset. Both start at 1, and columns count characters.
     pub fn line_column(&self, offset: usize) -> (usize, usize) {
         let mut offset = offset.min(self.text.len());
         while !self.text.is_char_boundary(offset) {

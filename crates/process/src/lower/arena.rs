@@ -1,4 +1,4 @@
-//! Where terms and labels are collected while lowering: equal things are one thing.
+//! The tables in which lowering interns terms and labels, so that equal values share an id.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -9,15 +9,15 @@ use rustc_hash::FxBuildHasher;
 use crate::model::{Label, LabelId, Synchronization, Term, TermId};
 use paramcheck_text::index::Idx;
 
-/// Distinct values; the id of each is its index.
+/// A set of interned values. The id of a value is its index.
 pub(crate) type Table<T> = IndexSet<T, FxBuildHasher>;
 
-/// The id of `value`, which is added to `table` if it is new.
+/// Returns the id of `value`, and adds the value to `table` if it is new.
 pub(crate) fn intern<I: Idx, T: Eq + Hash>(table: &mut Table<T>, value: T) -> I {
     I::new(table.insert_full(value).0)
 }
 
-/// The parts of a system that terms are made of.
+/// The interned terms, and the labels and operator arguments that they refer to.
 #[derive(Default)]
 pub(crate) struct Arena {
     pub(crate) labels: Table<Label>,
@@ -28,17 +28,17 @@ pub(crate) struct Arena {
 }
 
 impl Arena {
-    /// With `tau` as the only label.
+    /// Creates an arena that contains only the label `tau`.
     pub(crate) fn new() -> Self {
         Arena { labels: Table::from_iter([Label::Tau]), ..Arena::default() }
     }
 
-    /// The term.
+    /// Interns `term`.
     pub(crate) fn term(&mut self, term: Term) -> TermId {
         intern(&mut self.terms, term)
     }
 
-    /// `P; Q; …`; there is at least one operand.
+    /// Builds `P; Q; …` from one or more operands.
     pub(crate) fn sequence(&mut self, operands: Vec<TermId>) -> TermId {
         let mut operands = operands.into_iter().rev();
         let last = operands.next().unwrap_or_else(|| self.term(Term::Nil));

@@ -1,9 +1,10 @@
-//! The system: for CCS the term itself, for a choreography its peers in parallel, by natural projection.
+//! Builds the root term of the system. For CCS, this is the term as written. For a choreography, it is the
+//! parallel composition of the natural projections onto its peers.
 //!
-//! A peer's projection is the choreography with everything that the peer does not see replaced by `tau`,
-//! and then simplified: `tau; P`, `P; tau` and `tau || P` are P, `tau + tau` and `*(tau)` are `tau`. (What is
-//! invisible can't decide anything for the peer, nor keep it waiting.) So a projection is either `tau`
-//! altogether, or has `tau` only beside something visible in a choice.
+//! To project a choreography onto a peer, every action in which the peer does not take part is replaced by
+//! `tau`. The result is then simplified: `tau; P`, `P; tau` and `tau || P` become P, and `tau + tau` and
+//! `*(tau)` become `tau`. (An invisible action can neither resolve a choice for the peer nor block it.) A
+//! projection is thus either just `tau`, or contains `tau` only as an alternative to something visible.
 
 use std::collections::BTreeMap;
 
@@ -17,10 +18,11 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// More peers are refused.
+/// The maximum number of peers in a choreography.
 const MAX_PEERS: usize = 500;
 
-/// The system without its checks; `None`, with an error, where there is none.
+/// Returns the system without its properties. Reports an error and returns `None` if a choreography has no
+/// peers or too many.
 pub(crate) fn project(
     terms: Terms,
     reach: &Reach<'_>,
@@ -68,16 +70,16 @@ pub(crate) fn project(
     })
 }
 
-/// What a peer sees of a term, for each peer that sees anything.
-type Seen = BTreeMap<PeerId, TermId>;
+/// The projections of a term, for each peer that takes part in it.
+type Projections = BTreeMap<PeerId, TermId>;
 
-/// What each peer sees of `root`: all in one pass, in which a term is looked at by those only that see
-/// something of it. (Once per peer would take the length of the text times the number of peers.) Without
-/// recursion: the parts of a term are projected before it, with a stack of its own.
-fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, root: TermId) -> Seen {
+/// Projects `root` onto all peers in a single pass, in which each term is projected only onto the peers that
+/// take part in it. (One pass per peer would take time proportional to the text length times the number of
+/// peers.) An explicit stack replaces recursion and visits subterms first.
+fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, root: TermId) -> Projections {
     let mut uses = uses(arena, constants, root);
-    // Of each term: nothing yet, or what is seen of it, which may be nothing.
-    let mut seen: Vec<Option<Seen>> = vec![None; uses.len()];
+    // For each term, `None` until it is projected. The map of a projected term may be empty.
+    let mut seen: Vec<Option<Projections>> = vec![None; uses.len()];
     let mut stack = vec![(root, false)];
     while let Some((id, are_parts_done)) = stack.pop() {
         if seen[id.index()].is_some() {
@@ -88,7 +90,7 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
             stack.extend(parts(arena, constants, id).into_iter().map(|part| (part, false)));
             continue;
         }
-        // Whoever uses a part last takes it, so that long sequences pass on what they are given.
+        // The last use of a subterm moves its map instead of cloning it, which keeps long sequences cheap.
         let mut take = |part: TermId| {
             let left = &mut uses[part.index()];
             *left -= 1;
@@ -98,7 +100,9 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
         };
         let term = arena.terms[id.index()].clone();
         let result = match &term {
-            Term::Prefix(label, _) => sees(&arena.labels[label.index()]).map(|peer| (peer, id)).collect(),
+            Term::Prefix(label, _) => {
+                participants(&arena.labels[label.index()]).map(|peer| (peer, id)).collect()
+            }
             Term::Constant(constant) => take(constants[*constant].body),
             Term::Sequence(first, second) => {
                 let (first, second) = (take(*first), take(*second));
@@ -124,15 +128,15 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
                 });
                 together.collect()
             }
-            // No other term is made of a choreography.
-            Term::Nil | Term::Choice(_) | Term::Restrict(..) | Term::Relabel(..) => Seen::new(),
+            // These terms do not occur in choreographies.
+            Term::Nil | Term::Choice(_) | Term::Restrict(..) | Term::Relabel(..) => Projections::new(),
         };
         seen[id.index()] = Some(result);
     }
     seen[root.index()].take().unwrap_or_else(|| unreachable!("the root is projected last"))
 }
 
-/// The terms whose projections make up that of a term.
+/// Returns the terms whose projections are needed to project the term `id`.
 fn parts(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, id: TermId) -> Vec<TermId> {
     match &arena.terms[id.index()] {
         Term::Constant(constant) => vec![constants[*constant].body],
@@ -141,7 +145,7 @@ fn parts(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, id: TermId) 
     }
 }
 
-/// How often each term is a part of one that `root` is made of.
+/// Counts, for each term, how often it is an operand of a term reachable from `root`.
 fn uses(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, root: TermId) -> Vec<usize> {
     let mut uses = vec![0; arena.terms.len()];
     let mut stack = vec![root];
@@ -156,8 +160,8 @@ fn uses(arena: &Arena, constants: &IndexVec<ConstantId, Constant>, root: TermId)
     uses
 }
 
-/// One after the other. What fewer peers see is added to the rest.
-fn sequence(arena: &mut Arena, mut first: Seen, mut second: Seen) -> Seen {
+/// Composes projections sequentially, by merging the smaller map into the larger.
+fn sequence(arena: &mut Arena, mut first: Projections, mut second: Projections) -> Projections {
     let mut both = |first, second| arena.term(Term::Sequence(first, second));
     if first.len() < second.len() {
         for (peer, first) in first {
@@ -171,8 +175,9 @@ fn sequence(arena: &mut Arena, mut first: Seen, mut second: Seen) -> Seen {
     first
 }
 
-/// What each peer sees of which parts, by their positions.
-fn by_peer(parts: impl Iterator<Item = Seen>) -> BTreeMap<PeerId, Vec<(usize, TermId)>> {
+/// Groups the projections of a list of operands by peer. Each projection is paired with the position of its
+/// operand.
+fn by_peer(parts: impl Iterator<Item = Projections>) -> BTreeMap<PeerId, Vec<(usize, TermId)>> {
     let mut by_peer: BTreeMap<PeerId, Vec<(usize, TermId)>> = BTreeMap::new();
     for (position, part) in parts.enumerate() {
         for (peer, seen) in part {
@@ -182,14 +187,14 @@ fn by_peer(parts: impl Iterator<Item = Seen>) -> BTreeMap<PeerId, Vec<(usize, Te
     by_peer
 }
 
-/// `tau`
+/// Returns the term `tau`.
 fn skip(arena: &mut Arena) -> TermId {
     let nil = arena.term(Term::Nil);
     arena.term(Term::Prefix(tau(), nil))
 }
 
-/// A choice between `number` parts of what is seen of some; all invisible parts are one, where the first of
-/// them is.
+/// Builds the projection of a choice with `number` alternatives, of which `seen` lists the visible ones. The
+/// invisible alternatives collapse into one `tau`, at the position of the first of them.
 fn choice(arena: &mut Arena, seen: &[(usize, TermId)], number: usize) -> TermId {
     let mut operands: Vec<TermId> = seen.iter().map(|(_, part)| *part).collect();
     if seen.len() < number {
@@ -199,12 +204,12 @@ fn choice(arena: &mut Arena, seen: &[(usize, TermId)], number: usize) -> TermId 
     arena.term(Term::InternalChoice(operands))
 }
 
-/// Who sees it.
-fn sees(label: &Label) -> impl Iterator<Item = PeerId> + '_ {
-    let (one, several) = match label {
+/// Returns the peers that take part in `label`.
+fn participants(label: &Label) -> impl Iterator<Item = PeerId> + '_ {
+    let (single, several) = match label {
         Label::Local { peer, .. } => (Some(*peer), &[][..]),
         Label::Communication { peers, .. } => (None, peers.as_slice()),
         Label::Tau | Label::Action { .. } => (None, &[][..]),
     };
-    one.into_iter().chain(several.iter().copied())
+    single.into_iter().chain(several.iter().copied())
 }

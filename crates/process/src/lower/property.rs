@@ -1,4 +1,4 @@
-//! Checks: names, and the labels that their actions mean.
+//! Lowering of properties: checks their names and resolves their actions to labels.
 
 use rustc_hash::FxHashMap;
 
@@ -14,7 +14,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The checks, in source order.
+/// Returns the `check` items, in source order.
 pub(crate) fn checks(model: &Model) -> impl Iterator<Item = &CheckItem> {
     model.items.iter().filter_map(|item| match item {
         Item::Check(check) => Some(check),
@@ -22,12 +22,12 @@ pub(crate) fn checks(model: &Model) -> impl Iterator<Item = &CheckItem> {
     })
 }
 
-/// The name of a check, and its place.
+/// Returns the name of a property and the span of that name.
 fn name_of(check: &CheckItem) -> (&str, Span) {
     check.name.as_ref().map_or(("deadlock", check.span), |name| (&name.text, name.span))
 }
 
-/// Reports names that two checks have.
+/// Reports duplicate property names.
 pub(crate) fn names(model: &Model, report: &mut Report) {
     let mut known: FxHashMap<&str, Span> = FxHashMap::default();
     for check in checks(model) {
@@ -46,8 +46,8 @@ pub(crate) fn names(model: &Model, report: &mut Report) {
     }
 }
 
-/// The system with its checks; a file without any is checked for deadlock, so that no file passes just
-/// because it has no check. Unknown actions are reported.
+/// Adds the properties to `system`, and reports unknown actions. A file without properties is checked for
+/// deadlock, so that it cannot pass vacuously.
 pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report) -> System {
     let alphabet = alphabet(&system);
     let mut by_name: FxHashMap<&str, Vec<LabelId>> = FxHashMap::default();
@@ -76,15 +76,16 @@ pub(crate) fn with_checks(mut system: System, model: &Model, report: &mut Report
     system
 }
 
-/// Which labels a part of the system may show: those of prefixes, and what relabelings make of them.
-/// (Restrictions are not considered: a check about a restricted action has a meaning, and `vacuous` warns.)
+/// Returns, for each label, whether it can occur in some part of the system: the labels of prefixes and their
+/// images under relabelings. Restrictions are ignored, because a property about a restricted action is valid
+/// and only draws a warning from `vacuous`.
 pub(crate) fn alphabet(system: &System) -> Vec<bool> {
     let mut occurs = vec![false; system.labels.len()];
     let mut images: Vec<Vec<LabelId>> = vec![Vec::new(); system.labels.len()];
     for (old, new) in system.relabelings.iter().flatten() {
         images[old.index()].push(*new);
     }
-    // A step together is a `tau` even where none is written.
+    // A synchronization yields `tau` even if the source contains no `tau`.
     let mut found: Vec<LabelId> = vec![tau()];
     found.extend(system.terms.iter().filter_map(|term| match term {
         Term::Prefix(label, _) => Some(*label),
@@ -109,7 +110,7 @@ fn name_of_label(label: &Label) -> Option<&str> {
 
 struct Resolution<'a> {
     system: &'a System,
-    /// The labels that occur, by the names of their actions.
+    /// The labels that occur, indexed by action name.
     by_name: FxHashMap<&'a str, Vec<LabelId>>,
 }
 
@@ -124,20 +125,20 @@ impl Resolution<'_> {
         })
     }
 
-    /// The labels that an action of a check means, ascending.
+    /// Returns the labels that an action in a property matches, in ascending order.
     fn labels(&self, action: &Action, report: &mut Report) -> Vec<LabelId> {
         let ActionKind::Visible { name, is_co, place } = &action.kind else { return vec![tau()] };
         let known = self.by_name.get(name.text.as_str()).map_or(&[][..], Vec::as_slice);
-        let is_meant = |id: &LabelId| self.is_meant(&self.system.labels[*id], *is_co, place);
-        let labels: Vec<LabelId> = known.iter().copied().filter(is_meant).collect();
+        let is_match = |id: &LabelId| self.is_match(&self.system.labels[*id], *is_co, place);
+        let labels: Vec<LabelId> = known.iter().copied().filter(is_match).collect();
         if labels.is_empty() && !report.is_full() {
             report.push(self.unknown(action, name));
         }
         labels
     }
 
-    /// Whether a label of the right name matches.
-    fn is_meant(&self, label: &Label, wanted_co: bool, place: &Place) -> bool {
+    /// Whether `label`, whose name is known to match, also has the requested polarity and peers.
+    fn is_match(&self, label: &Label, wanted_co: bool, place: &Place) -> bool {
         let is_peer =
             |peer, name: &Ident| self.system.peers.get(peer).is_some_and(|peer| peer.name == name.text);
         match label {
@@ -151,9 +152,9 @@ impl Resolution<'_> {
             Label::Communication { peers: [first, second], .. } => match place {
                 Place::Anywhere => true,
                 Place::At(_) => false,
-                Place::Between(one, other) => {
-                    is_peer(*first, one) && is_peer(*second, other)
-                        || is_peer(*first, other) && is_peer(*second, one)
+                Place::Between(left, right) => {
+                    is_peer(*first, left) && is_peer(*second, right)
+                        || is_peer(*first, right) && is_peer(*second, left)
                 }
             },
         }
@@ -178,9 +179,9 @@ impl Resolution<'_> {
         }
     }
 
-    /// Which actions there are; of many some.
+    /// Returns a hint that lists the first few actions of the system.
     fn known(&self) -> String {
-        /// The most that are named.
+        /// The maximum number of actions listed.
         const MAX_NAMED: usize = 8;
         let mut ids: Vec<LabelId> = self.by_name.values().flatten().copied().collect();
         ids.sort_unstable();

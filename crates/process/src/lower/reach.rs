@@ -1,4 +1,4 @@
-//! Which definitions there are, and which of them are reachable from the system.
+//! Collects the definitions of a file and finds those that are reachable from the system.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -10,30 +10,30 @@ use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The definitions of a file. Where a name is defined twice, the first counts.
+/// The definitions of a file. If a name is defined twice, the first definition is used.
 pub(crate) struct Scope<'a> {
-    /// In source order.
+    /// The definitions, in source order.
     pub(crate) definitions: Vec<&'a Definition>,
-    /// Positions in `definitions`.
+    /// The position of each name in `definitions`.
     by_name: FxHashMap<&'a str, usize>,
-    /// The first system.
+    /// The body of the first `system` item.
     pub(crate) system: Option<&'a Process>,
-    /// Where a missing system is reported.
+    /// The span at which a missing system is reported.
     end: Span,
 }
 
-/// What is reachable from the system.
+/// The definitions and peers that are reachable from the system.
 pub(crate) struct Reach<'a> {
-    /// Positions of definitions, ascending.
+    /// The positions of the definitions, in ascending order.
     pub(crate) definitions: Vec<usize>,
-    /// The peers in the order in which they first act, each where it first stands.
+    /// The first occurrence of each peer, in the order in which the peers first act.
     pub(crate) peers: Vec<&'a Ident>,
-    /// Where the system stands.
+    /// The span of the system.
     pub(crate) system: Span,
 }
 
 impl<'a> Scope<'a> {
-    /// Collects the definitions and the system, reporting those that are there twice.
+    /// Collects the definitions and the system, and reports duplicates.
     pub(crate) fn new(model: &'a Model, report: &mut Report) -> Self {
         let mut scope = Scope {
             definitions: Vec::new(),
@@ -72,18 +72,19 @@ impl<'a> Scope<'a> {
         scope
     }
 
-    /// The position of the definition of `name`.
+    /// Returns the position of the definition of `name`.
     pub(crate) fn find(&self, name: &str) -> Option<usize> {
         self.by_name.get(name).copied()
     }
 
-    /// The positions of all definitions.
-    pub(crate) fn everything(&self) -> Vec<usize> {
+    /// Returns the positions of all definitions.
+    pub(crate) fn all_positions(&self) -> Vec<usize> {
         (0..self.definitions.len()).collect()
     }
 }
 
-/// What is reachable from the system; `None`, with an error, if there is no system.
+/// Finds everything that is reachable from the system. Reports an error and returns `None` if there is no
+/// system.
 pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<Reach<'a>> {
     let Some(system) = scope.system else {
         let diagnostic =
@@ -113,7 +114,7 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
                 match place {
                     Place::Anywhere => {}
                     Place::At(peer) => peers.push(peer),
-                    Place::Between(one, other) => peers.extend([one, other]),
+                    Place::Between(first, second) => peers.extend([first, second]),
                 }
             }
             ProcessKind::Prefix(_, inside) | ProcessKind::Loop(inside) | ProcessKind::Postfix(inside, _) => {

@@ -1,8 +1,9 @@
-//! Cycles of constants: each must be guarded, and every reference on it in tail position.
+//! Checks recursion: every cycle of constants must be guarded, and every reference on a cycle must be in tail
+//! position.
 //!
-//! A reference is guarded by an action before it or by a left side of `;` that has not terminated as it is
-//! written. A cycle that is not in tail position would make unboundedly many program counters; one that is
-//! not guarded does not determine its first step. Choreographies have no recursion at all.
+//! A reference is guarded if it follows an action, or follows a `;` whose left operand is not initially
+//! terminated. Recursion outside tail position would need unboundedly many program counters, and unguarded
+//! recursion does not determine a first step. Choreographies allow no recursion at all.
 
 use std::convert::Infallible;
 use std::ops::ControlFlow;
@@ -19,7 +20,7 @@ use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::graph::components;
 use paramcheck_text::index::Idx;
 
-/// Reports every cycle that is excluded.
+/// Reports the cycles that are not allowed, at most one per strongly connected component.
 pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
     let cycles = Cycles::of(terms, terms.references.iter());
     let within: Vec<&Reference> =
@@ -107,7 +108,7 @@ fn named(construct: Construct) -> (Code, &'static str, &'static str, &'static st
     }
 }
 
-/// Longer cycles are shown in part.
+/// The maximum number of constants shown for a cycle. The middle of a longer cycle is omitted.
 const MAX_CYCLE_LENGTH: usize = 8;
 
 fn diagnostic(
@@ -137,7 +138,7 @@ fn diagnostic(
     Diagnostic::new(code, format!("{what}: {shown}"), reference.span, label).help(help)
 }
 
-/// The cycles that some references make.
+/// The graph of a set of references between constants, and its strongly connected components.
 struct Cycles {
     component: Vec<u32>,
     successors: Vec<Vec<u32>>,
@@ -159,14 +160,14 @@ impl Cycles {
         Cycles { component, successors }
     }
 
-    /// Whether a reference, one of those given, is part of a cycle.
+    /// Whether `reference`, which must be an edge of the graph, lies on a cycle.
     fn contains(&self, reference: &Reference) -> bool {
         reference
             .from
             .is_some_and(|from| self.component[from.index()] == self.component[reference.to.index()])
     }
 
-    /// A shortest path from `start` to `end`, both included; they are on one cycle.
+    /// Returns a shortest path from `start` to `end`, including both. They must lie on a common cycle.
     fn path(&self, start: ConstantId, end: ConstantId) -> Vec<ConstantId> {
         let found = Tree::shortest_run([start], |node, each| {
             for next in &self.successors[node.index()] {

@@ -1,25 +1,25 @@
-//! The diagnostics of lowering, and the places in the text that several steps point to.
+//! The diagnostics of lowering, and source locations that several passes refer to.
 
 use crate::ast::{Item, Model, SystemItem};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 use paramcheck_text::source::Span;
 
-/// Collects what is wrong.
+/// The diagnostics collected so far.
 #[derive(Default)]
 pub(super) struct Report {
     pub(super) diagnostics: Vec<Diagnostic>,
 }
 
 impl Report {
-    /// Keeps a diagnostic, unless there are more than will be shown.
+    /// Adds a diagnostic, unless the report is full.
     pub(super) fn push(&mut self, diagnostic: Diagnostic) {
         if !self.is_full() {
             self.diagnostics.push(diagnostic);
         }
     }
 
-    /// Whether there are as many as will be shown.
+    /// Whether the report has more diagnostics than will be shown.
     pub(super) fn is_full(&self) -> bool {
         self.diagnostics.len() > MAX_DIAGNOSTICS
     }
@@ -29,7 +29,7 @@ impl Report {
     }
 }
 
-/// The places of all items that are not definitions or checks: the systems.
+/// Returns the `system` items, in source order.
 pub(super) fn systems(model: &Model) -> impl Iterator<Item = &SystemItem> {
     model.items.iter().filter_map(|item| match item {
         Item::System(system) => Some(system),
@@ -37,7 +37,7 @@ pub(super) fn systems(model: &Model) -> impl Iterator<Item = &SystemItem> {
     })
 }
 
-/// The end of the text as far as the tree knows it.
+/// Returns the empty span at the end of the last item.
 pub(super) fn end(model: &Model) -> Span {
     let end = model.items.last().map_or(0, |item| item.span().end);
     Span::new(end, end)

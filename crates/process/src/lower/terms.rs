@@ -1,4 +1,4 @@
-//! Syntax tree to terms, with every reference to a constant and how it stands there.
+//! Translates syntax trees to terms, and records every reference to a constant with its context.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::ast::{
     Action, ActionKind, ParallelOperator, Place, Postfix, PostfixKind, Process, ProcessKind, Renaming,
 };
 use crate::model::{Constant, ConstantId, Label, LabelId, RelabelingId, Synchronization, Term, TermId, tau};
-use crate::vocabulary::is_foreign_end;
+use crate::vocabulary::is_foreign_nil;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::diagnostic::codes::process::syntax::BAD_COPIES;
@@ -21,51 +21,52 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// Terms of definitions and of the system.
+/// The terms of the definitions and of the system.
 pub(crate) struct Terms {
     pub(crate) arena: Arena,
     pub(crate) constants: IndexVec<ConstantId, Constant>,
     pub(crate) peers: Table<String>,
-    /// The system; [`Term::Nil`] if there is none.
+    /// The term of the system, or [`Term::Nil`] if there is no system.
     pub(crate) root: TermId,
-    /// Every reference to a constant.
+    /// All references to constants.
     pub(crate) references: Vec<Reference>,
-    /// What must have terminated before a reference is reached; a guard's `before` has a smaller number.
+    /// The left operands that must terminate before a reference is reached. The `before` of a guard is always
+    /// an earlier position.
     pub(crate) guards: Vec<Guard>,
 }
 
 /// A reference to a constant.
 pub(crate) struct Reference {
-    /// The constant in whose definition it stands; `None` for the system.
+    /// The constant whose definition contains the reference; `None` for the system.
     pub(crate) from: Option<ConstantId>,
-    /// The constant that it names.
+    /// The constant referred to.
     pub(crate) to: ConstantId,
-    /// Its place.
+    /// The span of the reference.
     pub(crate) span: Span,
-    /// How it stands there.
+    /// The operators around the reference.
     pub(crate) context: Context,
 }
 
-/// How a part of a process stands in the whole.
+/// The context of a subterm within its definition.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Context {
-    /// Whether there is an action before it.
+    /// Whether an action prefix precedes the subterm.
     pub(crate) is_prefixed: bool,
-    /// What stands before it at the left of `;`, if anything: a position in [`Terms::guards`].
+    /// The nearest operand of `;` that precedes the subterm, as a position in [`Terms::guards`].
     pub(crate) guard: Option<usize>,
-    /// The innermost construct that makes it no tail, and its place.
+    /// The innermost construct that takes the subterm out of tail position, with its span.
     pub(crate) construct: Option<(Construct, Span)>,
 }
 
-/// Something at the left of a `;`.
+/// A left operand of `;`, in a linked list of such operands.
 pub(crate) struct Guard {
-    /// The left side.
+    /// The operand.
     pub(crate) left: TermId,
-    /// What else must have terminated.
+    /// The previous operand, which must also have terminated.
     pub(crate) before: Option<usize>,
 }
 
-/// Constructs that recursion must not go through.
+/// A construct through which recursion is not allowed.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Construct {
     Parallel,
@@ -75,14 +76,14 @@ pub(crate) enum Construct {
     Relabeling,
 }
 
-/// The largest number of copies that all `^ n` of a file may make together.
+/// The maximum total number of copies that the `^ n` operators of a file may create.
 const MAX_COPIES: usize = 1 << 20;
 
-/// Among more names no near one is looked for.
+/// The maximum number of constants for which spelling suggestions are computed.
 const MAX_NAMES: usize = 10_000;
 
-/// Lowers the definitions at `positions` (ascending) and the system; `peers` are numbered first. What is
-/// wrong is reported and taken as [`Term::Nil`].
+/// Lowers the system and the definitions at `positions`, which must be ascending. `peers` get the first peer
+/// ids. Errors are reported, and an unknown constant is lowered to [`Term::Nil`].
 pub(crate) fn lower(
     scope: &Scope<'_>,
     positions: &[usize],
@@ -130,7 +131,7 @@ struct Lowering<'a, 'r> {
     terms: Terms,
     ids: &'a FxHashMap<&'a str, ConstantId>,
     from: Option<ConstantId>,
-    /// How many copies all `^ n` have made.
+    /// The total number of copies that `^ n` operators have created so far.
     copies: usize,
     is_chor: bool,
     report: &'r mut Report,
@@ -141,7 +142,7 @@ impl Lowering<'_, '_> {
         self.terms.arena.term(term)
     }
 
-    /// Recursion is bounded by the parser's limit on nesting.
+    /// Lowers `process`. The parser's nesting limit bounds the recursion.
     fn process(&mut self, process: &Process, context: Context) -> TermId {
         match &process.kind {
             ProcessKind::Nil => self.term(Term::Nil),
@@ -157,8 +158,8 @@ impl Lowering<'_, '_> {
                 self.term(Term::Prefix(label, nil))
             }
             ProcessKind::Loop(inside) => {
-                // Like the left side of `;`: the loop goes on behind it. Choreographies have no recursion
-                // at all, so nothing more is to be known.
+                // The body is like a left operand of `;`, because the loop continues after it. The context
+                // need not record this, since choreographies allow no recursion at all.
                 let inside = self.process(inside, context);
                 self.term(Term::Loop(inside))
             }
@@ -189,7 +190,8 @@ impl Lowering<'_, '_> {
             if self.report.is_full() {
                 return self.term(Term::Nil);
             }
-            // Of very many names none is looked for: that would take long, fifty times.
+            // With very many names, skip the suggestion: the search would be slow, and may run for up to
+            // fifty errors.
             let names = self.ids.keys().copied().filter(|_| self.ids.len() <= MAX_NAMES);
             let near = nearest(name, names);
             let diagnostic = Diagnostic::new(
@@ -199,7 +201,7 @@ impl Lowering<'_, '_> {
                 "not defined in this file",
             );
             self.report.push(match near {
-                _ if is_foreign_end(name)
+                _ if is_foreign_nil(name)
                     && near.is_none_or(|near| near.to_lowercase() != name.to_lowercase()) =>
                 {
                     diagnostic.help("the process that has ended is written `0`")
@@ -229,7 +231,7 @@ impl Lowering<'_, '_> {
         self.terms.arena.sequence(operands)
     }
 
-    fn synchronization(&mut self, operator: &ParallelOperator) -> crate::model::SynchronisationId {
+    fn synchronization(&mut self, operator: &ParallelOperator) -> crate::model::SynchronizationId {
         let synchronization = match operator {
             ParallelOperator::Synchronize => Synchronization::Ccs,
             ParallelOperator::Interleave => Synchronization::Hoare(Vec::new()),
@@ -310,25 +312,27 @@ impl Lowering<'_, '_> {
         let label = match place {
             Place::Anywhere => Label::Action { name, is_co: *is_co },
             Place::At(peer) => Label::Local { name, peer: intern(&mut self.terms.peers, peer.text.clone()) },
-            Place::Between(one, other) => {
-                if one.text == other.text {
+            Place::Between(first_peer, second_peer) => {
+                if first_peer.text == second_peer.text {
                     self.report.push(
                         Diagnostic::new(
                             &codes::SELF_COMMUNICATION,
-                            format!("`{}` communicates with itself", one.text),
+                            format!("`{}` communicates with itself", first_peer.text),
                             action.span,
                             "both peers are the same",
                         )
-                        .help(format!("what one peer does alone is written `{name}@{}`", one.text)),
+                        .help(format!("what one peer does alone is written `{name}@{}`", first_peer.text)),
                     );
                 }
-                let [one, other] = [one, other].map(|peer| intern(&mut self.terms.peers, peer.text.clone()));
-                // `a@[x,y]` and `a@[y,x]` are one label, called as it is written first.
-                let turned = Label::Communication { name: name.clone(), peers: [other, one] };
-                if let Some(known) = self.terms.arena.labels.get_index_of(&turned).map(LabelId::new) {
+                let [first_peer, second_peer] =
+                    [first_peer, second_peer].map(|peer| intern(&mut self.terms.peers, peer.text.clone()));
+                // `a@[x,y]` and `a@[y,x]` are the same label, which keeps the spelling of its first
+                // occurrence.
+                let swapped = Label::Communication { name: name.clone(), peers: [second_peer, first_peer] };
+                if let Some(known) = self.terms.arena.labels.get_index_of(&swapped).map(LabelId::new) {
                     return known;
                 }
-                Label::Communication { name, peers: [one, other] }
+                Label::Communication { name, peers: [first_peer, second_peer] }
             }
         };
         intern(&mut self.terms.arena.labels, label)

@@ -1,4 +1,4 @@
-//! Warnings: what is in a file without effect.
+//! Warnings about definitions and operators that have no effect.
 
 use rustc_hash::FxHashSet;
 
@@ -12,7 +12,8 @@ use paramcheck_text::diagnostic::codes::process::meaning as codes;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
-/// Warns of constants that are not reachable from the system, and of operators that name no action of it.
+/// Warns about constants that are unreachable from the system, and about operators that name an action that
+/// does not occur in it.
 pub(crate) fn warn(
     model: &Model,
     scope: &Scope<'_>,
@@ -36,23 +37,23 @@ pub(crate) fn warn(
             _ => None,
         })
         .collect();
-    let mut idle = Idle { alphabet, report };
+    let mut checker = UnusedActions { alphabet, report };
     for position in &reach.definitions {
-        idle.process(&scope.definitions[*position].body);
+        checker.process(&scope.definitions[*position].body);
     }
     for system in systems(model) {
-        idle.process(&system.body);
+        checker.process(&system.body);
     }
 }
 
-struct Idle<'a, 'r> {
-    /// Names of actions and whether they occur as co-actions.
+struct UnusedActions<'a, 'r> {
+    /// The actions that occur, as pairs of a name and whether it is the co-action.
     alphabet: FxHashSet<(&'a str, bool)>,
     report: &'r mut Report,
 }
 
-impl Idle<'_, '_> {
-    /// Recursion is bounded by the parser's limit on nesting.
+impl UnusedActions<'_, '_> {
+    /// Checks the operators in `process`. The parser's nesting limit bounds the recursion.
     fn process(&mut self, process: &Process) {
         match &process.kind {
             ProcessKind::Nil | ProcessKind::Constant(_) | ProcessKind::Action(_) => {}

@@ -1,8 +1,8 @@
-//! Warnings of checks that say nothing of the system: of restricted actions, and with a part that never
-//! changes.
+//! Warnings about vacuous properties: those that mention a restricted action or have a constant subformula.
 //!
-//! Only what is restricted at the outermost is known here not to happen: elsewhere the same action may come
-//! from another part of the system. What no state offers for other reasons is known once all are explored.
+//! Only the outermost restrictions are considered. An action that is restricted further inside may still be
+//! performed by another part of the system. Actions that are never enabled for other reasons are detected
+//! only after the state space has been explored.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +13,10 @@ use crate::model::{Atom, Formula, Goal, LabelId, System, Term};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::meaning as codes;
 
-/// Pairs of parts of a disjunction or conjunction with more are not looked at.
+/// The maximum number of operands of a conjunction or disjunction that are compared pairwise.
 const MAX_PARTS: usize = 200;
 
-/// Warns of the checks of `system`.
+/// Warns about the vacuous properties of `system`.
 pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
     let restricted = restricted(system);
     for (item, check) in checks(model).zip(&system.checks) {
@@ -51,11 +51,11 @@ pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
     }
 }
 
-/// The labels that the system as a whole restricts.
+/// Returns the labels that the outermost restrictions forbid.
 fn restricted(system: &System) -> BTreeSet<LabelId> {
     let mut restricted = BTreeSet::new();
     let mut root = system.root;
-    // Terms come after their parts, so this ends.
+    // This terminates because a term has a greater id than its operands.
     while let Term::Restrict(inside, set) = &system.terms[root] {
         restricted.extend(&system.restrictions[*set]);
         root = *inside;
@@ -63,7 +63,7 @@ fn restricted(system: &System) -> BTreeSet<LabelId> {
     restricted
 }
 
-/// Warns of an action if all its labels are restricted.
+/// Warns about `action` if all its labels are restricted.
 fn warn_if_restricted(
     action: &Action,
     labels: &[LabelId],
@@ -80,8 +80,8 @@ fn warn_if_restricted(
     report.push(diagnostic.help("agents that take it together do `tau`"));
 }
 
-/// A part of the formula that always holds, or never, since a step has one label: whether it holds, and two
-/// actions that show it. Recursion is bounded by the parser's limit on nesting.
+/// Finds a subformula that is constant because each step has only one label. Returns its value and the two
+/// actions responsible. The parser's nesting limit bounds the recursion.
 fn constant<'a>(written: &'a ast::Formula, formula: &Formula) -> Option<(bool, &'a Action, &'a Action)> {
     match (written, formula) {
         (ast::Formula::Not(written), Formula::Not(formula)) => constant(written, formula),
@@ -102,7 +102,7 @@ fn constant<'a>(written: &'a ast::Formula, formula: &Formula) -> Option<(bool, &
     }
 }
 
-/// `did a`: the action and its labels.
+/// Returns the action and its labels if the formula is `did a`.
 fn did<'a, 'f>(written: &'a ast::Formula, formula: &'f Formula) -> Option<(&'a Action, &'f [LabelId])> {
     match (written, formula) {
         (ast::Formula::Atom(ast::Atom::Did(action)), Formula::Atom(Atom::Did(labels))) => {
@@ -112,14 +112,14 @@ fn did<'a, 'f>(written: &'a ast::Formula, formula: &'f Formula) -> Option<(&'a A
     }
 }
 
-/// Two actions without a label in common.
+/// Finds two actions that have no label in common.
 fn disjoint<'a>(all: &[(&'a Action, &[LabelId])]) -> Option<(&'a Action, &'a Action)> {
     if all.len() > MAX_PARTS {
         return None;
     }
-    all.iter().enumerate().find_map(|(position, (first, one))| {
+    all.iter().enumerate().find_map(|(position, (first, labels))| {
         let mut later = all.iter().skip(position + 1);
-        let (second, _) = later.find(|(_, other)| one.iter().all(|label| !other.contains(label)))?;
+        let (second, _) = later.find(|(_, other)| labels.iter().all(|label| !other.contains(label)))?;
         Some((*first, *second))
     })
 }

@@ -1,17 +1,17 @@
-//! Processes and choreographies: their operands and operators.
+//! Parses the operands and operators of processes and choreographies.
 //!
-//! CCS binds `.`, then `\ {…}` `[…]` `^ n`, then `;`, then `+`, then the parallel operators; choreographies
-//! `*( )`, `;`, `+`, `||`. A `;` ends the process where an item follows (within parentheses that is an error,
-//! for they are not closed).
+//! From tightest to loosest, the CCS operators are `.`, the postfix operators (`\ {…}`, `[…]`, `^ n`), `;`,
+//! `+` and the parallel operators. For choreographies, the order is `*( )`, `;`, `+`, `||`. A `;` ends the
+//! process if an item follows it. Inside parentheses, this is reported as a missing `)`.
 
 use std::collections::BTreeMap;
 
 use super::MAX_DEPTH;
-use super::input::{Input, ParseResult, ProcessInput, action, list, small_name};
+use super::input::{Input, ParseResult, ProcessInput, action, list, lowercase_name};
 use crate::ast::{
     Action, ActionKind, ParallelOperator, Postfix, PostfixKind, Process, ProcessKind, Renaming,
 };
-use crate::vocabulary::{ARROW, Keyword, Symbol, TokenKind, is_foreign_end};
+use crate::vocabulary::{ARROW, Keyword, Symbol, TokenKind, is_foreign_nil};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::process::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
@@ -25,13 +25,13 @@ const PARALLEL: u8 = 0;
 const CHOICE: u8 = 1;
 const SEQUENCE: u8 = 2;
 
-/// A process.
+/// Parses a process.
 pub(crate) fn process(input: Input<'_>) -> ParseResult<'_, Process> {
     let mut parallel = BTreeMap::new();
     operators(input, start, |input, pending, _| operator(input, pending, &mut parallel))
 }
 
-/// `a.b.P`. Prefixes are merged: `a.(b.P)` is `a.b.P`.
+/// Builds `a.b.P`. Nested prefixes are merged, so `a.(b.P)` becomes `a.b.P`.
 fn prefixed(mut actions: Vec<Action>, operand: Process, span: Span) -> Process {
     let inner = match operand.kind {
         ProcessKind::Prefix(more, inner) => {
@@ -43,7 +43,7 @@ fn prefixed(mut actions: Vec<Action>, operand: Process, span: Span) -> Process {
     Process { kind: ProcessKind::Prefix(actions, inner), span }
 }
 
-/// `operand` with one more postfix operator.
+/// Applies one more postfix operator to `operand`.
 fn postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
     let (inner, mut operators) = match operand.kind {
         ProcessKind::Postfix(inner, earlier) => (inner, earlier),
@@ -53,22 +53,23 @@ fn postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
     Process { kind: ProcessKind::Postfix(inner, operators), span }
 }
 
-/// The next token names an action as if it were one of the `things` that have capital letters.
+/// Returns the diagnostic for an action, the next token, that starts with an uppercase letter like the names
+/// of `things`.
 fn capital_action(input: Input<'_>, things: &str) -> Diagnostic {
     let message = format!("the action {} begins with a capital letter", input.found());
     let label = format!("capital letters begin {things}");
     input.diagnose(&codes::WRONG_CASE, message, label)
 }
 
-/// Whether an action comes next.
+/// Whether the next token starts an action.
 fn at_action(input: Input<'_>) -> bool {
-    // A reserved word before a dot can only stand for an action.
+    // A reserved word before a dot must be intended as an action.
     let is_misnamed =
         matches!(input.kind(), TokenKind::Keyword(_)) && input.is_ahead(1, Symbol::Dot) && !input.is_chor();
     input.at_action_name() || input.at(Symbol::Quote) || input.at_keyword(Keyword::Tau) || is_misnamed
 }
 
-/// Reads `a.b.`. An action without its dot is reported, and read as if `.0` followed.
+/// Parses `a.b.`. An action without a dot is reported, and parsed as if `.0` followed.
 fn prefix(mut input: Input<'_>) -> ParseResult<'_, Start<'static, Process>> {
     let first = input.peek().span;
     let mut actions = Vec::new();
@@ -86,7 +87,7 @@ fn prefix(mut input: Input<'_>) -> ParseResult<'_, Start<'static, Process>> {
     Ok((input, Start::Prefix(Box::new(|operand, span| prefixed(actions, operand, span)))))
 }
 
-/// Reads a prefix, a constant, `0`, an action of a choreography, `(` or `*(`.
+/// Parses a prefix, a constant, `0`, an action of a choreography, `(` or `*(`.
 fn start<'a>(
     input: Input<'a>,
     pending: &Pending<'static, Process>,
@@ -140,7 +141,7 @@ fn start<'a>(
     }
 }
 
-/// An action of a choreography, which needs a place.
+/// Parses an action of a choreography, which must name its peers.
 fn chor_action(input: Input<'_>) -> ParseResult<'_, Action> {
     let (rest, action) = action(input)?;
     let has_place = !matches!(&action.kind, ActionKind::Visible { place: crate::ast::Place::Anywhere, .. });
@@ -167,7 +168,7 @@ fn chor_action(input: Input<'_>) -> ParseResult<'_, Action> {
 fn bare_action(input: Input<'_>, action: &Action, rest: Input<'_>) -> Diagnostic {
     let text = crate::print::action(action);
     let is_ended =
-        matches!(&action.kind, ActionKind::Visible { name, is_co: false, .. } if is_foreign_end(&name.text));
+        matches!(&action.kind, ActionKind::Visible { name, is_co: false, .. } if is_foreign_nil(&name.text));
     let help = if rest.at(Symbol::Not) && !text.starts_with('\'') {
         format!("an output is the co-action, `'{text}`; an input is the action itself, `{text}`")
     } else if is_ended {
@@ -190,18 +191,19 @@ fn bare_action(input: Input<'_>, action: &Action, rest: Input<'_>) -> Diagnostic
     .help(help)
 }
 
-/// Whether `[]` is next, and behind it another operand: CSP's choice, no relabeling of nothing.
-fn is_choice_of_csp(input: Input<'_>) -> bool {
-    let behind = input.advance().advance();
+/// Whether the input starts with `[]` and another operand. This is the choice operator of CSP rather than an
+/// empty relabeling.
+fn is_csp_choice(input: Input<'_>) -> bool {
+    let after = input.advance().advance();
     input.at(Symbol::LeftBracket)
         && input.is_ahead(1, Symbol::RightBracket)
-        && !behind.begins_item()
-        && (matches!(behind.kind(), TokenKind::Name | TokenKind::Number | TokenKind::Keyword(Keyword::Tau))
-            || behind.at(Symbol::Quote)
-            || behind.at(Symbol::LeftParen))
+        && !after.begins_item()
+        && (matches!(after.kind(), TokenKind::Name | TokenKind::Number | TokenKind::Keyword(Keyword::Tau))
+            || after.at(Symbol::Quote)
+            || after.at(Symbol::LeftParen))
 }
 
-/// Reads the postfix operator that comes next.
+/// Parses a postfix operator.
 fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
     let start = input.peek().span;
     if input.is_chor() {
@@ -222,7 +224,7 @@ fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
     Ok((input, Next::Postfix(Box::new(|operand, span| postfixed(operand, operator, span)))))
 }
 
-/// `{a, b}` behind the backslash.
+/// Parses the `{a, b}` after a backslash.
 fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
     let open = input.peek().span;
     if !input.at(Symbol::LeftBrace) {
@@ -238,23 +240,23 @@ fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
     }
     let (input, names) = list(input.advance(), open, Symbol::RightBrace, |input| {
         let name_at = without_quote(input, "a restriction forbids an action and its co-action");
-        small_name(name_at, "an action")
+        lowercase_name(name_at, "an action")
     })?;
     Ok((input, PostfixKind::Restrict(names)))
 }
 
-/// `new/old`
+/// Parses `new/old`.
 fn renaming(input: Input<'_>) -> ParseResult<'_, Renaming> {
     const WHY: &str = "a relabeling changes co-actions along with actions";
-    let (input, new) = small_name(without_quote(input, WHY), "an action")?;
+    let (input, new) = lowercase_name(without_quote(input, WHY), "an action")?;
     if !input.at(Symbol::Slash) {
         return input.fail(input.mismatch(&codes::UNEXPECTED, "`/`").help("`P[b/a]`: `a` becomes `b`"));
     }
-    let (input, old) = small_name(without_quote(input.advance(), WHY), "an action")?;
+    let (input, old) = lowercase_name(without_quote(input.advance(), WHY), "an action")?;
     Ok((input, Renaming { new, old }))
 }
 
-/// Skips the sign of a co-action where an action is enough.
+/// Reports and skips a `'` in a position where co-actions are not allowed.
 fn without_quote<'a>(input: Input<'a>, why: &str) -> Input<'a> {
     if !input.at(Symbol::Quote) {
         return input;
@@ -267,7 +269,7 @@ fn without_quote<'a>(input: Input<'a>, why: &str) -> Input<'a> {
     input.advance()
 }
 
-/// `n` behind `^`.
+/// Parses the `n` after `^`.
 fn copies(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
     if input.kind() != TokenKind::Number {
         return input.expected("the number of copies");
@@ -288,12 +290,12 @@ fn copies(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
     Ok((input.advance(), PostfixKind::Power(count.unwrap_or(1))))
 }
 
-/// An infix operator whose repetitions form one process.
+/// Returns an infix operator whose repetitions form a single node.
 fn joining(level: u8, kind: impl FnOnce(Vec<Process>) -> ProcessKind + 'static) -> Next<'static, Process> {
     Next::List(level, Box::new(|operands, span| Process { kind: kind(operands), span }))
 }
 
-/// Reads the operator after an operand. `parallel` maps the span of each parallel operator that was read to it.
+/// Parses the operator after an operand. `parallel` records the parallel operators parsed so far, by span.
 fn operator<'a>(
     input: Input<'a>,
     pending: &Pending<'static, Process>,
@@ -302,7 +304,7 @@ fn operator<'a>(
     match input.kind() {
         TokenKind::Symbol(Symbol::Semicolon) => {
             let rest = input.advance();
-            // A check without its first word is reported as such.
+            // End the process before a property that lacks `check`, so that the missing keyword is reported.
             let is_check = [Keyword::Always, Keyword::Eventually, Keyword::Deadlock]
                 .iter()
                 .any(|keyword| rest.at_keyword(*keyword));
@@ -310,7 +312,7 @@ fn operator<'a>(
             Ok(if is_end { (input, Next::End) } else { (rest, joining(SEQUENCE, ProcessKind::Sequence)) })
         }
         TokenKind::Symbol(Symbol::Plus) => Ok((input.advance(), joining(CHOICE, ProcessKind::Choice))),
-        TokenKind::Symbol(Symbol::LeftBracket) if is_choice_of_csp(input) => {
+        TokenKind::Symbol(Symbol::LeftBracket) if is_csp_choice(input) => {
             let rest = input.advance().advance();
             let span = rest.span_from(input.peek().span);
             let message = "choice is written `+` here";
@@ -344,7 +346,7 @@ fn mixed(first: Span, second: Span) -> Diagnostic {
     .help("say which belong together: `(P | Q) |[a]| R` or `P | (Q |[a]| R)`")
 }
 
-/// `|`, `|[a]|`, `||`.
+/// Parses `|`, `|[a]|` or `||`.
 fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
     let span = input.peek().span;
     let wrong = |right: &'static str| {
@@ -390,10 +392,10 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
     Ok((input, ParallelOperator::Hoare(set)))
 }
 
-/// Whether two operators are the same; sets are.
-fn is_same(one: &ParallelOperator, other: &ParallelOperator) -> bool {
-    let (ParallelOperator::Hoare(one), ParallelOperator::Hoare(other)) = (one, other) else {
-        return std::mem::discriminant(one) == std::mem::discriminant(other);
+/// Whether two operators are equal. Synchronization sets are compared as sets.
+fn is_same(left: &ParallelOperator, right: &ParallelOperator) -> bool {
+    let (ParallelOperator::Hoare(left), ParallelOperator::Hoare(right)) = (left, right) else {
+        return std::mem::discriminant(left) == std::mem::discriminant(right);
     };
     let key = |set: &[Action]| {
         let mut names: Vec<_> = set
@@ -407,5 +409,5 @@ fn is_same(one: &ParallelOperator, other: &ParallelOperator) -> bool {
         names.dedup();
         names
     };
-    key(one) == key(other)
+    key(left) == key(right)
 }

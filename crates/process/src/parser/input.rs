@@ -1,4 +1,4 @@
-//! What the parsers of process files share: looking at tokens as both languages do, names, actions, lists.
+//! Helpers shared by the parsers of process files: lookahead, names, actions and lists.
 
 use crate::Language;
 use crate::ast::{Action, ActionKind, Place};
@@ -9,21 +9,22 @@ use paramcheck_text::reading;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The tokens still to be read.
+/// The remaining tokens.
 pub(crate) type Input<'a> = reading::Input<'a, Language>;
 
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Language, T>;
 
-/// How the parsers of process files read the next tokens.
+/// Lookahead that is specific to process files.
 pub(crate) trait ProcessInput: Copy {
-    /// Whether this is a choreography.
+    /// Whether the file is a choreography.
     fn is_chor(self) -> bool;
-    /// Whether the next token is the name of a process, or would be: one with a capital letter first.
+    /// Whether the next token is a name that starts with an uppercase letter, as process names do.
     fn at_constant(self) -> bool;
-    /// Whether the next token is the name of an action (or of a peer): one with a small letter first.
+    /// Whether the next token is a name that does not start with an uppercase letter, as action and peer
+    /// names do.
     fn at_action_name(self) -> bool;
-    /// Whether an item begins with the next token: what a `;` in front of it ends.
+    /// Whether the next token begins an item, so that a preceding `;` ends the previous item.
     fn begins_item(self) -> bool;
 }
 
@@ -49,9 +50,9 @@ impl ProcessInput for Input<'_> {
     }
 }
 
-/// The name of an action, a peer: small letter first. A reserved word or a capital letter is reported
-/// and taken as the name.
-pub(crate) fn small_name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, Ident> {
+/// Parses the name of an action or peer, which starts with a lowercase letter. A reserved word or a
+/// capitalized name is reported, and then accepted as the name.
+pub(crate) fn lowercase_name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, Ident> {
     match input.kind() {
         _ if input.at_action_name() => {}
         TokenKind::Keyword(Keyword::Tau) => input.report(
@@ -74,7 +75,7 @@ pub(crate) fn small_name<'a>(input: Input<'a>, what: &'static str) -> ParseResul
     Ok((input.advance(), input.ident()))
 }
 
-/// `a`, `'a` or `tau`, in choreographies with the place it is taken at, if it is there.
+/// Parses `a`, `'a` or `tau`, including the optional `@` and peers in a choreography.
 pub(crate) fn action<'a>(input: Input<'a>) -> ParseResult<'a, Action> {
     let start = input.peek().span;
     if input.at_keyword(Keyword::Tau) {
@@ -98,13 +99,13 @@ pub(crate) fn action<'a>(input: Input<'a>) -> ParseResult<'a, Action> {
         let span = start.to(name_at.peek().span);
         return Ok((name_at.advance(), Action { kind: ActionKind::Tau, span }));
     }
-    let (input, name) = small_name(name_at, "an action")?;
+    let (input, name) = lowercase_name(name_at, "an action")?;
     let (input, place) = if input.at(Symbol::At) { place(input)? } else { (input, Place::Anywhere) };
     let span = input.span_from(start);
     Ok((input, Action { kind: ActionKind::Visible { name, is_co, place }, span }))
 }
 
-/// `@x` or `@[x, y]`
+/// Parses `@x` or `@[x, y]`.
 fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     if !input.is_chor() {
         return input.fail(
@@ -119,11 +120,11 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     }
     let input = input.advance();
     if !input.at(Symbol::LeftBracket) {
-        let (input, peer) = small_name(input, "a peer")?;
+        let (input, peer) = lowercase_name(input, "a peer")?;
         return Ok((input, Place::At(peer)));
     }
     let open = input.peek().span;
-    let (input, first) = small_name(input.advance(), "a peer")?;
+    let (input, first) = lowercase_name(input.advance(), "a peer")?;
     if !input.at(Symbol::Comma) {
         return input.fail(
             input
@@ -135,7 +136,7 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
                 .help("a communication has two peers, `a@[x, y]`; a local action one, `a@x`"),
         );
     }
-    let (input, second) = small_name(input.advance(), "a peer")?;
+    let (input, second) = lowercase_name(input.advance(), "a peer")?;
     if input.at(Symbol::Comma) {
         return input.fail(
             Diagnostic::new(
@@ -151,7 +152,7 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     Ok((input, Place::Between(first, second)))
 }
 
-/// Elements separated by commas up to `closing`, possibly none; a comma at the end is harmless. A missing
+/// Parses a possibly empty, comma-separated list up to `closing`. A trailing comma is allowed, and a missing
 /// comma is reported.
 pub(crate) fn list<'a, T>(
     mut input: Input<'a>,

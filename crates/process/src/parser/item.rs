@@ -1,4 +1,4 @@
-//! Items: definitions of constants, `system`, `check`.
+//! Parses top-level items: definitions of constants, `system` and `check`.
 
 use super::expression::process;
 use super::input::{Input, ParseResult, ProcessInput};
@@ -11,7 +11,7 @@ use paramcheck_text::diagnostic::codes::process::syntax as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// One item; `None` for a stray `;` or bracket.
+/// Parses one item. Returns `None` for a stray `;` or closing bracket.
 pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     if input.is_ahead(1, Symbol::Equal) && input.begins_item() {
         let (input, definition) = definition(input)?;
@@ -38,7 +38,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
             input.diagnose(&codes::MALFORMED_CHECK, format!("a check begins with `check`, not with {}", input.found()), "expected `check`")
             .help("write `check NAME = always …;`, `check NAME = eventually …;`, `check NAME = ltl …;` or `check deadlock;`"),
         ),
-        TokenKind::Name if is_misspelt(input) => {
+        TokenKind::Name if is_misspelled(input) => {
             let near = if input.word().to_lowercase().starts_with('c') { "check" } else { "system" };
             input.fail(
                 input.diagnose(&codes::UNEXPECTED, format!("expected a definition, `system` or `check`, found {}", input.found()), "")
@@ -53,13 +53,13 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     }
 }
 
-/// Whether the next word is nearly `system` or `check`.
-fn is_misspelt(input: Input<'_>) -> bool {
+/// Whether the next word is a likely misspelling of `system` or `check`.
+fn is_misspelled(input: Input<'_>) -> bool {
     let word = input.word().to_lowercase();
     ["system", "check"].iter().any(|keyword| strsim::osa_distance(&word, keyword) <= 2)
 }
 
-/// `NAME = P;`
+/// Parses `NAME = P;`.
 fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     let name = input.ident();
     if !input.at_constant() {
@@ -83,7 +83,7 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
     Ok((input, Definition { name, body, span }))
 }
 
-/// `check NAME = …;` or `check deadlock;`
+/// Parses `check NAME = …;` or `check deadlock;`.
 fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
     let start = input.peek().span;
     let input = input.advance();
@@ -100,11 +100,12 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
         );
     }
     let input = if is_quoted { input.advance() } else { input };
-    let behind = input.advance();
-    let behind = if is_quoted && behind.at(Symbol::Quote) { behind.advance() } else { behind };
-    if behind.at(Symbol::Equal) {
+    let after_name = input.advance();
+    let after_name =
+        if is_quoted && after_name.at(Symbol::Quote) { after_name.advance() } else { after_name };
+    if after_name.at(Symbol::Equal) {
         let name = name(input);
-        let (input, goal) = goal(behind.advance())?;
+        let (input, goal) = goal(after_name.advance())?;
         let span = input.span_from(start);
         let (input, ()) = semicolon(input)?;
         return Ok((input, CheckItem { name: Some(name), goal, span }));
@@ -136,7 +137,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
     Ok((input, CheckItem { name: None, goal, span }))
 }
 
-/// The name of a check, in front of its `=`.
+/// Returns the next token as the name of a property, and reports it if it is not a valid name.
 fn name(input: Input<'_>) -> Ident {
     if input.kind() != TokenKind::Name {
         let help = if input.at_keyword(Keyword::Deadlock) {
@@ -187,7 +188,8 @@ fn goal(input: Input<'_>) -> ParseResult<'_, Goal> {
     }
 }
 
-/// The `;` at the end of an item. A missing one is reported, and taken as written before an item.
+/// Parses the `;` that ends an item. If it is missing before another item or the end of the text, it is
+/// reported and parsing continues.
 fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
     if input.at(Symbol::Semicolon) {
         return Ok((input.advance(), ()));

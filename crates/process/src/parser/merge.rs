@@ -1,8 +1,8 @@
-//! One mistake, one message: what comes of one slip at several places is reported once.
+//! Merges the diagnostics that stem from a single mistake.
 //!
-//! The diagnostics of a text that can't be read come in, fewer go out. Three slips are known: a whole text
-//! that is a rewriting system, a communication as in other notations (`p -> q : a`), a process that begins
-//! with a small letter, and is an action wherever it is used.
+//! Three mistakes are recognized: the whole text is a rewriting system; a communication uses the notation
+//! `p -> q : a`; or a process name starts with a lowercase letter, so that every use of it is parsed as an
+//! action.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use paramcheck_text::source::Span;
 #[cfg(test)]
 mod tests;
 
-/// The diagnostics of `text` without those that come from the same slip as another.
+/// Returns the diagnostics of `text`, with one diagnostic for each recognized mistake.
 pub(super) fn merged(text: &str, language: Language, diagnostics: Vec<Diagnostic>) -> Vec<Diagnostic> {
     if let Some(span) = rewriting_system(text) {
         let message = "this is no process: it looks like a rewriting system";
@@ -24,33 +24,35 @@ pub(super) fn merged(text: &str, language: Language, diagnostics: Vec<Diagnostic
         return vec![Diagnostic::new(&codes::OTHER_LANGUAGE, message, span, "").help(help)];
     }
     let communications = if language == Language::Chor { communications(text) } else { Vec::new() };
-    let is_of_communication = |diagnostic: &Diagnostic| {
+    let is_in_communication = |diagnostic: &Diagnostic| {
         let start = diagnostic.span().start;
-        communications.iter().any(|one| one.span.start <= start && start < one.span.end)
+        communications.iter().any(|arrow| arrow.span.start <= start && start < arrow.span.end)
     };
-    let small: BTreeSet<&str> = diagnostics
+    let lowercase_names: BTreeSet<&str> = diagnostics
         .iter()
-        .filter(|one| one.code == &codes::WRONG_CASE)
-        .filter_map(|one| place(text, one))
+        .filter(|diagnostic| diagnostic.code == &codes::WRONG_CASE)
+        .filter_map(|diagnostic| primary_text(text, diagnostic))
         .collect();
-    let is_of_small = |diagnostic: &Diagnostic| {
+    let is_lowercase_use = |diagnostic: &Diagnostic| {
         diagnostic.code == &codes::BARE_ACTION
-            && place(text, diagnostic).is_some_and(|name| small.contains(name))
+            && primary_text(text, diagnostic).is_some_and(|name| lowercase_names.contains(name))
     };
-    let mut kept: Vec<Diagnostic> =
-        diagnostics.into_iter().filter(|one| !is_of_communication(one) && !is_of_small(one)).collect();
+    let mut kept: Vec<Diagnostic> = diagnostics
+        .into_iter()
+        .filter(|diagnostic| !is_in_communication(diagnostic) && !is_lowercase_use(diagnostic))
+        .collect();
     kept.extend(communications.iter().map(Communication::diagnostic));
-    kept.sort_by_key(|one| one.labels.first().map(|label| label.span.start));
+    kept.sort_by_key(|diagnostic| diagnostic.labels.first().map(|label| label.span.start));
     kept
 }
 
-/// The text that a diagnostic points at.
-fn place<'t>(text: &'t str, diagnostic: &Diagnostic) -> Option<&'t str> {
+/// Returns the source text at the primary span of `diagnostic`.
+fn primary_text<'t>(text: &'t str, diagnostic: &Diagnostic) -> Option<&'t str> {
     let span = diagnostic.labels.first()?.span;
     text.get(span.start..span.end)
 }
 
-/// The first line of a component type, if there is one: no process has it.
+/// Finds the first line that declares a component type. Such a line cannot occur in a process file.
 fn rewriting_system(text: &str) -> Option<Span> {
     let mut start = 0;
     for line in line::split_inclusive(text) {
@@ -63,7 +65,7 @@ fn rewriting_system(text: &str) -> Option<Span> {
     None
 }
 
-/// `p -> q : a`
+/// A communication written as `p -> q : a`.
 struct Communication<'t> {
     span: Span,
     from: &'t str,
@@ -80,7 +82,7 @@ impl Communication<'_> {
     }
 }
 
-/// The communications that are written `p -> q : a`, outside of comments to the end of the line.
+/// Finds the communications written as `p -> q : a`, ignoring line comments.
 fn communications(text: &str) -> Vec<Communication<'_>> {
     let mut found = Vec::new();
     let mut begin = 0;
@@ -92,14 +94,16 @@ fn communications(text: &str) -> Vec<Communication<'_>> {
     found
 }
 
-/// The communication in `line`, which begins at `begin`, whose arrow is at `arrow`.
+/// Parses the communication whose arrow is at offset `arrow` of `line`. The line starts at source offset
+/// `begin`.
 fn communication(line: &str, arrow: usize, begin: usize) -> Option<Communication<'_>> {
-    let is_of_name = |letter: char| letter.is_alphanumeric() || letter == '_';
+    let is_name_character = |character: char| character.is_alphanumeric() || character == '_';
     let before = line.get(..arrow)?.trim_end();
-    let from = before.get(before.rfind(|letter| !is_of_name(letter)).map_or(0, |at| at + 1)..)?;
-    let name = |rest: &'_ str| rest.find(|letter| !is_of_name(letter)).unwrap_or(rest.len());
-    let behind = line.get(arrow + 2..)?.trim_start();
-    let (to, rest) = behind.split_at(name(behind));
+    let from =
+        before.get(before.rfind(|character| !is_name_character(character)).map_or(0, |at| at + 1)..)?;
+    let name = |rest: &'_ str| rest.find(|character| !is_name_character(character)).unwrap_or(rest.len());
+    let after_arrow = line.get(arrow + 2..)?.trim_start();
+    let (to, rest) = after_arrow.split_at(name(after_arrow));
     let rest = rest.trim_start().strip_prefix(':')?.trim_start();
     let (action, rest) = rest.split_at(name(rest));
     let start = before.len() - from.len();

@@ -1,4 +1,5 @@
-//! Formulas of checks: `did a`, `can a`, `terminated`, with `!` before `&` before `|`.
+//! Parses the formulas of properties. The atoms are `did a`, `can a` and `terminated`. `!` binds tighter than
+//! `&`, which binds tighter than `|`.
 
 use super::MAX_DEPTH;
 use super::input::{Input, ParseResult, ProcessInput, action};
@@ -10,15 +11,15 @@ use paramcheck_text::diagnostic::codes::process::syntax as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 
-/// What helps where a formula is nested too deep: parts of formulas have no names.
+/// The hint for a formula that is nested too deeply. Unlike processes, subformulas cannot be named.
 const FLATTER: &str = "leave out `!!` and parentheses that change nothing: `!` binds before `&` before `|`";
 
-/// A formula.
+/// Parses the formula of `always` or `eventually`.
 pub(crate) fn formula(input: Input<'_>) -> ParseResult<'_, Formula> {
     operators(input, start, |input, _, _| connective(input))
 }
 
-/// Reads a negation, a `(` or an atom.
+/// Parses a negation, a `(` or an atom.
 fn start<'a>(
     input: Input<'a>,
     pending: &Pending<'static, Formula>,
@@ -37,7 +38,7 @@ fn start<'a>(
     Ok((input.advance(), found))
 }
 
-/// Reads a connective. Another spelling is reported.
+/// Parses a connective, and reports nonstandard spellings.
 fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
     let reject = |message: String, help: &str| {
         input.fail(input.diagnose(&codes::WRONG_OPERATOR, message, "expected `&`, `|` or `;`").help(help))
@@ -59,7 +60,7 @@ fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
     Ok((input.advance(), next))
 }
 
-/// An atom; where there is none, `expected` says what might stand there.
+/// Parses an atom. `expected` describes the valid tokens for the error message.
 fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
     let span = input.peek().span;
     match input.kind() {
@@ -106,7 +107,7 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
     }
 }
 
-/// How temporal formulas are read in process files.
+/// The notation of LTL formulas in process files.
 pub(super) struct Temporal;
 
 impl Notation for Temporal {
@@ -143,8 +144,9 @@ impl Notation for Temporal {
     }
 }
 
-/// The action behind `did` or `can`. Reserved words name actions in choreographies, so `did check` looks for
-/// `check@x` of any x: where the formula ends, or goes on, behind the word.
+/// Parses the action after `did` or `can`. Choreographies may use reserved words as action names, so
+/// `did check` matches `check@x` for any peer x. A reserved word is accepted if the end of the formula, an
+/// infix operator or a closing bracket follows it.
 fn queried(input: Input<'_>) -> ParseResult<'_, Action> {
     let rest = input.advance();
     let is_word = matches!(input.kind(), TokenKind::Keyword(word) if word != Keyword::Tau);

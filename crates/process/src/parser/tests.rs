@@ -1,4 +1,4 @@
-//! Tests of the parser: what is read, how tightly it binds, and what is still read beside an error.
+//! Tests of the parser: accepted syntax, operator precedence and error recovery.
 
 use pretty_assertions::assert_eq;
 
@@ -7,12 +7,12 @@ use crate::Language::{self, Ccs, Chor};
 use crate::print::print;
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 
-/// The codes of what is wrong with a text.
+/// Returns the codes of the diagnostics for `text`.
 fn codes(text: &str, language: Language) -> Vec<&'static str> {
     parse(text, language).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
-/// The canonical text of a text without errors.
+/// Returns the canonical form of `text`, which must have no diagnostics.
 #[track_caller]
 fn read(text: &str, language: Language) -> String {
     let parsed = parse(text, language);
@@ -20,31 +20,31 @@ fn read(text: &str, language: Language) -> String {
     print(&parsed.model)
 }
 
-/// Checks that a process is read as if all its parentheses were written.
+/// Asserts that `text` is parsed like its fully parenthesized form `explicit`.
 #[track_caller]
-fn means(text: &str, explicit: &str, language: Language) {
+fn assert_parses_as(text: &str, explicit: &str, language: Language) {
     let read = |text: &str| read(&format!("system {text};"), language);
     assert_eq!(read(text), read(explicit), "{text}");
 }
 
 #[test]
 fn ccs_binds_as_it_should() {
-    means("a.P \\ {b}", "(a.P) \\ {b}", Ccs);
-    means("a.b.P[c/a]^2\\{d}", "(a.(b.P))[c/a] ^ 2 \\ {d}", Ccs);
-    means("a.P; Q + R", "((a.P); Q) + R", Ccs);
-    means("P + Q | R; S", "(P + Q) | (R; S)", Ccs);
-    means("P \\ {a}; Q[b/c]", "(P \\ {a}); (Q[b/c])", Ccs);
-    means("P|[a]|Q", "P |[a]| Q", Ccs);
-    means("P |[ ]| Q |[]| R", "P |[]| Q |[]| R", Ccs);
-    means("P |[a, 'b]| Q |['b, a]| R", "P |[a, 'b]| Q |[a, 'b]| R", Ccs);
+    assert_parses_as("a.P \\ {b}", "(a.P) \\ {b}", Ccs);
+    assert_parses_as("a.b.P[c/a]^2\\{d}", "(a.(b.P))[c/a] ^ 2 \\ {d}", Ccs);
+    assert_parses_as("a.P; Q + R", "((a.P); Q) + R", Ccs);
+    assert_parses_as("P + Q | R; S", "(P + Q) | (R; S)", Ccs);
+    assert_parses_as("P \\ {a}; Q[b/c]", "(P \\ {a}); (Q[b/c])", Ccs);
+    assert_parses_as("P|[a]|Q", "P |[a]| Q", Ccs);
+    assert_parses_as("P |[ ]| Q |[]| R", "P |[]| Q |[]| R", Ccs);
+    assert_parses_as("P |[a, 'b]| Q |['b, a]| R", "P |[a, 'b]| Q |[a, 'b]| R", Ccs);
 }
 
 #[test]
 fn choreographies_bind_as_they_should() {
-    means("a@x; b@x + c@y || d@y", "((a@x; b@x) + c@y) || d@y", Chor);
-    means("*(a@x); b@x", "(*(a@x)); b@x", Chor);
-    means("a@[x, y] + tau; b@x", "a@[x,y] + (tau; b@x)", Chor);
-    means("check@mk; system@[a,b]; deadlock@a", "(check@mk); (system@[a,b]); (deadlock@a)", Chor);
+    assert_parses_as("a@x; b@x + c@y || d@y", "((a@x; b@x) + c@y) || d@y", Chor);
+    assert_parses_as("*(a@x); b@x", "(*(a@x)); b@x", Chor);
+    assert_parses_as("a@[x, y] + tau; b@x", "a@[x,y] + (tau; b@x)", Chor);
+    assert_parses_as("check@mk; system@[a,b]; deadlock@a", "(check@mk); (system@[a,b]); (deadlock@a)", Chor);
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn a_semicolon_ends_an_item_where_another_begins() {
 }
 
 #[test]
-fn checks_are_read() {
+fn properties_are_parsed() {
     let text = "check p = always (!did 'a | can tau & !(terminated | did b));\n";
     assert_eq!(read(text, Ccs), text.replace("always (", "always ").replace("b));", "b);"));
     assert_eq!(read("check deadlock;check d = deadlock;", Ccs), "check deadlock;\ncheck d = deadlock;\n");
@@ -78,7 +78,7 @@ fn checks_are_read() {
 }
 
 #[test]
-fn temporal_checks_are_read() {
+fn ltl_properties_are_parsed() {
     for formula in
         ["G (did a -> F did b)", "[[tau]] <<true>> (!can 'a W terminated)", "did a <-> !did b R X did c"]
     {
@@ -90,7 +90,7 @@ fn temporal_checks_are_read() {
         let text = format!("check p = ltl {formula};\n");
         assert_eq!(read(&text, Chor), text);
     }
-    // `X F G U R W` are names of processes elsewhere.
+    // Outside formulas, `X F G U R W` are valid process names.
     assert_eq!(read("G = a.F; F = b.G; system G | U; check p = ltl G did a;", Ccs).lines().count(), 4);
     assert_eq!(codes("check p = ltl G (did a;", Ccs), ["E0310"]);
     assert_eq!(codes(&format!("check p = ltl {}did a;", "X ".repeat(100_000)), Ccs), ["E0306"]);
@@ -110,14 +110,14 @@ fn checks_of_choreographies_name_actions_by_reserved_words() {
         assert_eq!(crate::format::format(&text, Chor), Ok(text));
     }
     assert_eq!(codes("system check@x; check c = always did && did a;", Chor), ["E0308"]);
-    // What is missing is still missed, and no name of an action in CCS.
+    // A missing action is still reported, and CCS does not accept reserved words as actions.
     assert_eq!(codes("system a@x; check c = always did\ncheck deadlock;", Chor), ["E0305", "E0308"]);
     assert_eq!(codes("system a@x; check c = always did check\ncheck deadlock;", Chor), ["E0309"]);
     assert_eq!(codes("system a.0; check c = always did check;", Ccs), ["E0305"]);
 }
 
 #[test]
-fn reading_goes_on_behind_an_error() {
+fn parsing_resumes_after_an_error() {
     assert_eq!(codes("P = a + ; Q = b; system P; check x = did;", Ccs), ["E0313", "E0308", "E0313", "E0319"]);
     assert_eq!(codes("system a.0\ncheck deadlock", Ccs), ["E0309", "E0309"]);
     assert_eq!(print(&parse("P = a; system P", Ccs).model), "P = a.0;\nsystem P;\n");
@@ -148,8 +148,8 @@ fn depth_is_limited_and_length_is_not() {
     let negations = |depth: usize| format!("check c = always {}did a;", "!".repeat(depth));
     assert_eq!(codes(&negations(MAX_DEPTH), Ccs), [""; 0]);
     assert_eq!(codes(&negations(100_000), Ccs), ["E0306"]);
-    // Parts of formulas have no names that they could be given.
-    let help = |text: &str| parse(text, Ccs).diagnostics.into_iter().find_map(|one| one.help);
+    // The hint must not suggest naming subformulas, which is impossible.
+    let help = |text: &str| parse(text, Ccs).diagnostics.into_iter().find_map(|diagnostic| diagnostic.help);
     let [of_process, of_formula] = [&nested(MAX_DEPTH + 1), &negations(MAX_DEPTH + 1)].map(|text| help(text));
     assert!(of_process.is_some_and(|help| help.contains("names of their own")));
     assert!(of_formula.is_some_and(|help| help.contains("leave out")));
@@ -169,7 +169,7 @@ fn the_number_of_messages_is_limited() {
 }
 
 #[test]
-fn spellings_of_other_tools_are_met_with_ours() {
+fn foreign_spellings_get_a_hint() {
     for (text, language, help) in [
         ("system P | ~a.0;", Ccs, "the co-action of `a` is written `'a`"),
         ("agent P = a.P;", Ccs, "`P = a.P;`"),
@@ -178,8 +178,9 @@ fn spellings_of_other_tools_are_met_with_ours() {
         ("system p -> q : a;", Chor, "`a@[p, q]`"),
     ] {
         let found = parse(text, language).diagnostics;
-        let texts = || found.iter().flat_map(|one| one.help.iter().chain([&one.message]));
-        let has = |help: &str| texts().any(|one| one.contains(help));
+        let texts =
+            || found.iter().flat_map(|diagnostic| diagnostic.help.iter().chain([&diagnostic.message]));
+        let has = |help: &str| texts().any(|diagnostic| diagnostic.contains(help));
         assert!(has(help), "{text}: {found:?}");
     }
 }

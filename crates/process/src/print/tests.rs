@@ -17,12 +17,12 @@ fn comments_are_kept() {
 fn long_lines_are_broken_before_operators() {
     let text = format!("system {}a.0;", "first.second.0 + third.fourth.0; ".repeat(5));
     let formatted = format(&text, Ccs).unwrap();
-    assert!(formatted.lines().count() > 1 && formatted.lines().all(|line| line.len() <= 100), "{formatted}");
+    assert!(formatted.lines().count() > 1 && formatted.lines().all(|line| line.len() <= 80), "{formatted}");
     assert_eq!(format(&formatted, Ccs).unwrap(), formatted);
 }
 
 #[test]
-fn a_text_that_cannot_be_read_is_left_alone() {
+fn a_text_with_syntax_errors_is_not_formatted() {
     assert!(format("system a;", Ccs).is_err());
     assert_eq!(format("", Ccs).unwrap(), "");
     assert_eq!(format("// only this", Ccs).unwrap(), "// only this\n");

@@ -1,9 +1,9 @@
-//! The rules: what a process can do next.
+//! The transition rules, which define the steps of a process.
 //!
-//! A [`Behavior`] is a term on its way: a term as written, or an operator around parts that have moved.
-//! Behaviors are hash-consed (equal ones are one), and their steps are computed once, parts first, without
-//! recursion: terms and chains of constants may be deep. In a sequence whose left side has terminated the
-//! left side is dropped at once, so handing over is no step.
+//! A [`Behavior`] is the state of a process: either a source term, or an operator applied to other behaviors.
+//! Behaviors are hash-consed, and the steps of each are computed once. Operands are processed first, without
+//! recursion, because terms and chains of constants may be deep. A sequence drops its left operand as soon as
+//! that operand terminates, so passing control to the right operand is not a step.
 
 use std::rc::Rc;
 
@@ -11,26 +11,26 @@ use paramcheck_reference::graph::Numbering;
 
 use super::combine::Algebra;
 use crate::model::{
-    LabelId, RelabelingId, RestrictionId, SynchronisationId, System, Term, TermId, tau, terminated,
+    LabelId, RelabelingId, RestrictionId, SynchronizationId, System, Term, TermId, tau, terminated,
 };
 use crate::show::{self, Level, Todo};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
 paramcheck_text::define_index! {
-    /// A behavior.
+    /// The id of a behavior.
     pub struct BehaviorId;
 }
 
-/// A process on its way.
+/// The state of a process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Behavior {
-    /// A term as written: `0`, a prefix, a constant, a choice or a loop.
+    /// A source term: `0`, a prefix, a constant, a choice or a loop.
     Term(TermId),
-    /// `P; Q`; P has not terminated.
+    /// `P; Q`, where P has not terminated.
     Sequence(BehaviorId, BehaviorId),
-    /// Operands side by side.
-    Parallel(SynchronisationId, Box<[BehaviorId]>),
+    /// A parallel composition.
+    Parallel(SynchronizationId, Box<[BehaviorId]>),
     /// `P \ {…}`
     Restrict(BehaviorId, RestrictionId),
     /// `P[…]`
@@ -40,13 +40,13 @@ pub(crate) enum Behavior {
 /// A step of a behavior.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Move {
-    /// What is done.
+    /// The label of the step.
     pub label: LabelId,
-    /// What is left to do.
+    /// The behavior after the step.
     pub target: BehaviorId,
 }
 
-/// All behaviors met so far and their steps.
+/// The table of all behaviors encountered so far, with their cached steps.
 pub(crate) struct Behaviors<'a> {
     pub(super) system: &'a System,
     algebra: &'a Algebra<'a>,
@@ -54,14 +54,14 @@ pub(crate) struct Behaviors<'a> {
     items: Numbering<Behavior>,
     is_terminated: IndexVec<BehaviorId, bool>,
     moves: IndexVec<BehaviorId, Option<Rc<[Move]>>>,
-    /// Each term as a behavior.
+    /// The behavior of each term.
     of_term: IndexVec<TermId, BehaviorId>,
-    /// Which terms are terminated as written.
+    /// Whether each term is terminated before taking any step.
     terminated_terms: IndexVec<TermId, bool>,
 }
 
 impl<'a> Behaviors<'a> {
-    /// The terms of a system as behaviors.
+    /// Creates a table with a behavior for each term of `system`.
     pub(crate) fn new(system: &'a System, algebra: &'a Algebra<'a>, budget: &'a Budget) -> Self {
         let mut behaviors = Behaviors {
             system,
@@ -73,7 +73,7 @@ impl<'a> Behaviors<'a> {
             of_term: IndexVec::new(),
             terminated_terms: terminated(&system.terms, &system.constants),
         };
-        // Parts come before what is made of them.
+        // Operands precede the terms that contain them.
         for (id, term) in system.terms.enumerate() {
             let of = |part: &TermId| behaviors.of_term[*part];
             let behavior = match term {
@@ -96,12 +96,12 @@ impl<'a> Behaviors<'a> {
         behaviors
     }
 
-    /// A term as a behavior.
+    /// Returns the behavior of `term`.
     pub(crate) fn of_term(&self, term: TermId) -> BehaviorId {
         self.of_term[term]
     }
 
-    /// Whether a behavior is terminated: it may not stop, it has.
+    /// Whether a behavior has terminated. Merely being able to terminate is not enough.
     pub(crate) fn is_terminated(&self, id: BehaviorId) -> bool {
         self.is_terminated[id]
     }
@@ -112,7 +112,7 @@ impl<'a> Behaviors<'a> {
         }
         let is_terminated = match &behavior {
             Behavior::Term(term) => self.terminated_terms[*term],
-            // Otherwise it would not be a sequence any more.
+            // A sequence exists only while its left operand has not terminated.
             Behavior::Sequence(..) => false,
             Behavior::Parallel(_, parts) => parts.iter().all(|part| self.is_terminated[*part]),
             Behavior::Restrict(inside, _) | Behavior::Relabel(inside, _) => self.is_terminated[*inside],
@@ -122,21 +122,21 @@ impl<'a> Behaviors<'a> {
         self.moves.push(None)
     }
 
-    /// `first; second`
+    /// Returns `first; second`, or just `second` if `first` has terminated.
     pub(super) fn sequence(&mut self, first: BehaviorId, second: BehaviorId) -> BehaviorId {
         if self.is_terminated[first] { second } else { self.intern(Behavior::Sequence(first, second)) }
     }
 
-    /// The steps of a behavior, ascending, each once.
+    /// Returns the steps of a behavior, sorted and without duplicates.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn moves(&mut self, id: BehaviorId) -> Result<Rc<[Move]>, Stop> {
         if let Some(moves) = &self.moves[id] {
             return Ok(Rc::clone(moves));
         }
-        // What is needed first lies above what needs it. No behavior needs itself, for cycles of
-        // constants are guarded.
+        // Dependencies are pushed above the behavior that needs them. They are acyclic, because all recursion
+        // is guarded.
         let mut stack = vec![id];
         let mut count = 0;
         while let Some(&next) = stack.last() {
@@ -162,7 +162,7 @@ impl<'a> Behaviors<'a> {
         Ok(self.known(id))
     }
 
-    /// The behaviors whose steps are needed for those of `id`.
+    /// Returns the behaviors whose steps are needed to compute the steps of `id`.
     fn needed(&self, id: BehaviorId) -> Vec<BehaviorId> {
         match self.get(id) {
             Behavior::Term(term) => match &self.system.terms[*term] {
@@ -185,7 +185,7 @@ impl<'a> Behaviors<'a> {
         self.moves[id].clone().unwrap_or_else(|| unreachable!("the steps of parts are computed first"))
     }
 
-    /// The steps of a behavior; those that it needs are known.
+    /// Computes the steps of a behavior from the cached steps of its dependencies.
     fn step(&mut self, id: BehaviorId) -> Result<Vec<Move>, Stop> {
         match self.get(id).clone() {
             Behavior::Term(term) => Ok(self.step_of_term(term)),
@@ -245,14 +245,14 @@ impl<'a> Behaviors<'a> {
                 let again = self.sequence(self.of_term[*inside], self.of_term[term]);
                 vec![silent(self.of_term[TermId::new(0)]), silent(again)]
             }
-            // The others are behaviors of their own.
+            // `0` has no steps, and the other terms have their own variants of `Behavior`.
             Term::Nil | Term::Sequence(..) | Term::Parallel(..) | Term::Restrict(..) | Term::Relabel(..) => {
                 Vec::new()
             }
         }
     }
 
-    /// A behavior as it would be written, up to about `limit` bytes.
+    /// Returns a behavior in source syntax, truncated after about `limit` bytes.
     pub(crate) fn show(&self, id: BehaviorId, limit: usize) -> String {
         enum Either {
             Term(TermId),

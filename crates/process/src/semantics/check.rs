@@ -1,11 +1,12 @@
-//! Whether the checks of a system hold: `always`, `eventually`, `ltl`, `deadlock`, under a scheduler.
+//! Decides `always`, `eventually`, `ltl` and `deadlock` properties under a scheduler.
 //!
-//! [`decide`] answers a check from the labeled transition system that `explore` built, with the textbook
-//! algorithms of the crate `reference`; `docs/reference/processes.md`
-//! defines the answers. A violation comes as a run: steps from the initial state, for infinite runs with the
-//! step that the loop goes back to; [`replay`](fn@replay) executes it again by the rules and looks whether it
-//! violates the check. Where not all states are known, a violation in the known part counts, and otherwise
-//! nothing is known.
+//! [`decide`] runs the textbook algorithms of the crate `reference` on the labeled transition system that
+//! `explore` built. `docs/reference/processes.md` defines when a property holds. A counterexample is a run
+//! from the initial state, either finite or a lasso. [`replay`](fn@replay) executes the run again with the
+//! transition rules and confirms that it violates the property.
+//!
+//! If the state space was only partly explored, a counterexample in the explored part is still valid. Without
+//! one, the result is unknown.
 
 use super::explore::Space;
 use super::lts::Lts;
@@ -32,21 +33,21 @@ pub use trace::{Run, RunStep};
 
 use runs::Runs;
 
-/// The answer to a check.
+/// The result of checking a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome<R = Run> {
-    /// It holds in every run that counts.
+    /// The property holds in every run that the scheduler allows.
     Holds,
-    /// This run violates it.
+    /// The property is violated by this run.
     Violated(R),
-    /// Not all states are known, and those that are do not violate it.
+    /// The state space is incomplete, and the explored part contains no counterexample.
     Unknown(Incomplete),
 }
 
-/// Answers a check.
+/// Decides a property on an explored state space.
 ///
 /// # Errors
-/// The budget ended before all known states were looked at.
+/// The budget is exhausted before all explored states have been examined.
 pub fn decide(space: &Space, goal: &Goal, schedule: Schedule, budget: &Budget) -> Result<Outcome, Stop> {
     Ok(match find(&space.lts, goal, schedule, budget)? {
         Finding::Holds => Outcome::Holds,
@@ -59,27 +60,27 @@ pub fn decide(space: &Space, goal: &Goal, schedule: Schedule, budget: &Budget) -
     })
 }
 
-/// The result of a check, in states of a labeled transition system.
+/// An outcome whose counterexample consists of the state numbers of a labeled transition system.
 pub type Finding = Outcome<Path>;
 
-/// A run through a labeled transition system, from its initial state.
+/// A run of a labeled transition system, from its initial state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Path {
-    /// The states; one more than steps.
+    /// The states. There is one more state than there are steps.
     pub(crate) states: Vec<u32>,
     /// The steps.
     pub steps: Vec<RunStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat forever.
+    /// For a lasso, the length of the prefix in steps. The remaining steps repeat forever.
     pub loop_start: Option<usize>,
 }
 
-/// Answers a check about any labeled transition system that has the labels and agents of the system.
+/// Decides a property on any labeled transition system that has the same labels and agents as the system.
 ///
 /// # Errors
-/// The budget ended before all known states were looked at.
+/// The budget is exhausted before all explored states have been examined.
 pub fn find(lts: &Lts, goal: &Goal, schedule: Schedule, budget: &Budget) -> Result<Finding, Stop> {
     if lts.states() == 0 {
-        // Not even the first state is known; there is a reason.
+        // Exploration stopped before the initial state, and `incomplete` gives the reason.
         return Ok(lts.incomplete.map_or(Finding::Holds, Finding::Unknown));
     }
     let runs = Runs { lts, schedule, budget };

@@ -1,4 +1,4 @@
-//! Which steps of the operands of a parallel composition are steps of the whole.
+//! Computes the steps of a parallel composition from the steps of its operands.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -7,7 +7,7 @@ use crate::model::{Label, LabelId, Synchronization, System, tau};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// How many combinations are made between two checks of the budget.
+/// The number of combined steps between two budget checks.
 const STEPS_PER_CHECK: usize = 4096;
 
 /// A step of an operand.
@@ -19,7 +19,7 @@ pub(crate) struct Part {
     pub(crate) step: usize,
 }
 
-/// The labels of a system's steps and how they fit together.
+/// The synchronization rules for the labels of a system.
 pub(crate) struct Algebra<'a> {
     system: &'a System,
     complements: IndexVec<LabelId, Option<LabelId>>,
@@ -27,16 +27,16 @@ pub(crate) struct Algebra<'a> {
 }
 
 impl<'a> Algebra<'a> {
-    /// The algebra of a system. `budget` ends what has too many combinations.
+    /// Creates the algebra of `system`. `budget` stops compositions that have too many combinations.
     pub(crate) fn new(system: &'a System, budget: &'a Budget) -> Self {
         Algebra { system, complements: system.complements(), budget }
     }
 
-    /// Calls `emit` with every step of the composition of operands whose steps have the labels `labels`: its
-    /// label and the steps it consists of. In the same order for the same input.
+    /// Calls `emit` for every step of a composition, with its label and the operand steps that it combines.
+    /// `labels` lists the labels of each operand's steps. The order of the calls is deterministic.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn combine(
         &self,
         synchronization: &Synchronization,
@@ -63,11 +63,11 @@ impl<'a> Algebra<'a> {
             Synchronization::Ccs => self.pairs(labels, emit),
             Synchronization::Hoare(set) if set.is_empty() => Ok(()),
             Synchronization::Hoare(set) => together(set, labels, emit),
-            Synchronization::Rendezvous => self.meetings(labels, emit),
+            Synchronization::Rendezvous => self.communications(labels, emit),
         }
     }
 
-    /// `a` of one operand with `'a` of another, as `tau`.
+    /// Emits a `tau` for each pair of `a` and `'a` from different operands.
     fn pairs(
         &self,
         labels: &[Vec<LabelId>],
@@ -93,8 +93,8 @@ impl<'a> Algebra<'a> {
         Ok(())
     }
 
-    /// Communications, each by its two peers.
-    fn meetings(
+    /// Emits the communications that both of their peers can take.
+    fn communications(
         &self,
         labels: &[Vec<LabelId>],
         mut emit: impl FnMut(LabelId, &[Part]) -> Result<(), Stop>,
@@ -109,8 +109,9 @@ impl<'a> Algebra<'a> {
                 }
                 let partner = second.index();
                 for (other, _) in labels[partner].iter().enumerate().filter(|(_, other)| *other == label) {
-                    let (one, two) = (Part { operand, step }, Part { operand: partner, step: other });
-                    emit(*label, &[one.min(two), one.max(two)])?;
+                    let (own, partner_step) =
+                        (Part { operand, step }, Part { operand: partner, step: other });
+                    emit(*label, &[own.min(partner_step), own.max(partner_step)])?;
                 }
             }
         }
@@ -118,7 +119,7 @@ impl<'a> Algebra<'a> {
     }
 }
 
-/// Labels of `set`, each by all operands.
+/// Emits the steps with a label in `set`, in which all operands take part.
 fn together(
     set: &[LabelId],
     labels: &[Vec<LabelId>],

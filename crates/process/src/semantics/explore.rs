@@ -1,7 +1,7 @@
-//! From a system to its labeled transition system, breadth first.
+//! Builds the labeled transition system of a system by breadth-first search.
 //!
-//! A state is one behavior per agent. Where agents take turns, the turn belongs to the state: then only the states
-//! that are reached in turn are explored, which may be far fewer.
+//! A state consists of one behavior per agent. Under round-robin, the state also includes the turn. The
+//! search then visits only the states that this scheduler can reach, which may be far fewer.
 
 use paramcheck_reference::graph::{Graph, Numbering};
 
@@ -16,15 +16,15 @@ use paramcheck_text::limits::{Budget, Phase};
 #[cfg(test)]
 mod tests;
 
-/// What is known of a system's states.
+/// The explored part of a state space.
 pub struct Space {
-    /// The labeled transition system; incomplete where a limit was reached.
+    /// The labeled transition system, which is incomplete if a limit was reached.
     pub lts: Lts,
-    /// The behaviors of the agents, and the turn; that of the first agent where none are taken.
+    /// For each state, the behaviors of the agents and the turn. Without round-robin, the turn is always 0.
     states: Numbering<(Vec<BehaviorId>, u32)>,
 }
 
-/// In which order agents act.
+/// The order in which agents act.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Order {
     Any,
@@ -32,14 +32,13 @@ enum Order {
 }
 
 impl Space {
-    /// The behaviors of the agents in a state.
+    /// Returns the behaviors of the agents in `state`.
     pub(crate) fn state(&self, state: u32) -> &[BehaviorId] {
         &self.states[state as usize].0
     }
 }
 
-/// Explores all states of a system, or `max_states` of them where there are more. `Space::lts` shows
-/// whether all were explored.
+/// Explores up to `max_states` states of `system`. `Space::lts` records whether the exploration is complete.
 pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Space {
     with_interpreter(system, budget, |interpreter| explore_with(interpreter, system, max_states, budget))
         .unwrap_or_else(|incomplete| {
@@ -49,10 +48,10 @@ pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Space {
         })
 }
 
-/// Has `work` done with an interpreter of a system.
+/// Calls `work` with an interpreter for `system`.
 ///
 /// # Errors
-/// The budget ended, or the system has too many agents.
+/// The budget is exhausted, or the system has too many agents.
 pub fn with_interpreter<T>(
     system: &System,
     budget: &Budget,
@@ -63,7 +62,8 @@ pub fn with_interpreter<T>(
     Ok(work(&mut interpreter))
 }
 
-/// Explores all states with an interpreter, which then knows the behaviors of all states.
+/// Like [`explore`], but uses the given interpreter, which can afterward interpret the behaviors of all
+/// explored states.
 pub fn explore_with(
     interpreter: &mut Interpreter<'_>,
     system: &System,
@@ -73,9 +73,9 @@ pub fn explore_with(
     search(interpreter, system, Order::Any, max_states, budget)
 }
 
-/// Explores the states that are reached when agents take turns, each with whose turn it is. Their
-/// transitions are those of whoever has the turn: every run of the labeled transition system is one in turn,
-/// and the other way round.
+/// Explores the states that are reachable under round-robin, with the turn as part of the state. Only the
+/// acting agent's transitions are included, so the runs of the result are exactly the round-robin runs of the
+/// system.
 pub fn explore_turns_with(
     interpreter: &mut Interpreter<'_>,
     system: &System,
@@ -120,7 +120,7 @@ fn search(
     Space { lts, states: graph.states }
 }
 
-/// The state after a step.
+/// Returns the state after `step`.
 pub fn after(state: &[BehaviorId], step: &Step) -> Vec<BehaviorId> {
     let mut state = state.to_vec();
     for (agent, behavior) in &step.changes {
@@ -129,13 +129,13 @@ pub fn after(state: &[BehaviorId], step: &Step) -> Vec<BehaviorId> {
     state
 }
 
-/// Keeps the steps of the first agent from `turn` on that can take part in one. Gives whose turn it is after
-/// them; `None` where nobody can act.
+/// Keeps only the steps of the first enabled agent, searching cyclically from `turn`. Returns the next turn,
+/// or `None` if no agent is enabled.
 pub fn take_turn(steps: &mut Vec<Step>, turn: u32, agents: usize) -> Option<u32> {
     let agents = agents.max(1) as u32;
     let wait = |agent: u32| (agent + agents - turn) % agents;
-    let able = steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent));
-    let actor = able.min_by_key(|agent| wait(*agent))?;
+    let enabled = steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent));
+    let actor = enabled.min_by_key(|agent| wait(*agent))?;
     steps.retain(|step| step.changes.iter().any(|(agent, _)| *agent == actor));
     Some((actor + 1) % agents)
 }

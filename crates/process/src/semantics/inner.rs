@@ -1,7 +1,7 @@
-//! Parallel compositions within an agent: what stands side by side there, and what comes after.
+//! Decomposes an agent that contains a parallel composition into the operands and the continuation.
 //!
-//! From a behavior to its [`Inner`] structure: whoever wants to see the operands one by one, as a picture
-//! does, need not look at all their interleavings.
+//! The [`Inner`] structure of a behavior lets a caller, such as the drawing code, examine the operands one by
+//! one without exploring their interleavings.
 
 use rustc_hash::FxHashSet;
 
@@ -9,33 +9,33 @@ use super::behavior::{Behavior, BehaviorId, Behaviors};
 use crate::model::{RelabelingId, RestrictionId, Term, TermId};
 use paramcheck_text::index::Idx;
 
-/// What a behavior is made of.
+/// The top-level structure of a behavior.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Inner {
-    /// It acts by itself: nothing stands side by side in it yet.
+    /// The active part of the behavior is not a parallel composition.
     Sequential,
-    /// It is a parallel composition, perhaps with something after it.
+    /// The active part is a parallel composition, possibly followed by a continuation.
     Parallel {
-        /// What stands side by side, before the operators around the composition apply.
+        /// The operands, without the operators that enclose the composition.
         operands: Vec<BehaviorId>,
-        /// What comes when all operands have terminated.
+        /// The behavior after all operands have terminated.
         after: BehaviorId,
-        /// Whether a restriction stands around the composition.
+        /// Whether a restriction encloses the composition.
         is_restricted: bool,
     },
-    /// A choice of which an alternative is a parallel composition: it is chosen by the first step of an
-    /// operand, so the operands do not begin by themselves.
+    /// A choice with a parallel composition among its alternatives. The first step of an operand resolves the
+    /// choice, so the operands do not start independently.
     Alternative,
 }
 
-/// What stands around the part of a behavior that acts.
-enum Around {
+/// An operator that encloses the active part of a behavior.
+enum Enclosing {
     Before(BehaviorId),
     Restrict(RestrictionId),
     Relabel(RelabelingId),
 }
 
-/// What acts in a behavior.
+/// The active part of a behavior.
 enum Head<'a> {
     Parallel(Vec<BehaviorId>),
     Choice(&'a [TermId]),
@@ -43,43 +43,43 @@ enum Head<'a> {
 }
 
 impl Behaviors<'_> {
-    /// What a behavior is made of.
+    /// Returns the top-level structure of a behavior.
     pub(crate) fn inner(&mut self, id: BehaviorId) -> Inner {
-        let mut around = Vec::new();
-        let operands = match self.head(id, |one| around.push(one)) {
+        let mut enclosing = Vec::new();
+        let operands = match self.head(id, |operator| enclosing.push(operator)) {
             Head::Parallel(operands) => operands,
             Head::Choice(parts) if self.has_parallel(parts) => return Inner::Alternative,
             Head::Choice(_) | Head::Other => return Inner::Sequential,
         };
         let mut after = self.of_term(TermId::new(0));
         let mut is_restricted = false;
-        for operator in around.into_iter().rev() {
-            is_restricted |= matches!(operator, Around::Restrict(_));
+        for operator in enclosing.into_iter().rev() {
+            is_restricted |= matches!(operator, Enclosing::Restrict(_));
             after = match operator {
-                Around::Before(next) => self.sequence(after, next),
+                Enclosing::Before(next) => self.sequence(after, next),
                 _ if self.is_terminated(after) => after,
-                Around::Restrict(set) => self.intern(Behavior::Restrict(after, set)),
-                Around::Relabel(map) => self.intern(Behavior::Relabel(after, map)),
+                Enclosing::Restrict(set) => self.intern(Behavior::Restrict(after, set)),
+                Enclosing::Relabel(map) => self.intern(Behavior::Relabel(after, map)),
             };
         }
         Inner::Parallel { operands, after, is_restricted }
     }
 
-    /// What acts in a behavior; `visit` gets what stands around it, from the outside.
-    fn head(&self, id: BehaviorId, mut visit: impl FnMut(Around)) -> Head<'_> {
+    /// Returns the active part of a behavior. Calls `visit` for each enclosing operator, outermost first.
+    fn head(&self, id: BehaviorId, mut visit: impl FnMut(Enclosing)) -> Head<'_> {
         let mut at = id;
         loop {
             at = match self.get(at) {
                 Behavior::Sequence(first, second) => {
-                    visit(Around::Before(*second));
+                    visit(Enclosing::Before(*second));
                     *first
                 }
                 Behavior::Restrict(inside, set) => {
-                    visit(Around::Restrict(*set));
+                    visit(Enclosing::Restrict(*set));
                     *inside
                 }
                 Behavior::Relabel(inside, map) => {
-                    visit(Around::Relabel(*map));
+                    visit(Enclosing::Relabel(*map));
                     *inside
                 }
                 Behavior::Parallel(_, operands) => return Head::Parallel(operands.to_vec()),
@@ -92,7 +92,7 @@ impl Behaviors<'_> {
         }
     }
 
-    /// Whether one of these alternatives is a parallel composition.
+    /// Whether any of the `alternatives` is a parallel composition.
     fn has_parallel(&self, alternatives: &[TermId]) -> bool {
         let mut todo = alternatives.to_vec();
         let mut known = FxHashSet::default();

@@ -1,9 +1,12 @@
-//! The system as a network: its agents, and the operators that they stand under.
+//! A system as a network of agents under static operators.
 //!
-//! Agents are the operands of the outermost parallel compositions, from the left; constants, restrictions and
-//! relabelings are looked through on the way to them. (`(A | B ^ 2) \ {a}` has three agents, `(A | B); C` is
-//! one.) The agents of a choreography are its peers. What stands above the agents never changes, so a state
-//! of the system is one behavior per agent. A step belongs to the agents that take part.
+//! The agents are the operands of the outermost parallel compositions, numbered from left to right.
+//! Constants, restrictions and relabelings above these compositions are transparent. For example,
+//! `(A | B ^ 2) \ {a}` has three agents, and `(A | B); C` has one. The agents of a choreography are its
+//! peers.
+//!
+//! The operators above the agents never change, so a state of the system consists of one behavior per agent.
+//! A step belongs to all agents that take part in it.
 
 use std::rc::Rc;
 
@@ -14,7 +17,7 @@ use super::combine::Algebra;
 use super::inner::Inner;
 
 use crate::model::{
-    LabelId, RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term, TermId, tau,
+    LabelId, RelabelingId, RestrictionId, Synchronization, SynchronizationId, System, Term, TermId, tau,
 };
 use crate::show;
 use paramcheck_reference::MAX_PROCESSES;
@@ -22,19 +25,19 @@ use paramcheck_text::limits::{Budget, Stop};
 
 pub use paramcheck_reference::Incomplete;
 
-/// An operator above the agents; what it stands over has smaller positions.
+/// An agent, or an operator above the agents. Operands have smaller positions than their operator.
 enum Node {
     Agent(u32),
-    Parallel(SynchronisationId, Vec<usize>),
+    Parallel(SynchronizationId, Vec<usize>),
     Restrict(usize, RestrictionId),
     Relabel(usize, RelabelingId),
 }
 
-/// The agents of a system and what they stand under.
+/// The agents of a system and the operators above them.
 struct Network {
-    /// The last one is the whole.
+    /// The nodes, with the root last.
     nodes: Vec<Node>,
-    /// What each agent is at first.
+    /// The initial term of each agent.
     agents: Vec<TermId>,
 }
 
@@ -42,7 +45,7 @@ impl Network {
     fn new(system: &System, budget: &Budget) -> Result<Self, Incomplete> {
         let mut network = Network { nodes: Vec::new(), agents: Vec::new() };
         let mut known = FxHashMap::default();
-        // A term still to be put in, or an operator whose parts are.
+        // Either a term to visit, or an operator whose operands have been visited.
         enum Todo {
             Enter(TermId),
             Leave(TermId, usize),
@@ -87,7 +90,7 @@ impl Network {
                         (Term::Restrict(_, set), [inside]) => Node::Restrict(*inside, *set),
                         (Term::Relabel(_, map), [inside]) => Node::Relabel(*inside, *map),
                         (Term::Parallel(synchronization, _), _) => Node::Parallel(*synchronization, parts),
-                        // No other term is entered.
+                        // No other kind of term is entered.
                         _ => network.agent(id),
                     }
                 }
@@ -104,7 +107,7 @@ impl Network {
     }
 }
 
-/// Whether a parallel composition stands under constants, restrictions and relabelings alone.
+/// Whether `term` is a parallel composition, possibly under constants, restrictions and relabelings.
 fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>) -> bool {
     let mut path = Vec::new();
     let mut at = term;
@@ -127,15 +130,17 @@ fn has_agents(system: &System, term: TermId, known: &mut FxHashMap<TermId, bool>
 /// A step of the system.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Step<T = BehaviorId> {
-    /// Its label.
+    /// The label of the step.
     pub label: LabelId,
-    /// Who takes part, ascending, and what each contributes: what it is afterwards.
+    /// The participating agents in ascending order, each with its contribution, which by default is its next
+    /// behavior.
     pub changes: Vec<(u32, T)>,
-    /// For a `tau` made of an action and its co-action: the one with the smaller id.
+    /// If the step is a `tau` that synchronizes an action with its co-action, whichever of the two has the
+    /// smaller id.
     pub via: Option<LabelId>,
 }
 
-/// Executes a system.
+/// An interpreter that computes the steps of a system.
 pub struct Interpreter<'a> {
     system: &'a System,
     budget: &'a Budget,
@@ -145,10 +150,10 @@ pub struct Interpreter<'a> {
 }
 
 impl<'a> Interpreter<'a> {
-    /// An interpreter of `system`. `algebra` is that of the same system and budget.
+    /// Creates an interpreter for `system`. `algebra` must have been created for the same system and budget.
     ///
     /// # Errors
-    /// The budget ended, or the system has too many agents.
+    /// The budget is exhausted, or the system has too many agents.
     pub(crate) fn new(
         system: &'a System,
         algebra: &'a Algebra<'a>,
@@ -159,73 +164,73 @@ impl<'a> Interpreter<'a> {
         Ok(Interpreter { system, budget, algebra, network, behaviors })
     }
 
-    /// How many agents there are.
+    /// Returns the number of agents.
     pub fn agents(&self) -> usize {
         self.network.agents.len()
     }
 
-    /// The names of the agents.
+    /// Returns the names of the agents.
     pub fn agent_names(&self) -> Vec<String> {
         show::agents(self.system, &self.network.agents)
     }
 
-    /// The first state: a behavior per agent.
+    /// Returns the initial state, with one behavior per agent.
     pub fn initial(&self) -> Vec<BehaviorId> {
         self.network.agents.iter().map(|term| self.behaviors.of_term(*term)).collect()
     }
 
-    /// Whether a state is terminated.
+    /// Whether every agent has terminated in `state`.
     pub fn is_terminated(&self, state: &[BehaviorId]) -> bool {
         state.iter().all(|behavior| self.behaviors.is_terminated(*behavior))
     }
 
-    /// A behavior as it would be written, up to about `limit` bytes.
+    /// Returns a behavior in source syntax, truncated after about `limit` bytes.
     pub fn show(&self, behavior: BehaviorId, limit: usize) -> String {
         self.behaviors.show(behavior, limit)
     }
 
-    /// The steps of a state, ascending, each once.
+    /// Returns the steps of `state`, sorted and without duplicates.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub fn steps(&mut self, state: &[BehaviorId]) -> Result<Vec<Step>, Stop> {
         let mut moves = Vec::with_capacity(state.len());
         for behavior in state {
             moves.push(self.moves(*behavior)?.iter().map(|step| (step.label, step.target)).collect());
         }
         let mut steps = self.joint_steps(&moves)?;
-        // The way to a `tau` is for the reader: two ways to the same step are one step.
-        steps.dedup_by(|one, other| one.label == other.label && one.changes == other.changes);
+        // `via` is only for display, so steps that differ in nothing else are duplicates.
+        steps.dedup_by(|left, right| left.label == right.label && left.changes == right.changes);
         Ok(steps)
     }
 
-    /// What an agent can do by itself, before the operators above the agents apply.
+    /// Returns the steps of a single agent, before the operators above the agents are applied.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub fn moves(&mut self, behavior: BehaviorId) -> Result<Rc<[Move]>, Stop> {
         self.behaviors.moves(behavior)
     }
 
-    /// What an agent is made of.
+    /// Returns the top-level structure of an agent's behavior.
     pub fn inner(&mut self, behavior: BehaviorId) -> Inner {
         self.behaviors.inner(behavior)
     }
 
-    /// The steps of the system where each agent has these moves, a label and whatever it stands for;
-    /// ascending.
+    /// Combines the moves of the agents into the steps of the system, in ascending order. `moves` has one
+    /// list per agent, and each move is a label with a payload of the caller's choice.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub fn joint_steps<T: Copy + Ord>(&self, moves: &[Vec<(LabelId, T)>]) -> Result<Vec<Step<T>>, Stop> {
         let mut of_node: Vec<Vec<Step<T>>> = Vec::with_capacity(self.network.nodes.len());
         for node in &self.network.nodes {
             let mut take = |part: &usize| std::mem::take(&mut of_node[*part]);
             let steps = match node {
                 Node::Agent(agent) => {
-                    let step = |(label, what): &(LabelId, T)| Step {
+                    let step = |(label, payload): &(LabelId, T)| Step {
                         label: *label,
-                        changes: vec![(*agent, *what)],
+                        changes: vec![(*agent, *payload)],
                         via: None,
                     };
                     moves[*agent as usize].iter().map(step).collect()
@@ -259,7 +264,7 @@ impl<'a> Interpreter<'a> {
     }
 }
 
-/// The steps of operands side by side.
+/// Returns the steps of a parallel composition, given the steps of its operands.
 fn joint<T: Copy + Ord>(
     algebra: &Algebra<'_>,
     synchronization: &Synchronization,
@@ -273,8 +278,9 @@ fn joint<T: Copy + Ord>(
         let mut changes: Vec<(u32, T)> =
             chosen.iter().flat_map(|step| step.changes.iter().copied()).collect();
         changes.sort();
-        let met = chosen.iter().map(|step| step.label).min().filter(|_| chosen.len() > 1 && label == tau());
-        let via = met.or(chosen.iter().find_map(|step| step.via));
+        let synchronized =
+            chosen.iter().map(|step| step.label).min().filter(|_| chosen.len() > 1 && label == tau());
+        let via = synchronized.or(chosen.iter().find_map(|step| step.via));
         result.push(Step { label, changes, via });
     })?;
     Ok(result)

@@ -4,7 +4,7 @@ use super::{Prefix, Word};
 use crate::random;
 
 #[test]
-fn what_a_prefix_decides_no_continuation_changes() {
+fn no_continuation_changes_the_value_of_a_prefix() {
     let (mut decided, mut open) = (0, 0);
     for seed in 0..5000 {
         let mut random = Random::new(seed);
@@ -21,7 +21,7 @@ fn what_a_prefix_decides_no_continuation_changes() {
         decided += 1;
         for rest in 0..6 {
             let mut letters = letters.clone();
-            // Which step is taken at the last position is not known.
+            // The step at the last position is unknown.
             letters[known - 1][0] ^= letter(0b1_0100)[0];
             letters.extend((0..rest).map(|_| letter(0b11_1111)));
             let is_step = vec![true; letters.len()];

@@ -1,11 +1,13 @@
-//! Reading formulas from the tokens of any language.
+//! Parses LTL formulas from the tokens of any language.
 //!
-//! The precedence is NuSMV's. From tight to loose: atoms (with their comparisons); `! X F G <<o>> [[o]]`; `U R W`;
-//! `&`; `|`; `<->`; `->`. Binary operators associate to the left, and quantifiers extend as far to the right as
-//! possible. `a -> b -> c` and `a -> b <-> c` are rejected: Spin groups them to the left, NuSMV to the right.
+//! Operator precedence follows NuSMV. From tightest to loosest: atoms (including their comparisons);
+//! `! X F G <<o>> [[o]]`; `U R W`; `&`; `|`; `<->`; `->`. Binary operators associate to the left, and
+//! quantifiers extend as far to the right as possible. `a -> b -> c` and `a -> b <-> c` are rejected, because
+//! Spin groups them to the left and NuSMV to the right.
 //!
-//! A language is a [`Vocabulary`] whose tokens include these signs; `X F G U R W true false` may be names or
-//! reserved words of it. It reads its own atoms by [`Notation::atom`]. Reading is total and does not recurse.
+//! The [`Vocabulary`] of a language must include these symbols. `X F G U R W true false` may be either names
+//! or reserved words in it. The language parses its own atoms in [`Notation::atom`]. Parsing is total and
+//! does not recurse.
 
 use std::cell::Cell;
 
@@ -16,43 +18,44 @@ use paramcheck_text::source::Span;
 
 use super::{Binary, Formula, Modality, Unary};
 
-/// How deep a formula may be nested.
+/// The maximum nesting depth of a formula.
 pub const MAX_DEPTH: usize = 200;
 
 /// A quantifier that lacks only its body: builds an atom from the body and the body's span.
 pub type Binder<A> = Box<dyn FnOnce(Formula<A>, Span) -> A>;
 
-/// What a language has to say about formulas in it.
+/// The language-specific parts of the formula syntax.
 pub trait Notation {
     /// The language of the tokens.
     type Language: Vocabulary;
 
-    /// Its atoms.
+    /// The atoms of the language.
     type Atom;
 
-    /// The code of the diagnostic about formulas that are nested too deep.
+    /// The diagnostic code for a formula that is nested too deeply.
     const TOO_DEEP: Code;
-    /// The code of the diagnostic about operators in another spelling.
+    /// The diagnostic code for a nonstandard spelling of an operator.
     const WRONG_OPERATOR: Code;
-    /// The code of the diagnostic about an arrow after `->` without parentheses.
+    /// The diagnostic code for an arrow that follows `->` without parentheses.
     const AMBIGUOUS_ARROWS: Code;
 
-    /// Reads an atom. It ends before `& | -> <-> U R W`, a `)` that it did not open, and whatever ends the
+    /// Parses an atom. The atom ends before `& | -> <-> U R W`, an unmatched `)`, or any token that ends the
     /// formula.
     ///
     /// # Errors
-    /// What was expected where there is no atom.
+    /// The input does not start with an atom.
     fn atom(input: Input<'_, Self::Language>) -> ParseResult<'_, Self::Language, Self::Atom>;
 
-    /// Reads what stands between `<<` and `>>`, or `[[` and `]]`.
+    /// Parses the observation between `<<` and `>>`, or between `[[` and `]]`.
     ///
     /// # Errors
-    /// What was expected where there is no observation.
+    /// The input does not start with an observation.
     fn observation(input: Input<'_, Self::Language>) -> ParseResult<'_, Self::Language, Self::Atom> {
         Self::atom(input)
     }
 
-    /// Reads the head of a quantifier whose body is a temporal formula; `None` if none starts here.
+    /// Parses the head of a quantifier whose body is a temporal formula. Returns `None` if no quantifier
+    /// starts here.
     ///
     /// # Errors
     /// The head is malformed.
@@ -62,12 +65,13 @@ pub trait Notation {
         Ok((input, None))
     }
 
-    /// Whether an atom begins with the parenthesis that comes next, and not a formula.
+    /// Whether the next token, a `(`, begins an atom rather than a subformula.
     fn begins_atom(_input: Input<'_, Self::Language>) -> bool {
         false
     }
 
-    /// Whether the formula ends here, though what comes next looks like an operator: a definition named `R`, say.
+    /// Whether the formula ends here although the next token looks like an operator, as with a definition
+    /// named `R`.
     fn ends(_input: Input<'_, Self::Language>) -> bool {
         false
     }
@@ -84,7 +88,7 @@ enum Infix {
 }
 
 impl Infix {
-    /// How tightly it binds.
+    /// Returns the precedence level. Higher levels bind tighter.
     fn level(self) -> u8 {
         match self {
             Infix::Implies => 0,
@@ -96,18 +100,18 @@ impl Infix {
     }
 }
 
-/// A formula that was read.
+/// A parsed subformula.
 struct Operand<A> {
     formula: Formula<A>,
     span: Span,
     depth: usize,
-    /// Its outermost binary operator, unless it is in parentheses.
+    /// The outermost binary operator, unless the subformula is in parentheses.
     bare: Option<Infix>,
-    /// If that operator is an arrow: the operand before the first arrow.
+    /// If that operator is an arrow, the span of the operand before the first arrow.
     before_arrows: Option<Span>,
 }
 
-/// Facts about the operands that have been read.
+/// Facts about the operands parsed so far.
 #[derive(Default)]
 struct Seen {
     /// The depth of the deepest operand.
@@ -122,7 +126,7 @@ impl Seen {
         Operand { formula, span, depth, bare: None, before_arrows: None }
     }
 
-    /// A prefix operator whose formula `build` creates from the operand.
+    /// Returns a prefix operator that applies `build` to its operand.
     fn prefix<'f, A>(&'f self, build: impl FnOnce(Formula<A>) -> Formula<A> + 'f) -> Start<'f, Operand<A>> {
         Start::Prefix(Box::new(|inner, span| self.operand(build(inner.formula), span, inner.depth + 1)))
     }
@@ -134,7 +138,7 @@ impl Seen {
         }
         let is_arrow = matches!(infix, Infix::Implies | Infix::Iff);
         let before_arrows = is_arrow.then(|| left.before_arrows.unwrap_or(left.span));
-        // A list that is continued does not become deeper.
+        // Extending a conjunction or disjunction does not make it deeper.
         let is_continued = matches!(infix, Infix::And | Infix::Or) && left.bare == Some(infix);
         let depth = (right.depth + 1).max(left.depth + usize::from(!is_continued));
         let (left, right) = (left.formula, right.formula);
@@ -149,10 +153,10 @@ impl Seen {
     }
 }
 
-/// Reads a formula, up to where none goes on.
+/// Parses a formula, up to the first token that cannot continue it.
 ///
 /// # Errors
-/// What was expected, that the formula is nested too deep, or that arrows need parentheses.
+/// The formula has a syntax error, is nested too deeply, or has arrows that need parentheses.
 pub fn formula<N: Notation>(input: Input<'_, N::Language>) -> ParseResult<'_, N::Language, Formula<N::Atom>> {
     let seen = &Seen::default();
     let (rest, whole) = operators(
@@ -171,7 +175,7 @@ pub fn formula<N: Notation>(input: Input<'_, N::Language>) -> ParseResult<'_, N:
     }
 }
 
-/// Reads an atom, a prefix operator or a `(`, inside `depth` operators and parentheses.
+/// Parses an atom, a prefix operator or a `(`, nested inside `depth` operators and parentheses.
 fn start<'a, 'f, N: Notation<Atom: 'f>>(
     input: Input<'a, N::Language>,
     depth: usize,
@@ -220,7 +224,8 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
     Ok((input.advance(), found))
 }
 
-/// The tokens within `span` on one line, without comments. `input` must not be past the start of `span`.
+/// Returns the tokens within `span` on one line, without comments. `input` must not be past the start of
+/// `span`.
 pub fn one_line<V: Vocabulary>(mut input: Input<'_, V>, span: Span) -> String {
     let mut line = String::new();
     let mut end = span.start;
@@ -238,7 +243,7 @@ pub fn one_line<V: Vocabulary>(mut input: Input<'_, V>, span: Span) -> String {
     line
 }
 
-/// The error for `a -> b -> c` and `a -> b <-> c`, with both readings.
+/// Returns the error for `a -> b -> c` and `a -> b <-> c`, which shows both readings.
 fn ambiguous_arrows<N: Notation>(
     input: Input<'_, N::Language>,
     [first, second, right]: [Span; 3],
@@ -253,7 +258,7 @@ fn ambiguous_arrows<N: Notation>(
     .help(format!("write `({a} -> {b}) {rest}` for Spin's reading, or `{a} -> ({b} {rest})` for NuSMV's"))
 }
 
-/// The brackets that open an observation, and the input behind them.
+/// Parses the opening brackets of an observation, and returns the modality and the remaining input.
 fn opening<V: Vocabulary>(input: Input<'_, V>) -> Option<(Modality, Input<'_, V>)> {
     [Modality::Diamond, Modality::Box].into_iter().find_map(|modality| {
         let last = twice(input, modality.brackets()[0])?;
@@ -261,7 +266,8 @@ fn opening<V: Vocabulary>(input: Input<'_, V>) -> Option<(Modality, Input<'_, V>
     })
 }
 
-/// A sign of two equal letters that comes next: one token, or two side by side. The input at its last token.
+/// Matches a doubled symbol such as `<<`, which may be one token or two adjacent tokens. Returns the input
+/// positioned at its last token.
 fn twice<'a, V: Vocabulary>(input: Input<'a, V>, sign: &str) -> Option<Input<'a, V>> {
     if input.word() == sign {
         return Some(input);
@@ -271,7 +277,7 @@ fn twice<'a, V: Vocabulary>(input: Input<'a, V>, sign: &str) -> Option<Input<'a,
     (is_half(input.word()) && is_followed(input, rest.word()) && is_half(rest.word())).then_some(rest)
 }
 
-/// Whether operators stand here without blanks between, as in `GF did a`.
+/// Whether the next token consists of operators without spaces between them, as in `GF did a`.
 fn is_run_together<V: Vocabulary>(input: Input<'_, V>) -> bool {
     let word = input.word();
     let is_operators = word.len() > 1 && word.chars().all(|letter| "XFG".contains(letter));
@@ -281,20 +287,20 @@ fn is_run_together<V: Vocabulary>(input: Input<'_, V>) -> bool {
     is_operators && (is_operand || ["(", "!", "#"].contains(&next.word()))
 }
 
-/// Whether a word stands between formulas.
+/// Whether `word` is an infix operator.
 fn is_infix_word(word: &str) -> bool {
     ["U", "R", "W", "and", "or", "implies", "iff"].contains(&word)
 }
 
-/// Whether this token comes next, with nothing between.
+/// Whether `word` immediately follows the next token, without white space.
 fn is_followed<V: Vocabulary>(input: Input<'_, V>, word: &str) -> bool {
     let rest = input.advance();
     rest.word() == word && input.peek().span.end == rest.peek().span.start
 }
 
-/// The operator that comes next, and what is behind it. Another spelling of one is reported.
+/// Parses an infix operator and returns it with the remaining input. Reports nonstandard spellings.
 fn infix<N: Notation>(input: Input<'_, N::Language>) -> Option<(Input<'_, N::Language>, Infix)> {
-    // A language may have tokens that it is made of.
+    // Some languages lex `<->` as two tokens.
     if input.word() == "<-" && is_followed(input, ">") {
         return Some((input.advance().advance(), Infix::Iff));
     }
@@ -319,7 +325,8 @@ fn infix<N: Notation>(input: Input<'_, N::Language>) -> Option<(Input<'_, N::Lan
     Some((input.advance(), found))
 }
 
-/// The operands of a conjunction or disjunction: those of the left one, if it is continued, and one more.
+/// Returns the operands of a conjunction or disjunction. If `is_continued`, `right` is appended to the
+/// operands of `left`.
 fn listed<A>(left: Formula<A>, right: Formula<A>, is_continued: bool) -> Vec<Formula<A>> {
     match left {
         Formula::And(mut parts) | Formula::Or(mut parts) if is_continued => {

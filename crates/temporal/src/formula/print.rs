@@ -1,14 +1,14 @@
-//! Formulas as text that reads as the same formula.
+//! Prints formulas so that the text parses to the same formula.
 //!
-//! Besides the parentheses that the parser needs, the text has those that a reader might miss: around a temporal
-//! prefix operator that is followed by a binary operator, as in `(G F a) -> G F b`, and around nested arrows and
-//! nested `U R W`, whose associativity varies between tools.
+//! Besides the parentheses that the parser needs, the printer adds some for the reader. They enclose a
+//! temporal prefix operator that is followed by a binary operator, as in `(G F a) -> G F b`. They also
+//! enclose nested arrows and nested `U R W`, whose associativity varies between tools.
 
 use std::fmt;
 
 use super::{Binary, Formula, Modality, Unary};
 
-/// How tightly an operator binds; greater is tighter.
+/// The precedence of an operator. Higher levels bind tighter.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Level {
     Arrow,
@@ -30,7 +30,7 @@ impl Level {
 }
 
 impl Unary {
-    /// How it is written.
+    /// Returns the operator in source syntax.
     pub fn spelling(self) -> &'static str {
         match self {
             Unary::Next => "X",
@@ -41,7 +41,7 @@ impl Unary {
 }
 
 impl Binary {
-    /// How it is written.
+    /// Returns the operator in source syntax.
     pub fn spelling(self) -> &'static str {
         match self {
             Binary::Until => "U",
@@ -52,7 +52,7 @@ impl Binary {
 }
 
 impl Modality {
-    /// The brackets around an observation.
+    /// Returns the opening and closing brackets of an observation.
     pub fn brackets(self) -> [&'static str; 2] {
         match self {
             Modality::Diamond => ["<<", ">>"],
@@ -61,12 +61,12 @@ impl Modality {
     }
 }
 
-/// The position of a formula in the text up to the next closing parenthesis.
+/// The position of a formula within the innermost enclosing parentheses.
 #[derive(Clone, Copy, PartialEq)]
 enum Position {
-    /// Nothing follows it.
+    /// Nothing follows the formula.
     Last,
-    /// An infix operator follows it.
+    /// An infix operator follows the formula.
     Inner,
 }
 
@@ -77,7 +77,7 @@ impl<A: fmt::Display> fmt::Display for Formula<A> {
 }
 
 impl<A: fmt::Display> Formula<A> {
-    /// Writes it where operators looser than `level` need parentheses.
+    /// Writes the formula in a context where operators looser than `level` need parentheses.
     fn write(&self, f: &mut fmt::Formatter<'_>, level: Level, position: Position) -> fmt::Result {
         let own = match self {
             Formula::And(parts) | Formula::Or(parts) if parts.len() == 1 => {

@@ -9,7 +9,7 @@ use super::parser::{MAX_DEPTH, Notation, formula};
 use super::{Binary, Formula, Modality, Unary};
 use crate::random;
 
-/// A language whose atoms are names, and comparisons of numbers in parentheses: `(1 = 2)`.
+/// A test language whose atoms are names and parenthesized comparisons of numbers, such as `(1 = 2)`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Plain;
 
@@ -94,7 +94,7 @@ impl Notation for Plain {
     }
 }
 
-/// The formula that a text is, all of it; or what is wrong.
+/// Parses all of `text` as a formula, or returns the rendered diagnostics.
 fn parsed(text: &str) -> Result<Formula<String>, String> {
     let reading = read(Plain, text, |input| match formula::<Plain>(input) {
         Ok((rest, formula)) if rest.is_at_end() => Some(formula),
@@ -111,7 +111,7 @@ fn parsed(text: &str) -> Result<Formula<String>, String> {
         (Some(formula), []) => Ok(formula),
         (_, diagnostics) => {
             let file = SourceFile::new("formula", text);
-            let shown: Vec<String> = diagnostics.iter().map(|one| render(&file, one)).collect();
+            let shown: Vec<String> = diagnostics.iter().map(|diagnostic| render(&file, diagnostic)).collect();
             Err(shown.join("\n"))
         }
     }
@@ -145,7 +145,7 @@ fn operators_bind_as_documented() {
     ];
     for (left, right) in same {
         let whole = |text: &str| parsed(text).unwrap_or_else(|error| panic!("{text}: {error}"));
-        // The right one has its parentheses around all lists; they are lists of the left one.
+        // The parentheses on the right nest lists that are flat on the left.
         assert_eq!(flat(whole(left)), flat(whole(right)), "{left}");
     }
     assert_eq!(parsed("a & b & c").unwrap(), Formula::And(vec![atom("a"), atom("b"), atom("c")]));
@@ -156,7 +156,7 @@ fn operators_bind_as_documented() {
     assert_eq!(parsed("G a U b").unwrap(), binary(Binary::Until, atom("a").globally(), atom("b")));
 }
 
-/// The formula with lists within lists of the same kind flattened.
+/// Flattens nested conjunctions and nested disjunctions.
 fn flat(formula: Formula<String>) -> Formula<String> {
     let boxed = |inner: Box<Formula<String>>| Box::new(flat(*inner));
     match formula {
@@ -179,7 +179,7 @@ fn flat(formula: Formula<String>) -> Formula<String> {
         Formula::Iff(left, right) => Formula::Iff(boxed(left), boxed(right)),
         Formula::Unary(operator, inner) => Formula::Unary(operator, boxed(inner)),
         Formula::Binary(operator, left, right) => Formula::Binary(operator, boxed(left), boxed(right)),
-        Formula::Observation(modality, one, inner) => Formula::Observation(modality, one, boxed(inner)),
+        Formula::Observation(modality, atom, inner) => Formula::Observation(modality, atom, boxed(inner)),
         leaf => leaf,
     }
 }
@@ -202,7 +202,7 @@ fn formulas_are_written_with_the_parentheses_they_need() {
 }
 
 #[test]
-fn what_is_written_reads_as_the_same_formula() {
+fn printing_and_parsing_round_trip() {
     let mut sizes = 0;
     for seed in 0..3000 {
         let formula = random::formula(&mut Random::new(seed), 1 + seed % 6);
@@ -219,7 +219,7 @@ fn what_is_written_reads_as_the_same_formula() {
 }
 
 #[test]
-fn what_is_wrong_is_shown_where_it_is() {
+fn errors_point_to_their_cause() {
     let wrong = [
         ("a &", "expected an atom", 4),
         ("(a | b", "missing `)`", 7),
@@ -270,7 +270,7 @@ fn nesting_is_bounded_and_length_is_not() {
 }
 
 #[test]
-fn any_tokens_are_read() {
+fn parsing_is_total() {
     let words = [
         "a", "X", "F", "G", "U", "R", "W", "!", "&", "|", "->", "<->", "(", ")", "<<", ">>", "[[", "]]",
         "&&", "true", "1", "=", "$", "and",

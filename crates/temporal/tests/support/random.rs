@@ -9,7 +9,7 @@ use paramcheck_temporal::system::Kind;
 pub(crate) const ATOMS: [Kind; 6] =
     [Kind::State, Kind::State, Kind::Step, Kind::Last, Kind::Step, Kind::State];
 
-/// A formula over [`ATOMS`].
+/// Generates a random formula over [`ATOMS`].
 pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
     let atom = |random: &mut Random| Formula::Atom(Atom(random.below(ATOMS.len() as u64) as u32));
     if depth == 0 || random.below(6) == 0 {
@@ -43,7 +43,8 @@ pub(crate) fn formula(random: &mut Random, depth: u64) -> Formula<Atom> {
     }
 }
 
-/// How many cases a test looks at, and the first seed: `PARAMCHECK_SYSTEMS`, `PARAMCHECK_SEED`.
+/// Returns the seeds that a test should use. `PARAMCHECK_SYSTEMS` sets their number, and `PARAMCHECK_SEED`
+/// the first seed.
 pub(crate) fn seeds(usual: u64) -> std::ops::Range<u64> {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse().ok());
     let first = number("PARAMCHECK_SEED").unwrap_or(0);

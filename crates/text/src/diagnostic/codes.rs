@@ -1,12 +1,12 @@
-//! The table of all kinds of diagnostics: code, severity and title of each.
+//! The table of all diagnostic codes, with their severities and titles. Codes are never reused.
 //!
-//! What `paramcheck explain` prints of a kind is in `codes/CODE.md` beside `src`: a paragraph or two, then a
-//! small wrong and a small right example. Tests read the examples of languages: the wrong one gives exactly
-//! this code, the right one none. Codes are never reused.
+//! The explanation of each code is in `codes/CODE.md`, next to `src`. It has a paragraph or two, followed by
+//! a small example under `Wrong:` and its correction under `Right:`. Tests load the examples that are models:
+//! the wrong example must produce exactly this code, and the right example no diagnostic.
 
 use super::Code;
 
-/// Declares kinds and lists them: name, severity, code, title.
+/// Declares diagnostic codes, each with its name, severity, id and title, and a list of them.
 macro_rules! kinds {
     ($list:ident: $($name:ident = $severity:ident $id:literal $title:literal;)*) => {
         $(
@@ -18,12 +18,12 @@ macro_rules! kinds {
                 explanation: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/codes/", $id, ".md")),
             };
         )*
-        /// These kinds, in the order of their codes.
+        /// The codes of this module, in ascending order.
         pub const $list: &[Code] = &[$(&$name),*];
     };
 }
 
-/// Calls and files, before and after reading (`E00..`).
+/// Errors about the command line and about files (`E00..`).
 pub mod input {
     use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -49,8 +49,8 @@ pub mod input {
     }
 }
 
-/// Reading (`E01..`). No warning is given while reading: what can be read has one meaning, and what may be
-/// intended otherwise is known only after lowering.
+/// Syntax errors in rewriting systems (`E01..`). The parser gives no warnings: the grammar is unambiguous,
+/// and likely mistakes become apparent only during lowering.
 pub mod syntax {
     use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -91,9 +91,9 @@ pub mod syntax {
     }
 }
 
-/// Giving a rewriting system its meaning (`E02..`, `W02..`).
+/// Semantic errors and warnings in rewriting systems (`E02..`, `W02..`).
 pub mod model {
-    /// The model has no meaning.
+    /// Errors that make a model invalid.
     pub mod errors {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -142,7 +142,7 @@ pub mod model {
         }
     }
 
-    /// The model has a meaning, perhaps not the intended one.
+    /// Warnings about valid models that may not mean what their authors intended.
     pub mod warnings {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -163,19 +163,19 @@ pub mod model {
             EXCLUDED = Warning "W0214" "conditions that exclude each other";
             NEVER_ENTERED = Warning "W0215" "a state that is never entered";
             NEVER_FIRES = Warning "W0216" "a port whose partner is never ready";
-            COVERS_NOBODY = Warning "W0217" "`all` or `some` covers nobody";
-            HOLDS_OF_NOBODY = Warning "W0218" "a relation or a predicate that holds of nobody";
-            NOBODY_WAITS = Warning "W0219" "the states on the left of `~>` are never entered";
+            EMPTY_REGION = Warning "W0217" "`all` or `some` covers nobody";
+            EMPTY_RELATION = Warning "W0218" "a relation or a predicate that holds of nobody";
+            VACUOUS_LEADS_TO = Warning "W0219" "the states on the left of `~>` are never entered";
             SERVED_AT_ONCE = Warning "W0220" "the right of `~>` includes the left";
             FAIRNESS_UNUSED = Warning "W0221" "fairness without a live property";
         }
     }
 }
 
-/// Processes and choreographies (`E03..` to `E05..`, `W04..`). An example is a choreography if it contains
-/// `@`, otherwise CCS.
+/// Processes and choreographies (`E03..` to `E05..`, `W04..`). Tests load an example as a choreography if it
+/// contains `@`, and otherwise as CCS.
 pub mod process {
-    /// Reading (`E03..`).
+    /// Syntax errors (`E03..`).
     pub mod syntax {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -203,7 +203,7 @@ pub mod process {
         }
     }
 
-    /// Giving a process file its meaning (`E04..`, `W04..`).
+    /// Semantic errors and warnings (`E04..`, `W04..`).
     pub mod meaning {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -229,7 +229,7 @@ pub mod process {
         }
     }
 
-    /// Calls and files (`E05..`).
+    /// Errors about the command line and about files (`E05..`).
     pub mod calls {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -244,7 +244,7 @@ pub mod process {
 
 /// LAbS (`E06..`, `E07..`, `W07..`).
 pub mod labs {
-    /// Reading (`E06..`). No warning is given while reading.
+    /// Syntax errors (`E06..`). The parser gives no warnings.
     pub mod syntax {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -281,7 +281,7 @@ pub mod labs {
         }
     }
 
-    /// Giving a system of agents its meaning (`E07..`, `W07..`).
+    /// Semantic errors and warnings (`E07..`, `W07..`).
     pub mod meaning {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -322,7 +322,7 @@ pub mod labs {
 
 /// R-CHECK (`E09..`, `E10..`, `W10..`).
 pub mod rcheck {
-    /// Reading (`E09..`). No warning is given while reading.
+    /// Syntax errors (`E09..`). The parser gives no warnings.
     pub mod syntax {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -346,7 +346,7 @@ pub mod rcheck {
         }
     }
 
-    /// Giving a system of reconfigurable agents its meaning (`E10..`, `W10..`).
+    /// Semantic errors and warnings (`E10..`, `W10..`).
     pub mod meaning {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
@@ -372,7 +372,7 @@ pub mod rcheck {
             INT_PROPERTY = Error "E1019" "property variable with infinitely many values";
             TOO_LARGE = Error "E1020" "reconfigurable system that is too large";
             NO_START = Error "E1021" "a reconfigurable system can't begin";
-            READ_OTHERWISE = Warning "W1001" "the published tool reads this otherwise";
+            PARSED_DIFFERENTLY = Warning "W1001" "the published tool reads this otherwise";
             UNREACHABLE = Warning "W1002" "a command that is never reached";
             NO_INITIAL_STATE = Warning "W1003" "no initial state";
             TOOL_REJECTS = Warning "W1004" "the published tool would refuse this";
@@ -382,7 +382,7 @@ pub mod rcheck {
     }
 }
 
-/// All kinds, in the order of their codes: errors of a part before its warnings.
+/// Returns all codes in the order of this table, in which the errors of each language precede its warnings.
 pub fn all() -> impl Iterator<Item = Code> {
     let model = model::errors::ALL.iter().chain(model::warnings::ALL);
     let process = process::syntax::ALL.iter().chain(process::meaning::ALL).chain(process::calls::ALL);
@@ -392,7 +392,7 @@ pub fn all() -> impl Iterator<Item = Code> {
     input::ALL.iter().chain(syntax::ALL).chain(model).chain(one_size).copied()
 }
 
-/// The kind with this code (case-insensitive).
+/// Returns the code with this id, ignoring case.
 pub fn find(id: &str) -> Option<Code> {
     all().find(|code| code.id.eq_ignore_ascii_case(id))
 }

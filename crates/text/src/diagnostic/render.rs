@@ -1,9 +1,13 @@
-//! A diagnostic as text: code and message, place, source lines with carets, help.
+//! Renders a diagnostic as text: code, message, location, source lines with carets, and help.
 //!
-//! The look is rustc's, made by annotate-snippets, which panics on places beyond the text; so every place is
-//! first moved into it. It also copies whole lines, so of a very long line (a model without line breaks, or
-//! no model at all) only a part is shown, and only the first label. Only the lines from the first to the last
-//! label are handed over: the library would otherwise walk through the whole text for each diagnostic.
+//! The crate annotate-snippets produces the rustc-style layout. This module works around three of its
+//! limitations:
+//!
+//! - It panics on spans outside the text, so every span is clamped first.
+//! - It copies whole lines. For a very long line (a model without line breaks, or a file that is not a
+//!   model), only an excerpt and the first label are shown.
+//! - It scans its whole input for each diagnostic, so it receives only the lines from the first label to the
+//!   last.
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
@@ -15,17 +19,17 @@ use crate::{line, printable};
 #[cfg(test)]
 mod tests;
 
-/// Lines longer than this many bytes are shown in part.
+/// The maximum length of a line that is shown in full, in bytes.
 const MAX_LINE_LENGTH: usize = 1000;
 
-/// What stands for what is not shown of a line.
-const LEFT_OUT: &str = "...";
+/// The marker for the omitted part of a line.
+const ELLIPSIS: &str = "...";
 
-/// How much of a long line is shown on either side of a place, in bytes.
+/// The number of bytes of a long line that are shown on each side of the start of a span.
 const MARGIN: usize = 60;
 
-/// The lines that show `diagnostic` in `file`, without a line break at the end and without color.
-/// Total: places that do not fit the text are moved to where they do.
+/// Renders `diagnostic` about `file`, without color and without a final line break. Spans outside the text
+/// are clamped, so this never panics.
 pub fn render(file: &SourceFile, diagnostic: &Diagnostic) -> String {
     render_as(file, diagnostic, diagnostic.code.severity, Color::Off)
 }
@@ -34,7 +38,7 @@ pub fn render(file: &SourceFile, diagnostic: &Diagnostic) -> String {
 pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity, color: Color) -> String {
     let text = file.text.as_str();
     let mut labels: Vec<(Span, &str)> =
-        diagnostic.labels.iter().map(|label| (fitted(text, label.span), label.text.as_str())).collect();
+        diagnostic.labels.iter().map(|label| (clamped(text, label.span), label.text.as_str())).collect();
     let mut window = lines_around(text, &labels);
     let is_cut = line::split(slice(text, window)).any(|line| line.len() > MAX_LINE_LENGTH);
     let (mut before, mut after) = ("", "");
@@ -42,8 +46,8 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
         labels.truncate(1);
         let line;
         (line, window) = part_of_line(text, &mut labels);
-        before = if window.start > line.start { LEFT_OUT } else { "" };
-        after = if window.end < line.end { LEFT_OUT } else { "" };
+        before = if window.start > line.start { ELLIPSIS } else { "" };
+        after = if window.end < line.end { ELLIPSIS } else { "" };
     }
     let start = labels.first().map_or(0, |(span, _)| span.start);
     let annotations = labels.iter().enumerate().map(|(position, (span, label))| {
@@ -73,7 +77,7 @@ pub fn render_as(file: &SourceFile, diagnostic: &Diagnostic, severity: Severity,
     if !is_cut {
         return rendered;
     }
-    // The column counts from the line's beginning, not from that of the part shown.
+    // Count the column from the start of the line, not from the start of the excerpt.
     let (line, column) = file.line_column(start);
     let place = format!("{name}:{line}:");
     let title = rendered.find('\n').unwrap_or(0);
@@ -90,8 +94,8 @@ fn slice(text: &str, span: Span) -> &str {
     text.get(span.start..span.end).unwrap_or("")
 }
 
-/// Prepares source lines for annotate-snippets, which does not know the lone CR and draws only ASCII controls as
-/// pictures.
+/// Prepares source lines for annotate-snippets, which does not treat a lone CR as a line break and replaces
+/// only ASCII control characters with visible symbols.
 fn displayed(text: &str, span: Span) -> String {
     let characters = slice(text, span).char_indices().map(|(at, character)| match character {
         '\r' if text.as_bytes().get(span.start + at + 1) != Some(&b'\n') => '\n',
@@ -101,8 +105,8 @@ fn displayed(text: &str, span: Span) -> String {
     characters.collect()
 }
 
-/// The part of `span` that lies in the text, widened to whole characters.
-fn fitted(text: &str, span: Span) -> Span {
+/// Clamps `span` to the text and widens it to character boundaries.
+fn clamped(text: &str, span: Span) -> Span {
     let mut start = span.start.min(text.len());
     while !text.is_char_boundary(start) {
         start -= 1;
@@ -114,7 +118,7 @@ fn fitted(text: &str, span: Span) -> Span {
     Span::new(start, end)
 }
 
-/// The whole lines that the labels stand in, and those between; of a text without labels, none.
+/// Returns the span of the whole lines from the first label to the last.
 fn lines_around(text: &str, labels: &[(Span, &str)]) -> Span {
     let start = labels.iter().map(|(span, _)| span.start).min().unwrap_or(0);
     let end = labels.iter().map(|(span, _)| span.end).max().unwrap_or(0);
@@ -122,15 +126,15 @@ fn lines_around(text: &str, labels: &[(Span, &str)]) -> Span {
     Span::new(line::start_of(text, start), end + rest.map_or(0, str::len))
 }
 
-/// The line of the first label, without its end, and of it the surroundings of the label, whose end is moved
-/// there too.
+/// Returns the line of the first label, without its line ending, and the excerpt of that line around the
+/// label. Clamps the end of the label to the excerpt.
 fn part_of_line(text: &str, labels: &mut [(Span, &str)]) -> (Span, Span) {
     let Some((span, _)) = labels.first_mut() else { return Default::default() };
     let line = lines_around(text, &[(Span::new(span.start, span.start), "")]);
     let line_end = line.start + slice(text, line).trim_end_matches(line::BREAKS).len();
     let margin = Span::new(span.start.saturating_sub(MARGIN), span.start + MARGIN);
     let window =
-        fitted(text, Span::new(margin.start.max(line.start), margin.end.min(line_end).max(span.start)));
+        clamped(text, Span::new(margin.start.max(line.start), margin.end.min(line_end).max(span.start)));
     span.end = span.end.min(window.end);
     (Span::new(line.start, line_end), window)
 }

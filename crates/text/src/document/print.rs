@@ -1,53 +1,54 @@
-//! Building documents from syntax trees: tokens get their offsets in the source, so that comments keep their places.
+//! Helpers that build documents from syntax trees. They attach source offsets to tokens, so that comments
+//! keep their positions.
 
 use super::{Doc, Source};
 use crate::reading::Ident;
 use crate::source::Span;
 
-/// A printer of syntax trees. The source is empty if a tree was not parsed from a text.
+/// A printer of syntax trees. Its source is empty if the tree was not parsed from a text.
 pub trait Print<'a>: Copy {
-    /// The source of the tree.
+    /// Returns the source of the tree.
     fn source(self) -> Source<'a>;
 
-    /// Text that starts at offset `at` of the source, if there is one.
+    /// Creates text that starts at source offset `at`, if there is a source.
     fn text(self, text: impl Into<String>, at: usize) -> Doc {
         Doc::Text(text.into(), Some(at).filter(|_| !self.source().text.is_empty()))
     }
 
-    /// A name.
+    /// Creates the text of a name.
     fn name(self, name: &Ident) -> Doc {
         self.text(&name.text, name.span.start)
     }
 
-    /// The last character of `span`.
+    /// Creates text for the last character of `span`.
     fn last(self, text: &str, span: Span) -> Doc {
         self.text(text, span.end.saturating_sub(1))
     }
 
-    /// Text that follows offset `end` in the source, possibly after closing brackets.
-    fn behind(self, text: impl Into<String>, end: usize) -> Doc {
+    /// Creates text that follows offset `end` in the source, possibly after closing brackets.
+    fn after(self, text: impl Into<String>, end: usize) -> Doc {
         let text = text.into();
-        let at = self.source().sign_behind(&text, end);
+        let at = self.source().sign_after(&text, end);
         Doc::Text(text, at)
     }
 
-    /// Text that precedes offset `start` in the source.
+    /// Creates text that precedes offset `start` in the source.
     fn before(self, text: &str, start: usize) -> Doc {
         Doc::Text(text.to_owned(), self.source().word_before(text, start))
     }
 
-    /// A group that covers `span` of the source. It is broken if it contains comments.
+    /// Creates a group that covers `span` of the source. The group is broken if it contains comments.
     fn group(self, parts: Vec<Doc>, span: Span) -> Doc {
         Doc::group(parts).broken_if(self.source().has_comment(span.start, span.end))
     }
 
-    /// Whether a line of the source ends between `start` and `end`.
+    /// Whether the source has a line break in `start..end`.
     fn ends_line(self, start: usize, end: usize) -> bool {
         self.source().ends_line(start, end)
     }
 
-    /// Parts with `sign` after all but the last. Each gets its own line if they do not fit in one, or if the source
-    /// has a line break between two of them.
+    /// Joins `parts` with `sign` after all but the last. Each part gets its own line if they do not fit on
+    /// one line, or if the source has a line break between two of them.
     fn separated(self, parts: Vec<(Doc, Span)>, sign: &str) -> Doc {
         self.joined_by(parts, sign, |sign| [sign, Doc::Line])
     }
@@ -64,7 +65,8 @@ pub trait Print<'a>: Copy {
         self.group(docs, whole).broken_if(is_broken)
     }
 
-    /// The contents of [`Print::joined_by`], and whether the source has a line break between two parts.
+    /// Returns the contents of [`Print::joined_by`], and whether the source has a line break between two
+    /// parts.
     fn interspersed<const N: usize>(
         self,
         parts: Vec<(Doc, Span)>,
@@ -76,7 +78,7 @@ pub trait Print<'a>: Copy {
         for (doc, span) in parts {
             if let Some(previous) = previous.replace(span) {
                 is_broken |= self.ends_line(previous.end, span.start);
-                docs.extend(spaced(self.behind(sign, previous.end)));
+                docs.extend(spaced(self.after(sign, previous.end)));
             }
             docs.push(doc);
         }

@@ -1,12 +1,12 @@
-//! What all parsers share: the token input, the error type, brackets, recovery.
+//! The token input, error type, bracket matching and error recovery that all parsers share.
 //!
-//! [`Input`] is a cheap, copyable view of the remaining tokens, as nom wants it. Diagnostics that do
-//! not end a construct go to a sink behind the input; the others are the `Err` of a parser.
-//! Invariant: the grammars are decided by the next few tokens, so no parser that has written to
-//! the sink is ever tried again from an earlier place.
+//! [`Input`] is a cheap, copyable view of the remaining tokens, as nom requires. Diagnostics for recoverable
+//! errors go to a sink that the input refers to; other errors are returned as the `Err` of a parser. The
+//! grammars need only a few tokens of lookahead, so a parser that has written to the sink is never retried
+//! from an earlier position.
 //!
-//! A missing token that leaves no doubt is reported and taken as written. That can make a later
-//! parser fail at the same place; the sink keeps one diagnostic per place, so nothing is reported twice.
+//! If it is clear which token is missing, the token is reported and parsing continues as if it were present.
+//! A later parser may then fail at the same position, so the sink keeps only one diagnostic per position.
 
 use std::cell::{Cell, RefCell};
 
@@ -22,23 +22,24 @@ use crate::source::Span;
 #[derive(Default)]
 pub(crate) struct Sink {
     diagnostics: RefCell<Vec<Diagnostic>>,
-    last_place: Cell<Option<usize>>,
+    last_position: Cell<Option<usize>>,
     is_cut_short: bool,
 }
 
 impl Sink {
-    /// An empty sink. The end of a text that `is_cut_short` is not reported: the lexer has done so.
+    /// Creates an empty sink. If the text `is_cut_short`, errors at its end are suppressed, because the lexer
+    /// has already reported the cause.
     pub(crate) fn new(is_cut_short: bool) -> Self {
         Sink { is_cut_short, ..Sink::default() }
     }
 
-    /// All that was collected, in the order of their places.
+    /// Returns the collected diagnostics, in source order.
     pub(crate) fn into_diagnostics(self) -> Vec<Diagnostic> {
         self.diagnostics.into_inner()
     }
 }
 
-/// The tokens still to be read.
+/// The remaining tokens of a text.
 #[derive(Clone, Copy)]
 pub struct Input<'a, V: Vocabulary> {
     text: &'a str,
@@ -48,20 +49,20 @@ pub struct Input<'a, V: Vocabulary> {
     sink: &'a Sink,
 }
 
-/// The result of a parser: the input behind what was read, and its value.
+/// The result of a parser: the remaining input and the parsed value.
 ///
-/// Its error is `nom::Err::Error` where another alternative may be tried, and `nom::Err::Failure` where it
-/// may not; both hold a [`SyntaxError`]. Small mistakes are no errors: they are reported to the sink, and
-/// repaired.
+/// The error is `nom::Err::Error` if another alternative may be tried, and `nom::Err::Failure` otherwise.
+/// Both contain a [`SyntaxError`]. A parser does not fail on a recoverable mistake; it reports the mistake to
+/// the sink and continues.
 pub type ParseResult<'a, V, T> = IResult<Input<'a, V>, T, SyntaxError<'a, V>>;
 
 /// The error of a [`ParseResult`].
 pub type Failure<'a, V> = nom::Err<SyntaxError<'a, V>>;
 
-/// Why a construct could not be read, and where reading stopped.
+/// The reason why a construct could not be parsed, and the position at which parsing stopped.
 #[derive(Clone)]
 pub struct SyntaxError<'a, V: Vocabulary> {
-    /// Where reading stopped; recovery goes on from there.
+    /// The position at which parsing stopped. Recovery starts there.
     at: Input<'a, V>,
     what: Problem,
 }
@@ -83,17 +84,17 @@ impl<'a, V: Vocabulary> ParseError<Input<'a, V>> for SyntaxError<'a, V> {
 }
 
 impl<'a, V: Vocabulary> Input<'a, V> {
-    /// All tokens of a text.
+    /// Creates an input positioned at the first token.
     pub(super) fn new(text: &'a str, tokens: &'a [Token<V>], language: V, sink: &'a Sink) -> Self {
         Input { text, tokens, position: 0, language, sink }
     }
 
-    /// The language of the text.
+    /// Returns the language of the text.
     pub fn language(self) -> V {
         self.language
     }
 
-    /// The token `ahead` places after the next one; beyond the end, the end.
+    /// Returns the token `ahead` positions after the next one, or the end token if there is none.
     pub fn peek_at(self, ahead: usize) -> Token<V> {
         let end = Span::new(self.text.len(), self.text.len());
         self.tokens.get(self.position.saturating_add(ahead)).copied().unwrap_or(Token {
@@ -103,58 +104,58 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         })
     }
 
-    /// The next token.
+    /// Returns the next token.
     pub fn peek(self) -> Token<V> {
         self.peek_at(0)
     }
 
-    /// The kind of the next token.
+    /// Returns the kind of the next token.
     pub fn kind(self) -> TokenKind<V> {
         self.peek().kind
     }
 
-    /// Whether the next token is this symbol.
+    /// Whether the next token is `symbol`.
     pub fn at(self, symbol: V::Symbol) -> bool {
         self.is_ahead(0, symbol)
     }
 
-    /// Whether the token `ahead` places after the next one is this symbol.
+    /// Whether the token `ahead` positions after the next one is `symbol`.
     pub fn is_ahead(self, ahead: usize, symbol: V::Symbol) -> bool {
         self.peek_at(ahead).kind == TokenKind::Symbol(symbol)
     }
 
-    /// Whether the next token is this keyword.
+    /// Whether the next token is `keyword`.
     pub fn at_keyword(self, keyword: V::Keyword) -> bool {
         self.kind() == TokenKind::Keyword(keyword)
     }
 
-    /// Whether the next token is this name.
+    /// Whether the next token is the name `word`.
     pub fn at_word(self, word: &str) -> bool {
         self.kind() == TokenKind::Name && self.word() == word
     }
 
-    /// Whether all is read.
+    /// Whether all tokens have been consumed.
     pub fn is_at_end(self) -> bool {
         self.kind() == TokenKind::End
     }
 
-    /// The place of this symbol, if it is the token `back` places before the next one.
-    pub fn behind(self, back: usize, symbol: V::Symbol) -> Option<Span> {
+    /// Returns the span of the token `back` positions before the next one, if that token is `symbol`.
+    pub fn symbol_before(self, back: usize, symbol: V::Symbol) -> Option<Span> {
         let token = self.position.checked_sub(back).and_then(|position| self.tokens.get(position))?;
         (token.kind == TokenKind::Symbol(symbol)).then_some(token.span)
     }
 
-    /// The input after the next token.
+    /// Returns the input after the next token.
     pub fn advance(self) -> Self {
         Input { position: (self.position + 1).min(self.tokens.len()), ..self }
     }
 
-    /// The input after the next token if that is `symbol`, and otherwise the same input.
+    /// Skips the next token if it is `symbol`.
     pub fn skip(self, symbol: V::Symbol) -> Self {
         if self.at(symbol) { self.advance() } else { self }
     }
 
-    /// The input at the first token where `is_stop` holds, or at the end.
+    /// Skips to the first token at which `is_stop` holds, or to the end.
     pub fn skip_to(mut self, is_stop: impl Fn(Self) -> bool) -> Self {
         while !self.is_at_end() && !is_stop(self) {
             self = self.advance();
@@ -162,85 +163,85 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         self
     }
 
-    /// The input at an earlier [`position`](Self::position).
+    /// Returns the input at an earlier [`position`](Self::position).
     pub(super) fn rewound(self, position: usize) -> Self {
         Input { position, ..self }
     }
 
-    /// How many tokens are read.
+    /// Returns the number of tokens consumed.
     pub fn position(self) -> usize {
         self.position
     }
 
-    /// The place of the token before the next one; at the beginning, the beginning.
+    /// Returns the span of the previous token, or the empty span at offset 0 if there is none.
     pub fn previous(self) -> Span {
         let last = self.position.checked_sub(1).and_then(|before| self.tokens.get(before));
         last.map_or(Span::new(0, 0), |token| token.span)
     }
 
-    /// The place just behind the token before the next one, where something is missing.
+    /// Returns the empty span just after the previous token, at which a missing token is reported.
     pub fn gap(self) -> Span {
         let end = self.previous().end;
         Span::new(end, end)
     }
 
-    /// From `start` to the end of the last token read.
+    /// Returns the span from `start` to the end of the previous token.
     pub fn span_from(self, start: Span) -> Span {
         Span::new(start.start, self.previous().end.max(start.end))
     }
 
-    /// The text of a token.
+    /// Returns the text of `token`.
     pub fn text_of(self, token: Token<V>) -> &'a str {
         token.text(self.text)
     }
 
-    /// The text of the next token.
+    /// Returns the text of the next token.
     pub fn word(self) -> &'a str {
         self.text_of(self.peek())
     }
 
-    /// The next token as a name.
+    /// Returns the next token as a name.
     pub fn ident(self) -> Ident {
         Ident { text: self.word().to_owned(), span: self.peek().span }
     }
 
-    /// The text in a place.
+    /// Returns the source text at `span`.
     pub fn slice(self, span: Span) -> &'a str {
         self.text.get(span.start..span.end).unwrap_or("")
     }
 
-    /// How to speak of the next token.
+    /// Describes the next token for a message.
     pub fn found(self) -> String {
         self.peek().describe(self.text)
     }
 
-    /// A diagnostic about the next token.
+    /// Creates a diagnostic that points to the next token.
     pub fn diagnose(self, code: Code, message: impl Into<String>, label: impl Into<String>) -> Diagnostic {
         Diagnostic::new(code, message, self.peek().span, label)
     }
 
-    /// The diagnostic for a next token that is not `what` was expected.
+    /// Creates the diagnostic for finding the next token where `what` was expected.
     pub fn mismatch(self, code: Code, what: &str) -> Diagnostic {
         self.diagnose(code, format!("expected {what}, found {}", self.found()), format!("expected {what}"))
     }
 
-    /// The diagnostic for a next token that this language spells `right`.
+    /// Creates the diagnostic for a next token whose correct spelling in this language is `right`.
     pub fn misspelled(self, code: Code, right: &str) -> Diagnostic {
         self.diagnose(code, format!("{} is written `{right}`", self.found()), format!("expected `{right}`"))
     }
 
-    /// The diagnostic for a `sign` that is missing before the next token.
+    /// Creates the diagnostic for a `sign` that is missing before the next token.
     pub fn missing(self, code: Code, sign: &str) -> Diagnostic {
         let message = format!("missing `{sign}` before {}", self.found());
         Diagnostic::new(code, message, self.gap(), format!("expected `{sign}`"))
     }
 
-    /// The diagnostic for a next token that opens one level more than `max`.
+    /// Creates the diagnostic for a next token that exceeds the nesting limit `max`.
     pub fn too_deep(self, code: Code, max: usize) -> Diagnostic {
         self.diagnose(code, format!("nested deeper than {max} levels"), "one level too many")
     }
 
-    /// Reports that a `,` is missing before the next token; `help` states where commas stand.
+    /// Reports a missing `,` before the next token. `help` explains where commas are required.
     pub fn report_missing_comma(self, help: &str) {
         self.report(self.missing(V::CODES.missing_comma, ",").help(help));
     }
@@ -266,8 +267,8 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         at
     }
 
-    /// Reports a problem at the next token without ending the construct. Silent about what the lexer
-    /// has reported, and about a place that has a diagnostic.
+    /// Reports a diagnostic without ending the construct. The diagnostic is dropped if the lexer has already
+    /// reported the next token, or if this position already has a diagnostic.
     pub fn report(self, diagnostic: Diagnostic) {
         let is_known = match self.kind() {
             TokenKind::Junk => true,
@@ -275,7 +276,7 @@ impl<'a, V: Vocabulary> Input<'a, V> {
             _ => false,
         };
         let place = Some(self.position);
-        if is_known || self.sink.last_place.replace(place) == place {
+        if is_known || self.sink.last_position.replace(place) == place {
             return;
         }
         let mut diagnostics = self.sink.diagnostics.borrow_mut();
@@ -284,36 +285,36 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         }
     }
 
-    /// Reports that something else was expected, without ending the construct.
+    /// Reports that `what` was expected, without ending the construct.
     pub fn report_expected(self, what: &'static str) {
         self.report(self.mismatch(V::CODES.unexpected, what));
     }
 
-    /// Fails: something else was expected here.
+    /// Fails because `what` was expected here.
     ///
     /// # Errors
-    /// Always; another parser may be tried.
+    /// Always. Another alternative may still be tried.
     pub fn expected<T>(self, what: &'static str) -> ParseResult<'a, V, T> {
         Err(nom::Err::Error(SyntaxError { at: self, what: Problem::Expected(what) }))
     }
 
-    /// Fails with a message of its own.
+    /// Fails with `diagnostic`.
     ///
     /// # Errors
-    /// Always; no other parser is tried.
+    /// Always. No other alternative is tried.
     pub fn fail<T>(self, diagnostic: Diagnostic) -> ParseResult<'a, V, T> {
         Err(self.error(diagnostic))
     }
 
-    /// The error with which [`fail`](Self::fail) fails.
+    /// Returns the error with which [`fail`](Self::fail) fails.
     pub fn error(self, diagnostic: Diagnostic) -> Failure<'a, V> {
         nom::Err::Failure(SyntaxError { at: self, what: Problem::Diagnosed(Box::new(diagnostic)) })
     }
 
-    /// Reads one or more elements with `separator` between them.
+    /// Parses one or more elements with `separator` between them.
     ///
     /// # Errors
-    /// Those of `element`.
+    /// The errors of `element`.
     pub fn list<T>(
         mut self,
         separator: V::Symbol,
@@ -330,7 +331,8 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         }
     }
 
-    /// Reads the next token, which is a number. One that is too large is reported with `code`, and read as 0.
+    /// Parses the next token, which must be a number. A number that does not fit in an `i64` is reported with
+    /// `code` and parsed as 0.
     pub fn integer(self, code: Code) -> (Self, i64) {
         let number = self.word().parse().unwrap_or_else(|_| {
             let diagnostic = self.diagnose(code, format!("{} is too large", self.found()), "");
@@ -340,10 +342,11 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         (self.advance(), number)
     }
 
-    /// The partner of the bracket at `open`. A missing one is reported and taken as written.
+    /// Parses `partner`, which closes the bracket at `open`. If it is missing, it is reported and parsing
+    /// continues.
     ///
     /// # Errors
-    /// None; the type is that of parsers.
+    /// Never. The return type only matches that of other parsers.
     pub fn close(self, open: Span, partner: V::Symbol) -> ParseResult<'a, V, ()> {
         if self.at(partner) {
             return Ok((self.advance(), ()));
@@ -352,19 +355,21 @@ impl<'a, V: Vocabulary> Input<'a, V> {
         Ok((self, ()))
     }
 
-    /// The diagnostic for the bracket at `open` whose partner is not where the input stands.
+    /// Creates the diagnostic for the bracket at `open`, whose closing `partner` is missing before the next
+    /// token.
     pub fn unclosed(self, open: Span, partner: V::Symbol) -> Diagnostic {
         self.unclosed_by(open, partner.spelling())
     }
 
-    /// Like [`unclosed`](Self::unclosed), given the spelling of the partner.
+    /// Like [`unclosed`](Self::unclosed), but takes the spelling of the closing bracket.
     pub fn unclosed_by(self, open: Span, partner: &str) -> Diagnostic {
         self.missing(V::CODES.unclosed_bracket, partner).label(open, "to close this")
     }
 }
 
-/// Reads items to the end of the text. `item` yields `None` for what is reported and skipped. An error is
-/// reported, and reading goes on, at least one token later, where `next_item` finds an item to begin.
+/// Parses items up to the end of the text. `item` returns `None` for tokens that it skips. After an error is
+/// reported, parsing resumes at the position that `next_item` finds, which is at least one token past the
+/// start of the failed item.
 pub fn items<'a, V: Vocabulary, T>(
     mut input: Input<'a, V>,
     item: impl Fn(Input<'a, V>) -> ParseResult<'a, V, Option<T>>,

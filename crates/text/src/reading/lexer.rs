@@ -1,8 +1,8 @@
-//! Text to tokens: names, numbers, symbols and comments with their places.
+//! The lexer, which splits a text into names, numbers, symbols and comments.
 //!
-//! Total and linear: every byte of the text belongs to a token, a comment or white space. What
-//! cannot be read becomes one [`TokenKind::Junk`] token per run, with one diagnostic; the parser
-//! then stays silent about that token. Comments are kept beside the tokens for the formatter.
+//! Lexing is total and takes linear time: every byte belongs to a token, a comment or white space. Each run
+//! of invalid characters becomes one [`TokenKind::Junk`] token with one diagnostic, and the parser does not
+//! report that token again. Comments are kept separately for the formatter.
 
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take, take_until, take_while, take_while1};
@@ -23,30 +23,30 @@ use crate::source::Span;
 /// after a limit has been reached.
 const MAX_TOKEN_BYTES: usize = 128 << 10;
 
-/// A comment and its place, `//` or `#`, or `/*` and `*/`, included.
+/// A comment in the source text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Comment {
-    /// Its place; white space before the line's end is left out.
+    /// The span of the comment, including its delimiters but not trailing white space.
     pub span: Span,
-    /// Whether it ends with its line, as those after `//` and `#` do.
+    /// Whether this is a line comment, which starts with `//` or `#`.
     pub is_line: bool,
 }
 
-/// What [`lex`] makes of a text.
+/// The result of [`lex`].
 #[derive(Clone, Debug)]
 pub struct Lexed<V: Vocabulary> {
-    /// The tokens in source order; the last one, and only that, is [`TokenKind::End`].
+    /// The tokens in source order. The last token, and no other, is [`TokenKind::End`].
     pub tokens: Vec<Token<V>>,
     /// The comments in source order.
     pub comments: Vec<Comment>,
-    /// What could not be read, in source order.
+    /// The lexical errors, in source order.
     pub diagnostics: Vec<Diagnostic>,
-    /// Whether an unclosed comment has taken the rest of the text.
+    /// Whether an unterminated comment extends to the end of the text.
     pub is_cut_short: bool,
 }
 
 impl<V: Vocabulary> Lexed<V> {
-    /// Keeps a diagnostic, unless there are more than will be shown.
+    /// Adds a diagnostic, unless there are already more than will be shown.
     fn report(&mut self, diagnostic: impl FnOnce() -> Diagnostic) {
         if self.diagnostics.len() <= MAX_DIAGNOSTICS {
             self.diagnostics.push(diagnostic());
@@ -54,14 +54,14 @@ impl<V: Vocabulary> Lexed<V> {
     }
 }
 
-/// One step of the lexer.
+/// The result of one step of the lexer.
 enum Piece<V: Vocabulary> {
     Space,
     Comment {
         is_line: bool,
         is_closed: bool,
     },
-    /// A comment in the notation of other languages.
+    /// A comment in the syntax of another language.
     ForeignComment {
         is_closed: bool,
     },
@@ -76,7 +76,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
         Lexed { tokens: Vec::new(), comments: Vec::new(), diagnostics: Vec::new(), is_cut_short: false };
     let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut starts_line = true;
-    // Whether a comment may still end twice; the text is not looked through for it again and again.
+    // Whether an unmatched `*/` may still follow. This avoids scanning the rest of the text repeatedly.
     let mut may_nest = true;
     let mut quotes = Groups::default();
     while !rest.is_empty() {
@@ -92,7 +92,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
             starts_line = false;
             continue;
         }
-        // `piece` reads at least one character of whatever there is; this arm is never taken.
+        // `piece` consumes at least one character of any nonempty input, so the `else` branch is never taken.
         let Ok((after, piece)) = piece(rest) else { break };
         let span = Span::new(start, text.len() - after.len());
         rest = after;
@@ -154,11 +154,11 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
     lexed
 }
 
-/// Adds the tokens of what stands in quotes: names, and commas between them.
+/// Adds the tokens between a pair of quotes: names and the commas between them.
 fn names<V: Vocabulary>(text: &str, inner: Span, mut starts_line: bool, tokens: &mut Vec<Token<V>>) {
     let mut rest = text.get(inner.start..inner.end).unwrap_or("");
     while !rest.is_empty() {
-        // As above, `piece` reads something.
+        // As above, `piece` always consumes input.
         let Ok((after, piece)) = piece(rest) else { break };
         let span = Span::new(inner.end - rest.len(), inner.end - after.len());
         rest = after;
@@ -169,7 +169,7 @@ fn names<V: Vocabulary>(text: &str, inner: Span, mut starts_line: bool, tokens: 
     }
 }
 
-/// Anything at all. The first character decides what is tried.
+/// Lexes the next piece of any nonempty input. The first character selects the parser.
 fn piece<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
     match input.chars().next() {
         Some(c) if c.is_whitespace() => map(take_while1(char::is_whitespace), |_| Piece::Space).parse(input),
@@ -183,7 +183,7 @@ fn piece<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
     }
 }
 
-/// A symbol, or what can't be read.
+/// Lexes a symbol or a run of invalid characters.
 fn sign<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
     alt((
         map(foreign::<V>, |_| Piece::Unreadable),
@@ -209,14 +209,14 @@ fn comment<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
     }
 }
 
-/// A comment from `mark` to the end of the line.
+/// Lexes a comment from `mark` to the end of the line.
 fn line_comment<'a>(
     mark: &'static str,
 ) -> impl Parser<&'a str, Output = &'a str, Error = nom::error::Error<&'a str>> {
     preceded(tag(mark), take_while(|c| !BREAKS.contains(&c)))
 }
 
-/// A comment from `/*` to the first `*/`, or to the end of the text; whether it is closed.
+/// Lexes a comment from `/*` to the first `*/` or the end of the text. Returns whether the comment is closed.
 fn block_comment(input: &str) -> IResult<&str, bool> {
     let (rest, _) = tag("/*")(input)?;
     let closed: IResult<&str, &str> = recognize(pair(take_until("*/"), tag("*/"))).parse(rest);
@@ -226,21 +226,21 @@ fn block_comment(input: &str) -> IResult<&str, bool> {
     })
 }
 
-/// A comment that was to hold others: where the first of these begins, where one ends that nothing began, and
-/// where the last ends.
+/// An attempt to nest comments: the first inner `/*`, the first unmatched `*/`, and the offset after the last
+/// unmatched `*/`.
 struct Nested {
     inner: Span,
     closing: Span,
     end: usize,
 }
 
-/// How often `/*` stands within a comment.
+/// Counts the occurrences of `/*` inside a comment.
 fn inner_comments(comment: &str) -> usize {
     comment.get(2..).unwrap_or("").matches("/*").count()
 }
 
-/// Whether the comment at `span` was to hold others, so that a `*/` behind it ends none. As many of these are
-/// looked for as there are comments within it.
+/// Detects whether the comment at `span` was meant to contain other comments, which leaves an unmatched `*/`
+/// after it. Looks for one `*/` per inner `/*`.
 fn nested(text: &str, span: Span) -> Option<Nested> {
     let comment = text.get(span.start..span.end)?;
     let inner = span.start + 2 + comment.get(2..)?.find("/*")?;
@@ -254,7 +254,7 @@ fn nested(text: &str, span: Span) -> Option<Nested> {
     Some(Nested { inner: Span::new(inner, inner + 2), closing: closing?, end })
 }
 
-/// Where the next `*/` stands from `start` on that is in no comment.
+/// Returns the offset of the first `*/` from `start` on that is outside all comments.
 fn bare_closing(text: &str, start: usize) -> Option<usize> {
     let mut at = start;
     loop {
@@ -275,8 +275,8 @@ fn bare_closing(text: &str, start: usize) -> Option<usize> {
     }
 }
 
-/// A name or a keyword: a letter or `_`, then letters, digits, `_`, and primes if there are any in the
-/// language.
+/// Lexes a name or keyword: a letter or `_`, followed by letters, digits, `_` and, if the language allows
+/// them, primes.
 fn word<V: Vocabulary>(input: &str) -> IResult<&str, &str> {
     let continues = |c| is_name_continue(c) || V::HAS_PRIMES && c == '\'';
     recognize((satisfy(is_name_start), take_while(continues))).parse(input)
@@ -303,7 +303,7 @@ fn nothing(input: &str) -> nom::Err<nom::error::Error<&str>> {
     nom::Err::Error(nom::error::Error::new(input, nom::error::ErrorKind::Tag))
 }
 
-/// Characters that begin nothing, at least one, up to something that can be read.
+/// Lexes one or more invalid characters, up to the next token, comment or white space.
 fn junk<V: Vocabulary>(input: &str) -> IResult<&str, &str> {
     let begins_comment = |rest: &str| comment::<V>(rest).is_ok();
     let is_end =
@@ -312,7 +312,7 @@ fn junk<V: Vocabulary>(input: &str) -> IResult<&str, &str> {
     take(input.get(..end).unwrap_or(input).chars().count())(input)
 }
 
-/// Whether nothing but a comment begins with this character.
+/// Whether `c` begins neither a token nor white space. It may still begin a comment.
 pub(super) fn is_junk<V: Vocabulary>(c: char) -> bool {
     !(c.is_whitespace()
         || is_name_start(c)
@@ -324,13 +324,13 @@ pub(super) fn is_name_start(c: char) -> bool {
     c == '_' || unicode_ident::is_xid_start(c)
 }
 
-/// Unicode counts the middle dot as part of identifiers; here it joins port atoms, and in papers it is the
-/// dot of a prefix.
+/// Whether `c` may continue a name. Unicode allows the middle dot in identifiers, but it is excluded here: it
+/// joins port atoms, and papers use it as the dot of a prefix.
 pub(super) fn is_name_continue(c: char) -> bool {
     unicode_ident::is_xid_continue(c) && !matches!(c, '\u{b7}' | '\u{387}')
 }
 
-/// Whether a character has no shape of its own: zero-width spaces and marks of writing direction.
+/// Whether `c` is invisible, like zero-width spaces and directional marks.
 fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
@@ -386,7 +386,7 @@ fn unreadable<V: Vocabulary>(span: Span, source: &str) -> Diagnostic {
     }
 }
 
-/// What helps in every language.
+/// Returns a language-independent hint for an invalid character.
 fn hint(first: char) -> Option<&'static str> {
     Some(match first {
         '"' | '\u{201c}' | '\u{201d}' => "names stand without quotes",

@@ -1,9 +1,9 @@
-//! Operator-precedence parsing for all languages (Dijkstra's shunting yard).
+//! Operator-precedence parsing for all languages (Dijkstra's shunting-yard algorithm).
 //!
-//! A grammar is two functions: one reads what can start an operand ([`Start`]), the other what can follow one
-//! ([`Next`]). Each operator comes with the function that builds its node, which receives the operands and the span
-//! of the whole node. [`operators`] does not recurse. A grammar bounds the depth of its trees by inspecting
-//! [`Pending`].
+//! A grammar consists of two functions: one parses the start of an operand ([`Start`]), and the other parses
+//! the token after an operand ([`Next`]). Each operator comes with a function that builds its node from the
+//! operands and the span of the whole node. [`operators`] does not recurse. A grammar bounds the depth of its
+//! trees by inspecting [`Pending`].
 
 use super::{Input, ParseResult, Vocabulary};
 use crate::diagnostic::Diagnostic;
@@ -47,12 +47,13 @@ pub enum Next<'f, T> {
     Left(u8, Binary<'f, T>),
     /// A right-associative operator.
     Right(u8, Binary<'f, T>),
-    /// An operator whose repetitions form one node, which the first of them builds.
+    /// An n-ary operator. Its repetitions form a single node, which is built by the function of the first
+    /// occurrence.
     List(u8, Variadic<'f, T>),
 }
 
 impl<'f, T> Next<'f, T> {
-    /// A [`Next::List`] operator whose node has no span.
+    /// Creates a [`Next::List`] operator whose node has no span.
     pub fn list(level: u8, build: impl FnOnce(Vec<T>) -> T + 'f) -> Self {
         Next::List(level, Box::new(|operands, _| build(operands)))
     }
@@ -61,11 +62,11 @@ impl<'f, T> Next<'f, T> {
 /// The location of a pending operator.
 #[derive(Clone, Copy)]
 pub struct Operator {
-    /// The first token of its node.
+    /// The span of the first token of the operator's node.
     pub start: Span,
-    /// Its own tokens.
+    /// The span of the operator itself.
     pub sign: Span,
-    /// The number of tokens before it.
+    /// The number of tokens before the operator.
     position: usize,
 }
 
@@ -79,7 +80,7 @@ enum Node<'f, T> {
 }
 
 impl<T> Node<'_, T> {
-    /// The level, if this is an infix operator.
+    /// Returns the level, if this is an infix operator.
     fn level(&self) -> Option<u8> {
         match self {
             Node::Binary(level, ..) | Node::List(level, ..) => Some(*level),
@@ -88,35 +89,36 @@ impl<T> Node<'_, T> {
     }
 }
 
-/// The operators and parentheses whose last operand is still being read, outermost first.
+/// The operators and parentheses whose last operand is still being parsed, outermost first.
 pub struct Pending<'f, T>(Vec<(Operator, Node<'f, T>)>);
 
 /// A complete operand and its first token.
 type Operand<T> = (Span, T);
 
 impl<'f, T> Pending<'f, T> {
-    /// The number of operators and parentheses.
+    /// Returns the number of pending operators and parentheses.
     pub fn depth(&self) -> usize {
         self.0.len()
     }
 
-    /// The number of prefix operators and parentheses.
+    /// Returns the number of pending prefix operators and parentheses.
     pub fn nesting(&self) -> usize {
         self.0.iter().filter(|(_, node)| node.level().is_none()).count()
     }
 
-    /// The number of parentheses.
+    /// Returns the number of open parentheses.
     pub fn parentheses(&self) -> usize {
         self.0.iter().filter(|(_, node)| matches!(node, Node::Open(..))).count()
     }
 
-    /// The infix operator of this level, unless a parenthesis or a binder was opened after it.
+    /// Returns the pending infix operator of this level, unless a parenthesis or a binder was opened after
+    /// it.
     pub fn infix(&self, level: u8) -> Option<Operator> {
         let mut infixes = self.0.iter().rev().map_while(|(operator, node)| Some((operator, node.level()?)));
         infixes.find(|(_, other)| *other == level).map(|(operator, _)| *operator)
     }
 
-    /// The innermost open parenthesis.
+    /// Returns the innermost open parenthesis.
     fn open(&self) -> Option<(Unclosed, Span)> {
         self.0.iter().rev().find_map(|(_, node)| match node {
             Node::Open(unclosed, span, _) => Some((*unclosed, *span)),
@@ -124,7 +126,7 @@ impl<'f, T> Pending<'f, T> {
         })
     }
 
-    /// Completes the innermost node for as long as `is_due` holds of it. `operand` ends just before `input`.
+    /// Completes pending nodes, innermost first, while `is_due` holds. `operand` ends just before `input`.
     fn reduce<'a, V: Vocabulary>(
         &mut self,
         input: Input<'a, V>,
@@ -161,11 +163,11 @@ impl<'f, T> Pending<'f, T> {
     }
 }
 
-/// Reads operands joined by operators, up to the first token that continues none. `next` also receives the operand
-/// that was read last.
+/// Parses operands joined by operators, up to the first token that cannot continue the expression. `next`
+/// also receives the most recent operand.
 ///
 /// # Errors
-/// The errors of `start`, `next` and the builders, and a missing `)`.
+/// The errors of `start`, `next` and the node builders, and a missing `)`.
 pub fn operators<'a, 'f, V: Vocabulary, T>(
     mut input: Input<'a, V>,
     mut start: impl FnMut(Input<'a, V>, &Pending<'f, T>) -> ParseResult<'a, V, Start<'f, T>>,
@@ -191,7 +193,8 @@ pub fn operators<'a, 'f, V: Vocabulary, T>(
     }
 }
 
-/// Reads what follows an operand. Returns the whole tree at its end, and `None` after an infix operator.
+/// Parses the tokens after an operand. Returns the whole tree at the end of the expression, and `None` after
+/// an infix operator.
 fn after_operand<'a, 'f, V: Vocabulary, T>(
     mut input: Input<'a, V>,
     mut operand: Operand<T>,

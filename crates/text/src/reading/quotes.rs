@@ -1,7 +1,8 @@
-//! Names in quotes: `states "idle", "busy"`. No language here has any. The lexer reads the names; what is
-//! reported is a whole list of them, or all those of a statement in one line, by one message.
+//! Error recovery for quoted names, as in `states "idle", "busy"`, which no input language allows.
 //!
-//! [`quoted`] finds quotes with names between them in a text; [`Groups`] collects them, and reports.
+//! The lexer drops the quotes and keeps the names. It reports one diagnostic for a whole list of quoted
+//! names, or for all those of a statement on one line. [`quoted`] recognizes quoted names, and [`Groups`]
+//! collects and reports them.
 
 use super::lexer::{is_junk, is_name_continue, is_name_start};
 use super::token::{Spelled, Token, TokenKind};
@@ -9,10 +10,10 @@ use super::vocabulary::{MAX_DIAGNOSTICS, Vocabulary};
 use crate::diagnostic::Diagnostic;
 use crate::source::Span;
 
-/// A right spelling with more characters is cut off in its message.
+/// The maximum number of characters of the corrected text in a hint.
 const MAX_SPELLING: usize = 60;
 
-/// Quotes of every shape, each with those that close it.
+/// The opening quotation marks, each with the marks that can close it.
 const QUOTES: [(char, &str); 8] = [
     ('"', "\""),
     ('\'', "'"),
@@ -24,31 +25,32 @@ const QUOTES: [(char, &str); 8] = [
     ('\u{ab}', "\u{bb}"),
 ];
 
-/// What ends a list, or a statement.
+/// The symbols that end a list or a statement.
 const ENDS: [&str; 9] = [";", "(", ")", "[", "]", "{", "}", "=", "<-"];
 
-/// Names in quotes.
+/// A quoted name or list of names.
 pub(super) struct Quoted {
     /// The opening and the closing quote.
     pub(super) quotes: [Span; 2],
-    /// What stands between them.
+    /// The span between the quotes.
     pub(super) inner: Span,
 }
 
-/// The quotes that begin at `start`, if a name stands within them, or a list of names in one line. Signs that
-/// mean something in the language are no quotes, and what follows a name is a prime.
+/// Recognizes a quoted name, or a quoted single-line list of names, at offset `start`. A quotation mark is
+/// ignored if it is a symbol of the language, or if it follows a name and is thus a prime.
 pub(super) fn quoted<V: Vocabulary>(text: &str, start: usize) -> Option<Quoted> {
     let (before, rest) = text.split_at_checked(start)?;
     let open = rest.chars().next()?;
-    let (_, closing) = QUOTES.into_iter().find(|(one, _)| *one == open)?;
+    let (_, closing) = QUOTES.into_iter().find(|(opening, _)| *opening == open)?;
     if !is_junk::<V>(open) || before.ends_with(is_name_continue) {
         return None;
     }
     let begin = start + open.len_utf8();
-    let behind = text.get(begin..)?;
+    let after_quote = text.get(begin..)?;
     let is_blank = |c| matches!(c, ',' | '.' | ' ' | '\t');
-    let (length, close) = behind.char_indices().find(|(_, c)| !(is_name_continue(*c) || is_blank(*c)))?;
-    let inner = behind.get(..length)?;
+    let (length, close) =
+        after_quote.char_indices().find(|(_, c)| !(is_name_continue(*c) || is_blank(*c)))?;
+    let inner = after_quote.get(..length)?;
     let has_names =
         inner.split(is_blank).filter(|name| !name.is_empty()).all(|name| name.starts_with(is_name_start));
     let is_list = has_names && !inner.starts_with(is_blank) && inner.ends_with(is_name_continue);
@@ -59,42 +61,43 @@ pub(super) fn quoted<V: Vocabulary>(text: &str, start: usize) -> Option<Quoted> 
     })
 }
 
-/// All names in quotes, by message.
+/// All quoted names of a text, grouped by diagnostic.
 #[derive(Default)]
 pub(super) struct Groups {
-    /// The quotes that one message is about, in source order.
+    /// The quotation marks that each diagnostic covers, in source order.
     groups: Vec<Vec<Span>>,
-    /// How many tokens there were behind the last quote.
+    /// The number of tokens up to the last closing quote.
     tokens: usize,
 }
 
 impl Groups {
-    /// Adds quotes behind these tokens. `starts_line`: whether they are the first in their line.
+    /// Adds a pair of quotes that follows `tokens`. `starts_line` is whether the opening quote is the first
+    /// token on its line.
     pub(super) fn begin<V: Vocabulary>(&mut self, quotes: [Span; 2], tokens: &[Token<V>], starts_line: bool) {
         let between = tokens.get(self.tokens..).unwrap_or(&[]);
         match self.groups.last_mut() {
-            Some(group) if goes_on(between, starts_line) => group.extend(quotes),
+            Some(group) if continues_group(between, starts_line) => group.extend(quotes),
             _ => self.groups.push(quotes.to_vec()),
         }
     }
 
-    /// The names within the last quotes are read.
+    /// Records that the names within the last pair of quotes have been added to `tokens`.
     pub(super) fn end<V: Vocabulary>(&mut self, tokens: &[Token<V>]) {
         self.tokens = tokens.len();
     }
 
-    /// Adds the messages to `diagnostics`, which stay in source order.
+    /// Adds one diagnostic per group to `diagnostics`, and keeps them in source order.
     pub(super) fn report<V: Vocabulary>(&self, text: &str, diagnostics: &mut Vec<Diagnostic>) {
-        // More than these are not shown.
+        // Any further diagnostics would not be shown.
         diagnostics
             .extend(self.groups.iter().take(MAX_DIAGNOSTICS + 1).map(|quotes| message::<V>(text, quotes)));
         diagnostics.sort_by_key(|diagnostic| diagnostic.labels.first().map(|label| label.span.start));
     }
 }
 
-/// Whether quotes belong to those before them: the list goes on `between` them, or the statement does, in the
-/// same line.
-fn goes_on<V: Vocabulary>(between: &[Token<V>], starts_line: bool) -> bool {
+/// Whether a pair of quotes belongs to the previous group. This is the case if the tokens `between` them
+/// continue a list, or continue a statement on the same line.
+fn continues_group<V: Vocabulary>(between: &[Token<V>], starts_line: bool) -> bool {
     let is_one_of = |token: &Token<V>, spellings: &[&str]| match token.kind {
         TokenKind::Symbol(symbol) => spellings.contains(&symbol.spelling()),
         _ => false,
@@ -105,7 +108,7 @@ fn goes_on<V: Vocabulary>(between: &[Token<V>], starts_line: bool) -> bool {
     is_list || !ends_line && !between.iter().any(|token| is_one_of(token, &ENDS))
 }
 
-/// What is said about names between these quotes, every second of which closes.
+/// Creates the diagnostic for a group of alternating opening and closing quotes.
 fn message<V: Vocabulary>(text: &str, quotes: &[Span]) -> Diagnostic {
     let all = match quotes {
         [first, .., last] => first.to(*last),

@@ -1,6 +1,6 @@
-//! Tokens: what the lexer yields and the parsers read.
+//! Tokens, which the lexer produces and the parsers consume.
 //!
-//! A token is a kind and a place; its text stays in the source.
+//! A token consists of a kind and a span. Its text stays in the source.
 
 use std::fmt::Debug;
 
@@ -8,44 +8,44 @@ use super::vocabulary::Vocabulary;
 use crate::printable;
 use crate::source::Span;
 
-/// A name and where it stands.
+/// A name and its span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ident {
     /// The name.
     pub text: String,
-    /// Its place.
+    /// The span of the name.
     pub span: Span,
 }
 
-/// Words or signs with fixed spellings.
+/// A set of keywords or symbols with fixed spellings.
 pub trait Spelled: Copy + Eq + Debug + 'static {
-    /// All spellings; where one begins with another, the longer one comes first. The first spelling of
-    /// each is the canonical one.
+    /// All spellings. If one spelling is a prefix of another, the longer comes first. The first spelling of
+    /// each value is its canonical spelling.
     const SPELLINGS: &'static [(&'static str, Self)];
 
-    /// The canonical spelling.
+    /// Returns the canonical spelling.
     fn spelling(self) -> &'static str {
-        Self::SPELLINGS.iter().find(|(_, one)| *one == self).map_or("", |(spelling, _)| spelling)
+        Self::SPELLINGS.iter().find(|(_, value)| *value == self).map_or("", |(spelling, _)| spelling)
     }
 
-    /// The one with this spelling.
+    /// Returns the value that is spelled `text`.
     fn find(text: &str) -> Option<Self> {
-        Self::SPELLINGS.iter().find(|(spelling, _)| *spelling == text).map(|(_, one)| *one)
+        Self::SPELLINGS.iter().find(|(spelling, _)| *spelling == text).map(|(_, value)| *value)
     }
 }
 
 /// A token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Token<V: Vocabulary> {
-    /// What it is.
+    /// The kind of the token.
     pub kind: TokenKind<V>,
-    /// Where it stands.
+    /// The span of the token.
     pub span: Span,
-    /// Whether it is the first of its line.
+    /// Whether the token is the first on its line.
     pub starts_line: bool,
 }
 
-/// What a token is.
+/// The kind of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenKind<V: Vocabulary> {
     /// A name.
@@ -56,19 +56,19 @@ pub enum TokenKind<V: Vocabulary> {
     Number,
     /// Punctuation.
     Symbol(V::Symbol),
-    /// What could not be read; a diagnostic has been given.
+    /// Invalid text, which the lexer has already reported.
     Junk,
     /// The end of the text.
     End,
 }
 
 impl<V: Vocabulary> Token<V> {
-    /// Its text in the source it was read from.
+    /// Returns the text of the token in `source`.
     pub fn text<'a>(&self, source: &'a str) -> &'a str {
         source.get(self.span.start..self.span.end).unwrap_or("")
     }
 
-    /// How to speak of it in a message.
+    /// Describes the token for a message.
     pub(crate) fn describe(&self, source: &str) -> String {
         match self.kind {
             TokenKind::End => "the end of the text".to_owned(),
@@ -81,7 +81,7 @@ impl<V: Vocabulary> Token<V> {
     }
 }
 
-/// The beginning of a text that may be too long for a message.
+/// Truncates `text` for use in a message, and replaces its control characters.
 pub fn shortened(text: &str) -> String {
     const MAX_SHOWN: usize = 32;
     let is_short = text.chars().nth(MAX_SHOWN).is_none();

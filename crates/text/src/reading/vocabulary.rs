@@ -5,44 +5,44 @@ use std::fmt::Debug;
 use super::token::{Spelled, Token};
 use crate::diagnostic::Code;
 
-/// The most diagnostics reported for one text; one more reports that there are others.
+/// The maximum number of diagnostics for one text, not counting a final one that reports that there are more.
 pub const MAX_DIAGNOSTICS: usize = 50;
 
-/// What lexer and parsers have to know of a language.
+/// The lexical description of a language.
 pub trait Vocabulary: Copy + Eq + Debug + 'static {
     /// The reserved words.
     type Keyword: Spelled;
-    /// The signs.
+    /// The operators and punctuation.
     type Symbol: Spelled;
 
     /// The codes of the diagnostics that every language has.
     const CODES: Codes;
-    /// Signs of other languages that are read, and reported, as one; each with its hint.
+    /// Symbols of other languages that are lexed and reported as a unit, each with its hint.
     const FOREIGN: &'static [(&'static str, &'static str)] = &[];
-    /// Whether names may have primes behind their first letter.
+    /// Whether names may contain primes after their first character.
     const HAS_PRIMES: bool = false;
-    /// How comments are written.
+    /// The comment syntax.
     const COMMENTS: Comments = Comments::Slashes;
 
-    /// What helps where this text can't be read, beyond what helps in every language.
+    /// Returns a language-specific hint for invalid text. The lexer falls back on language-independent hints.
     fn hint(unreadable: &str) -> Option<&'static str>;
 
-    /// Changes what tokens are because of those beside them.
+    /// Adjusts the kinds of tokens according to their neighbors.
     fn revise(self, _tokens: &mut [Token<Self>]) {}
 }
 
-/// How a language writes comments.
+/// The comment syntax of a language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Comments {
-    /// `//` to the end of the line; `/*` to the next `*/`.
+    /// `//` to the end of the line, and `/*` to the next `*/`.
     Slashes,
-    /// `#` to the end of the line. Those with slashes are reported, and skipped.
+    /// `#` to the end of the line. Comments with slashes are reported and skipped.
     Hash,
 }
 
-/// The kinds of diagnostics that every language has.
+/// The codes of the diagnostics that every language has.
 #[derive(Clone, Copy, Debug)]
-#[allow(missing_docs)] // each is explained where the codes are
+#[allow(missing_docs)] // The table of codes documents each of them.
 pub struct Codes {
     pub unreadable: Code,
     pub unterminated_comment: Code,

@@ -1,6 +1,8 @@
-//! The values of formulas at a moment of a run: a state, the step before it and the step that is taken in it.
+//! Evaluates formulas at one position of a run, which consists of a state, the previous step and the next
+//! step.
 //!
-//! `can` speaks of the steps that the scheduler allows. A run that has ended keeps its last step.
+//! `can` refers only to the steps that the scheduler allows. After a run has ended, `did` still refers to its
+//! last step.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_reference::graph::Numbering;
@@ -10,8 +12,8 @@ use paramcheck_temporal::system::{Kind, Run};
 
 use crate::model::{Atom, Formula, LabelId};
 
-/// Whether a condition holds after the step `last` (none at first), where `can` is whether a step with one of some
-/// labels is possible. Recursion is bounded by the parser's limit on nesting.
+/// Whether `condition` holds after the step `last`, which is `None` in the initial state. `can` returns
+/// whether a step with one of the given labels is enabled. The parser's nesting limit bounds the recursion.
 pub fn holds(
     condition: &Formula,
     last: Option<LabelId>,
@@ -38,7 +40,7 @@ pub struct Atoms<'f> {
 }
 
 impl<'f> Atoms<'f> {
-    /// Numbers the atoms of a formula.
+    /// Numbers the atoms of `formula`.
     pub fn new(formula: &'f Formula) -> Self {
         let atoms: Numbering<&Atom> = formula.atoms().into_iter().collect();
         let formula = formula.map(|atom| match atoms.get_index_of(atom) {
@@ -58,7 +60,7 @@ impl<'f> Atoms<'f> {
         self.atoms.len()
     }
 
-    /// The letter of a state, where `can` is whether a step with one of some labels is possible.
+    /// Returns the letter of a state. `can` returns whether a step with one of the given labels is enabled.
     pub fn state_letter(&self, is_terminated: bool, can: impl Fn(&[LabelId]) -> bool) -> Letter {
         letter(self.atoms.iter().map(|atom| match atom {
             Atom::Can(labels) => can(labels),
@@ -67,7 +69,7 @@ impl<'f> Atoms<'f> {
         }))
     }
 
-    /// The letter of a step.
+    /// Returns the letter of a step.
     pub fn step_letter(&self, label: LabelId) -> Letter {
         letter(self.atoms.iter().map(|atom| match atom {
             Atom::Did(labels) | Atom::Takes(labels) => labels.binary_search(&label).is_ok(),
@@ -76,7 +78,7 @@ impl<'f> Atoms<'f> {
         }))
     }
 
-    /// Whether the formula is false on a run, however that continues if it is open.
+    /// Whether `run` violates the formula. For an open run, every continuation must violate it.
     pub fn is_violated(&self, run: &Run<Letter, Letter>) -> bool {
         self.alphabet.value(&self.formula, run) == Some(false)
     }

@@ -1,54 +1,54 @@
-//! A run that was replayed, written out: it needs no interpreter any more.
+//! A replayed run with its states rendered as text, so that it can be shown without an interpreter.
 
 use super::replay::Evidence;
 use super::trace::Run;
 use crate::model::LabelId;
 use crate::semantics::network::{Interpreter, Step};
 
-/// The longest text of a process, in bytes; about this many, for names are not cut.
+/// The maximum length of a rendered process, in bytes. It is approximate, because names are not truncated.
 const MAX_SHOWN: usize = 100;
 
-/// A run that violates a check: evidence that the rules have accepted.
+/// A counterexample that has been confirmed by replay.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Execution {
-    /// What each agent is at first.
+    /// The initial process of each agent.
     pub initial: Vec<String>,
     /// The steps.
     pub steps: Vec<ExecutionStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat forever.
+    /// For a lasso, the length of the prefix in steps. The remaining steps repeat forever.
     pub loop_start: Option<usize>,
-    /// How a finite run ends.
+    /// The status of the last state of a finite run.
     pub end: Option<RunEnd>,
-    /// With round-robin, whose turn it is where a finite run ends.
+    /// Under round-robin, the agent that has the turn at the end of a finite run.
     pub end_turn: Option<u32>,
 }
 
 /// A step of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ExecutionStep {
-    /// What is done.
+    /// The label of the step.
     pub label: LabelId,
-    /// For a `tau` made of an action and its co-action: the action.
+    /// The action, if the step is a `tau` that synchronizes an action with its co-action.
     pub via: Option<LabelId>,
-    /// With round-robin, whose turn it is.
+    /// Under round-robin, the agent that has the turn.
     pub turn: Option<u32>,
-    /// Who takes part, ascending, and what each is afterwards.
+    /// The participating agents in ascending order, each with its process after the step.
     pub participants: Vec<(u32, String)>,
 }
 
-/// How a finite run ends.
+/// The status of the last state of a finite run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunEnd {
     /// Every agent has terminated.
     Terminated,
-    /// Nothing can move.
+    /// No step is enabled, but some agent has not terminated.
     Stuck,
-    /// It could go on.
+    /// The run could continue.
     Open,
 }
 
 impl Execution {
-    /// Writes out a run with what the rules make of it.
+    /// Renders `run`, using the `evidence` from its replay.
     pub fn new(interpreter: &mut Interpreter<'_>, run: &Run, evidence: &Evidence) -> Self {
         let (first, last) = (&run.states[0], &run.states[run.steps.len()]);
         let end = match run.loop_start {

@@ -1,7 +1,7 @@
-//! Executes a run again, by the rules alone, and looks whether it violates a check.
+//! Replays a run with the transition rules and confirms that it violates a property.
 //!
-//! Shares nothing with what found the run but the interpreter: formulas, fairness and turns are looked at in
-//! their definitions, on the run as it is.
+//! The replay shares only the interpreter with the search that found the run. It evaluates formulas, fairness
+//! and turns directly on the run, by their definitions.
 
 use std::collections::BTreeSet;
 
@@ -16,12 +16,12 @@ use paramcheck_reference::starved;
 use paramcheck_temporal::system::{self, End};
 use paramcheck_text::limits::Stop;
 
-/// Why a run is no violation.
+/// The reason why a run was not confirmed as a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mismatch {
-    /// The run claims this, and it is not so.
-    Wrong(&'static str),
-    /// The budget ended.
+    /// The run is not a valid counterexample, for the given reason.
+    Invalid(&'static str),
+    /// The budget is exhausted.
     Stopped(Stop),
 }
 
@@ -34,54 +34,54 @@ impl From<Stop> for Mismatch {
 impl std::fmt::Display for Mismatch {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Mismatch::Wrong(what) => write!(f, "the run found does not replay: {what}"),
+            Mismatch::Invalid(what) => write!(f, "the run found does not replay: {what}"),
             Mismatch::Stopped(stop) => stop.fmt(f),
         }
     }
 }
 
-/// What the rules make of a run that violates a check.
+/// The details of a counterexample that the replay computes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
-    /// The steps as the rules make them.
+    /// The steps, as computed by the interpreter.
     pub steps: Vec<Step>,
-    /// Whose turn it is with round-robin, before each step and at the end, whoever can't act having passed;
-    /// `None` where none can act. Empty under other schedules.
+    /// Under round-robin, the agent that has the turn before each step and at the end, after all disabled
+    /// agents have passed. An entry is `None` if no agent is enabled. Empty under other schedules.
     pub(crate) turns: Vec<Option<u32>>,
 }
 
-/// Executes a run and looks whether it violates a check under a schedule.
+/// Replays `run` and confirms that it violates `goal` under `schedule`.
 ///
 /// # Errors
-/// What is wrong with the run.
+/// The run is not a counterexample, or the budget is exhausted.
 pub fn replay(
     interpreter: &mut Interpreter<'_>,
     goal: &Goal,
     schedule: Schedule,
     run: &Run,
 ) -> Result<Evidence, Mismatch> {
-    let wrong = |what| Err(Mismatch::Wrong(what));
+    let reject = |what| Err(Mismatch::Invalid(what));
     let mut state = interpreter.initial();
     if run.states.first() != Some(&state) || run.states.len() != run.steps.len() + 1 {
-        return wrong("it does not begin where the system does");
+        return reject("it does not begin where the system does");
     }
     let mut taken = Evidence::default();
-    // Of each moment, what could be done in it.
+    // The enabled steps at each position.
     let mut possible = vec![interpreter.steps(&state)?];
-    // Of each moment, whose turn it is.
+    // The agent that has the turn at each position.
     let mut turns = vec![0];
     for (position, (step, next)) in run.steps.iter().zip(&run.states[1..]).enumerate() {
         let steps = &possible[position];
         let Some(found) = steps.iter().find(|found| step.is(found) && after(&state, found) == *next) else {
-            return wrong("a step is not possible");
+            return reject("a step is not possible");
         };
         if schedule == Schedule::RoundRobin {
-            match whose_turn(steps, turns[position], interpreter.agents()) {
+            match acting_agent(steps, turns[position], interpreter.agents()) {
                 Some(actor) if step.agents.contains(&actor) => {
                     taken.turns.push(Some(actor));
                     turns.push((actor + 1) % interpreter.agents() as u32);
                 }
-                _ => return wrong("a step is taken out of turn"),
+                _ => return reject("a step is taken out of turn"),
             }
         }
         taken.steps.push(found.clone());
@@ -91,28 +91,28 @@ pub fn replay(
     let turns = Some(turns).filter(|_| schedule == Schedule::RoundRobin);
     if let Some(turns) = &turns {
         let last = run.steps.len();
-        taken.turns.push(whose_turn(&possible[last], turns[last], interpreter.agents()));
+        taken.turns.push(acting_agent(&possible[last], turns[last], interpreter.agents()));
     }
     let moments = Moments { interpreter, run, possible: &possible, turns: turns.as_deref() };
     let last = run.steps.len();
     match goal {
-        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => wrong("it goes on forever"),
+        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => reject("it goes on forever"),
         Goal::NoDeadlock if !possible[last].is_empty() || interpreter.is_terminated(&state) => {
-            wrong("it does not end in a deadlock")
+            reject("it does not end in a deadlock")
         }
-        Goal::Always(formula) if moments.holds(formula, last) => wrong("the formula holds in the end"),
+        Goal::Always(formula) if moments.holds(formula, last) => reject("the formula holds in the end"),
         Goal::NoDeadlock | Goal::Always(_) => Ok(taken),
         Goal::Eventually(formula) if (0..=last).any(|moment| moments.holds(formula, moment)) => {
-            wrong("the formula holds on the way")
+            reject("the formula holds on the way")
         }
         Goal::Eventually(_) => match run.loop_start {
             None if possible[last].is_empty() => Ok(taken),
-            None => wrong("it could go on"),
-            Some(start) => goes_round(schedule, run, &possible, turns.as_deref(), start).map(|()| taken),
+            None => reject("it could go on"),
+            Some(start) => check_cycle(schedule, run, &possible, turns.as_deref(), start).map(|()| taken),
         },
         Goal::Ltl(formula) => {
             if let Some(start) = run.loop_start {
-                goes_round(schedule, run, &possible, turns.as_deref(), start)?;
+                check_cycle(schedule, run, &possible, turns.as_deref(), start)?;
             }
             let atoms = Atoms::new(formula);
             let (length, end) = match run.loop_start {
@@ -128,14 +128,14 @@ pub fn replay(
             if atoms.is_violated(&system::Run { positions: (0..length).map(letters).collect(), end }) {
                 Ok(taken)
             } else {
-                wrong("it satisfies the formula")
+                reject("it satisfies the formula")
             }
         }
     }
 }
 
-/// That a run goes round forever from `start` on, in turn and fairly.
-fn goes_round(
+/// Checks that the steps from `start` on form a cycle that is fair and returns to the same turn.
+fn check_cycle(
     schedule: Schedule,
     run: &Run,
     possible: &[Vec<Step>],
@@ -143,51 +143,53 @@ fn goes_round(
     start: usize,
 ) -> Result<(), Mismatch> {
     let last = run.steps.len();
-    let wrong = |what| Err(Mismatch::Wrong(what));
+    let reject = |what| Err(Mismatch::Invalid(what));
     if start >= last || run.states[start] != run.states[last] {
-        return wrong("its loop is open");
+        return reject("its loop is open");
     }
     if turns.is_some_and(|turns| turns[start] != turns[last]) {
-        return wrong("its loop ends in another turn than it began");
+        return reject("its loop ends in another turn than it began");
     }
-    let enabled: Vec<BTreeSet<u32>> = possible[start..last].iter().map(|steps| able(steps)).collect();
+    let enabled: Vec<BTreeSet<u32>> =
+        possible[start..last].iter().map(|steps| enabled_agents(steps)).collect();
     let acting = run.steps[start..].iter().flat_map(|step| &step.agents).copied().collect();
     if starved(schedule.fairness(), &enabled, &acting).is_some() {
-        return wrong("its loop is not fair");
+        return reject("its loop is not fair");
     }
     Ok(())
 }
 
-/// The first agent from `turn` on that can act.
-pub(super) fn whose_turn(steps: &[Step], turn: u32, agents: usize) -> Option<u32> {
-    let able = able(steps);
+/// Returns the first enabled agent, searching cyclically from `turn`.
+pub(super) fn acting_agent(steps: &[Step], turn: u32, agents: usize) -> Option<u32> {
+    let enabled = enabled_agents(steps);
     let agents = agents as u32;
-    (0..agents).map(|wait| (turn + wait) % agents).find(|agent| able.contains(agent))
+    (0..agents).map(|wait| (turn + wait) % agents).find(|agent| enabled.contains(agent))
 }
 
-fn able(steps: &[Step]) -> BTreeSet<u32> {
+fn enabled_agents(steps: &[Step]) -> BTreeSet<u32> {
     steps.iter().flat_map(|step| step.changes.iter().map(|(agent, _)| *agent)).collect()
 }
 
-/// The moments of a run.
+/// The data needed to evaluate atoms at each position of a run.
 struct Moments<'a, 'b> {
     interpreter: &'a Interpreter<'b>,
     run: &'a Run,
     possible: &'a [Vec<Step>],
-    /// Whose turn it is, where turns are taken.
+    /// The agent that has the turn at each position, under round-robin.
     turns: Option<&'a [u32]>,
 }
 
 impl Moments<'_, '_> {
-    /// The label of the step before a moment.
+    /// Returns the label of the step before a position.
     fn last(&self, moment: usize) -> Option<LabelId> {
         moment.checked_sub(1).map(|before| self.run.steps[before].label)
     }
 
-    /// Whether a step with one of these labels is possible.
+    /// Whether the scheduler allows a step with one of these labels.
     fn can(&self, labels: &[LabelId], moment: usize) -> bool {
         let steps = &self.possible[moment];
-        let actor = self.turns.and_then(|turns| whose_turn(steps, turns[moment], self.interpreter.agents()));
+        let actor =
+            self.turns.and_then(|turns| acting_agent(steps, turns[moment], self.interpreter.agents()));
         let is_allowed =
             |step: &Step| actor.is_none_or(|actor| step.changes.iter().any(|(agent, _)| *agent == actor));
         steps.iter().any(|step| labels.contains(&step.label) && is_allowed(step))

@@ -1,43 +1,44 @@
-//! Finds the run of a system that is given by its steps only: what is done, and by whom.
+//! Reconstructs a run from the labels and participating agents of its steps.
 //!
-//! A step may lead to several states, so all runs with these steps are followed side by side, moment by
-//! moment, from each state by each turn once. An infinite run is given by the steps of its loop; the system
-//! may go through them several times before it is where it was. What is found is [`replay`]ed: nothing rests
-//! on this.
+//! A step may have several target states, so the search follows all matching paths in lockstep and merges
+//! those that reach the same state with the same turn. For a lasso, the system may have to repeat the steps
+//! of the cycle several times before it returns to an earlier state. Every run found is confirmed by
+//! [`replay`], so soundness does not depend on this module.
 
 use std::collections::BTreeSet;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::replay::{Evidence, Mismatch, replay, whose_turn};
+use super::replay::{Evidence, Mismatch, acting_agent, replay};
 use super::{Run, RunStep, Schedule};
 use crate::model::Goal;
 use crate::semantics::behavior::BehaviorId;
 use crate::semantics::explore::after;
 use crate::semantics::network::Interpreter;
 
-/// More runs are not followed side by side.
+/// The maximum number of paths followed at once.
 const MAX_PATHS: usize = 10_000;
-/// A loop is not gone through more often.
+/// The maximum number of times that a cycle is repeated.
 const MAX_ROUNDS: usize = 64;
 
-/// A state and whose turn it is.
+/// A state and the agent that has the turn.
 type Node = (Vec<BehaviorId>, u32);
 
-/// Which paths with the same steps are treated as one.
+/// The criterion for merging paths that have the same steps.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Merge {
-    /// Those that end in the same node. This is fast, but may keep an unfair path and drop a fair one.
+    /// Merges paths that end in the same node. This is fast, but may keep an unfair path and drop a fair one.
     SameEnd,
-    /// Those that also have the same steps enabled at each moment, so that [`replay`] cannot tell them apart.
+    /// Also requires the same enabled steps at each position, so that [`replay`] cannot distinguish the
+    /// paths.
     SameHistory,
 }
 
-/// A run that takes these steps (the last ones again and again, from `loop_start` on) and violates a check,
-/// and what the rules make of it.
+/// Finds a run that takes `steps` and violates `goal`, and returns it with the evidence from its replay. The
+/// steps from `loop_start` on repeat forever.
 ///
 /// # Errors
-/// There is none, or none was found.
+/// No such run exists, none was found within the search limits, or the budget is exhausted.
 pub fn retrace(
     interpreter: &mut Interpreter<'_>,
     goal: &Goal,
@@ -46,7 +47,9 @@ pub fn retrace(
     loop_start: Option<usize>,
 ) -> Result<(Run, Evidence), Mismatch> {
     match search(interpreter, goal, schedule, steps, loop_start, Merge::SameEnd) {
-        Err(Mismatch::Wrong(_)) => search(interpreter, goal, schedule, steps, loop_start, Merge::SameHistory),
+        Err(Mismatch::Invalid(_)) => {
+            search(interpreter, goal, schedule, steps, loop_start, Merge::SameHistory)
+        }
         found => found,
     }
 }
@@ -61,7 +64,7 @@ fn search(
 ) -> Result<(Run, Evidence), Mismatch> {
     let first = (interpreter.initial(), 0);
     let (before, round) = steps.split_at(loop_start.unwrap_or(steps.len()).min(steps.len()));
-    let mut reason = Mismatch::Wrong("the system has no run with these steps");
+    let mut reason = Mismatch::Invalid("the system has no run with these steps");
     for path in paths(interpreter, schedule, first, before, merge)? {
         if round.is_empty() {
             let run = as_run(&path, before, None);
@@ -71,7 +74,8 @@ fn search(
             }
             continue;
         }
-        // Round by round, depth first: the path so far, and where each round began.
+        // Repeat the cycle depth first. Each entry is a path and the positions at which its repetitions
+        // began.
         let mut open: Vec<(Vec<Node>, Vec<usize>)> = vec![(path, vec![before.len()])];
         let mut tried = 0;
         while let Some((path, begins)) = open.pop() {
@@ -101,7 +105,7 @@ fn search(
     Err(reason)
 }
 
-/// The paths from a node by these steps, one for each class of `merge`.
+/// Returns the paths from `from` that take `steps`, one for each equivalence class of `merge`.
 fn paths(
     interpreter: &mut Interpreter<'_>,
     schedule: Schedule,
@@ -109,9 +113,9 @@ fn paths(
     steps: &[RunStep],
     merge: Merge,
 ) -> Result<Vec<Vec<Node>>, Mismatch> {
-    // Per moment the nodes, each with the position of one that leads to it.
+    // The nodes at each position of the path, each with the index of a predecessor.
     let mut moments: Vec<Vec<(Node, usize)>> = vec![vec![(from, 0)]];
-    // For each node of the last moment, a number for the steps that were enabled on the path to it.
+    // For each node at the last position, an id of the sequence of enabled steps on the path to it.
     let mut histories = vec![0];
     for wanted in steps {
         let (mut known, mut numbers) = (FxHashSet::default(), FxHashMap::default());
@@ -119,7 +123,7 @@ fn paths(
         for (position, ((state, turn), _)) in moments.last().into_iter().flatten().enumerate() {
             let possible = interpreter.steps(state)?;
             let actor = match schedule {
-                Schedule::RoundRobin => whose_turn(&possible, *turn, interpreter.agents()),
+                Schedule::RoundRobin => acting_agent(&possible, *turn, interpreter.agents()),
                 Schedule::Any | Schedule::WeaklyFair | Schedule::StronglyFair => None,
             };
             if actor.is_some_and(|actor| !wanted.agents.contains(&actor)) {

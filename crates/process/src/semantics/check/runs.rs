@@ -1,6 +1,7 @@
-//! The runs that a scheduler allows in a labeled transition system, and the searches for counterexamples among them.
+//! Searches for counterexamples among the runs of a labeled transition system that a scheduler allows.
 //!
-//! Under round-robin, passing is no step: the first agent from the turn on that can act takes one.
+//! Under round-robin, passing is not a step: the first enabled agent, counting from the one that has the
+//! turn, acts.
 
 use std::ops::ControlFlow;
 
@@ -20,7 +21,7 @@ use crate::model::{Atom, Formula, LabelId};
 /// The number of atoms whose evaluation is one unit of work.
 const ATOMS_PER_UNIT: usize = 16;
 
-/// A state, and the agent whose turn it is; always the first one unless agents take turns.
+/// A state and the agent that has the turn. Without round-robin, the turn is always 0.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct Node {
     state: u32,
@@ -29,7 +30,7 @@ struct Node {
 
 const START: Node = Node { state: 0, turn: 0 };
 
-/// The transitions of a run from the initial state, and the number of those that come before its cycle.
+/// The transitions of a run from the initial state, and the length of its prefix if it is a lasso.
 pub(super) struct Counterexample<'a> {
     pub(super) transitions: Vec<&'a Transition>,
     pub(super) loop_start: Option<usize>,
@@ -52,12 +53,12 @@ pub(super) struct Runs<'a> {
 }
 
 impl<'a> Runs<'a> {
-    /// The known steps that the scheduler allows.
+    /// Returns the explored steps that the scheduler allows in `node`.
     fn steps(&self, node: Node) -> impl Iterator<Item = (&'a Transition, Node)> + use<'a> {
         let (lts, agents) = (self.lts, self.lts.agents.len() as u32);
         let (mut transitions, mut actor) = (lts.transitions(node.state), None);
         if self.schedule == Schedule::RoundRobin {
-            // The agent whose turn it is cannot be determined from some of the steps.
+            // The acting agent cannot be determined unless all steps of the state are known.
             transitions = if lts.is_expanded(node.state) { transitions } else { &[] };
             let enabled = transitions.iter().flat_map(|transition| &lts.agent_sets[transition.agents]);
             actor = enabled.copied().min_by_key(|agent| (agent + agents - node.turn) % agents);
@@ -72,12 +73,12 @@ impl<'a> Runs<'a> {
         self.steps(node).any(|(transition, _)| labels.binary_search(&transition.label).is_ok())
     }
 
-    /// The work of evaluating `atoms` atoms in a node.
+    /// Returns the units of work needed to evaluate `atoms` atoms in `node`.
     fn cost(&self, node: Node, atoms: usize) -> usize {
         1 + atoms * (1 + self.lts.transitions(node.state).len()) / ATOMS_PER_UNIT
     }
 
-    /// A shortest run to a deadlock.
+    /// Finds a shortest run to a deadlock.
     pub(super) fn deadlock(&self) -> Result<Option<Counterexample<'a>>, Stop> {
         let lts = self.lts;
         self.reach(0, |Node { state, .. }, _| {
@@ -85,7 +86,7 @@ impl<'a> Runs<'a> {
         })
     }
 
-    /// A shortest run to a moment at which a formula is false.
+    /// Finds a shortest run to a position at which `formula` is false.
     pub(super) fn always(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Stop> {
         let atoms = formula.atoms();
         let needs_steps = atoms.iter().any(|atom| matches!(atom, Atom::Can(_)));
@@ -95,14 +96,15 @@ impl<'a> Runs<'a> {
         })
     }
 
-    /// A shortest run to a node that `is_bad` after the last step. Each call of `is_bad` evaluates `atoms` atoms.
+    /// Finds a shortest run whose last node and last label satisfy `is_bad`. Each call of `is_bad` evaluates
+    /// `atoms` atoms.
     fn reach(
         &self,
         atoms: usize,
         is_bad: impl Fn(Node, Option<LabelId>) -> bool,
     ) -> Result<Option<Counterexample<'a>>, Stop> {
         let mut meter = Meter::new(self.budget);
-        // All bad moments are the one state `None`.
+        // All bad positions are merged into the single search state `None`.
         let moment = |node, last| (!is_bad(node, last)).then_some(node);
         let found = Tree::shortest_run([moment(START, None)], |node, each| {
             let Some(node) = *node else { return Ok(ControlFlow::Break(())) };
@@ -116,7 +118,7 @@ impl<'a> Runs<'a> {
         Ok(found.map(Counterexample::new))
     }
 
-    /// A fair run that violates an LTL formula; a shortest one if it is a safety property.
+    /// Finds a fair run that violates an LTL formula. For a safety property, the run is a shortest one.
     pub(super) fn ltl(&self, formula: &Formula) -> Result<Option<Counterexample<'a>>, Incomplete> {
         let (lts, atoms, mut meter) = (self.lts, Atoms::new(formula), Meter::new(self.budget));
         let graph = Graph::explore([START], usize::MAX, |node, each| {

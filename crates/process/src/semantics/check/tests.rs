@@ -1,4 +1,4 @@
-//! Tests of checks that need more than an answer: what a run looks like, and that no other run passes.
+//! Tests that go beyond verdicts: the shape of counterexamples, and the rejection of forged runs.
 
 use super::{Outcome, Run, Schedule, decide, replay, retrace};
 use crate::Language::Ccs;
@@ -8,7 +8,7 @@ use crate::semantics::explore::{Space, explore_with, with_interpreter};
 use crate::semantics::network::{Incomplete, Interpreter};
 use paramcheck_text::limits::Budget;
 
-/// Decides the only check of a text and hands the result over.
+/// Decides the only property of `text` and passes the outcome to `work`.
 fn with_outcome<T>(
     text: &str,
     schedule: Schedule,
@@ -25,7 +25,7 @@ fn with_outcome<T>(
     .unwrap()
 }
 
-/// The run that violates the only check of a text: labels, and where the loop begins.
+/// Returns the labels and the cycle start of a counterexample to the only property of `text`.
 fn violation(text: &str, schedule: Schedule) -> Option<(String, Option<usize>)> {
     with_outcome(text, schedule, 1000, |system, interpreter, space, outcome| match outcome {
         Outcome::Holds => None,
@@ -42,7 +42,7 @@ fn violation(text: &str, schedule: Schedule) -> Option<(String, Option<usize>)> 
 const TWO: &str = "A = a.A; B = b.B + c.0; system A | B;";
 
 #[test]
-fn a_loop_leaves_out_what_is_not_due() {
+fn a_lasso_respects_the_scheduler() {
     let text = format!("{TWO} check c = eventually did b;");
     assert_eq!(violation(&text, Schedule::Any), Some(("a".to_owned(), Some(0))));
     assert_eq!(violation(&text, Schedule::WeaklyFair).unwrap().1, Some(1), "c first");
@@ -52,8 +52,8 @@ fn a_loop_leaves_out_what_is_not_due() {
 }
 
 #[test]
-fn strong_fairness_asks_for_more_than_weak() {
-    // B can act every other time only.
+fn strong_fairness_excludes_more_runs_than_weak() {
+    // B is enabled only intermittently.
     let text = "A = a.'l.u.A; L = l.'u.L + m.0; B = 'm.done.0; system (A | L | B) \\ {l, u, m}; check d = eventually did done;";
     assert!(violation(text, Schedule::Any).is_some());
     assert!(violation(text, Schedule::WeaklyFair).is_some());
@@ -61,7 +61,7 @@ fn strong_fairness_asks_for_more_than_weak() {
 }
 
 #[test]
-fn the_first_moment_and_the_last_count() {
+fn the_first_and_last_positions_count() {
     let holds =
         |check: &str| violation(&format!("system a.b.0; check c = {check};"), Schedule::Any).is_none();
     assert!(holds("eventually can a") && holds("eventually !did a") && holds("eventually terminated"));
@@ -75,7 +75,7 @@ fn the_first_moment_and_the_last_count() {
 }
 
 #[test]
-fn the_known_part_may_be_enough() {
+fn a_partial_state_space_can_contain_a_counterexample() {
     let large = "system a.0 ^ 12; check c = ";
     let outcome = |check: &str| {
         with_outcome(&format!("{large}{check};"), Schedule::Any, 20, |_, _, _, outcome| outcome)
@@ -111,9 +111,9 @@ fn a_forged_run_is_rejected() {
                 run.states.remove(0);
             })
         ));
-        // It begins with B's step, and A has the turn.
+        // The run starts with a step of B, but A has the turn.
         assert!(!check(Schedule::RoundRobin, &run));
-        // A alone forever is a run, but not a fair one.
+        // Running only A forever is a valid run, but an unfair one.
         let alone = forged(&|run| {
             run.steps = vec![run.steps[1].clone()];
             run.states = vec![run.states[0].clone(); 2];

@@ -7,25 +7,26 @@ use crate::semantics::network::Step;
 /// A run of a system from its initial state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The states; one more than steps. Of an infinite run, the last is where the loop began.
+    /// The states. There is one more state than there are steps. In a lasso, the last state equals the first
+    /// state of the cycle.
     pub(crate) states: Vec<Vec<BehaviorId>>,
     /// The steps.
     pub(crate) steps: Vec<RunStep>,
-    /// For an infinite run, the number of steps before the loop: all others repeat forever.
+    /// For a lasso, the length of the prefix in steps. The remaining steps repeat forever.
     pub loop_start: Option<usize>,
 }
 
 /// A step of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RunStep {
-    /// What is done.
+    /// The label of the step.
     pub label: LabelId,
-    /// Who takes part, ascending.
+    /// The participating agents, in ascending order.
     pub agents: Vec<u32>,
 }
 
 impl RunStep {
-    /// Whether a step of the interpreter is this one, apart from where it leads.
+    /// Whether `step` has the same label and agents. Its target is ignored.
     pub(super) fn is(&self, step: &Step) -> bool {
         self.label == step.label && step.changes.iter().map(|(agent, _)| agent).eq(&self.agents)
     }

@@ -1,4 +1,4 @@
-//! Tests of the rules on small systems, and of large ones: nothing recurses, nothing goes on forever.
+//! Tests of the transition rules on small systems, and of stack use and limits on large ones.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ fn space(text: &str, language: Language, max_states: usize, budget: &Budget) -> 
     explore(&loaded.system.unwrap(), max_states, budget)
 }
 
-/// The transitions of a small system, as text.
+/// Returns the transitions of a small system as text.
 fn transitions(text: &str, language: Language) -> Vec<String> {
     let space = space(text, language, 1000, &Budget::unlimited());
     let lts = &space.lts;
@@ -38,7 +38,7 @@ fn transitions(text: &str, language: Language) -> Vec<String> {
 }
 
 #[test]
-fn actions_meet_their_co_actions() {
+fn actions_synchronize_with_their_co_actions() {
     assert_eq!(
         transitions("A = a.0; B = 'a.0; system A | B;", Ccs),
         ["0 tau 1 by A B", "0 a 2 by A", "0 'a 3 by B", "2 'a 1 by B", "3 a 1 by A", "1 ends",]
@@ -50,7 +50,7 @@ fn actions_meet_their_co_actions() {
 fn hoare_takes_all_or_none() {
     let text = "A = a.0; B = a.b.0; C = a.0 + b.0; system A |[a]| B |[a]| C;";
     assert_eq!(transitions(text, Ccs), ["0 a 1 by A B C", "0 b 2 by C", "1 b 3 by B", "3 ends"]);
-    // Actions as written, and nothing becomes tau.
+    // Actions are matched literally, and synchronization does not produce tau.
     assert_eq!(transitions("A = a.0; B = 'a.0; system A |['a]| B;", Ccs), ["0 a 1 by A"]);
 }
 
@@ -61,7 +61,7 @@ fn relabeling_is_seen_from_outside() {
         transitions(text, Ccs),
         ["0 b 1 by A[b/a, a/b]", "1 tau 2 by A[b/a, a/b]", "2 'a 3 by A[b/a, a/b]", "3 ends"]
     );
-    // Both ways to the same step: one transition, without the agents' names one as well.
+    // The two transitions differ only in the acting agent.
     assert_eq!(transitions("A = a.A; system A | A;", Ccs), ["0 a 0 by A#1", "0 a 0 by A#2"]);
 }
 
@@ -99,7 +99,7 @@ fn deep_systems_need_no_stack() {
     assert_eq!(states(&chain(&|number| format!("K{} \\ {{b}}", number + 1))), 2);
     assert_eq!(states(&chain(&|number| format!("K{}[a/a]; 0", number + 1))), 2);
     assert_eq!(states(&chain(&|number| format!("a.K{}", number + 1))), DEEP + 2);
-    // Parallel compositions inside of parallel compositions.
+    // Nested parallel compositions.
     let nested = chain(&|number| format!("(K{} |[]| 0); 0", number + 1));
     assert_eq!(states(&nested), 2);
 }
@@ -109,23 +109,23 @@ fn wide_systems_end_at_a_limit() {
     let unlimited = Budget::unlimited();
     let wide = space("system a.0 ^ 300;", Ccs, 50, &unlimited);
     assert_eq!(wide.lts.incomplete, Some(Incomplete::States(50)));
-    // Of the first state only the steps to states within the limit are known.
+    // The initial state has transitions only to the states within the limit.
     assert_eq!((wide.lts.states(), wide.lts.expanded(), wide.lts.transitions(0).len()), (50, 0, 49));
     // 2^40 agents.
     let doubling: String = (0..40).map(|number| format!("K{number} = K{0} | K{0};\n", number + 1)).collect();
     let text = format!("{doubling}K40 = a.0;\nsystem K0;");
     assert_eq!(space(&text, Ccs, 50, &unlimited).lts.incomplete, Some(Incomplete::Agents));
-    // 2^40 ways to do one step: ended from outside.
-    let ways: String =
+    // One step has 2^40 combinations, so the budget must stop the exploration.
+    let definitions: String =
         (0..40).map(|number| format!("K{number} = (K{0} |[a]| K{0}); 0;\n", number + 1)).collect();
-    let text = format!("{ways}K40 = a.b.0 + a.c.0;\nsystem K0;");
+    let text = format!("{definitions}K40 = a.b.0 + a.c.0;\nsystem K0;");
     let stopped = space(&text, Ccs, 50, &Budget::for_duration(Duration::from_millis(50)));
     assert_eq!(stopped.lts.incomplete, Some(Incomplete::Stopped(Stop::Time)));
     let all = space("system a.0 ^ 3;", Ccs, 8, &unlimited);
     assert_eq!((all.lts.states(), all.lts.incomplete), (8, None));
 }
 
-/// As many states as allowed are found, and no more; what is known of them is part of what there is.
+/// The search finds exactly as many states as allowed, and only transitions of the full state space.
 #[test]
 fn the_limit_of_states_is_exact() {
     let unlimited = Budget::unlimited();
@@ -138,8 +138,8 @@ fn the_limit_of_states_is_exact() {
         assert_eq!(some.incomplete, is_cut.then_some(Incomplete::States(limit)), "{limit}");
         assert!(some.expanded() <= some.states());
         for state in 0..some.states() as u32 {
-            let is_there = |one| all.transitions(state).contains(one);
-            assert!(some.transitions(state).iter().all(is_there), "{limit}");
+            let is_known = |transition| all.transitions(state).contains(transition);
+            assert!(some.transitions(state).iter().all(is_known), "{limit}");
             assert!(!some.is_expanded(state) || some.transitions(state) == all.transitions(state));
         }
     }

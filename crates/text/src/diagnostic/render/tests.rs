@@ -1,4 +1,4 @@
-//! Tests of rendering: places that do not fit the text, odd texts, color, size of the output.
+//! Tests of rendering: out-of-range spans, unusual characters, color and output size.
 
 use pretty_assertions::assert_eq;
 
@@ -11,7 +11,7 @@ fn diagnostic(spans: &[(usize, usize)]) -> Diagnostic {
     let mut diagnostic = Diagnostic::new(&codes::syntax::UNEXPECTED, "not so", Span::default(), "");
     diagnostic.labels.clear();
     for (start, end) in spans {
-        // Not `Span::new`: the places of this test need not make sense.
+        // The spans in these tests may be deliberately invalid.
         diagnostic = diagnostic.label(Span { start: *start, end: *end }, "here");
     }
     diagnostic.help("do it otherwise")
@@ -21,7 +21,7 @@ fn show(text: &str, spans: &[(usize, usize)]) -> String {
     render(&SourceFile::new("m.rs", text), &diagnostic(spans))
 }
 
-/// The rendered text: place, then the source lines, then the help.
+/// Builds the expected output from a location and the source lines.
 fn expected(place: &str, lines: &[&str]) -> String {
     let mut text = format!("error[E0110]: not so\n --> m.rs:{place}\n  |\n");
     for line in lines {
@@ -32,7 +32,7 @@ fn expected(place: &str, lines: &[&str]) -> String {
 }
 
 #[test]
-fn shows_the_place() {
+fn shows_the_location() {
     assert_eq!(show("a b c\nd\n", &[(2, 3)]), expected("1:3", &["1 | a b c", "  |   ^ here"]));
     assert_eq!(show("a\r\nb c\r\n", &[(5, 6)]), expected("2:3", &["2 | b c", "  |   ^ here"]));
     assert_eq!(show("a\rb c\rd", &[(4, 5)]), expected("2:3", &["2 | b c", "  |   ^ here"]));
@@ -60,7 +60,7 @@ fn shows_the_end_of_a_text() {
 }
 
 #[test]
-fn moves_places_into_the_text() {
+fn clamps_spans_to_the_text() {
     assert_eq!(show("abc", &[(7, 99)]), show("abc", &[(3, 3)]));
     assert_eq!(show("abc", &[(2, 1)]), show("abc", &[(2, 2)]));
     assert_eq!(show("α漢b\n", &[(1, 3)]), show("α漢b\n", &[(0, 5)]));
@@ -99,7 +99,7 @@ fn long_lines_are_shown_in_part() {
     assert!(shown.len() < 2000, "{} bytes", shown.len());
 }
 
-/// A part of a long line looks like a whole one, with dots where it is cut.
+/// An excerpt of a long line is rendered like a whole line, with dots where it is cut.
 #[test]
 fn parts_of_lines_have_dots_where_they_are_cut() {
     let text = "ab ".repeat(400);
