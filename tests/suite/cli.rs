@@ -41,6 +41,7 @@ mod text;
 mod transcripts;
 mod watch;
 mod why;
+mod wording;
 
 pub(super) use program::{
     HERMAN, MUX, RING, Run, THIEF, command, file, finish, folder, output, redact, run, run_with, schema,

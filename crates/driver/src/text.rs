@@ -144,7 +144,8 @@ pub fn scope(scope: &Scope) -> String {
 /// Formats the counts of a state space as one line, followed by its details.
 pub fn state_space(space: &StateSpace, style: &Style) -> String {
     let system = match &space.scope.extent {
-        Extent::Instance { instance, components, .. } => format!("{components}, {instance}"),
+        Extent::Instance { instance, components, .. } if style.verbose => format!("{components}, {instance}"),
+        Extent::Instance { components, .. } => components.clone(),
         _ => scope(&space.scope),
     };
     let count =

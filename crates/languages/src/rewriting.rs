@@ -12,6 +12,7 @@ mod loaded;
 mod model;
 mod pictures;
 mod safety;
+mod sizes;
 mod words;
 
 use std::sync::Arc;
@@ -64,7 +65,7 @@ const fn concat<T: Copy, const N: usize>(first: &[T], second: &[T]) -> [T; N] {
 static INFO: Info = Info {
     name: "rewriting",
     title: "rewriting systems",
-    extensions: &paramcheck_model::ENDINGS,
+    extensions: &paramcheck_model::EXTENSIONS,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: instance::REDUCTIONS,
     invariants: paramcheck_verdict::INVARIANTS,

@@ -50,7 +50,7 @@ pub struct LivenessVerdict {
     /// The answer.
     pub status: Status<LivenessProved, LivenessViolated, LivenessUnknown>,
     /// The rungs without a proof, the least first, each with the size of the smallest violation that was found.
-    pub fairness_levels: Vec<(Strength, Option<usize>)>,
+    pub fairness_levels: Vec<(Strength, Option<RewritingTree>)>,
     /// The smallest instance of the system.
     pub smallest: RewritingTree,
 }
@@ -80,12 +80,12 @@ pub struct LivenessViolated {
 }
 
 /// What small instances show if everything that is not unfair is fair.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoreFairness {
     /// With this strength the instance has the property, and no other violation was seen.
     MayHelp(Strength),
     /// An instance of this size violates it even under strong fairness.
-    InVain(usize),
+    InVain(RewritingTree),
 }
 
 /// What is known where the answer is *unknown*.
@@ -130,7 +130,7 @@ struct Query<'a> {
     live: &'a NamedLiveness,
     options: &'a Tuning,
     search: Search<'a>,
-    fairness_levels: Vec<(Strength, Option<usize>)>,
+    fairness_levels: Vec<(Strength, Option<RewritingTree>)>,
 }
 
 impl Query<'_> {
@@ -140,22 +140,23 @@ impl Query<'_> {
             return self.fairness_level(&granted, true);
         }
         for fairness in below(choice, &self.system.fairness) {
-            let size = match self.fairness_level(&fairness, false)? {
+            let tree = match self.fairness_level(&fairness, false)? {
                 proved @ Status::Proved(_) => return Ok(proved),
-                Status::Violated(violated) => Some(violated.tree.size()),
+                Status::Violated(violated) => Some(violated.tree),
                 Status::Unknown(_) => None,
             };
-            self.fairness_levels.push((strongest(&fairness), size));
+            self.fairness_levels.push((strongest(&fairness), tree));
         }
         let mut status = self.fairness_level(&granted, true)?;
         match &mut status {
             Status::Proved(_) => {}
             Status::Violated(violated) => {
-                let size = violated.tree.size();
-                self.fairness_levels.push((strongest(&granted), Some(size)));
+                self.fairness_levels.push((strongest(&granted), Some(violated.tree.clone())));
                 // A run that is fair here is fair on the rungs below.
                 for (_, known) in &mut self.fairness_levels {
-                    *known = Some(known.map_or(size, |known| known.min(size)));
+                    if known.as_ref().is_none_or(|known| known.size() > violated.tree.size()) {
+                        *known = Some(violated.tree.clone());
+                    }
                 }
                 violated.more = self.more(&granted, &violated.tree)?;
             }
@@ -248,7 +249,7 @@ impl Query<'_> {
             self.search.raise(&fairness);
             let holds = self.search.holds_in(tree, self.options.sweep_states());
             self.search.sweep(SIDE_STATES);
-            seen = self.search.violation()?.map(|violated| MoreFairness::InVain(violated.tree.size()));
+            seen = self.search.violation()?.map(|violated| MoreFairness::InVain(violated.tree));
             if seen.is_none() {
                 return Ok(holds.then_some(MoreFairness::MayHelp(strength)));
             }

@@ -22,7 +22,7 @@ use paramcheck_verdict::live::LivenessUnknown;
 use paramcheck_verdict::{Candidate, Reach, Status, Tuning, Unresolved};
 
 use super::checker::MONA;
-use super::{Core, Evidence, words};
+use super::{Core, Evidence, sizes, words};
 
 /// The maximum distance between the explored sizes and a suggested larger size.
 const MAX_GAP: usize = 64;
@@ -120,7 +120,7 @@ impl Advisor<'_> {
     }
 
     fn larger_instances(&self, size: usize, options: &[&str]) -> Advice {
-        let text = format!("check all instances with up to {}", words::size(self.system, size));
+        let text = format!("check all instances with {}", sizes::up_to(self.system, size));
         self.with_command(text, "check", &[&["--max-size", &size.to_string()], options].concat())
     }
 
@@ -355,9 +355,9 @@ impl Advisor<'_> {
             _ => format!("; such combinations also occur in {}", plural(*others, "other interaction")),
         };
         format!(
-            "{never} of the {all} combinations of transitions for {} never fire with up to {}, such as {}{others}",
+            "{never} of the {all} combinations of transitions for {} never fire with {}, such as {}{others}",
             words::interaction(self.system, *rule, *interaction),
-            words::size(self.system, *up_to_size),
+            sizes::up_to(self.system, *up_to_size),
             words::combination(self.system, example),
         )
     }

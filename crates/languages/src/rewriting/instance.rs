@@ -32,6 +32,7 @@ use paramcheck_verdict::verifiers::engine_names;
 
 use super::loaded::{Core, Goal};
 use super::pictures::{self, Scene};
+use super::sizes::{of_net, of_total, up_to};
 use select::Selected;
 use semantics::Reference;
 
@@ -41,7 +42,7 @@ pub(super) use explore::REDUCTIONS;
 pub(super) use grow::grow;
 pub(super) use list::list;
 pub(super) use marking::Target;
-pub(super) use record::{Recorder, components, extent, starvation};
+pub(super) use record::{Recorder, extent, starvation};
 pub(super) use select::{Instance, sizes};
 
 /// The model of one instance, or of all instances in a range of sizes.
@@ -132,8 +133,10 @@ impl Model for InstanceModel {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
         let selected = match &self.selected {
-            Selected::One(instance) => components(system, &instance.net),
-            Selected::Sizes(sizes) => select::describe_sizes(sizes),
+            Selected::One(instance) => of_net(system, &instance.net),
+            Selected::Sizes(range) if range.start() == range.end() => of_total(system, *range.end()),
+            Selected::Sizes(range) if *range.start() <= 1 => up_to(system, *range.end()),
+            Selected::Sizes(range) => select::describe_sizes(range),
         };
         Summary { title: format!("{}, {selected}", system.name()), scope: self.scope(), details: Vec::new() }
     }
@@ -197,11 +200,8 @@ impl Model for InstanceModel {
 fn missing_component(system: &System, net: &Net, property: &LtlProperty) -> Option<Diagnostic> {
     let NoComponent { component, .. } = Atoms::new(system, net, property).err()?;
     let name = &system.types[component.component_type].name;
-    let message = format!(
-        "the instance with {} has no component `{name}#{}`",
-        components(system, net),
-        component.number
-    );
+    let message =
+        format!("the instance with {} has no component `{name}#{}`", of_net(system, net), component.number);
     let diagnostic = Diagnostic::new(&NO_COMPONENT, message, component.span, "unknown component");
     Some(
         diagnostic

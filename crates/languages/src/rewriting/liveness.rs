@@ -19,7 +19,7 @@ use serde_json::json;
 use super::instance::{self, Recorder};
 use super::pictures::Scene;
 use super::safety::{certificate_size, invariants_phrase, kind_names, potential_counterexample};
-use super::{Core, words};
+use super::{Core, sizes, words};
 
 /// The maximum number of steps that are listed for a potential counterexample.
 const MAX_RECURRING: usize = 12;
@@ -65,9 +65,10 @@ pub(super) fn to_result(
             let (tree, net) = (&violated.tree, &violated.net);
             let recorder = Recorder { system, settings: &core.settings, tree, net };
             let trace = recorder.lasso(property, &violated.lasso)?;
-            let mut result = new(instance::extent(system, tree, net), &granted, trace.into());
+            let mut result = new(instance::extent(system, tree), &granted, trace.into());
             result.remarks.push(instance::starvation(live, net, &violated.lasso));
-            result.remarks.extend(violated.more.map(|more| more_fairness(system, more)));
+            result.remarks.extend(recorder.unfair_cause(live, &violated.lasso));
+            result.remarks.extend(violated.more.as_ref().map(|more| more_fairness(system, more)));
             result
         }
         Status::Unknown(unresolved) => {
@@ -118,27 +119,28 @@ fn under(strength: Strength) -> String {
 
 /// The fairness levels at which a counterexample was found.
 fn weaker_levels(system: &System, verdict: &LivenessVerdict) -> Option<Detail> {
-    let violated = || verdict.fairness_levels.iter().filter_map(|&(strength, size)| Some((strength, size?)));
+    let violated =
+        || verdict.fairness_levels.iter().filter_map(|(strength, tree)| Some((*strength, tree.as_ref()?)));
     let text =
-        violated().map(|(strength, size)| format!("{} with {}", under(strength), words::size(system, size)));
-    let text = itertools::join(text, ", and ");
+        violated().map(|(strength, tree)| format!("{} ({})", under(strength), sizes::of_tree(system, tree)));
+    let text = itertools::join(text, " and ");
     let value: serde_json::Map<_, _> =
-        violated().map(|(strength, size)| (level(strength).name().to_owned(), size.into())).collect();
+        violated().map(|(strength, tree)| (level(strength).name().to_owned(), tree.size().into())).collect();
     (!value.is_empty()).then(|| Detail::new("violated", text).with_value(value))
 }
 
-fn more_fairness(system: &System, more: MoreFairness) -> String {
+fn more_fairness(system: &System, more: &MoreFairness) -> String {
     match more {
         MoreFairness::MayHelp(strength) => {
             format!(
                 "stronger fairness may help: the property holds in this instance with `--fairness {}`",
-                level(strength).name()
+                level(*strength).name()
             )
         }
-        MoreFairness::InVain(size) => {
+        MoreFairness::InVain(tree) => {
             format!(
                 "fairness does not help: the property fails with {}, even under `--fairness strong`",
-                words::size(system, size)
+                sizes::of_tree(system, tree)
             )
         }
     }

@@ -19,7 +19,7 @@ use serde_json::json;
 
 use super::instance::{self, Recorder};
 use super::pictures::Scene;
-use super::{Core, words};
+use super::{Core, sizes, words};
 use crate::concrete::relevant_scope;
 
 /// The maximum number of MONA's automata that are listed per formula.
@@ -48,7 +48,7 @@ pub(super) fn to_result(core: &Core, property: &Property, verdict: &Verdict) -> 
             let dead = violated.trace.markings.last().filter(|_| implies_dead(&verdict.error.formula));
             remarks.extend(dead.and_then(|marking| not_final(system, net, marking)));
             remarks.extend((!violated.is_shortest).then(|| "a shorter counterexample may exist".to_owned()));
-            CheckResult { remarks, ..new(instance::extent(system, tree, net), trace.into()) }
+            CheckResult { remarks, ..new(instance::extent(system, tree), trace.into()) }
         }
         Status::Unknown(unresolved) => CheckResult {
             details: unknown_details(system, unresolved),
@@ -117,7 +117,7 @@ pub(super) fn certificate_size<'a>(
 fn vacuity(system: &System, vacuous: &Vacuous) -> Vec<String> {
     let extent = |up_to| match up_to {
         UpTo::EverySize => "in any instance".to_owned(),
-        UpTo::Size(size) => format!("in any instance with up to {}", words::size(system, size)),
+        UpTo::Size(size) => format!("in any instance with {}", sizes::up_to(system, size)),
     };
     // One remark per range of sizes. Facts that are proved for all sizes come first.
     let remarks = |items: Vec<(UpTo, String)>, singular: &str, plural: &str| {
@@ -202,7 +202,7 @@ pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>,
     let Scene { system, tree, net, marking } = scene;
     let status =
         spurious.map_or("not explored completely".to_owned(), |reason| format!("spurious: {reason}"));
-    let text = format!("with {} ({status})\n{}", instance::components(system, net), lines.join("\n"));
+    let text = format!("with {} ({status})\n{}", sizes::of_tree(system, tree), lines.join("\n"));
     Detail::new("potential-counterexample", text).with_value(json!({
         "instance": print_term(system, tree),
         "size": tree.size(),

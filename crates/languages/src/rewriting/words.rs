@@ -15,6 +15,8 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_verdict::Explored;
 use serde_json::json;
 
+use super::sizes;
+
 /// The maximum number of items that [`listed`] names.
 const MAX_LISTED: usize = 4;
 
@@ -30,14 +32,6 @@ pub(super) fn listed(items: &[impl AsRef<str>]) -> String {
             format!("{} and {} more", joined(&items[..MAX_LISTED]), items.len() - MAX_LISTED)
         }
         [first @ .., last] => format!("{} and {}", joined(first), last.as_ref()),
-    }
-}
-
-/// `5 Node` if the system has one component type, otherwise `5 components`.
-pub(super) fn size(system: &System, size: usize) -> String {
-    match system.types.as_slice() {
-        [only] => format!("{size} {}", only.name),
-        _ => plural(size, "component"),
     }
 }
 
@@ -105,7 +99,7 @@ pub(super) fn combination(system: &System, firing: &InteractionFiring) -> String
 /// An unknown result for all sizes, with its reason and the sizes that have no counterexample.
 pub(super) fn unknown(system: &System, unknown: &Unknown, explored: Explored) -> Unknown {
     let text =
-        format!("{}; no counterexample with up to {}", unknown.text, size(system, explored.up_to_size));
+        format!("{}; no counterexample with {}", unknown.text, sizes::up_to(system, explored.up_to_size));
     if explored.instances == 0 { unknown.clone() } else { Unknown::new(unknown.reason, text) }
 }
 
@@ -128,7 +122,7 @@ pub(super) fn explored(Explored { up_to_size, instances, states }: Explored) -> 
 /// The detail that reports the smallest instance of a system. Its tree is omitted if it is too long to read.
 pub(super) fn smallest(system: &System, tree: &RewritingTree) -> Detail {
     let term = (tree.nodes.len() <= MAX_NODES).then(|| print_term(system, tree));
-    let text = [size(system, tree.size())].iter().chain(&term).join(", ");
+    let text = [sizes::of_tree(system, tree)].iter().chain(&term).join(", ");
     Detail::verbose("smallest-instance", text).with_value(json!({ "instance": term, "size": tree.size() }))
 }
 

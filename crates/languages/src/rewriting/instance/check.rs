@@ -30,6 +30,7 @@ use super::select::Selected;
 use super::{Instance, InstanceModel, Target, missing_component, starvation};
 use crate::concrete::Engine;
 use crate::rewriting::loaded::Goal;
+use crate::rewriting::sizes;
 
 /// The default state limit for liveness and LTL properties, whose searches need more time and memory per
 /// state.
@@ -223,6 +224,7 @@ impl<'a> Engine<'a, InstanceModel> {
             match search_instance(&core.system, &instance.net, space, live, fairness, budget)? {
                 Outcome::Violated(lasso) if task.weaker.is_empty() => {
                     task.remarks.push(starvation(live, &instance.net, &lasso));
+                    task.remarks.extend(instance.recorder(core).unfair_cause(live, &lasso));
                     return instance.recorder(core).lasso(task.property, &lasso).map(violated);
                 }
                 Outcome::Violated(_) => drop(task.weaker.remove(0)),
@@ -288,7 +290,8 @@ impl<'a> Engine<'a, InstanceModel> {
         let has_smaller = matches!(&self.model.selected, Selected::Sizes(sizes) if *sizes.start() < size);
         let covered = (has_smaller && task.inconclusive.is_none()).then(|| size - 1);
         if let Some(covered) = covered {
-            limit.text += &format!("; no counterexample with up to {}", plural(covered, "component"));
+            limit.text +=
+                &format!("; no counterexample with {}", sizes::up_to(&self.model.core.system, covered));
         }
         let mut result = self.build_result(task, self.model.scope(), limit.into());
         result.details.extend(

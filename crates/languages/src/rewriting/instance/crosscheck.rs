@@ -4,14 +4,16 @@ use paramcheck_driver::text::plural;
 use paramcheck_interface::{
     CheckResult, Comparison, Crosscheck, Extent, Options, Reason, SizeCount, Unknown, Verdict,
 };
+use paramcheck_model::system::System;
 use paramcheck_nets::sweep::SizeTotal;
 use paramcheck_nets::system::Reach;
 use paramcheck_text::limits::{Budget, Phase};
 use paramcheck_verdict::crosscheck::{Plan, Seen, compare, compare_liveness, sweep};
 
 use super::explore::{limit, stop_or_state_limit};
-use crate::rewriting::Evidence;
+
 use crate::rewriting::loaded::Core;
+use crate::rewriting::{Evidence, sizes};
 
 /// The default limit on the total number of states of all instances.
 const DEFAULT_MAX_STATES: usize = 1_000_000;
@@ -50,7 +52,7 @@ pub(in crate::rewriting) fn crosscheck(
                     Some(Reach::Undecided) | None => Verdict::Unknown,
                 });
                 position += 1;
-                (outcome.map(|seen| describe(result, seen)), by_size)
+                (outcome.map(|seen| describe(system, result, seen)), by_size)
             }
             Some(Evidence::Liveness(verdict)) => {
                 let outcome = compare_liveness(system, verdict, &plan, budget);
@@ -62,7 +64,7 @@ pub(in crate::rewriting) fn crosscheck(
                     Ok(Seen { smallest: Some((size, _)), .. }) if total.size == size => Verdict::Violated,
                     _ => Verdict::Unknown,
                 });
-                (outcome.map(|seen| describe(result, seen)), by_size)
+                (outcome.map(|seen| describe(system, result, seen)), by_size)
             }
             None => {
                 let text = format!("`{}` has no result for all sizes to compare", result.property.name);
@@ -88,11 +90,10 @@ pub(in crate::rewriting) fn crosscheck(
 }
 
 /// Describes a result that is consistent with exploration.
-fn describe(result: &CheckResult, seen: Seen) -> String {
-    let components = |size: usize| plural(size, "component");
+fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
     let (verdict, violation) = match (&result.scope.extent, result.trace()) {
-        (&Extent::Instance { size, .. }, Some(trace)) => {
-            (format!("violated with {}", components(size)), Some((size, trace.steps.len())))
+        (Extent::Instance { size, components, .. }, Some(trace)) => {
+            (format!("violated with {components}"), Some((*size, trace.steps.len())))
         }
         _ => (result.verdict().name().to_owned(), None),
     };
@@ -102,17 +103,20 @@ fn describe(result: &CheckResult, seen: Seen) -> String {
             format!("{verdict} in {}, as exploration confirms", steps(length))
         }
         (Some((size, _)), Some((smallest, _))) if smallest < size => {
-            format!("{verdict}, and exploration finds a counterexample with {smallest}")
+            format!(
+                "{verdict}, and exploration finds a counterexample with {}",
+                sizes::of_total(system, smallest)
+            )
         }
         (None, Some((size, length))) => format!(
             "{verdict}, but exploration finds a counterexample with {} in {}",
-            components(size),
+            sizes::of_total(system, size),
             steps(length)
         ),
         _ if seen.holds_up_to == 0 => format!("{verdict}, and no size was explored completely"),
         _ => format!(
-            "{verdict}, and exploration finds no counterexample with up to {}",
-            components(seen.holds_up_to)
+            "{verdict}, and exploration finds no counterexample with {}",
+            sizes::up_to(system, seen.holds_up_to)
         ),
     }
 }

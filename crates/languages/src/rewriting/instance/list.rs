@@ -12,10 +12,10 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
 
+use super::Instance;
 use super::select::{Selected, not_enumerated};
-use super::{Instance, components};
 use crate::rewriting::loaded::Core;
-use crate::rewriting::words;
+use crate::rewriting::{sizes, words};
 
 /// Implements [`paramcheck_interface::Family::instances`]. For a single instance, `limit` bounds the length
 /// of each list in its description.
@@ -58,7 +58,7 @@ fn count(count: &census::SizeCount) -> SizeCount {
 /// size.
 fn entry(system: &System, tree: &RewritingTree, net: &Net, class: Option<usize>) -> Listed {
     let (places, transitions) = (net.place_count(), net.transition_count());
-    let mut text = format!("{}, {}", components(system, net), plural(transitions, "transition"));
+    let mut text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
     text.extend(class.map(|class| format!(", isomorphism class {class}")));
     let value = json!({ "places": places, "transitions": transitions, "class": class });
     let details = vec![Detail::new("net", text).with_value(value)];

@@ -8,7 +8,7 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_text::diagnostic::codes::input::BAD_MARKING;
 use rustc_hash::FxHashSet;
 
-use super::components;
+use crate::rewriting::sizes;
 
 /// An error condition that holds in exactly one state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Target {
             else {
                 let help = format!(
                     "it has {}; the components of each type are numbered from 1",
-                    components(system, net)
+                    sizes::of_net(system, net)
                 );
                 return Err(invalid(format!("--marking: the instance has no component `{name}`"), help));
             };

@@ -1,20 +1,21 @@
 //! Conversion of an engine's firing sequences and lassos to traces, and the remarks that describe them.
 
-use itertools::Itertools;
 use paramcheck_interface::{Bug, End, Extent, Property, Run, Settings, Trace};
 use paramcheck_model::error::ErrorFormula;
-use paramcheck_model::live::{Liveness, NamedLiveness};
+use paramcheck_model::live::{Liveness, NamedLiveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_nets::system::fair::Lasso;
+use paramcheck_nets::system::fair::{self, Lasso, Rejection};
 use paramcheck_nets::system::trace::Trace as FiringSequence;
 use paramcheck_text::limits::Budget;
+use paramcheck_verdict::live::granted;
 
 use super::semantics::Reference;
 use crate::rewriting::pictures::witnesses;
+use crate::rewriting::sizes;
 
 /// A converter from the counterexamples of one instance to traces. The counterexamples must already be
 /// rechecked.
@@ -71,6 +72,28 @@ impl Recorder<'_> {
         .map_err(|halt| Bug::new(format!("the counterexample to `{}` is not a run: {halt}", property.name)))
     }
 
+    /// The remark that `lasso` is a counterexample only because of an `unfair` declaration: without those
+    /// declarations, the run could not end where it does, or its cycle would not be fair.
+    pub(in crate::rewriting) fn unfair_cause(self, live: &NamedLiveness, lasso: &Lasso) -> Option<String> {
+        let mut declared = self.system.fairness.clone();
+        declared.named.retain(|_, strength| *strength != Strength::Unfair);
+        declared.otherwise = declared.otherwise.max(Strength::Progress);
+        if live.form.is_possibility() || declared == self.system.fairness {
+            return None;
+        }
+        // This repeats the recheck, which has already finished once. Only `possible` would need a state limit.
+        let (fairness, budget) = (granted(self.settings.fairness, &declared), Budget::unlimited());
+        match fair::check(self.system, self.net, &live.form, &fairness, lasso, 0, &budget).err()? {
+            Rejection::GoesOn(step) => Some(format!(
+                "the run can end here only because the enabled step `{step}` is declared `unfair`"
+            )),
+            Rejection::Weak(step) | Rejection::Strong(step, _) => Some(format!(
+                "the cycle can ignore the enabled step `{step}` only because it is declared `unfair`"
+            )),
+            _ => None,
+        }
+    }
+
     /// Whether every component is in a final state.
     pub(super) fn is_final(self, marking: &Marking) -> bool {
         let mut states = self.net.components().iter().zip(marking);
@@ -100,17 +123,7 @@ pub(in crate::rewriting) fn starvation(live: &NamedLiveness, net: &Net, lasso: &
 }
 
 /// The extent of a result about one instance.
-pub(in crate::rewriting) fn extent(system: &System, tree: &RewritingTree, net: &Net) -> Extent {
-    let (instance, size) = (print_term(system, tree), net.components().len());
-    Extent::Instance { instance, size, components: components(system, net) }
-}
-
-/// The number of components of each type in an instance, as in `3 Phil and 3 Fork`.
-pub(in crate::rewriting) fn components(system: &System, net: &Net) -> String {
-    let types = net.components().iter().map(|component| component.component_type).sorted().dedup_with_count();
-    let counts = types.map(|(count, id)| format!("{count} {}", system.types[id].name)).collect_vec();
-    match counts.split_last() {
-        Some((last, others @ [_, ..])) => format!("{} and {last}", others.join(", ")),
-        _ => counts.concat(),
-    }
+pub(in crate::rewriting) fn extent(system: &System, tree: &RewritingTree) -> Extent {
+    let components = sizes::of_tree(system, tree);
+    Extent::Instance { instance: print_term(system, tree), size: tree.size(), components }
 }

@@ -55,7 +55,7 @@ impl Instance {
 
     /// The scope of a result about this instance alone.
     pub(super) fn scope(&self, core: &Core) -> Scope {
-        Scope::new(extent(&core.system, &self.tree, &self.net), &core.settings)
+        Scope::new(extent(&core.system, &self.tree), &core.settings)
     }
 
     fn unfold(system: &System, tree: RewritingTree, budget: &Budget) -> Result<Instance, NotUnfolded> {

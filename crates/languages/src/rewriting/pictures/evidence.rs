@@ -16,7 +16,7 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::marking::{Marking, evaluate};
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::structure::ground;
-use paramcheck_nets::instance::term::print_term;
+
 use paramcheck_nets::instance::unfold::unfold;
 use paramcheck_picture::palette::FRAMES;
 use paramcheck_picture::{TooLarge, undrawable};
@@ -27,6 +27,7 @@ use super::{Chip, Scene, View, architecture};
 use crate::rewriting::Evidence;
 use crate::rewriting::explain::{explained, families, representative};
 use crate::rewriting::instance::Instance;
+use crate::rewriting::sizes;
 
 /// The components that make `formula` true in `marking`. Returns `None` if the formula is false or too
 /// expensive to evaluate.
@@ -62,8 +63,13 @@ pub(in crate::rewriting) fn witnesses(
             });
             patterns.flat_map(|pattern| &pattern.conditions).map(|condition| condition.0).collect()
         }
-        // A formula over components is evaluated by counting, so its variables are never bound.
-        ErrorFormula::Count(_) | ErrorFormula::Components(_) | ErrorFormula::Not(_) => BTreeSet::new(),
+        // A formula over components binds no variables when it is evaluated, so use the equivalent counts.
+        ErrorFormula::Components(_) => formula
+            .counting()
+            .ok()
+            .and_then(|counts| witnesses(system, net, &counts, marking))
+            .unwrap_or_default(),
+        ErrorFormula::Count(_) | ErrorFormula::Not(_) => BTreeSet::new(),
         ErrorFormula::Structure(formula) => ground::witnesses(system, net, formula, marking),
         ErrorFormula::And(parts) | ErrorFormula::Or(parts) => {
             parts.iter().filter_map(|part| witnesses(system, net, part, marking)).flatten().collect()
@@ -224,8 +230,8 @@ pub(super) fn draw_proof(
     }
     let members = members(number, &instance);
     let Some(member) = members.get(nth - 1..nth) else {
-        let (count, term) = (plural(members.len(), "member"), print_term(system, &instance.tree));
-        let message = format!("invariant {number} has {count} in {term}");
+        let (count, size) = (plural(members.len(), "member"), sizes::of_tree(system, &instance.tree));
+        let message = format!("invariant {number} has {count} in the instance with {size}");
         return Err(undrawable(message, "`--size N` or `--tree TREE` selects another instance"));
     };
     draw_members(system, &instance, member, families.len())
