@@ -1,4 +1,5 @@
-//! Component types: finite state machines whose transitions carry ports (paper, section 2).
+//! Component types: finite state machines whose transitions are labeled with ports (Bozga and Iosif, FACS
+//! 2021, section 2).
 
 pub mod print;
 
@@ -9,52 +10,52 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
 
 define_index! {
-    /// A component type of a system.
+    /// The index of a component type in a system.
     pub struct TypeId;
-    /// A state of a component type.
+    /// The index of a state in a component type.
     pub struct StateId;
-    /// A transition of a component type.
+    /// The index of a transition in a component type.
     pub struct TransitionId;
-    /// A port name; several component types may have it.
+    /// The index of a port name. Several component types may share a port name.
     pub struct PortId;
 }
 
-/// A component type.
+/// A component type: the state machine that each component of the type runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ComponentType {
-    /// Its name.
+    /// The name of the type.
     pub name: String,
-    /// Its states; at least one.
+    /// The states. There is at least one.
     pub states: IndexVec<StateId, State>,
-    /// Where `Type(x)` may start, ascending; one is chosen per instance. May be empty, if every
-    /// instance of the type names its initial states itself.
+    /// The possible initial states of `Type(x)`, in ascending order. Each instance chooses one of them per
+    /// component. The list may be empty if every atom of this type specifies its own initial states.
     pub initial: Vec<StateId>,
-    /// Its transitions, without duplicates.
+    /// The transitions, without duplicates.
     pub transitions: Transitions,
 }
 
 /// A state of a component type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct State {
-    /// Its name.
+    /// The name of the state.
     pub name: String,
-    /// Whether a component may rest here (`final`).
+    /// Whether the state is declared `final`, that is, a valid end state.
     pub is_final: bool,
 }
 
 /// A transition of a component type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The state left.
+    /// The source state.
     pub from: StateId,
-    /// The port it offers; `None`: internal, it fires alone.
+    /// The port, or `None` for an internal transition, which fires without synchronization.
     pub port: Option<PortId>,
-    /// The state entered; may be `from`.
+    /// The target state, which may equal `from`.
     pub to: StateId,
 }
 
-/// The transitions of a component type, indexed by port and by source state. They can only be added, so the indexes
-/// cannot become stale.
+/// The transitions of a component type, indexed by port and by source state. The collection is append-only,
+/// so the indexes cannot become stale.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Transitions {
     all: IndexVec<TransitionId, Transition>,
@@ -72,7 +73,7 @@ impl Transitions {
         id
     }
 
-    /// The transitions of an entry of an index, by ascending id.
+    /// Returns the transitions listed in an index entry, in ascending order of id.
     fn listed<'a>(
         &'a self,
         entry: Option<&'a Vec<TransitionId>>,
@@ -109,22 +110,22 @@ impl<'a> IntoIterator for &'a Transitions {
 }
 
 impl ComponentType {
-    /// The transitions that leave `state`.
+    /// Returns the transitions whose source is `state`.
     pub fn transitions_from(&self, state: StateId) -> impl Iterator<Item = (TransitionId, &Transition)> {
         self.transitions.listed(self.transitions.by_source.get(&state))
     }
 
-    /// The transitions that offer `port`.
+    /// Returns the transitions labeled with `port`.
     pub fn transitions_on(&self, port: PortId) -> impl Iterator<Item = (TransitionId, &Transition)> {
         self.transitions.listed(self.transitions.by_port.get(&Some(port)))
     }
 
-    /// The transitions without a port.
+    /// Returns the internal transitions, which have no port.
     pub fn internal_transitions(&self) -> impl Iterator<Item = (TransitionId, &Transition)> {
         self.transitions.listed(self.transitions.by_port.get(&None))
     }
 
-    /// The state called `name`.
+    /// Looks up a state by name.
     pub fn state_named(&self, name: &str) -> Option<StateId> {
         self.states.iter().position(|state| state.name == name).map(StateId::new)
     }

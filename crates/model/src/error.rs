@@ -1,4 +1,4 @@
-//! Error sets: which markings of an instance are errors.
+//! Error conditions: the sets of global states that no instance should reach.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,42 +16,43 @@ use structure::{Relation, StructuralFormula};
 use wsks::ComponentFormula;
 
 define_index! {
-    /// An error of a system.
+    /// The index of an error condition in a system.
     pub struct ErrorId;
 }
 
-/// An error with its name.
+/// A named error condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NamedError {
-    /// Its name: `deadlock`, `critical`, `forbidden`, or as defined.
+    /// The name: `deadlock`, `critical`, `forbidden`, or a user-defined name.
     pub name: String,
-    /// Which markings it is.
+    /// The formula that characterizes the error states.
     pub formula: ErrorFormula,
 }
 
-/// A set of markings. Names of other errors have been replaced by what they mean.
+/// A formula that denotes a set of global states. References to other error conditions have been inlined.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ErrorFormula {
     /// No transition of the instance is enabled and some component is in a state that is not final.
     Deadlock,
-    /// A comparison of a weighted number of components with a constant.
+    /// A comparison of a weighted count of components with a constant.
     Count(Count),
-    /// Some pattern of the group occurs at some node of the rewriting tree.
+    /// Some pattern of the group matches at some node of the rewriting tree.
     Pattern(PatternGroupId),
     /// A formula over components and sets of components (`wsks { … }`).
     Components(Arc<ComponentFormula>),
-    /// A formula that speaks of structure. Lowering puts none below a `Not`: see [`Self::negated`].
+    /// A formula that refers to the structure of the rewriting tree. Lowering never puts one under a `Not`:
+    /// see [`Self::negated`].
     Structure(Arc<StructuralFormula>),
-    /// Complement.
+    /// Negation.
     Not(Box<ErrorFormula>),
-    /// Intersection (of none: every marking).
+    /// Conjunction. The empty conjunction is true.
     And(Vec<ErrorFormula>),
-    /// Union (of none: no marking).
+    /// Disjunction. The empty disjunction is false.
     Or(Vec<ErrorFormula>),
 }
 
 impl ErrorFormula {
-    /// Its formulas that speak of structure, from left to right; one may come several times.
+    /// Returns the structural subformulas from left to right, possibly with repetitions.
     pub fn structural_formulas(&self) -> impl Iterator<Item = &Arc<StructuralFormula>> {
         let mut open = vec![self];
         std::iter::from_fn(move || {
@@ -66,18 +67,18 @@ impl ErrorFormula {
         })
     }
 
-    /// Whether it speaks of structure.
+    /// Whether the formula has a structural subformula.
     pub fn has_structure(&self) -> bool {
         self.structural_formulas().next().is_some()
     }
 
-    /// The relations that it speaks of.
+    /// Returns the relations between components that the formula uses.
     pub fn relations(&self) -> BTreeSet<Relation> {
         self.structural_formulas().flat_map(|formula| formula.relations()).collect()
     }
 
-    /// Its complement. The negation moves into the formulas that speak of structure, since their automata
-    /// keep only what is needed to find out that they hold.
+    /// Returns the negation. It is pushed down into the structural subformulas, because their automata keep
+    /// only the information needed to show that the formula holds, and so cannot be complemented.
     #[must_use]
     pub fn negated(self) -> ErrorFormula {
         let all = |parts: Vec<Self>| parts.into_iter().map(Self::negated).collect();
@@ -90,13 +91,13 @@ impl ErrorFormula {
     }
 }
 
-/// `#a + #T.b >= 2`: the number of components, each counted by its weight.
+/// A weighted count of components compared with a constant, such as `#a + #T.b >= 2`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Count {
-    /// State and weight (> 0), ascending, each state once.
+    /// The counted states with their positive weights, in ascending order and without repeated states.
     pub weights: Vec<(TypeId, StateId, u64)>,
-    /// How the sum is compared.
+    /// The comparison operator.
     pub comparison: Comparison,
-    /// With what.
+    /// The constant on the right-hand side.
     pub bound: u64,
 }

@@ -1,10 +1,12 @@
-//! Systems whose components remember something of their past: the same behavior with more states.
+//! History variables: a system transformation that adds states and preserves behavior.
 //!
-//! [`with_history`] takes a system, an error and what the components of one type are to remember ([`History`]).
-//! States come in copies then, one per history, and a transition leads from each copy of its state to the copy
-//! that remembers what just happened. So every run of the one system is a run of the other, copies taken for
-//! their originals, and either both reach the error or neither does. What the copies are good for: a set of
-//! places may contain one of them and not the other, so more sets are invariants.
+//! [`with_history`] takes a system, an error condition, and the [`History`] that the components of one type
+//! should record. Each state of the type is split into one copy per history value, and each transition leads
+//! from every copy of its source to the copy of its target with the updated history. Mapping copies to their
+//! originals, both systems have the same runs, so the error is reachable in both or in neither.
+//!
+//! The benefit is that an invariant may contain one copy of a state but not another, so the transformed
+//! system has more invariants.
 
 use std::collections::VecDeque;
 
@@ -18,52 +20,57 @@ use paramcheck_text::index::IndexVec;
 #[cfg(test)]
 mod tests;
 
-/// What a component remembers of its past.
+/// The information that a component records about its past.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum History {
-    /// Whether it is, or ever was, in this state.
+    /// Whether the component has ever been in this state, including now.
     Visited(StateId),
-    /// While it is in this state: by which transition it came there, or stayed, if it did not start there.
+    /// The transition (possibly a self-loop) by which the component entered this state. It is recorded only
+    /// while the component is in the state, and not if the component started there.
     CameBy(StateId),
 }
 
-/// What a component remembers at a moment.
+/// The current value of the history variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Remembered {
+enum HistoryValue {
     Nothing,
     Visit,
     By(TransitionId),
 }
 
 impl History {
-    fn at_start(self, state: StateId) -> Remembered {
-        if self == History::Visited(state) { Remembered::Visit } else { Remembered::Nothing }
+    fn at_start(self, state: StateId) -> HistoryValue {
+        if self == History::Visited(state) { HistoryValue::Visit } else { HistoryValue::Nothing }
     }
 
-    /// After `transition`, where `before` was remembered.
-    fn after(self, before: Remembered, id: TransitionId, transition: &Transition) -> Remembered {
+    /// Returns the history value after `transition`, given the value `before` it.
+    fn after(self, before: HistoryValue, id: TransitionId, transition: &Transition) -> HistoryValue {
         match self {
-            History::Visited(state) if transition.to == state => Remembered::Visit,
+            History::Visited(state) if transition.to == state => HistoryValue::Visit,
             History::Visited(_) => before,
-            History::CameBy(state) if transition.to == state => Remembered::By(id),
-            History::CameBy(_) => Remembered::Nothing,
+            History::CameBy(state) if transition.to == state => HistoryValue::By(id),
+            History::CameBy(_) => HistoryValue::Nothing,
         }
     }
 }
 
-/// A system that remembers, and what became of the error and the states.
+/// A system with a history variable, with the translated error condition and the mapping of states.
 #[derive(Clone, Debug)]
 pub struct WithHistory {
-    /// The system. It has no errors of its own.
+    /// The transformed system. Its list of error conditions is empty.
     pub system: System,
-    /// The error, about the new states. What speaks of structure keeps its text, where a state means all its copies.
+    /// The error condition over the new states. A structural formula keeps its text, in which a state denotes
+    /// all its copies.
     pub error: NamedError,
-    /// Per state of the component type its copies, at least one if a component can come there at all.
+    /// The copies of each state of the component type. Every state has at least one.
     pub copies: IndexVec<StateId, Vec<StateId>>,
 }
 
-/// `system`, in which components of the type `component` remember `history`, with `error` in its terms. `None`
-/// where no state has more than one copy, or the error is a formula over components.
+/// Transforms `system` so that components of the type `component` record `history`, and translates `error`
+/// accordingly.
+///
+/// Returns `None` if no state gets more than one copy, or if the error condition contains a formula over
+/// components.
 pub fn with_history(
     system: &System,
     error: &NamedError,
@@ -95,15 +102,15 @@ pub fn with_history(
     Some(WithHistory { system, error, copies: split.copies })
 }
 
-/// The states of a component type, each once per history that a component can have in it.
+/// The states of a component type, with one copy for each history value that is possible in a state.
 struct Split {
     component: TypeId,
     history: History,
-    /// The copies: state and history.
-    states: IndexVec<StateId, (StateId, Remembered)>,
-    /// Per state its copies.
+    /// The original state and the history value of each copy.
+    states: IndexVec<StateId, (StateId, HistoryValue)>,
+    /// The copies of each original state.
     copies: IndexVec<StateId, Vec<StateId>>,
-    /// Between copies.
+    /// The transitions between the copies.
     transitions: Transitions,
 }
 
@@ -119,52 +126,53 @@ impl Split {
         for &state in before.initial.iter().chain(created) {
             split.copy(state, history.at_start(state), &mut queue);
         }
-        split.spread(before, &mut queue);
-        // Where no component comes, interactions, patterns and errors may still speak of a state.
+        split.expand(before, &mut queue);
+        // An unreachable state needs a copy too, because interactions, patterns and error conditions may
+        // refer to it.
         for state in before.states.indices() {
             if split.copies[state].is_empty() {
-                split.copy(state, Remembered::Nothing, &mut queue);
-                split.spread(before, &mut queue);
+                split.copy(state, HistoryValue::Nothing, &mut queue);
+                split.expand(before, &mut queue);
             }
         }
         split
     }
 
-    /// Adds the transitions of the copies in the queue, and the copies that they lead to.
-    fn spread(&mut self, before: &ComponentType, queue: &mut VecDeque<StateId>) {
+    /// Adds the outgoing transitions of the queued copies, and the copies that they reach.
+    fn expand(&mut self, before: &ComponentType, queue: &mut VecDeque<StateId>) {
         while let Some(from) = queue.pop_front() {
-            let (state, remembered) = self.states[from];
+            let (state, value) = self.states[from];
             for (id, transition) in before.transitions_from(state) {
-                let to = self.copy(transition.to, self.history.after(remembered, id, transition), queue);
+                let to = self.copy(transition.to, self.history.after(value, id, transition), queue);
                 self.transitions.push(Transition { from, port: transition.port, to });
             }
         }
     }
 
-    /// The copy of `state` for this history; a new one is put into the queue.
-    fn copy(&mut self, state: StateId, remembered: Remembered, queue: &mut VecDeque<StateId>) -> StateId {
-        let known = self.copies[state].iter().find(|&&copy| self.states[copy].1 == remembered);
+    /// Returns the copy of `state` for this history value. A new copy is also added to the queue.
+    fn copy(&mut self, state: StateId, value: HistoryValue, queue: &mut VecDeque<StateId>) -> StateId {
+        let known = self.copies[state].iter().find(|&&copy| self.states[copy].1 == value);
         if let Some(&known) = known {
             return known;
         }
-        let copy = self.states.push((state, remembered));
+        let copy = self.states.push((state, value));
         self.copies[state].push(copy);
         queue.push_back(copy);
         copy
     }
 
-    /// The type with these copies for states.
+    /// Builds the component type whose states are the copies.
     fn component(&self, before: &ComponentType) -> ComponentType {
         let mut states: IndexVec<StateId, State> = IndexVec::new();
-        for &(state, remembered) in self.states.iter() {
+        for &(state, value) in self.states.iter() {
             let State { name, is_final } = &before.states[state];
-            let is_new = remembered != Remembered::Nothing && self.history != History::Visited(state);
-            let name = match (self.history, remembered) {
-                (_, Remembered::Nothing) => name.clone(),
+            let is_new = value != HistoryValue::Nothing && self.history != History::Visited(state);
+            let name = match (self.history, value) {
+                (_, HistoryValue::Nothing) => name.clone(),
                 (History::Visited(visited), _) if visited == state => name.clone(),
                 (History::Visited(visited), _) => format!("{name}_after_{}", before.states[visited].name),
-                (_, Remembered::Visit) => name.clone(),
-                (_, Remembered::By(id)) => {
+                (_, HistoryValue::Visit) => name.clone(),
+                (_, HistoryValue::By(id)) => {
                     format!("{name}_from_{}", before.states[before.transitions[id].from].name)
                 }
             };
@@ -182,7 +190,7 @@ impl Split {
         }
     }
 
-    /// Where components start that started in `initial`; ascending.
+    /// Returns the copies that correspond to the initial states `initial`, in ascending order.
     fn starts(&self, initial: &[StateId]) -> Vec<StateId> {
         let start = |&state: &StateId| {
             let copies = self.copies[state].iter();
@@ -193,7 +201,7 @@ impl Split {
         starts
     }
 
-    /// All copies of these places; ascending.
+    /// Returns all copies of these states, in ascending order.
     fn places(&self, places: &[(TypeId, StateId)]) -> Vec<(TypeId, StateId)> {
         let copies = |&(component, state): &(TypeId, StateId)| match component == self.component {
             true => self.copies[state].iter().map(|&copy| (component, copy)).collect(),
@@ -204,7 +212,8 @@ impl Split {
         all
     }
 
-    /// A structural formula in terms of the copies. Rules and ports stay, and so do the relations.
+    /// Translates a structural formula to the copies. Rules and ports are unchanged, so the relations are
+    /// too.
     fn structural(&self, formula: &StructuralFormula) -> StructuralFormula {
         let mut formula = formula.clone();
         let sets = formula.subformulas.iter_mut().flat_map(|subformula| match subformula {
@@ -220,7 +229,7 @@ impl Split {
         formula
     }
 
-    /// The error in terms of the copies; `None` of formulas over components.
+    /// Translates an error formula to the copies. Returns `None` if it contains a formula over components.
     fn formula(&self, formula: &ErrorFormula) -> Option<ErrorFormula> {
         let all = |parts: &[ErrorFormula]| -> Option<Vec<ErrorFormula>> {
             parts.iter().map(|part| self.formula(part)).collect()
@@ -245,8 +254,8 @@ impl Split {
     }
 }
 
-/// `name`, with a number where one of `states` is called so: the model may have such a state, and several
-/// transitions may lead from one state to another.
+/// Returns `name`, with a numeric suffix if one of `states` already has that name. A clash arises if the
+/// model has such a state, or if several transitions connect the same two states.
 fn fresh<'a>(name: String, states: impl Iterator<Item = &'a State> + Clone) -> String {
     let is_known = |name: &str| states.clone().any(|state| state.name == name);
     let mut number = 1;

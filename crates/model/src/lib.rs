@@ -1,15 +1,16 @@
-//! Rewriting systems: from a text to a [`System`](system::System), well-formed by construction.
+//! Rewriting systems: from source text to a [`System`](system::System) that is well-formed by construction.
 //!
-//! [`syntax`] reads a text into a tree and prints trees in canonical form; [`lower`] gives a tree its
-//! meaning, with every name resolved to an id and every mistake reported. Here live component types
-//! ([`component`]), predicates and rules ([`rule`]), [`error`]s, properties of the runs of an instance
-//! ([`property`]), and rewriting trees ([`tree`]), which say how an instance is derived. After lowering no text is looked at again.
+//! [`syntax`] parses text into a syntax tree, and prints trees in canonical form. [`lower`] checks a tree,
+//! resolves every name to an id, and reports all mistakes. The resulting system consists of component types
+//! ([`component`]), predicates and rewriting rules ([`rule`]), [`error`] conditions and liveness properties.
+//! This crate also defines LTL properties of an instance ([`property`]), and rewriting trees ([`tree`]),
+//! which describe how an instance is derived. The source text is not used after lowering.
 //!
-//! Instances and their state spaces are not here (crate `nets`), nor invariants and verdicts (`invariants`,
-//! `verdict`). The language is that of Bozga and Iosif, *Specification and Safety Verification of Parametric
-//! Hierarchical Distributed Systems*, FACS 2021, section 2; `docs/reference/language.md` shows it.
+//! Instances and their state spaces are in the crate `nets`, invariants in `invariants`, and verdicts in
+//! `verdict`. The language follows Bozga and Iosif, *Specification and Safety Verification of Parametric
+//! Hierarchical Distributed Systems*, FACS 2021, section 2, and is described in `docs/reference/language.md`.
 //!
-//! A text comes in as a string. A system and diagnostics go out; nothing is printed.
+//! The input is a string, and the output is a system and a list of diagnostics. This crate prints nothing.
 //!
 //! # Example
 //!
@@ -21,20 +22,21 @@
 //!      Ring()      <- new x, y . <out(y) in(x)> (Chain(x, y));
 //!      Chain(x, y) <- <out(x) in(y)> (Node(x), Node[busy](y));
 //!      Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
-//!      error exclusion = #busy >= 2;";
-//! let system = load(text).system.expect("the text has a meaning");
+//!      error two_tokens = #busy >= 2;";
+//! let system = load(text).system.expect("the model is valid");
 //! assert_eq!((system.name(), system.rules.len(), system.kappa()), ("Ring", 3, 1));
-//! let exclusion = system.error_named("exclusion").expect("defined above");
-//! assert_eq!(print_formula(&system, &exclusion.formula), "#Node.busy >= 2");
+//! let two_tokens = system.error_named("two_tokens").expect("defined above");
+//! assert_eq!(print_formula(&system, &two_tokens.formula), "#Node.busy >= 2");
 //!
-//! // A text with a mistake has no meaning. The diagnostic gives its place.
+//! // An invalid model yields diagnostics and no system.
 //! let broken = load(&text.replace("Node(x), Chain", "Nod(x), Chain"));
 //! assert!(broken.system.is_none());
 //! assert_eq!(broken.diagnostics[0].code.id, "E0202");
 //! ```
 
-/// How the files of rewriting systems end. No editor takes the first for Rust; the second is read forever.
-pub const ENDINGS: [&str; 2] = ["rws", "rs"];
+/// The file extensions of rewriting systems. The first is preferred because editors do not mistake it for
+/// Rust. The second will remain supported.
+pub const EXTENSIONS: [&str; 2] = ["rws", "rs"];
 
 pub mod component;
 pub mod error;

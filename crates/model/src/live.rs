@@ -1,7 +1,8 @@
-//! Live properties, and the fairness under which they are asked, resolved.
+//! Resolved liveness properties and fairness assumptions.
 //!
-//! A *run* is infinite, or ends where nothing but unfair transitions is enabled. The unit of fairness is the net
-//! transition: an interaction of a node with one transition per participant, or an internal transition.
+//! A *run* is either infinite or ends in a state where only unfair transitions, if any, are enabled. Fairness
+//! applies to each net transition, that is, to an internal transition of one component, or to an interaction
+//! of one node with one transition chosen per participant.
 
 pub mod print;
 
@@ -10,75 +11,83 @@ use std::collections::BTreeMap;
 use crate::component::{StateId, TransitionId, TypeId};
 pub use crate::syntax::ast::live::Strength;
 
-/// States of component types; ascending.
+/// A list of states of component types, in ascending order.
 pub type Places = Vec<(TypeId, StateId)>;
 
-/// A live property with its name.
+/// A named liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NamedLiveness {
-    /// Its name.
+    /// The name of the property.
     pub name: String,
-    /// What stands behind `=`, printed. Read again, it means the same.
+    /// The canonical text after the `=`. Parsing it gives the same property.
     pub text: String,
-    /// What it demands.
+    /// The property itself.
     pub form: Liveness,
 }
 
-/// What is to happen some day.
+/// A liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Liveness {
-    /// `terminates`: every fair run ends.
+    /// `terminates`: every fair run is finite.
     Terminates,
-    /// `from ~> to`: on every fair run, a component in one of `from` is, now or later, in one of `to`.
+    /// `from ~> to`: on every fair run, a component that is in a state of `from` is in a state of `to` then
+    /// or later.
     Response {
-        /// Where it begins to wait.
+        /// The states in which a component is waiting.
         from: Places,
-        /// Where it is served.
+        /// The states in which a component is served.
         to: Places,
     },
-    /// `true ~> some t`: at every point of a fair run, now or later, somebody is there.
+    /// `true ~> some t`: at every point of a fair run, some component is in one of these states then or
+    /// later.
     Recurs(Places),
-    /// `eventually some t`: on every fair run somebody is there once, perhaps at the start.
+    /// `eventually some t`: on every fair run, some component is in one of these states at some point,
+    /// possibly at the start.
     Eventually(Places),
-    /// `possible some t`: from every reachable marking, one with somebody there is reachable.
+    /// `possible some t`: from every reachable global state, a global state is reachable in which some
+    /// component is in one of these states.
     PossibleSome(Places),
-    /// `possible P.t`: the same for each component by itself whose type has one of these states.
+    /// `possible P.t`: from every reachable global state, each component whose type has one of these states
+    /// can reach one of them.
     PossibleEach(Places),
 }
 
 impl Liveness {
-    /// Whether it says what stays possible: then fairness plays no part.
+    /// Whether this is a `possible` property, to which fairness does not apply.
     pub fn is_possibility(&self) -> bool {
         matches!(self, Liveness::PossibleSome(_) | Liveness::PossibleEach(_))
     }
 }
 
-/// Which runs count. By default all that make progress.
+/// The fairness assumptions, which select the runs to consider. By default, only progress is assumed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fairness {
-    /// The transitions of component types that a `fair` or `unfair` names, by their port or as internal ones.
+    /// The strength of each transition that a `fair` or `unfair` declaration names, by its port or as an
+    /// internal transition.
     pub named: BTreeMap<(TypeId, TransitionId), Strength>,
-    /// What `*` says: the strength of a net transition of which no part is named.
+    /// The strength declared for `*`. It applies to a net transition if none of its local transitions is
+    /// named.
     pub otherwise: Strength,
 }
 
 impl Fairness {
-    /// The strength of the net transition with these parts: unfair if one is, else the strongest that is named.
+    /// Returns the strength of the net transition that consists of these local transitions. It is unfair if
+    /// one of them is unfair, and otherwise has the strongest fairness declared for any of them.
     pub fn of(&self, parts: impl IntoIterator<Item = (TypeId, TransitionId)>) -> Strength {
         let named = parts.into_iter().filter_map(|part| self.named.get(&part).copied());
-        let both = |one: Strength, other| {
-            if one.min(other) == Strength::Unfair { Strength::Unfair } else { one.max(other) }
+        let both = |strength: Strength, other| {
+            if strength.min(other) == Strength::Unfair { Strength::Unfair } else { strength.max(other) }
         };
         named.reduce(both).unwrap_or(self.otherwise)
     }
 
-    /// With nothing stronger than `most`: a rung.
+    /// Returns these assumptions capped at the fairness level `most`.
     #[must_use]
     pub fn at_most(&self, most: Strength) -> Fairness {
         self.map(|strength| strength.min(most))
     }
 
-    /// With this strength for everything that is not unfair.
+    /// Returns these assumptions with the strength `all` for every transition that is not unfair.
     #[must_use]
     pub fn throughout(&self, all: Strength) -> Fairness {
         self.map(|strength| if strength == Strength::Unfair { strength } else { all })

@@ -1,17 +1,25 @@
-//! From syntax tree to [`System`]: names become ids, abbreviations are replaced, and everything that
-//! the model's types promise is checked.
+//! Lowers a syntax tree to a [`System`]: resolves names to ids, expands abbreviations, and checks all the
+//! invariants of the model's types.
 //!
-//! The steps, one submodule each: `component` types; `link`s; `rule`s, still as *drafts* in
-//! which anything may be broken; which predicates derive finite trees and are reachable
-//! (`productive`); who creates each variable's component (`ownership`); what types it can have
-//! (`types`); `error`s. A broken part is reported once and marked, so that later steps do not
-//! complain of its consequences. Only without any error a system is made (`finish`), and only then
-//! merely `unused` things are looked for, and what `never` happens. `exclusion`: errors in which no marking
-//! is. `wsks`: formulas over components, for `error`. `collective`: the regions of `all` and `some`.
-//! `structure`: relations that hold of nobody. `live` properties and `fairness` need only the component types.
+//! Each pass has its own submodule:
 //!
-//! All steps but the last take time near-linear in the text and in the result, and none recurses over what
-//! the user wrote, except over an error's formula, whose depth is bounded.
+//! 1. `component` lowers component types, and `link` expands links.
+//! 2. `rule` turns rules into *drafts*, which may still be invalid, and `root` finds the root predicate.
+//! 3. `productive` finds the predicates that derive finite trees and those that are reachable.
+//! 4. `ownership` infers which atom creates the component of each variable, and `types` infers its possible
+//!    types.
+//! 5. `quantified_interaction` checks the regions of `all` and `some`.
+//! 6. `error` lowers error conditions, using `wsks` for formulas over components and `exclusion` to detect
+//!    contradictory comparisons. `live` and `fairness` need only the component types.
+//! 7. `finish` builds the system, provided that no error was reported.
+//! 8. Once there is a system, further passes warn about `unused` definitions, states and ports that are
+//!    `never` reached, and relations that never hold (`structure`).
+//!
+//! An invalid construct is reported once and then marked, so that later passes do not report follow-up
+//! errors.
+//!
+//! Except for the final warnings, all passes take near-linear time in the size of the text and the result. No
+//! pass recurses over user input, except over error formulas, whose depth is bounded.
 
 use crate::syntax::{ast, parser};
 use crate::system::System;
@@ -47,16 +55,16 @@ pub use error::lower_error;
 pub use live::lower_live;
 pub use property::lower_property;
 
-/// What a syntax tree means.
+/// The result of lowering a syntax tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lowered {
-    /// The system; there is one exactly if no diagnostic is an error.
+    /// The system. It is present if and only if no diagnostic is an error.
     pub system: Option<System>,
-    /// What is wrong, by place.
+    /// The errors and warnings, sorted by span.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Gives a syntax tree its meaning. Total: any tree gives a system or at least one error.
+/// Lowers a syntax tree. This function is total: every tree yields either a system or at least one error.
 pub fn lower(model: &ast::Model) -> Lowered {
     let mut report = names::Report::default();
     let mut budget = link::Budget::new();
@@ -76,7 +84,7 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let fairness = fairness::lower_fairness(model, &draft.components, &mut report);
     let findings = finish::Findings { draft: &draft, derivable, owners, types, conditions };
     let system = finish::finish(&findings, errors, lives, fairness, &mut report);
-    let system = system.filter(|system| root::begins_small(&draft, system, &mut report));
+    let system = system.filter(|system| root::check_smallest_size(&draft, system, &mut report));
     if let Some(system) = &system {
         structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);
@@ -90,8 +98,8 @@ pub fn lower(model: &ast::Model) -> Lowered {
     Lowered { system, diagnostics }
 }
 
-/// Reads a text and gives it its meaning. A text that can't be read in full is not given a meaning: what
-/// is missing would be complained of as unknown.
+/// Parses and lowers a source text. A text with syntax errors is not lowered, because the items that the
+/// parser skipped would cause spurious errors about unknown names.
 pub fn load(text: &str) -> Lowered {
     let parsed = parser::parse(text);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {

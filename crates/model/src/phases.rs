@@ -1,12 +1,16 @@
-//! Ports that serve several phases, and the system in which each phase has a port of its own.
+//! Port splitting: a system transformation that gives each phase of a protocol its own ports.
 //!
-//! Which combinations of transitions fire together comes in ([`Phases::new`]), from whoever explored; a system
-//! goes out ([`Phases::split`]) in which those that mix phases can't. A *phase* is a set of transitions: all
-//! that fire together, directly or by way of others, are in one. A transition that never fired keeps its
-//! partners of every phase, so nothing but mixed combinations is lost. The split system has every run of the
-//! given one in which no mixed combination fires; whether one ever does is not known here.
+//! [`Phases::new`] takes the combinations of transitions that were observed to fire together during
+//! exploration. A *phase* is a set of transitions, and transitions that fire together, directly or
+//! transitively, are in the same phase. [`Phases::split`] builds a system in which combinations that mix
+//! phases cannot fire.
 //!
-//! All transitions on the ports of a collective are one phase: who lost the port of an `all` would not be asked.
+//! A transition that never fired keeps its partners in every phase, so only mixed combinations are lost. The
+//! split system therefore has every run of the original in which no mixed combination fires. This module does
+//! not check whether a mixed combination can ever fire.
+//!
+//! All transitions on the ports of a quantified interaction form one phase, because an `all` would ignore a
+//! component that no longer has its port.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,21 +26,22 @@ mod tests;
 /// A transition of a component type.
 type Local = (TypeId, TransitionId);
 
-/// Phases are numbered from here.
+/// The number of the first phase.
 const FIRST: usize = 1;
 
-/// Transitions by phase.
+/// An assignment of transitions to phases.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Phases {
     /// The phase of each transition that fired in an interaction.
     of: BTreeMap<Local, usize>,
-    /// Per port the phases of the transitions on it that fired, ascending.
+    /// For each port, the phases of its transitions that fired, in ascending order.
     ports: IndexVec<PortId, Vec<usize>>,
 }
 
 impl Phases {
-    /// The phases of a system in which these combinations of interactions were seen to fire, and those were
-    /// not; as few as keep apart what can be kept apart.
+    /// Computes the phases from the combinations that were observed to fire (`fired`) and those that were not
+    /// (`never`). Groups of transitions share a phase unless a combination in `never` requires separating
+    /// them.
     pub fn new<'a>(
         system: &System,
         fired: impl IntoIterator<Item = &'a Combination>,
@@ -49,8 +54,8 @@ impl Phases {
             }
         }
         let interactions = system.rules.iter().flat_map(|rule| &rule.interactions);
-        for quantified_interaction in interactions.filter(|one| one.is_quantified()) {
-            let locals = transitions_of(system, quantified_interaction);
+        for interaction in interactions.filter(|interaction| interaction.is_quantified()) {
+            let locals = transitions_of(system, interaction);
             for &local in locals.iter() {
                 groups.unite(locals[0], local);
             }
@@ -63,7 +68,7 @@ impl Phases {
                 apart.entry(root).or_default().extend(roots.iter().copied().filter(|&other| other != root));
             }
         }
-        // What no combination mixes need not be told apart.
+        // Color the groups greedily. Two groups need different phases only if some combination mixes them.
         let mut numbers: BTreeMap<Local, usize> = BTreeMap::new();
         for root in groups.roots() {
             let taken: BTreeSet<usize> = apart
@@ -88,41 +93,43 @@ impl Phases {
         Phases { of, ports: ports.iter().map(|phases| phases.iter().copied().collect()).collect() }
     }
 
-    /// Whether a combination mixes phases: the split system does not have it.
+    /// Whether a combination mixes phases, and is therefore missing from the split system.
     pub fn mixes(&self, combination: &Combination) -> bool {
         let mut phases = combination.iter().filter_map(|local| self.of.get(local));
         let first = phases.next();
         phases.any(|phase| Some(phase) != first)
     }
 
-    /// How many phases a port serves; it keeps its name where that is at most one.
+    /// Returns the number of phases in which a port is used. A port with at most one phase keeps its name.
     pub fn of_port(&self, port: PortId) -> usize {
         self.ports[port].len()
     }
 
-    /// The name of `port` in the phase of a transition that fired: `up2`.
+    /// Returns the new port name of a transition that fired, such as `up2`.
     pub fn port_of(&self, system: &System, (component, id): Local) -> Option<String> {
         let port = system.types[component].transitions[id].port?;
         Some(self.name(system, port, *self.of.get(&(component, id))?))
     }
 
-    /// The names of the ports in place of `port`: `up1`, `up2`.
+    /// Returns the names of the ports that replace `port`, such as `up1` and `up2`.
     pub fn names(&self, system: &System, port: PortId) -> Vec<String> {
         self.ports[port].iter().map(|&phase| self.name(system, port, phase)).collect()
     }
 
     fn name(&self, system: &System, port: PortId, phase: usize) -> String {
         let name = &system.ports[port];
-        let Some(number) = self.ports[port].iter().position(|&one| one == phase) else { return name.clone() };
+        let Some(number) = self.ports[port].iter().position(|&known| known == phase) else {
+            return name.clone();
+        };
         if self.of_port(port) <= 1 {
             return name.clone();
         }
-        // A port of that name may be there: `up` and `up1`.
+        // Avoid clashes with existing ports: the model may have both `up` and `up1`.
         let ends = |end: &str| {
             let numbers = FIRST..FIRST + self.of_port(port);
             numbers
                 .map(|number| format!("{name}{end}{number}"))
-                .any(|new| system.ports.iter().any(|one| *one == new))
+                .any(|new| system.ports.iter().any(|existing| *existing == new))
         };
         let mut end = String::new();
         while ends(&end) {
@@ -131,7 +138,7 @@ impl Phases {
         format!("{name}{end}{}", number + FIRST)
     }
 
-    /// The system in which each phase has ports of its own.
+    /// Builds the system in which each phase has its own ports.
     pub fn split(&self, system: &System) -> System {
         let mut ports = Ports { phases: self, system, names: IndexVec::new(), numbers: BTreeMap::new() };
         let wanted = self.wanted(system);
@@ -151,20 +158,23 @@ impl Phases {
             split.types[component].transitions = transitions;
         }
         for rule in split.rules.iter_mut() {
-            let interactions =
-                rule.interactions.iter().flat_map(|one| self.interactions(one, &wanted, &mut ports));
+            let interactions = rule
+                .interactions
+                .iter()
+                .flat_map(|interaction| self.interactions(interaction, &wanted, &mut ports));
             let interactions: Vec<Interaction> = interactions.collect();
-            let is_possible = |one: &Interaction| has_all(&split.types, rule, one);
+            let is_possible = |interaction: &Interaction| has_all(&split.types, rule, interaction);
             rule.interactions = interactions.into_iter().filter(is_possible).collect();
         }
         split.ports = ports.names;
         split
     }
 
-    /// Per port the phases of all ports that it meets in an interaction, and its own: in each of them a
-    /// transition on it that never fired may find its partners.
+    /// Returns, for each port, its own phases and those of all ports that it shares an interaction with. A
+    /// transition on the port that never fired may find partners in any of these phases.
     fn wanted(&self, system: &System) -> IndexVec<PortId, BTreeSet<usize>> {
-        // One phase there is always: in it, those that never fired meet each other.
+        // The first phase is always included, so that transitions that never fired can synchronize with each
+        // other.
         let own = self.ports.iter().map(|phases| phases.iter().copied().chain([FIRST]).collect());
         let mut wanted: IndexVec<PortId, BTreeSet<usize>> = own.collect();
         for interaction in system.rules.iter().flat_map(|rule| &rule.interactions) {
@@ -189,7 +199,7 @@ impl Phases {
         }
     }
 
-    /// An interaction once per phase in which all its ports could be.
+    /// Returns one copy of an interaction for each phase that is possible for all its ports.
     fn interactions(
         &self,
         interaction: &Interaction,
@@ -198,14 +208,14 @@ impl Phases {
     ) -> Vec<Interaction> {
         let named = interaction.participants.iter().map(|&(port, _)| wanted[port].clone());
         let quantified = interaction.quantified.iter();
-        let mut sets = named.chain(quantified.map(|one| self.ports[one.port].iter().copied().collect()));
+        let mut sets = named.chain(quantified.map(|part| self.ports[part.port].iter().copied().collect()));
         let Some(first) = sets.next() else { return vec![interaction.clone()] };
         let common = sets.fold(first, |common, phases| &common & &phases);
         let of_phase = |phase: usize| Interaction {
             quantified: interaction
                 .quantified
                 .iter()
-                .map(|one| Quantified { port: ports.number(one.port, phase), ..one.clone() })
+                .map(|part| Quantified { port: ports.number(part.port, phase), ..part.clone() })
                 .collect(),
             participants: interaction
                 .participants
@@ -217,11 +227,11 @@ impl Phases {
     }
 }
 
-/// The transitions of all types on the ports of an interaction.
+/// Returns the transitions of all types on the ports of an interaction.
 fn transitions_of(system: &System, interaction: &Interaction) -> Vec<Local> {
     let named = interaction.participants.iter().map(|&(port, _)| port);
     let mut locals = Vec::new();
-    for port in named.chain(interaction.quantified.iter().map(|one| one.port)) {
+    for port in named.chain(interaction.quantified.iter().map(|part| part.port)) {
         for (component, definition) in system.types.enumerate() {
             locals.extend(definition.transitions_on(port).map(|(id, _)| (component, id)));
         }
@@ -229,7 +239,7 @@ fn transitions_of(system: &System, interaction: &Interaction) -> Vec<Local> {
     locals
 }
 
-/// Whether every participant of an interaction can be of a type that has the port.
+/// Whether every participant of an interaction has a possible type with its port.
 fn has_all(types: &IndexVec<TypeId, ComponentType>, rule: &Rule, interaction: &Interaction) -> bool {
     interaction.participants.iter().all(|&(port, variable)| {
         rule.variables[variable].types.iter().any(|&id| types[id].transitions_on(port).next().is_some())
@@ -255,16 +265,16 @@ impl Ports<'_> {
     }
 }
 
-/// Transitions that fire together.
+/// A union-find structure over transitions that fire together.
 #[derive(Default)]
 struct Groups {
     parents: BTreeMap<Local, Local>,
 }
 
 impl Groups {
-    fn unite(&mut self, one: Local, other: Local) {
-        let (one, other) = (self.root(one), self.root(other));
-        let (first, second) = (one.min(other), one.max(other));
+    fn unite(&mut self, local: Local, other: Local) {
+        let (local, other) = (self.root(local), self.root(other));
+        let (first, second) = (local.min(other), local.max(other));
         self.parents.insert(second, first);
         self.parents.insert(first, first);
     }

@@ -1,75 +1,76 @@
-//! Properties of the runs of an instance: linear temporal logic over markings and transitions.
+//! LTL properties of an instance, over its global states and transitions.
 //!
-//! A property is asked of one instance, not of every size, so it stands in no model. `lower` gives it its
-//! meaning. A component is named by its type and its number among those of the type; whether the instance has
-//! it is found out where the instance is known.
+//! An LTL property is checked on a single instance rather than for all sizes, so it is not part of a model.
+//! `lower` resolves its names. A component is identified by its type and its number within that type. Whether
+//! the component exists is checked later, when the instance is known.
 
 use crate::component::{PortId, StateId, TypeId};
 use crate::error::ErrorFormula;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::source::Span;
 
-/// What every run of an instance must satisfy.
+/// An LTL property that every run of an instance must satisfy.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Property {
-    /// Its name.
+    /// The name of the property.
     pub name: String,
-    /// The formula on one line, with the parentheses that show how it was read.
+    /// The formula on one line, with parentheses that show how it was parsed.
     pub text: String,
     /// The formula.
     pub formula: Formula<Atom>,
 }
 
-/// What a property speaks of.
+/// An atomic proposition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
-    /// The marking is in an error.
+    /// The current global state satisfies an error condition.
     Error(ErrorFormula),
-    /// A component is in a state.
+    /// A component is in the given state.
     State(Component, StateId),
-    /// The last transition moved a component by a port; false at first. Where a run has ended, it stays.
+    /// The last transition moved a component through this port. This is false initially, and keeps its value
+    /// after a run has ended.
     Did(Port),
-    /// Such a transition is enabled.
+    /// A transition on this port is enabled.
     Can(Port),
-    /// Such a transition fires now.
+    /// A transition on this port fires now.
     Fires(Port),
-    /// A transition fires now.
+    /// Some transition fires now.
     FiresAny,
 }
 
-/// A component.
+/// A reference to a component of the instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Component {
-    /// Its type.
+    /// The type of the component.
     pub component_type: TypeId,
-    /// Which of this type, from 1.
+    /// The number of the component within its type, starting at 1.
     pub number: u64,
-    /// Where it is named in the text of the property.
+    /// The span of the reference in the text of the property.
     pub span: Span,
 }
 
-/// A port of some components.
+/// A port, restricted to a set of components.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Port {
-    /// Whose.
+    /// The components whose port is meant.
     pub owner: Owner,
     /// The port.
     pub port: PortId,
 }
 
-/// Whose port is meant.
+/// The components that a port reference applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Owner {
-    /// That of any component.
+    /// Any component.
     Any,
-    /// That of any component of this type.
+    /// Any component of this type.
     Type(TypeId),
-    /// That of this component.
+    /// This component only.
     Component(Component),
 }
 
 impl Property {
-    /// The components that it names, in source order.
+    /// Returns the components that the property refers to, in source order.
     pub fn components(&self) -> Vec<Component> {
         let named = |atom: &&Atom| match atom {
             Atom::State(component, _) => Some(*component),

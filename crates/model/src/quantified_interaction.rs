@@ -1,12 +1,15 @@
-//! Collectives: interactions with *quantified participants*, `all p` and `some p`, and their regions.
+//! Quantified interactions: interactions with *quantified participants*, `all p` and `some p`, and the
+//! regions that these range over.
 //!
-//! A region is, at every node of a rewriting tree, a union of whole atoms. [`Region::covers`] says which atoms
-//! of the interaction's own rule these are, [`Region::beyond`] how the region goes on above that node. Who the
-//! participants are in one instance is not here (crate `nets`).
+//! At every node of a rewriting tree, a region is a union of whole atoms. [`Region::covers`] selects the
+//! atoms of the interaction's own rule, and [`Region::beyond`] describes how the region extends above that
+//! node. The participants in a concrete instance are computed in the crate `nets`.
 //!
-//! Invariants (kept by `lower`): an interaction has at most [`MAX_PICKED`] `some`; no component is covered by
-//! two `all` of one interaction; the variable of `left of` and `right of` is created by an instance atom of the
-//! rule; the atoms of `in` are predicate atoms.
+//! Lowering establishes these invariants:
+//! - An interaction has at most [`MAX_PICKED`] `some` participants.
+//! - No component is covered by two `all` participants of the same interaction.
+//! - The variable after `left of` or `right of` is created by an instance atom of the rule.
+//! - The atoms that `in` refers to are predicate atoms.
 
 pub mod print;
 
@@ -14,49 +17,52 @@ use crate::component::PortId;
 use crate::rule::PredicateId;
 pub use crate::syntax::ast::quantified_interaction::{Quantifier, Side};
 
-/// How many `some` one interaction may have: summaries tell apart which of them were picked.
+/// The maximum number of `some` participants in one interaction. It is small because summaries track which of
+/// them have been picked.
 pub const MAX_PICKED: usize = 8;
 
-/// How many `all` and `some` one interaction may have together.
+/// The maximum total number of `all` and `some` participants in one interaction.
 pub const MAX_QUANTIFIED: usize = 16;
 
-/// `all p left of x`, `some p`: participants that are not named.
+/// A quantified participant, such as `all p left of x` or `some p`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Quantified {
-    /// How many take part.
+    /// The quantifier.
     pub quantifier: Quantifier,
-    /// By which port. A component whose type lacks it is not asked.
+    /// The port. Components whose type lacks the port are ignored.
     pub port: PortId,
-    /// Where they are.
+    /// The region that the quantifier ranges over.
     pub region: Region,
 }
 
-/// Where the components of a quantified participant are created. Atoms are positions in `Rule::atoms`.
+/// The part of the rewriting tree that a quantified participant ranges over. Atoms are given by their
+/// positions in `Rule::atoms`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Region {
-    /// `in A`: below these atoms, ascending.
+    /// `in A`: the subtrees of these atoms, listed in ascending order.
     In(Vec<usize>),
-    /// Around the interaction's node.
+    /// The surroundings of the interaction's node.
     Around {
-        /// `left of x`, `right of x`: the side, and the atom that creates `x`.
+        /// `left of x` or `right of x`: the side, and the atom that creates `x`.
         side: Option<(Side, usize)>,
-        /// `within P`: only below the nearest node with a rule of `P`, the interaction's own included; the
-        /// root, if there is none.
+        /// `within P`: restricts the region to the subtree of the nearest enclosing node with a rule of `P`,
+        /// which may be the interaction's own node. If there is no such node, the region extends to the root.
         within: Option<PredicateId>,
     },
 }
 
-/// How a region goes on above a node.
+/// The extension of a region above a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Beyond {
-    /// On which side of the node; `None`: on both.
+    /// The side of the node on which the region extends, or `None` for both sides.
     pub side: Option<Side>,
-    /// The predicate at whose next node it ends.
+    /// The predicate whose nearest enclosing node bounds the region.
     pub within: Option<PredicateId>,
 }
 
 impl Region {
-    /// Whether what `atom` of the interaction's own rule creates, itself or below, is in the region.
+    /// Whether the region includes the components that `atom` creates, directly or in its subtree. `atom` is
+    /// a position in the interaction's own rule.
     pub fn covers(&self, atom: usize) -> bool {
         match *self {
             Region::In(ref atoms) => atoms.contains(&atom),
@@ -64,7 +70,8 @@ impl Region {
         }
     }
 
-    /// What of it lies outside of the interaction's node, whose rule rewrites `head`.
+    /// Returns the part of the region outside the subtree of the interaction's node, whose rule rewrites
+    /// `head`.
     pub fn beyond(&self, head: PredicateId) -> Option<Beyond> {
         match *self {
             Region::In(_) => None,
@@ -76,7 +83,7 @@ impl Region {
 }
 
 impl Side {
-    /// Whether `atom` stands on this side of the atom `of` of the same rule.
+    /// Whether `atom` is on this side of the atom `of` in the same rule.
     pub fn holds(self, atom: usize, of: usize) -> bool {
         match self {
             Side::Left => atom < of,
@@ -86,12 +93,13 @@ impl Side {
 }
 
 impl Beyond {
-    /// Whether the region, which comes up from below the atom `from`, gains `atom` of the same rule.
+    /// Whether a region that extends upward from the atom `from` includes `atom` of the same rule.
     pub fn covers(self, atom: usize, from: usize) -> bool {
         self.side.map_or(atom != from, |side| side.holds(atom, from))
     }
 
-    /// The same above a node whose rule rewrites `head`; `None` if it ends there.
+    /// Returns the extension above a node whose rule rewrites `head`, or `None` if the region ends at that
+    /// node.
     pub fn above(self, head: PredicateId) -> Option<Beyond> {
         (self.within != Some(head)).then_some(self)
     }

@@ -1,11 +1,13 @@
-//! Predicates and rewriting rules (paper, Def. 1, with borrowed parameters and instance atoms in
-//! bodies).
+//! Predicates and rewriting rules (Bozga and Iosif, FACS 2021, Definition 1), extended with borrowed
+//! parameters and with instance atoms in rule bodies.
 //!
-//! Invariants (kept by `lower`): the parameters of a rule are its first variables; arguments of one
-//! atom are distinct; the participants of one interaction, and the variables of one pattern, are
-//! distinct; every variable has exactly one owner among the atoms (an instance atom, or a predicate
-//! atom at an owned position), except borrowed parameters, which have none; every participant can be
-//! of a type that has the port.
+//! Lowering establishes these invariants:
+//! - The parameters of a rule are its first variables.
+//! - The arguments of an atom are distinct, as are the participants of an interaction and the variables of a
+//!   pattern.
+//! - A borrowed parameter has no owner among the atoms. Every other variable has exactly one: an instance
+//!   atom, or a predicate atom that has the variable at an owned position.
+//! - Every participant has a possible type that has its port.
 
 use crate::component::{PortId, StateId, TransitionId, TypeId};
 use crate::quantified_interaction::{Quantified, Quantifier};
@@ -13,75 +15,75 @@ use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
 
 define_index! {
-    /// A predicate of a system.
+    /// The index of a predicate in a system.
     pub struct PredicateId;
-    /// A rule of a system.
+    /// The index of a rule in a system.
     pub struct RuleId;
-    /// A variable of a rule: its parameters first, then those bound by `new`.
+    /// The index of a variable in a rule. Parameters come first, then the variables bound by `new`.
     pub struct VariableId;
-    /// An interaction of a rule.
+    /// The index of an interaction in a rule.
     pub struct InteractionId;
-    /// A named group of local patterns (one per error it is).
+    /// The index of a named group of local patterns. Each group is one error condition.
     pub struct PatternGroupId;
 }
 
-/// Where the component of a parameter is instantiated.
+/// Whether a predicate creates the component of a parameter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ownership {
-    /// Below the predicate, in every rule.
+    /// Every rule of the predicate creates the component, directly or in a subtree.
     Owned,
-    /// Elsewhere; the predicate only uses it in interactions.
+    /// The component is created elsewhere, and the predicate only refers to it.
     Borrowed,
 }
 
-/// A predicate.
+/// A predicate: a nonterminal of the rewriting system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Predicate {
-    /// Its name.
+    /// The name of the predicate.
     pub name: String,
-    /// Its parameters.
+    /// The parameters.
     pub parameters: Vec<Parameter>,
-    /// Its rules, ascending; at least one.
+    /// The rules that rewrite the predicate, in ascending order. There is at least one.
     pub rules: Vec<RuleId>,
-    /// Whether it occurs in some rewriting tree of the system.
+    /// Whether the predicate occurs in some rewriting tree of the system.
     pub is_reachable: bool,
 }
 
 /// A parameter of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parameter {
-    /// Whether its component is instantiated below.
+    /// Whether the parameter is owned or borrowed.
     pub ownership: Ownership,
-    /// The component types it can be, ascending. Never empty where the predicate is reachable.
+    /// The possible component types, in ascending order. The list is nonempty if the predicate is reachable.
     pub types: Vec<TypeId>,
 }
 
 /// A rewriting rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// The predicate it rewrites.
+    /// The predicate that the rule rewrites.
     pub head: PredicateId,
-    /// Its name in output: the predicate's name and the rule's number among its rules in the source from
-    /// 1 (one left out as written twice keeps its number), as in `Chain.2`.
+    /// The name used in output, such as `Chain.2`: the predicate and the rule's position among that
+    /// predicate's rules in the source, starting at 1. Dropped duplicates are counted.
     pub label: String,
-    /// How many of the variables are parameters.
+    /// The number of variables that are parameters.
     pub parameter_count: usize,
-    /// All variables: parameters first.
+    /// All variables, parameters first.
     pub variables: IndexVec<VariableId, Variable>,
-    /// Instance and predicate atoms in source order; at least one.
+    /// The instance atoms and predicate atoms in source order. There is at least one.
     pub atoms: Vec<Atom>,
-    /// Its interactions, links inserted, without duplicates.
+    /// The interactions, with links expanded and duplicates removed.
     pub interactions: IndexVec<InteractionId, Interaction>,
-    /// Its local patterns, links inserted.
+    /// The local patterns, with links expanded.
     pub patterns: Vec<Pattern>,
 }
 
 /// A variable of a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
-    /// Its name.
+    /// The name of the variable.
     pub name: String,
-    /// The component types it can be, ascending.
+    /// The possible component types, in ascending order.
     pub types: Vec<TypeId>,
 }
 
@@ -90,12 +92,12 @@ pub struct Variable {
 pub enum Atom {
     /// `Type(x)`: creates a component.
     Instance(InstanceAtom),
-    /// `A(x, y)`: goes on with a rule of `A`.
+    /// `A(x, y)`: is rewritten by a rule of `A`.
     Predicate(PredicateAtom),
 }
 
 impl Atom {
-    /// The variable of an instance atom, or the arguments of a predicate atom.
+    /// Returns the variable of an instance atom, or the arguments of a predicate atom.
     pub fn variables(&self) -> &[VariableId] {
         match self {
             Atom::Instance(instance) => std::slice::from_ref(&instance.variable),
@@ -104,63 +106,65 @@ impl Atom {
     }
 }
 
-/// `Type(x)`, `Type[s](x)`, `Type[*](x)`
+/// An atom that creates a component: `Type(x)`, `Type[s](x)` or `Type[*](x)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InstanceAtom {
     /// The component type.
     pub component: TypeId,
-    /// Where the component may start, ascending, at least one state; one is chosen per instance.
+    /// The possible initial states, in ascending order. There is at least one, and each instance chooses one
+    /// of them.
     pub initial: Vec<StateId>,
     /// The variable bound to the new component.
     pub variable: VariableId,
 }
 
-/// `A(x, y)`
+/// An atom that is rewritten further, such as `A(x, y)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PredicateAtom {
     /// The predicate.
     pub predicate: PredicateId,
-    /// Its arguments, distinct.
+    /// The arguments, which are distinct.
     pub arguments: Vec<VariableId>,
 }
 
-/// `out(x) in(y)`: stands for one net transition per combination of types that the variables' types
-/// allow and of transitions that carry the ports. An instance in which some variable is bound to a
-/// type without the port has no such transition.
+/// An interaction, such as `out(x) in(y)`. It expands to one net transition for each combination of
+/// transitions on the ports, for each possible combination of the variables' types. It yields no transition
+/// in an instance that binds some variable to a type without the port.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interaction {
-    /// Port and variable, in source order; the variables are distinct.
+    /// The named participants as (port, variable) pairs, in source order. The variables are distinct.
     pub participants: Vec<(PortId, VariableId)>,
-    /// `all p` and `some p`, in source order.
+    /// The `all p` and `some p` participants, in source order.
     pub quantified: Vec<Quantified>,
 }
 
 impl Interaction {
-    /// Whether it has quantified participants.
+    /// Whether the interaction has quantified participants.
     pub fn is_quantified(&self) -> bool {
         !self.quantified.is_empty()
     }
 
-    /// Its `some`, in source order.
+    /// Returns the `some` participants in source order.
     pub fn picked(&self) -> impl Iterator<Item = &Quantified> {
         self.quantified.iter().filter(|quantified| quantified.quantifier == Quantifier::Some)
     }
 }
 
-/// The component type and transition of each named participant of an interaction, then of each picked one.
+/// A choice of component type and transition for each named participant of an interaction, followed by one
+/// for each `some` participant.
 pub type Combination = Vec<(TypeId, TransitionId)>;
 
-/// A local pattern: it occurs where every variable's component is in one of the places given.
+/// A local pattern. It matches when the component of each variable is in one of the given states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pattern {
-    /// The group it belongs to.
+    /// The group that the pattern belongs to.
     pub group: PatternGroupId,
-    /// Per variable (distinct) the states that match, never empty.
+    /// Distinct variables, each with a nonempty list of matching states.
     pub conditions: Vec<(VariableId, Vec<(TypeId, StateId)>)>,
 }
 
 impl Rule {
-    /// The instance atoms in source order: the order of `TreeNode::initial`.
+    /// Returns the instance atoms in source order, which is the order of `TreeNode::initial`.
     pub fn instance_atoms(&self) -> impl Iterator<Item = &InstanceAtom> {
         self.atoms.iter().filter_map(|atom| match atom {
             Atom::Instance(instance) => Some(instance),
@@ -168,7 +172,7 @@ impl Rule {
         })
     }
 
-    /// The predicate atoms in source order: the order of `TreeNode::children`.
+    /// Returns the predicate atoms in source order, which is the order of `TreeNode::children`.
     pub fn predicate_atoms(&self) -> impl Iterator<Item = &PredicateAtom> {
         self.atoms.iter().filter_map(|atom| match atom {
             Atom::Instance(_) => None,

@@ -1,13 +1,13 @@
-//! How large a system is, in the numbers of the paper's Table 1.
+//! Size statistics of a system, as in Table 1 of Bozga and Iosif, FACS 2021.
 
 use std::fmt;
 
 use crate::system::System;
 
-/// At most this many component types are listed with their number of states.
+/// The maximum number of component types whose state counts are listed separately.
 const LISTED_TYPES: usize = 8;
 
-/// The size of a system.
+/// The size statistics of a system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statistics {
     /// The number of component types.
@@ -25,7 +25,7 @@ pub struct Statistics {
 }
 
 impl Statistics {
-    /// The size of `system`, unreachable parts included.
+    /// Computes the statistics of `system`, including its unreachable parts.
     pub fn of(system: &System) -> Self {
         Statistics {
             types: system.types.len(),

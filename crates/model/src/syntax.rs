@@ -1,8 +1,8 @@
-//! Text to syntax tree and back: vocabulary, parser, abstract syntax, printer.
+//! The syntax of rewriting systems: vocabulary, parser, syntax tree and printer.
 //!
-//! [`parse`] is total: any text gives a tree of what could be read plus diagnostics. [`print`](print()) gives
-//! canonical text whose tree is the same, [`format`](format()) keeps the comments of a text. Names are plain
-//! text here; what they mean is found out by `model::lower`.
+//! [`parse`] is total: every text yields a tree of the items that could be parsed, along with diagnostics.
+//! [`print`](print()) produces canonical text that parses to the same tree, and [`format`](format()) also
+//! preserves the comments of a text. Names are plain strings here, and are resolved by `model::lower`.
 
 pub mod ast;
 mod foreign;

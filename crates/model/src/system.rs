@@ -1,4 +1,4 @@
-//! Rewriting systems: component types, predicates, rules and errors together.
+//! Rewriting systems, which combine component types, predicates, rules and properties.
 
 use crate::component::{ComponentType, PortId, StateId, TypeId};
 use crate::error::{ErrorFormula, ErrorId, NamedError};
@@ -6,8 +6,9 @@ use crate::live::{Fairness, NamedLiveness};
 use crate::rule::{Interaction, PatternGroupId, Predicate, PredicateId, Rule, RuleId};
 use paramcheck_text::index::IndexVec;
 
-/// A rewriting system. Made by `model::lower` only; every reader may rely on the invariants stated at
-/// the types: every predicate derives a finite tree, the root has no parameters, ids are valid.
+/// A well-formed rewriting system, as built by `model::lower`. Clients may rely on the invariants documented
+/// on its types. In particular, every predicate derives a finite tree, the root has no parameters, and all
+/// ids are valid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct System {
     /// The component types.
@@ -16,30 +17,30 @@ pub struct System {
     pub ports: IndexVec<PortId, String>,
     /// The predicates.
     pub predicates: IndexVec<PredicateId, Predicate>,
-    /// The rules, those of unreachable predicates included, duplicates left out.
+    /// The rules, including those of unreachable predicates, with duplicates removed.
     pub rules: IndexVec<RuleId, Rule>,
-    /// The predicate that is the system; it has no parameters.
+    /// The root predicate, which generates the system and has no parameters.
     pub root: PredicateId,
-    /// The names of the groups of patterns (`forbidden` for the unnamed).
+    /// The names of the pattern groups. Unnamed patterns form the group `forbidden`.
     pub pattern_groups: IndexVec<PatternGroupId, String>,
-    /// The errors of the file in source order: `error`s, `critical`, groups of patterns.
+    /// The error conditions in source order: `error` items, `critical`, and pattern groups.
     pub errors: IndexVec<ErrorId, NamedError>,
-    /// The live properties of the file in source order. None has the name of an error.
+    /// The liveness properties in source order. Their names differ from those of the error conditions.
     pub lives: Vec<NamedLiveness>,
-    /// What the file's `fair` and `unfair` say.
+    /// The fairness assumptions from the `fair` and `unfair` declarations.
     pub fairness: Fairness,
-    /// The label of a rule that was left out as a duplicate though its atoms stand in another order. Where
-    /// there is one, nothing may be asked about order.
+    /// The label of a rule that was dropped as a duplicate even though its atoms are in a different order. If
+    /// this is set, properties must not refer to the order of components.
     pub reordered_duplicate: Option<String>,
 }
 
 impl System {
-    /// The system's name: its root predicate's.
+    /// Returns the name of the system, which is the name of its root predicate.
     pub fn name(&self) -> &str {
         &self.predicates[self.root].name
     }
 
-    /// The error called `name`; `deadlock` is always there.
+    /// Looks up an error condition by name. `deadlock` is always defined.
     pub fn error_named(&self, name: &str) -> Option<NamedError> {
         if name == "deadlock" {
             return Some(Self::deadlock());
@@ -47,23 +48,24 @@ impl System {
         self.errors.iter().find(|error| error.name == name).cloned()
     }
 
-    /// The live property called `name`.
+    /// Looks up a liveness property by name.
     pub fn live_named(&self, name: &str) -> Option<NamedLiveness> {
         self.lives.iter().find(|live| live.name == name).cloned()
     }
 
-    /// A copy without live properties and fairness, for whoever numbers states or transitions anew.
+    /// Returns a copy without liveness properties and fairness, for transformations that renumber states or
+    /// transitions.
     pub(crate) fn without_liveness(&self) -> System {
         System { lives: Vec::new(), fairness: Fairness::default(), ..self.clone() }
     }
 
-    /// The error `deadlock`.
+    /// Returns the built-in error condition `deadlock`.
     pub fn deadlock() -> NamedError {
         NamedError { name: "deadlock".to_owned(), formula: ErrorFormula::Deadlock }
     }
 
-    /// The rule `id`'s predicate atoms are at most this many, over all rules: the branching degree κ
-    /// of rewriting trees.
+    /// Returns the branching degree κ of the rewriting trees: the largest number of predicate atoms in any
+    /// rule.
     pub fn kappa(&self) -> usize {
         self.rules.iter().map(|rule| rule.predicate_atoms().count()).max().unwrap_or(0)
     }
@@ -73,7 +75,7 @@ impl System {
         self.rules.iter().flat_map(|rule| &rule.interactions).any(Interaction::is_quantified)
     }
 
-    /// A state's name with its type, as in `Node.busy`.
+    /// Returns the qualified name of a state, such as `Node.busy`.
     pub fn state_name(&self, component: TypeId, state: StateId) -> String {
         let component = &self.types[component];
         format!("{}.{}", component.name, component.states[state].name)

@@ -1,12 +1,12 @@
-//! Rewriting trees (paper, Def. 3) and markings of their instances.
+//! Rewriting trees (Bozga and Iosif, FACS 2021, Definition 3) and the global states of their instances.
 
 pub mod smallest;
 
 use crate::component::StateId;
 use crate::rule::RuleId;
 
-/// A finite rewriting tree of a system, initial states chosen. Node 0 is the root; children come
-/// after their parents.
+/// A finite rewriting tree of a system, with an initial state chosen for each component. Node 0 is the root,
+/// and children come after their parents.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct RewritingTree {
     /// The nodes.
@@ -16,20 +16,21 @@ pub struct RewritingTree {
 /// A node of a rewriting tree.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct TreeNode {
-    /// The rule applied.
+    /// The rule applied at this node.
     pub rule: RuleId,
-    /// Where each component that the rule creates starts, in the order of `Rule::instance_atoms`.
+    /// The initial state of each component that the rule creates, in the order of `Rule::instance_atoms`.
     pub initial: Vec<StateId>,
     /// The nodes that rewrite the rule's predicate atoms, in the order of `Rule::predicate_atoms`.
     pub children: Vec<usize>,
 }
 
 impl RewritingTree {
-    /// The number of components of the instance.
+    /// Returns the number of components in the instance.
     pub fn size(&self) -> usize {
         self.nodes.iter().map(|node| node.initial.len()).sum()
     }
 }
 
-/// A current state for every component of a tree's instance: per node, per instance atom.
+/// A global state of a tree's instance: the state of every component, indexed by node and then by instance
+/// atom.
 pub type TreeMarking = Vec<Vec<StateId>>;

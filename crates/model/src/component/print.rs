@@ -1,4 +1,4 @@
-//! Component types as text, which can be read again.
+//! Prints component types in a form that can be parsed again.
 
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
@@ -7,7 +7,7 @@ use crate::component::{StateId, TypeId};
 use crate::syntax::ast::{Component, ComponentItem, Item, Model, StateSet, Transition};
 use crate::system::System;
 
-/// Prints a component type in the canonical form of models. There is no line break at the end.
+/// Prints a component type in canonical form, without a trailing newline.
 pub fn print_component(system: &System, component: TypeId) -> String {
     let definition = &system.types[component];
     let ident = |text: &str| Ident { text: text.to_owned(), span: Span::default() };
@@ -41,7 +41,7 @@ mod tests {
     use crate::lower::load;
 
     #[test]
-    fn a_component_type_is_read_again_as_it_was() {
+    fn a_printed_component_type_parses_to_the_same_type() {
         let text = "component Gate { states shut, open, gone; final shut, gone;
                 shut -lift-> open; open -drop-> shut; open -> gone; gone -lift-> gone; }
             component Fan { states on; init on; on -lift-> on; on -drop-> on; }

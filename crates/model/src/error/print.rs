@@ -1,33 +1,33 @@
-//! Errors as text.
+//! Prints error formulas.
 //!
-//! What is printed can be read again, except patterns (`pattern forbidden`: here it is the group that
-//! is denoted, not the error of this name) and the constants `true` and `false`. States always have their
-//! type; in formulas over components they have it where they are one state of one type. What speaks of
-//! structure is printed as it was written.
+//! The output can be parsed again, except for the constants `true` and `false` and for patterns
+//! (`pattern forbidden` denotes the pattern group, not the error condition of the same name). States in
+//! counts are always qualified with their type. In formulas over components, a state is qualified if it
+//! denotes exactly one state of one type. Structural formulas are printed as they were written.
 
 use crate::error::{Count, ErrorFormula};
 use crate::system::System;
 
-/// Prints a formula, as in `#Node.busy + #Holder.hbusy >= 2 & !(deadlock)`. A weight is printed as that
-/// many terms.
+/// Prints a formula, such as `#Node.busy + #Holder.hbusy >= 2 & !(deadlock)`. A state with weight n is
+/// printed as n terms.
 pub fn print_formula(system: &System, formula: &ErrorFormula) -> String {
     let mut text = String::new();
-    print(system, formula, Place::Top, &mut text);
+    print(system, formula, Context::Top, &mut text);
     text
 }
 
-/// Where a formula stands.
+/// The context in which a formula is printed.
 #[derive(Clone, Copy, PartialEq)]
-enum Place {
-    /// Alone or in parentheses.
+enum Context {
+    /// At the top level or in parentheses.
     Top,
-    /// Part of a disjunction.
+    /// An operand of a disjunction.
     InOr,
-    /// Part of a conjunction.
+    /// An operand of a conjunction.
     InAnd,
 }
 
-fn print(system: &System, formula: &ErrorFormula, place: Place, text: &mut String) {
+fn print(system: &System, formula: &ErrorFormula, context: Context, text: &mut String) {
     match formula {
         ErrorFormula::Deadlock => text.push_str("deadlock"),
         ErrorFormula::Count(count) => print_count(system, count, text),
@@ -39,36 +39,35 @@ fn print(system: &System, formula: &ErrorFormula, place: Place, text: &mut Strin
         ErrorFormula::Structure(formula) => text.push_str(&formula.text),
         ErrorFormula::Not(inner) => {
             text.push_str("!(");
-            print(system, inner, Place::Top, text);
+            print(system, inner, Context::Top, text);
             text.push(')');
         }
-        ErrorFormula::And(parts) => print_parts(system, parts, " & ", "true", place, Place::InAnd, text),
-        ErrorFormula::Or(parts) => print_parts(system, parts, " | ", "false", place, Place::InOr, text),
+        ErrorFormula::And(parts) => print_parts(system, parts, " & ", "true", context, Context::InAnd, text),
+        ErrorFormula::Or(parts) => print_parts(system, parts, " | ", "false", context, Context::InOr, text),
     }
 }
 
-/// Prints the parts of a conjunction or disjunction, in parentheses where they are needed to keep what
-/// belongs together.
+/// Prints the operands of a conjunction or disjunction, with the parentheses needed to preserve the grouping.
 fn print_parts(
     system: &System,
     parts: &[ErrorFormula],
-    sign: &str,
+    operator: &str,
     empty: &str,
-    place: Place,
-    inside: Place,
+    context: Context,
+    inside: Context,
     text: &mut String,
 ) {
     match parts {
         [] => text.push_str(empty),
-        [part] => print(system, part, place, text),
+        [part] => print(system, part, context, text),
         [first, rest @ ..] => {
-            let is_loose = place == Place::Top || (place == Place::InOr && inside == Place::InAnd);
+            let is_loose = context == Context::Top || (context == Context::InOr && inside == Context::InAnd);
             if !is_loose {
                 text.push('(');
             }
             print(system, first, inside, text);
             for part in rest {
-                text.push_str(sign);
+                text.push_str(operator);
                 print(system, part, inside, text);
             }
             if !is_loose {

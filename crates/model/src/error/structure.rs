@@ -1,10 +1,11 @@
-//! Formulas that speak of structure: `wsks { … }` with a relation or a predicate in it, and arrangements,
-//! `some S left of some S`, resolved.
+//! Resolved structural formulas: `wsks { … }` formulas that use a relation or a predicate, and arrangements
+//! such as `some S left of some S`.
 //!
-//! Such a formula is about an instance *of a rewriting tree*: two trees with the same net may differ in it.
-//! It is closed and in negation normal form. `next`, `first` and `last` are written out; `right` and `below`
-//! are `left` and `above` the other way round. Formulas that know components by their states alone are in
-//! [`wsks`](super::wsks): they are decided by counting.
+//! A structural formula is interpreted over an instance *together with its rewriting tree*, so it may
+//! distinguish two trees that generate the same net. It is closed and in negation normal form. `next`,
+//! `first` and `last` have been expanded, and `right` and `below` have been replaced by `left` and `above`
+//! with swapped arguments. Formulas that distinguish components only by their states belong to
+//! [`wsks`](super::wsks), and are decided by counting.
 
 use std::collections::BTreeSet;
 
@@ -20,23 +21,24 @@ use crate::rule::PredicateId;
 pub mod terms;
 
 define_index! {
-    /// A subformula of a structural formula.
+    /// The index of a subformula in a structural formula.
     pub struct SubformulaId;
 }
 
 /// A closed formula over the components of an instance and the relations between them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StructuralFormula {
-    /// Parts before wholes; equal ones are one.
+    /// The subformulas, operands before the formulas that contain them. Equal subformulas are shared.
     pub subformulas: IndexVec<SubformulaId, Subformula>,
-    /// The whole.
+    /// The top-level formula.
     pub whole: SubformulaId,
-    /// How it is printed, as an operand of an error. Read again, it means the same.
+    /// The text of the formula as an operand of an error condition. Parsing the text gives an equivalent
+    /// formula.
     pub text: String,
 }
 
 impl StructuralFormula {
-    /// Its negation. Each subformula keeps its number, and is negated.
+    /// Returns the negation. Each subformula is negated and keeps its index.
     #[must_use]
     pub fn negated(&self) -> StructuralFormula {
         let subformulas = self.subformulas.iter().cloned().map(|subformula| match subformula {
@@ -52,10 +54,12 @@ impl StructuralFormula {
         StructuralFormula { subformulas: subformulas.collect(), whole: self.whole, text }
     }
 
-    /// Splits the formula at its first disjunction that is below only conjunctions and existential quantifiers, if it
-    /// has one. These distribute over disjunction, so the formula holds if and only if one of the results does.
+    /// Splits the formula at the first disjunction that is nested only in conjunctions and existential
+    /// quantifiers, if there is one. Both distribute over disjunction, so the formula holds if and only if
+    /// one of the results holds.
     ///
-    /// There are at least two results. Their texts name their position, and cannot be parsed.
+    /// There are at least two results. The text of each gives its position in the disjunction, and cannot be
+    /// parsed.
     pub fn disjuncts(&self) -> Option<impl ExactSizeIterator<Item = StructuralFormula> + '_> {
         let (path, count) = self.first_disjunction(self.whole)?;
         Some((0..count).map(move |choice| {
@@ -66,7 +70,7 @@ impl StructuralFormula {
         }))
     }
 
-    /// The path to the disjunction, as positions of operands, and the number of its disjuncts.
+    /// Returns the path to the disjunction, as a list of operand positions, and the number of its disjuncts.
     fn first_disjunction(&self, id: SubformulaId) -> Option<(Vec<usize>, usize)> {
         let conjuncts = match &self.subformulas[id] {
             Subformula::Or(parts) if parts.len() > 1 => return Some((Vec::new(), parts.len())),
@@ -106,7 +110,7 @@ impl StructuralFormula {
         *known.entry(subformula).or_insert_with_key(|new| all.push(new.clone()))
     }
 
-    /// The atoms of its literals.
+    /// Returns the atoms of all literals.
     pub fn atoms(&self) -> impl Iterator<Item = &Atom> {
         self.subformulas.iter().filter_map(|subformula| match subformula {
             Subformula::Literal(atom, _) => Some(atom),
@@ -114,14 +118,14 @@ impl StructuralFormula {
         })
     }
 
-    /// The relations that it speaks of.
+    /// Returns the relations that the formula uses.
     pub fn relations(&self) -> BTreeSet<Relation> {
         let relation =
             |atom: &Atom| if let Atom::Related(_, relation, _) = atom { Some(*relation) } else { None };
         self.atoms().filter_map(relation).collect()
     }
 
-    /// The sets that its atoms name; one may come several times.
+    /// Returns the sets that occur in the atoms, possibly with repetitions.
     pub fn sets(&self) -> impl Iterator<Item = &Set> {
         self.atoms().flat_map(|atom| match atom {
             Atom::In(_, set) => vec![set],
@@ -136,22 +140,22 @@ impl StructuralFormula {
 pub enum Subformula {
     /// An atom (`true`), or its negation (`false`).
     Literal(Atom, bool),
-    /// φ₁ ∧ … ∧ φₙ; of none: true.
+    /// φ₁ ∧ … ∧ φₙ, which is true for n = 0.
     And(Vec<SubformulaId>),
-    /// φ₁ ∨ … ∨ φₙ; of none: false.
+    /// φ₁ ∨ … ∨ φₙ, which is false for n = 0.
     Or(Vec<SubformulaId>),
-    /// A quantifier, what it binds, and its scope.
+    /// A quantifier, its variable and its body.
     Quantified(Quantifier, Variable, SubformulaId),
 }
 
-/// What is said of components and sets. The two variables of an atom may be the same.
+/// An atomic formula over components and sets. The two variables of an atom may be the same.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Atom {
     /// x ∈ X
     In(Variable, Set),
     /// x = y
     Same(Variable, Variable),
-    /// X ⊆ Y; `X = Y` is two of these.
+    /// X ⊆ Y. An equation `X = Y` becomes two inclusions.
     Subset(Set, Set),
     /// x R y
     Related(Variable, Relation, Variable),
@@ -160,24 +164,26 @@ pub enum Atom {
 /// A set of components.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Set {
-    /// That of a variable.
+    /// The value of a set variable.
     Variable(Variable),
-    /// Those in one of these states; ascending.
+    /// The components that are in one of these states, listed in ascending order.
     States(Vec<(TypeId, StateId)>),
-    /// Those that the instance atoms of the rules of a predicate create.
+    /// The components created by the instance atoms in the rules of a predicate.
     CreatedBy(PredicateId),
 }
 
-/// A relation that the rewriting tree gives to two components, x and y. No marking changes it.
+/// A relation between two components x and y. It is determined by the rewriting tree, and is independent of
+/// the global state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Relation {
-    /// The atom of x stands before that of y when all rules are written out.
+    /// The atom of x precedes the atom of y when all rules are expanded.
     Left,
-    /// The node that creates x is a proper ancestor of the one that creates y.
+    /// The node that creates x is a proper ancestor of the node that creates y.
     Above,
-    /// Both have a nearest node with a rule of this predicate, their own included, and it is the same.
+    /// x and y have the same nearest enclosing node with a rule of this predicate. The node that creates a
+    /// component counts as enclosing it.
     Within(PredicateId),
-    /// They differ, and an interaction of the instance names x by the first port and y by the second.
-    /// `None` is any port.
+    /// x and y differ, and some interaction of the instance names x with the first port and y with the
+    /// second. `None` matches any port.
     Meets(Option<PortId>, Option<PortId>),
 }

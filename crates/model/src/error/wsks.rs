@@ -1,14 +1,14 @@
-//! Formulas over components and sets of components, `wsks { … }`, resolved.
+//! Resolved formulas over components and sets of components, written `wsks { … }`.
 //!
-//! Such a formula speaks of the states of components and of nothing else: there is no relation between
-//! components but equality. So whether it holds in a marking depends only on how many components are in each
-//! [color](ColorId): two places have one color where no set of states in the formula distinguishes them
-//! apart. [`ComponentFormula::holds`](evaluate) evaluates by that, and [`counting`] makes a Boolean
-//! combination of counts of it, for engines that know no formulas over components.
+//! These formulas refer only to the states of components, and equality is the only relation between
+//! components. Their truth in a global state therefore depends only on the number of components of each
+//! [color](ColorId). Two states have the same color if no state set in the formula distinguishes them.
+//! [`ComponentFormula::holds`](evaluate) evaluates a formula on these counts. [`counting`] translates it into
+//! a Boolean combination of counts, for engines that do not support formulas over components.
 //!
-//! A formula is an arena of [`Part`]s, parts before wholes, the whole last; equal parts are one. A variable
-//! is the number of variables in scope where it is bound ([`Variable`]), so what it is called matters to
-//! printing alone, and nothing can be captured.
+//! A formula is an arena of [`Part`]s. Operands precede the parts that contain them, the top-level formula
+//! comes last, and equal parts are shared. A [`Variable`] is a de Bruijn level, so its name is used only for
+//! printing and no variable can be captured.
 
 use rustc_hash::FxHashMap;
 
@@ -22,35 +22,37 @@ mod disjuncts;
 pub(crate) mod evaluate;
 mod print;
 
-/// The most variables in scope at once.
+/// The maximum number of variables in scope at once.
 pub const MAX_VARIABLES: usize = 64;
 
 define_index! {
-    /// A class of places that a formula can't distinguish.
+    /// The index of a color: a class of states that a formula cannot distinguish.
     pub struct ColorId;
-    /// A part of a formula.
+    /// The index of a subformula.
     pub struct PartId;
-    /// A set of states named in a formula.
+    /// The index of a state set that occurs in a formula.
     pub struct StateSetId;
 }
 
-/// A variable: how many variables are in scope where it is bound, below [`MAX_VARIABLES`].
+/// A variable, represented by its de Bruijn level: the number of variables in scope at its binder. The level
+/// is less than [`MAX_VARIABLES`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Variable(u8);
 
 impl Variable {
-    /// The variable that is bound where `in_scope` variables are in scope; `None` where that is too many.
+    /// Returns the variable that is bound when `in_scope` variables are already in scope, or `None` if that
+    /// exceeds [`MAX_VARIABLES`].
     pub fn new(in_scope: usize) -> Option<Variable> {
         let number = u8::try_from(in_scope).ok()?;
         (in_scope < MAX_VARIABLES).then_some(Variable(number))
     }
 
-    /// Its number.
+    /// Returns the de Bruijn level.
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
 
-    /// The set of variables that has it alone.
+    /// Returns the bit set that contains only this variable.
     fn bit(self) -> u64 {
         1 << self.0
     }
@@ -59,16 +61,16 @@ impl Variable {
 /// A set of components.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum SetTerm {
-    /// That of a variable.
+    /// The value of a set variable.
     Variable(Variable),
     /// The components that are in one of these states.
     States(StateSetId),
 }
 
-/// Part of a formula.
+/// A subformula.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Part {
-    /// Always, or never.
+    /// `true` or `false`.
     Constant(bool),
     /// x ∈ X
     In(Variable, SetTerm),
@@ -90,19 +92,19 @@ pub enum Part {
     Iff(PartId, PartId),
     /// A quantifier with one variable.
     Quantified {
-        /// Which.
+        /// The quantifier.
         quantifier: Quantifier,
-        /// What it binds.
+        /// The bound variable.
         variable: Variable,
-        /// What that is called.
+        /// The name of the variable, for printing.
         name: String,
-        /// The part in its scope.
+        /// The body.
         body: PartId,
     },
 }
 
 impl Part {
-    /// The parts of this part, from left to right.
+    /// Returns the operands from left to right.
     pub(crate) fn parts(&self) -> Vec<PartId> {
         match self {
             Part::Constant(_) | Part::In(..) | Part::Same(..) | Part::SameSet(..) | Part::Subset(..) => {
@@ -115,53 +117,53 @@ impl Part {
     }
 }
 
-/// A set of states, as named in a formula.
+/// A set of states that occurs in a formula.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct StateSet {
-    /// The component type before the dot, and the name.
+    /// The name as written: an optional component type, and the name after the dot.
     pub(crate) name: (Option<String>, String),
-    /// The states; ascending.
+    /// The states, in ascending order.
     pub states: Vec<(TypeId, StateId)>,
-    /// Their colors; ascending.
+    /// The colors of the states, in ascending order.
     pub(crate) colors: Vec<ColorId>,
 }
 
-/// A closed formula over the components of an instance. See the module's text.
+/// A closed formula over the components of an instance. See the module documentation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct ComponentFormula {
     parts: IndexVec<PartId, Part>,
     sets: IndexVec<StateSetId, StateSet>,
-    /// Per color its places; every place of the system has exactly one color.
+    /// The states of each color. Every state of every component type has exactly one color.
     colors: IndexVec<ColorId, Vec<(TypeId, StateId)>>,
-    /// The colors that some component can have: some rule creates one of a type with a place of it.
-    /// Ascending.
+    /// The colors that a component can have, in ascending order: those that contain a state of a type that
+    /// some rule instantiates.
     occurring: Vec<ColorId>,
-    /// Per part its free variables, as a set of bits.
+    /// The free variables of each subformula, as a bit set.
     free: IndexVec<PartId, u64>,
 }
 
 impl ComponentFormula {
-    /// Its parts, parts before wholes.
+    /// Returns the subformulas, operands before the formulas that contain them.
     pub fn parts(&self) -> &IndexVec<PartId, Part> {
         &self.parts
     }
 
-    /// The whole.
+    /// Returns the top-level formula.
     pub fn whole(&self) -> PartId {
         PartId::new(self.parts.len().saturating_sub(1))
     }
 
-    /// The sets of states that it names.
+    /// Returns the state sets that occur in the formula.
     pub fn sets(&self) -> &IndexVec<StateSetId, StateSet> {
         &self.sets
     }
 
-    /// Per color the places that have it; ascending.
+    /// Returns the states of each color, in ascending order.
     pub fn colors(&self) -> &IndexVec<ColorId, Vec<(TypeId, StateId)>> {
         &self.colors
     }
 
-    /// Whether a variable is free in a part.
+    /// Whether `variable` is free in the subformula `part`.
     pub fn is_free(&self, variable: Variable, part: PartId) -> bool {
         self.free[part] & variable.bit() != 0
     }
@@ -177,7 +179,7 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// Adds a part, whose own parts are those of this builder.
+    /// Adds a subformula, or returns the index of an equal one. Its operands must come from this builder.
     pub fn add(&mut self, part: Part) -> PartId {
         if let Some(&id) = self.known.get(&part) {
             return id;
@@ -187,7 +189,8 @@ impl Builder {
         id
     }
 
-    /// The set of `states` (ascending), which the formula calls `name`; a name always means the same.
+    /// Registers the set of `states`, given in ascending order, under `name`. A name must always denote the
+    /// same set.
     pub fn set(&mut self, name: (Option<String>, String), states: &[(TypeId, StateId)]) -> StateSetId {
         if let Some(&known) = self.set_named.get(&name) {
             return known;
@@ -198,25 +201,25 @@ impl Builder {
         id
     }
 
-    /// The states of a set.
+    /// Returns the states of a set.
     pub(crate) fn states(&self, set: StateSetId) -> &[(TypeId, StateId)] {
         &self.sets[set].states
     }
 
-    /// The formula `whole`, for a system with these component types, of which components are created only of
-    /// those that `is_created`. Variables that nothing binds must not be free in it.
+    /// Builds the formula with the top-level subformula `whole`, which must be closed. `types` are the
+    /// system's component types, and `is_created` selects those that the rules instantiate.
     pub fn finish(
         mut self,
         whole: PartId,
         types: &IndexVec<TypeId, ComponentType>,
         is_created: impl Fn(TypeId) -> bool,
     ) -> ComponentFormula {
-        // The whole is the last part, also where an equal part was there before.
+        // The top-level formula must be the last part, even if an equal part was added earlier.
         if whole.index() + 1 < self.parts.len() {
             let last = self.parts[whole].clone();
             self.parts.push(last);
         }
-        // Per place the sets that it is in.
+        // For each state, the sets that contain it.
         let mut signatures: FxHashMap<(TypeId, StateId), Vec<StateSetId>> = FxHashMap::default();
         for (id, set) in self.sets.enumerate() {
             for &place in &set.states {

@@ -12,11 +12,11 @@ const FIFO: &str = "component Cell { states empty, item, eof; init empty; final 
                | new k . <getitem(c) getitem(k) + geteof(c) geteof(k)> (Cell(c), End(k));
      error late = #done >= 1 & #item >= 1;";
 
-/// The types after `history` of the state of `Cell` that is called `state`.
+/// Adds `history` for the state of `Cell` that is named `state`.
 fn cell(history: impl Fn(StateId) -> History, state: &str) -> Option<WithHistory> {
     let system = load(FIFO).system.unwrap();
     let error = system.error_named("late").unwrap();
-    let cell = TypeId::new(system.types.iter().position(|one| one.name == "Cell").unwrap());
+    let cell = TypeId::new(system.types.iter().position(|component| component.name == "Cell").unwrap());
     let state = system.types[cell].state_named(state).unwrap();
     with_history(&system, &error, cell, history(state))
 }
@@ -39,22 +39,22 @@ fn a_visit_is_remembered_forever() {
 }
 
 #[test]
-fn where_a_component_came_from_is_forgotten_with_the_state() {
+fn the_incoming_transition_is_forgotten_on_leaving_the_state() {
     let found = cell(History::CameBy, "empty").unwrap();
     assert_eq!(names(&found), ["empty", "item", "eof", "empty_from_item", "empty_from_eof"]);
     assert_eq!(found.system.types.iter().next().unwrap().transitions.len(), 8);
 }
 
 #[test]
-fn what_tells_nothing_apart_is_no_memory() {
-    // It starts there, and comes to `item` in one way.
+fn a_history_that_splits_no_state_is_rejected() {
+    // A cell starts in `empty`, and only one transition enters `item`.
     assert!(cell(History::Visited, "empty").is_none());
     assert!(cell(History::CameBy, "item").is_none());
 }
 
-/// Two ways from one state, and a state of the model that is called as a copy would be.
+/// Two transitions connect the same states, and a state of the model has the name that a copy would get.
 #[test]
-fn copies_have_names_of_their_own() {
+fn copies_have_unique_names() {
     let text =
         "component C { states a, b, b_from_a; init a; a -p-> b; a -q-> b; b -> b_from_a; b_from_a -> a; }
         S() <- new c, d . <p(c) q(d)> (C(c), C(d));

@@ -1,4 +1,4 @@
-//! Fairness in the words of the language.
+//! Prints fairness assumptions in the syntax of the language.
 
 use itertools::Itertools;
 
@@ -7,8 +7,9 @@ use crate::component::{TransitionId, TypeId};
 pub use crate::syntax::ast::live::declaration;
 use crate::system::System;
 
-/// The declarations in one line, the strongest first: `fair strong take; fair weak *;`. Empty if there is nothing
-/// but progress. What was read from a text means the same when this is read again.
+/// Prints the declarations on one line, strongest first, such as `fair strong take; fair weak *;`. The result
+/// is empty if only progress is assumed. For assumptions that came from a source text, parsing the result
+/// gives the same assumptions.
 pub fn fairness(system: &System, fairness: &Fairness) -> String {
     let line = |strength: Strength| {
         let parts = fairness.named.iter().filter(|(_, other)| **other == strength);
@@ -25,14 +26,19 @@ pub fn fairness(system: &System, fairness: &Fairness) -> String {
         .join(" ")
 }
 
-/// The widest item that names this transition and only others of its strength.
+/// Returns the most general item that covers this transition and covers only transitions of the same
+/// strength.
 fn item(system: &System, fairness: &Fairness, (component, id): (TypeId, TransitionId)) -> String {
     let own = &system.types[component];
     let transition = &own.transitions[id];
     let is_alike_in = |other: TypeId| {
-        let mut same =
-            system.types[other].transitions.enumerate().filter(|(_, one)| one.port == transition.port);
-        same.all(|(one, _)| fairness.named.get(&(other, one)) == fairness.named.get(&(component, id)))
+        let mut same = system.types[other]
+            .transitions
+            .enumerate()
+            .filter(|(_, candidate)| candidate.port == transition.port);
+        same.all(|(candidate, _)| {
+            fairness.named.get(&(other, candidate)) == fairness.named.get(&(component, id))
+        })
     };
     match transition.port {
         Some(port) if system.types.indices().all(is_alike_in) => system.ports[port].clone(),

@@ -1,4 +1,4 @@
-//! Component types: states, initial and final states, transitions, ports.
+//! Lowers component types: their states, initial and final states, transitions and ports.
 
 use std::collections::hash_map::Entry;
 
@@ -16,33 +16,33 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// How many more transitions than statements a text may have.
+/// The maximum number of transitions that state lists and `*` may add, beyond one per statement.
 const MAX_ABBREVIATED: usize = 1_000_000;
 
-/// The component types and the names in them.
+/// The component types and their symbol tables.
 #[derive(Default)]
 pub(super) struct Components<'a> {
-    /// The types, in source order; one whose name is taken is still here, but cannot be named.
+    /// The types in source order. A type with a duplicate name is included, but cannot be referred to.
     pub(crate) types: IndexVec<TypeId, ComponentType>,
-    /// The syntax they come from.
+    /// The declaration of each type.
     pub(crate) declarations: IndexVec<TypeId, &'a ast::Component>,
     /// The ports, in source order.
     pub(crate) ports: IndexVec<PortId, String>,
     /// The types by name.
     pub(crate) type_named: FxHashMap<&'a str, TypeId>,
-    /// The ports by name, with their first place.
+    /// The ports by name, with the span of their first occurrence.
     pub(crate) port_named: FxHashMap<&'a str, (PortId, Span)>,
-    /// Which type offers which port, and where it does so first.
+    /// The ports of each type, with the span of their first occurrence in that type.
     pub(crate) offers: FxHashMap<(TypeId, PortId), Span>,
     /// The states by type and name.
     pub(crate) state_in: FxHashMap<(TypeId, &'a str), StateId>,
-    /// The states of any type by name; ascending.
+    /// The states of all types by name, in ascending order.
     pub(crate) states_named: FxHashMap<&'a str, Vec<(TypeId, StateId)>>,
-    /// The types of which some rule creates a component; known once the rules are.
+    /// The types that some rule instantiates. This is filled in after the rules are drafted.
     pub(crate) created: FxHashSet<TypeId>,
-    /// The predicates by name: errors know components by them too.
+    /// The predicates by name. Error conditions use predicates as sets of components.
     pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
-    /// How many more transitions than statements there are so far.
+    /// The number of transitions added so far beyond one per statement.
     abbreviated: usize,
 }
 
@@ -75,7 +75,7 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
 }
 
 impl<'a> Components<'a> {
-    /// The names of a finished system; syntax, and who offers a port, are missing.
+    /// Builds the symbol tables of a lowered system. `declarations` and `offers` remain empty.
     pub(crate) fn of_system(system: &'a System) -> Self {
         let mut components =
             Components { types: system.types.clone(), ports: system.ports.clone(), ..Components::default() };
@@ -89,7 +89,7 @@ impl<'a> Components<'a> {
         components.port_named =
             system.ports.enumerate().map(|(id, name)| (name.as_str(), (id, Span::default()))).collect();
         components.predicate_named =
-            system.predicates.enumerate().map(|(id, one)| (one.name.as_str(), id)).collect();
+            system.predicates.enumerate().map(|(id, predicate)| (predicate.name.as_str(), id)).collect();
         let rules = system.rules.iter();
         components.created =
             rules.flat_map(|rule| rule.instance_atoms().map(|atom| atom.component)).collect();
@@ -99,9 +99,9 @@ impl<'a> Components<'a> {
     /// Lowers one component type.
     fn fill(&mut self, id: TypeId, declaration: &'a ast::Component, report: &mut Report) {
         let name = &declaration.name;
-        let mut first_places: FxHashMap<&str, Span> = FxHashMap::default();
+        let mut first_spans: FxHashMap<&str, Span> = FxHashMap::default();
         for state in declaration.items.iter().flat_map(states_of) {
-            if let Some(&first) = first_places.get(state.text.as_str()) {
+            if let Some(&first) = first_spans.get(state.text.as_str()) {
                 report.add(defined_twice(
                     &errors::DUPLICATE_DEFINITION,
                     &format!("the state `{}` of `{}`", state.text, name.text),
@@ -110,7 +110,7 @@ impl<'a> Components<'a> {
                 ));
                 continue;
             }
-            first_places.insert(&state.text, state.span);
+            first_spans.insert(&state.text, state.span);
             let state_id = self.types[id].states.push(State { name: state.text.clone(), is_final: false });
             self.state_in.insert((id, &state.text), state_id);
             self.states_named.entry(&state.text).or_default().push((id, state_id));
@@ -127,7 +127,7 @@ impl<'a> Components<'a> {
             );
         }
         let mut initial: Option<Span> = None;
-        let mut resting: Option<Span> = None;
+        let mut finals: Option<Span> = None;
         let mut transitions = FxHashMap::default();
         for item in &declaration.items {
             match item {
@@ -140,7 +140,7 @@ impl<'a> Components<'a> {
                 }
                 ComponentItem::Final(set) => {
                     let states = self.resolve_set(id, set, report);
-                    if self.is_first("final", &mut resting, set, name, report) {
+                    if self.is_first("final", &mut finals, set, name, report) {
                         for state in states {
                             self.types[id].states[state].is_final = true;
                         }
@@ -163,7 +163,7 @@ impl<'a> Components<'a> {
         }
     }
 
-    /// Whether this is the first statement `keyword` of the component; reports a second one.
+    /// Whether this is the component's first `keyword` statement. Reports a duplicate.
     fn is_first(
         &self,
         keyword: &str,
@@ -190,7 +190,7 @@ impl<'a> Components<'a> {
         false
     }
 
-    /// The port of this name, which the type offers from now on.
+    /// Returns the port with this name, and records that the type has it.
     fn offer(&mut self, id: TypeId, port: &'a Ident) -> PortId {
         let ports = &mut self.ports;
         let entry = self.port_named.entry(&port.text);
@@ -199,13 +199,13 @@ impl<'a> Components<'a> {
         port_id
     }
 
-    /// Adds the transitions of the statement at `span`, but for those that are there already.
+    /// Adds the transitions of the statement at `span`, skipping duplicates with a warning.
     fn add_transitions(
         &mut self,
         id: TypeId,
         transitions: impl ExactSizeIterator<Item = Transition>,
         span: Span,
-        places: &mut FxHashMap<(StateId, Option<PortId>, StateId), Span>,
+        spans: &mut FxHashMap<(StateId, Option<PortId>, StateId), Span>,
         report: &mut Report,
     ) {
         let is_single = transitions.len() == 1;
@@ -220,7 +220,7 @@ impl<'a> Components<'a> {
         }
         let mut repeated = None;
         for transition in transitions {
-            match places.entry((transition.from, transition.port, transition.to)) {
+            match spans.entry((transition.from, transition.port, transition.to)) {
                 Entry::Occupied(first) => repeated = repeated.or(Some((transition.from, *first.get()))),
                 Entry::Vacant(place) => {
                     place.insert(span);
@@ -240,7 +240,7 @@ impl<'a> Components<'a> {
         report.add(diagnostic.label(first, "first written here"));
     }
 
-    /// The states of a set, ascending.
+    /// Resolves a set of states to a list in ascending order.
     pub(crate) fn resolve_set(&self, id: TypeId, set: &StateSet, report: &mut Report) -> Vec<StateId> {
         let names = match set {
             StateSet::All(_) => return self.types[id].states.indices().collect(),
@@ -265,10 +265,10 @@ impl<'a> Components<'a> {
         states
     }
 
-    /// The state `name` of a type; reports an unknown one.
+    /// Looks up the state `name` in a type, and reports an error if there is none.
     pub(crate) fn state_of(&self, id: TypeId, name: &Ident, report: &mut Report) -> Option<StateId> {
         let found = self.state_in.get(&(id, name.text.as_str())).copied();
-        // A type without states has been reported.
+        // A type without states has already been reported.
         if found.is_none() && !self.types[id].states.is_empty() {
             let states = self.types[id].states.iter().map(|state| state.name.as_str());
             let help = report.did_you_mean(&name.text, states);
@@ -277,7 +277,7 @@ impl<'a> Components<'a> {
         found
     }
 
-    /// The complaint that a type has no state of this name.
+    /// Builds the diagnostic for a state that the type does not have.
     fn unknown_state_of(&self, id: TypeId, name: &Ident, help: Option<String>) -> Diagnostic {
         let component = &self.types[id];
         let diagnostic = Diagnostic::new(
@@ -296,13 +296,13 @@ impl<'a> Components<'a> {
         with_help(diagnostic, help)
     }
 
-    /// Whether components of this type have a transition on the port.
+    /// Whether the type has a transition on `port`.
     pub(crate) fn offers(&self, component: TypeId, port: PortId) -> bool {
         self.offers.contains_key(&(component, port))
     }
 }
 
-/// The states that a statement defines.
+/// Returns the states that a statement declares.
 pub(super) fn states_of(item: &ComponentItem) -> &[Ident] {
     match item {
         ComponentItem::States(names) => names,
@@ -310,7 +310,7 @@ pub(super) fn states_of(item: &ComponentItem) -> &[Ident] {
     }
 }
 
-/// Where a set of states stands.
+/// Returns the span of a set of states.
 pub(super) fn set_span(set: &StateSet) -> Option<Span> {
     match set {
         StateSet::All(span) => Some(*span),

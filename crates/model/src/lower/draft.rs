@@ -1,4 +1,4 @@
-//! Drafts: rules with resolved names in which anything may still be broken.
+//! Drafts: rules whose names are resolved, but which may still be invalid.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -13,17 +13,17 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
 define_index! {
-    /// A link of the text.
+    /// The index of a link.
     pub(crate) struct LinkId;
 }
 
-/// Everything but errors, names resolved.
+/// The whole model except its properties, with names resolved.
 pub(super) struct Draft<'a> {
     /// The component types.
     pub(crate) components: Components<'a>,
-    /// The pattern groups, also those without a pattern.
+    /// The pattern groups, including empty ones.
     pub(crate) groups: Groups<'a>,
-    /// The predicates that have a rule, by first rule.
+    /// The predicates that have a rule, in the order of their first rules.
     pub(crate) predicates: IndexVec<PredicateId, PredicateDraft<'a>>,
     /// The predicates by name.
     pub(crate) predicate_named: FxHashMap<&'a str, PredicateId>,
@@ -31,94 +31,94 @@ pub(super) struct Draft<'a> {
     pub(crate) rules: IndexVec<RuleId, RuleDraft<'a>>,
     /// The links that rules use directly.
     pub(crate) used_links: FxHashSet<LinkId>,
-    /// The predicate that is the system.
+    /// The root predicate.
     pub(crate) root: Option<PredicateId>,
 }
 
-/// A predicate that has a rule.
+/// A predicate that has at least one rule.
 pub(super) struct PredicateDraft<'a> {
-    /// Its name where its first rule begins.
+    /// The name in the head of its first rule.
     pub(crate) head: &'a Ident,
-    /// The number of its parameters, as its first rule has it.
+    /// The number of parameters in its first rule.
     pub(crate) arity: usize,
-    /// The numbers that other rules have, which is reported there.
+    /// The differing numbers of parameters in its other rules. Each has been reported at its rule.
     pub(crate) other_arities: Vec<usize>,
-    /// Its rules.
+    /// The rules of the predicate.
     pub(crate) rules: Vec<RuleId>,
 }
 
-/// A rule.
+/// One alternative of a rule.
 pub(super) struct RuleDraft<'a> {
-    /// The predicate it rewrites.
+    /// The predicate that the rule rewrites.
     pub(crate) head: PredicateId,
-    /// The rule that it is an alternative of.
+    /// The source rule that contains this alternative.
     pub(crate) syntax: &'a ast::Rule,
-    /// The alternative.
+    /// The source of this alternative.
     pub(crate) body: &'a ast::Body,
-    /// How many of the variables are parameters.
+    /// The number of variables that are parameters.
     pub(crate) parameter_count: usize,
-    /// Parameters, then those bound by `new`, then unbound ones.
+    /// The variables: parameters first, then those bound by `new`, then unbound ones.
     pub(crate) variables: IndexVec<VariableId, VariableDraft<'a>>,
-    /// Its atoms.
+    /// The atoms in source order.
     pub(crate) atoms: Vec<AtomDraft<'a>>,
-    /// Its interactions, links inserted, without duplicates.
+    /// The interactions, with links expanded and duplicates removed.
     pub(crate) interactions: Vec<InteractionDraft>,
-    /// Its patterns, links inserted, without duplicates.
+    /// The patterns, with links expanded and duplicates removed.
     pub(crate) patterns: Vec<PatternDraft<'a>>,
 }
 
 /// A variable of a rule or a parameter of a link.
 #[derive(Clone, Copy)]
 pub(super) struct VariableDraft<'a> {
-    /// Its name where it is bound (or, if it isn't, first used).
+    /// The name at the binding site, or at the first use of an unbound variable.
     pub(crate) name: &'a Ident,
-    /// Whether it is a parameter or bound by `new`.
+    /// Whether the variable is a parameter or is bound by `new`.
     pub(crate) is_bound: bool,
 }
 
 /// An atom of a rule.
 pub(super) struct AtomDraft<'a> {
-    /// What it refers to.
+    /// The component type or predicate that the atom refers to.
     pub(crate) target: Target,
-    /// Its arguments.
+    /// The arguments.
     pub(crate) arguments: Vec<VariableId>,
-    /// Whether the arguments are not what the target needs; then they may mean anything.
+    /// Whether the arguments do not fit the target. Later passes then assume nothing about them.
     pub(crate) is_broken: bool,
     /// The atom as written.
     pub(crate) syntax: &'a ast::Atom,
 }
 
-/// What an atom refers to.
+/// The definition that an atom refers to.
 pub(super) enum Target {
-    /// A component type, and where the component may start.
+    /// A component type, with the possible initial states of the component.
     Instance(TypeId, Vec<StateId>),
     /// A predicate.
     Predicate(PredicateId),
-    /// Nothing known.
+    /// An unknown name.
     Unknown,
 }
 
 /// An interaction.
 #[derive(Clone)]
 pub(super) struct InteractionDraft {
-    /// Who is named.
+    /// The named participants.
     pub(crate) participants: Vec<Participant>,
-    /// Its `all` and `some`.
+    /// The `all` and `some` participants.
     pub(crate) quantified: Vec<QuantifiedDraft>,
-    /// Where it stands, or where the link is used that it comes from.
+    /// The span of the interaction, or of the link use that it was expanded from.
     pub(crate) span: Span,
 }
 
-/// A port and a variable.
+/// A named participant of an interaction: a port applied to a variable.
 #[derive(Clone, Copy)]
 pub(super) struct Participant {
     /// The port.
     pub(crate) port: PortId,
     /// The variable.
     pub(crate) variable: VariableId,
-    /// Where it stands in the rule (or the link under consideration).
+    /// The span in the rule, or in the link that is being expanded.
     pub(crate) span: Span,
-    /// Where it stands in the link that it comes from.
+    /// The span in the link that the participant was expanded from, if any.
     pub(crate) link: Option<Span>,
 }
 
@@ -131,28 +131,29 @@ pub(super) struct QuantifiedDraft {
     pub(crate) port: PortId,
     /// The region.
     pub(crate) region: RegionDraft,
-    /// Where it is written, in a rule or in a link.
+    /// The span of the participant, in a rule or in a link.
     pub(crate) span: Span,
-    /// Where the link is used that it comes from.
+    /// The span of the link use that the participant was expanded from, if any.
     pub(crate) link_use: Option<Span>,
 }
 
-/// A [`Region`] whose side is that of a variable: a link has no atoms.
+/// A [`Region`] whose side refers to a variable instead of an atom, because a link has no atoms.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum RegionDraft {
-    /// The positions of the atoms, ascending.
+    /// The positions of the atoms, in ascending order.
     In(Vec<usize>),
     /// `left of x within P`
     Around { side: Option<(Side, VariableId)>, within: Option<PredicateId> },
 }
 
 impl RuleDraft<'_> {
-    /// The quantified participants of all its interactions.
+    /// Returns the quantified participants of all interactions of the rule.
     pub(crate) fn quantified(&self) -> impl Iterator<Item = &QuantifiedDraft> {
         self.interactions.iter().flat_map(|interaction| &interaction.quantified)
     }
 
-    /// What a quantified participant means here; `None` if no instance atom has the variable of its side.
+    /// Resolves a quantified participant against the atoms of this rule. Returns `None` if no instance atom
+    /// creates the variable after `left of` or `right of`.
     pub(crate) fn place(&self, draft: &QuantifiedDraft) -> Option<Quantified> {
         let region = match draft.region {
             RegionDraft::In(ref atoms) => Region::In(atoms.clone()),
@@ -168,7 +169,8 @@ impl RuleDraft<'_> {
     }
 }
 
-/// The predicates by name, numbered by their first rules. Links name them before any rule is drafted.
+/// Numbers the predicates in the order of their first rules. Links need this table before any rule is
+/// drafted.
 pub(super) fn predicates_by_name(model: &ast::Model) -> FxHashMap<&str, PredicateId> {
     let mut named = FxHashMap::default();
     for item in &model.items {
@@ -183,42 +185,42 @@ pub(super) fn predicates_by_name(model: &ast::Model) -> FxHashMap<&str, Predicat
 /// A pattern.
 #[derive(Clone)]
 pub(super) struct PatternDraft<'a> {
-    /// The group it belongs to.
+    /// The group that the pattern belongs to.
     pub(crate) group: PatternGroupId,
-    /// What must hold at once.
+    /// The conditions, which must all hold at once.
     pub(crate) conditions: Vec<Condition<'a>>,
-    /// Where it stands, or where the link is used that it comes from.
+    /// The span of the pattern, or of the link use that it was expanded from.
     pub(crate) span: Span,
 }
 
-/// A state and a variable.
+/// A condition of a pattern: a state applied to a variable.
 #[derive(Clone, Copy)]
 pub(super) struct Condition<'a> {
-    /// The component type before the dot.
+    /// The component type before the dot, if any.
     pub(crate) component: Option<TypeId>,
-    /// The state's name; a state of that type, or of some type.
+    /// The name of a state of that type, or of any type if there is no qualifier.
     pub(crate) state: &'a str,
     /// The variable.
     pub(crate) variable: VariableId,
-    /// Where it stands in the rule (or the link under consideration).
+    /// The span in the rule, or in the link that is being expanded.
     pub(crate) span: Span,
-    /// Where it stands in the link that it comes from.
+    /// The span in the link that the condition was expanded from, if any.
     pub(crate) link: Option<Span>,
 }
 
-/// The groups of patterns that the text speaks of, in source order.
+/// The pattern groups that occur in the model, in source order.
 pub(super) struct Groups<'a> {
-    /// Name and first place.
+    /// The name of each group and the span of its first occurrence.
     pub(crate) groups: IndexVec<PatternGroupId, (&'a str, Span)>,
     /// The groups by name.
     pub(crate) named: FxHashMap<&'a str, PatternGroupId>,
 }
 
-/// The name of the group of all patterns without a name.
+/// The name of the group that collects all unnamed patterns.
 pub(super) const FORBIDDEN: &str = "forbidden";
 
 impl<'a> Groups<'a> {
-    /// Finds all groups.
+    /// Collects the groups of all `forbid` clauses.
     pub(crate) fn collect(model: &'a ast::Model) -> Self {
         let mut groups = Groups { groups: IndexVec::new(), named: FxHashMap::default() };
         for forbid in model.items.iter().flat_map(forbids) {
@@ -229,13 +231,13 @@ impl<'a> Groups<'a> {
         groups
     }
 
-    /// The group of a clause.
+    /// Returns the group of a `forbid` clause.
     pub(crate) fn of(&self, forbid: &ast::Forbid) -> Option<PatternGroupId> {
         self.named.get(group_name(forbid).0).copied()
     }
 }
 
-/// All `forbid` clauses of an item.
+/// Returns all `forbid` clauses of an item.
 pub(super) fn forbids(item: &ast::Item) -> Vec<&ast::Forbid> {
     match item {
         ast::Item::Rule(rule) => rule.bodies.iter().flat_map(|body| &body.forbids).collect(),
@@ -244,13 +246,13 @@ pub(super) fn forbids(item: &ast::Item) -> Vec<&ast::Forbid> {
     }
 }
 
-/// The name of the group of a clause and the place to show for it.
+/// Returns the name of a clause's group, and the span to show in diagnostics.
 pub(super) fn group_name(forbid: &ast::Forbid) -> (&str, Span) {
     forbid.name.as_ref().map_or((FORBIDDEN, forbid.span), |name| (&name.text, name.span))
 }
 
 impl Draft<'_> {
-    /// Notes which types of components rules create.
+    /// Records which component types the rules instantiate.
     pub(crate) fn note_created(&mut self) {
         let targets = self.rules.iter().flat_map(|rule| rule.atoms.iter().map(|atom| &atom.target));
         let created = targets.filter_map(|target| match target {
@@ -260,7 +262,8 @@ impl Draft<'_> {
         self.components.created = created.collect();
     }
 
-    /// Forgets groups to which no rule has a pattern (their patterns are in links that no rule uses).
+    /// Removes the groups that have no pattern in any rule, because their patterns occur only in unused
+    /// links.
     pub(crate) fn prune_groups(&mut self) {
         let mut is_used: IndexVec<PatternGroupId, bool> = self.groups.groups.iter().map(|_| false).collect();
         for pattern in self.rules.iter().flat_map(|rule| &rule.patterns) {

@@ -1,10 +1,10 @@
-//! Rules that are the same but for the names of variables and the order of what they contain.
+//! Detects rules that are equal up to renaming variables and reordering.
 //!
-//! A rule is brought into a form in which its variables are numbered and everything is sorted; rules of
-//! equal form are the same. The numbering follows *colors* (hashes of how a variable is used, refined
-//! a few times), so that it seldom depends on names and order. Where it does, because different
-//! variables look alike, a duplicate may be missed; that only costs a warning. Where a model speaks of
-//! left and right, atoms keep their order.
+//! Each rule is converted to a canonical form in which variables are numbered and all lists are sorted. Rules
+//! with equal forms are duplicates. The numbering is based on color refinement, where a *color* is a hash of
+//! how a variable is used, so it rarely depends on names or source order. When it does, because distinct
+//! variables have the same color, a duplicate may be missed, which costs only a warning. If the model refers
+//! to left and right, atoms keep their order.
 
 use std::hash::{Hash, Hasher};
 
@@ -16,7 +16,7 @@ use crate::quantified_interaction::{Quantified, Region};
 use crate::rule::{PatternGroupId, PredicateId, VariableId};
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// How often colors are refined.
+/// The number of rounds of color refinement.
 const ROUNDS: usize = 3;
 
 /// A rule's canonical form.
@@ -42,13 +42,13 @@ enum AtomKey {
     Unknown,
 }
 
-/// Whether the order of atoms has a meaning: some rule says `left of` or `right of`.
+/// Whether the order of atoms matters because some rule uses `left of` or `right of`.
 pub(super) fn is_ordered(draft: &Draft) -> bool {
     let mut quantified = draft.rules.iter().flat_map(|rule| rule.quantified());
-    quantified.any(|one| matches!(one.region, RegionDraft::Around { side: Some(_), .. }))
+    quantified.any(|participant| matches!(participant.region, RegionDraft::Around { side: Some(_), .. }))
 }
 
-/// The canonical form of a rule.
+/// Computes the canonical form of a rule.
 pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical<'a> {
     let colors = colors(rule);
     let atoms: Vec<(AtomKey, Vec<u64>, &[VariableId])> = rule
@@ -61,7 +61,7 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
         .collect();
     let mut order: Vec<usize> = (0..atoms.len()).collect();
     if !is_ordered {
-        // Stable: what looks alike stays in source order.
+        // The sort is stable, so indistinguishable atoms stay in source order.
         order.sort_by_key(|&atom| (&atoms[atom].0, &atoms[atom].1));
     }
     let atoms: Vec<_> = order.iter().map(|&atom| atoms[atom].clone()).collect();
@@ -83,10 +83,10 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
         .iter()
         .map(|interaction| {
             let parts = interaction.participants.iter();
-            let quantified = interaction.quantified.iter().filter_map(|one| rule.place(one));
+            let quantified = interaction.quantified.iter().filter_map(|participant| rule.place(participant));
             (
                 sorted(parts.map(|part| (part.port, numbers[part.variable])).collect()),
-                sorted(quantified.map(|one| reordered(one, &order)).collect()),
+                sorted(quantified.map(|participant| reordered(participant, &order)).collect()),
             )
         })
         .collect();
@@ -104,7 +104,8 @@ pub(super) fn canonical<'a>(rule: &RuleDraft<'a>, is_ordered: bool) -> Canonical
     Canonical { head: rule.head, atoms: atoms.collect(), interactions, patterns }
 }
 
-/// The same once the atoms stand in this order. With a side they have not moved.
+/// Renumbers the atoms in a region according to `order`. A region with a side needs no change, because its
+/// rule is never reordered.
 fn reordered(mut quantified: Quantified, order: &[usize]) -> Quantified {
     if let Region::In(atoms) = &mut quantified.region {
         *atoms = (0..order.len()).filter(|&new| atoms.binary_search(&order[new]).is_ok()).collect();
@@ -112,12 +113,12 @@ fn reordered(mut quantified: Quantified, order: &[usize]) -> Quantified {
     quantified
 }
 
-/// A color for every variable, independent of names and order.
+/// Computes a color for every variable, independently of names and source order.
 fn colors(rule: &RuleDraft) -> IndexVec<VariableId, u64> {
     let mut colors: IndexVec<VariableId, u64> =
         rule.variables.indices().map(|variable| hash(variable.index().min(rule.parameter_count))).collect();
     for _ in 0..ROUNDS {
-        // How each variable is used; a sum forgets the order.
+        // Hash the uses of each variable. Summing makes the result independent of their order.
         let mut uses: IndexVec<VariableId, u64> = rule.variables.iter().map(|_| 0).collect();
         let mut add = |variable: VariableId, color: u64| {
             uses[variable] = uses[variable].wrapping_add(color);
@@ -149,7 +150,7 @@ fn colors(rule: &RuleDraft) -> IndexVec<VariableId, u64> {
     colors
 }
 
-/// What an atom refers to.
+/// Returns the sort key for the target of an atom.
 fn key(target: &Target) -> AtomKey {
     match target {
         Target::Instance(component, initial) => AtomKey::Instance(*component, initial.clone()),

@@ -1,4 +1,5 @@
-//! Errors: `error`, `critical` and groups of patterns; names of other errors replaced by their meaning.
+//! Lowers error conditions: `error` items, `critical` items and pattern groups. References to other error
+//! conditions are inlined.
 
 use std::collections::BTreeMap;
 
@@ -21,32 +22,33 @@ use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// How deep formulas may be nested, names replaced. The only recursion of lowering is this deep.
+/// The maximum nesting depth of a formula after inlining. It bounds the only recursion in lowering.
 pub(super) const MAX_FORMULA_DEPTH: usize = 200;
 
-/// How many parts a formula may have, names replaced.
+/// The maximum number of subformulas in a formula after inlining.
 pub(super) const MAX_FORMULA_SIZE: usize = 100_000;
 
-/// How many parts all formulas of a text may have together.
+/// The maximum number of subformulas in all formulas of a model together.
 const MAX_TOTAL_SIZE: usize = 1_000_000;
 
-/// Of more errors than these no list is made for a hint.
+/// The maximum number of error conditions for which a hint lists the known names.
 const MAX_SORTED: usize = 100;
 
 const DEADLOCK: &str = "deadlock";
 const CRITICAL: &str = "critical";
 
-/// Lowers an error that is not in the text of the system but given beside it. The error comes with the
-/// warnings about it, places being in *its* text.
+/// Lowers an error condition that is given separately from the model, such as on the command line. Returns it
+/// with its warnings, whose spans refer to the text of the *definition*.
 ///
 /// # Errors
-/// What is wrong with the definition, places likewise: unknown names, a name that is not free.
+/// The definition is invalid, for example because it uses unknown names, or because its own name is reserved
+/// or already defined. These spans also refer to the text of the definition.
 pub fn lower_error(
     system: &System,
     definition: &ast::ErrorDefinition,
 ) -> Result<(NamedError, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut report = Report::default();
-    check_name_beside(system, &definition.name, &mut report);
+    check_external_name(system, &definition.name, &mut report);
     let components = Components::of_system(system);
     let formula = Lowerer::of_system(system, &components).formula(&definition.body, &mut report);
     super::structure::check(system, &mut report);
@@ -59,7 +61,7 @@ pub fn lower_error(
     }
 }
 
-/// Lowers the errors of a text, in source order. Patterns belong to the groups of the draft.
+/// Lowers the error conditions of a model, in source order. Patterns refer to the groups of `draft`.
 pub(super) fn lower_errors<'a>(
     model: &'a ast::Model,
     draft: &Draft<'a>,
@@ -69,30 +71,30 @@ pub(super) fn lower_errors<'a>(
     let mut lowerer = Lowerer { components: &draft.components, known: FxHashMap::default() };
     let critical = lowerer.critical(model, report);
     if let Some(critical) = critical {
-        lowerer.known.insert(CRITICAL, Some(Meaning::leaf(critical)));
+        lowerer.known.insert(CRITICAL, Some(Measured::leaf(critical)));
     }
     for group in draft.groups.groups.indices() {
-        let meaning = Meaning::leaf(ErrorFormula::Pattern(group));
-        lowerer.known.insert(draft.groups.groups[group].0, Some(meaning));
+        let lowered = Measured::leaf(ErrorFormula::Pattern(group));
+        lowerer.known.insert(draft.groups.groups[group].0, Some(lowered));
     }
-    // Not known yet while it is needed: on a cycle.
+    // A definition that is still `None` when it is used is part of a cycle.
     for name in definitions.keys().copied() {
         lowerer.known.entry(name).or_insert(None);
     }
     let mut total = 0;
     for definition in in_order(&definitions, report) {
-        let meaning = lowerer.expression(&definition.body, 1, report);
-        total += meaning.as_ref().map_or(0, |meaning| meaning.size);
+        let lowered = lowerer.expression(&definition.body, 1, report);
+        total += lowered.as_ref().map_or(0, |lowered| lowered.size);
         if total > MAX_TOTAL_SIZE {
             too_large(Some(definition.span), report);
             break;
         }
-        lowerer.known.insert(&definition.name.text, meaning);
+        lowerer.known.insert(&definition.name.text, lowered);
     }
     in_source_order(model, &lowerer.known)
 }
 
-/// The `error` items by name, those with a name of their own.
+/// Collects the `error` items by name, and reports duplicate and reserved names.
 fn definitions<'a>(
     model: &'a ast::Model,
     draft: &Draft<'a>,
@@ -133,13 +135,13 @@ fn definitions<'a>(
     definitions
 }
 
-/// Whether the name has a meaning of its own.
+/// Whether `name` is the name of a built-in error condition.
 pub(super) fn is_reserved(name: &str) -> bool {
     [DEADLOCK, CRITICAL, FORBIDDEN].contains(&name)
 }
 
-/// Complains of the name of a question that is given beside a system, if it is not free there.
-pub(super) fn check_name_beside(system: &System, name: &Ident, report: &mut Report) {
+/// Reports an error if the name of a separately given property is reserved or already defined in `system`.
+pub(super) fn check_external_name(system: &System, name: &Ident, report: &mut Report) {
     check_name(name, report);
     let is_error = system.errors.iter().any(|error| error.name == name.text) && !is_reserved(&name.text);
     if is_error || system.live_named(&name.text).is_some() {
@@ -152,7 +154,7 @@ pub(super) fn check_name_beside(system: &System, name: &Ident, report: &mut Repo
     }
 }
 
-/// Complains of a name that is not free.
+/// Reports an error if `name` is reserved.
 pub(super) fn check_name(name: &Ident, report: &mut Report) {
     if !is_reserved(&name.text) {
         return;
@@ -173,7 +175,7 @@ pub(super) fn check_name(name: &Ident, report: &mut Report) {
     );
 }
 
-/// The definitions, those named before those that name them; cyclic ones are reported and left out.
+/// Sorts the definitions so that each comes after those that it refers to. Cycles are reported.
 fn in_order<'a>(
     definitions: &FxHashMap<&'a str, &'a ast::ErrorDefinition>,
     report: &mut Report,
@@ -189,7 +191,7 @@ fn in_order<'a>(
     used_first(names, uses, on_cycle).into_iter().map(|name| definitions[name]).collect()
 }
 
-/// The names in a definition, last first.
+/// Returns the names that a definition refers to, in reverse order.
 fn names_in(body: &ErrorExpression) -> Vec<&str> {
     let mut names = Vec::new();
     let mut waiting = vec![body];
@@ -207,8 +209,8 @@ fn names_in(body: &ErrorExpression) -> Vec<&str> {
     names
 }
 
-/// The errors in the order in which the text first speaks of them.
-fn in_source_order(model: &ast::Model, known: &FxHashMap<&str, Option<Meaning>>) -> Vec<NamedError> {
+/// Returns the error conditions in the order of their first occurrence in the source.
+fn in_source_order(model: &ast::Model, known: &FxHashMap<&str, Option<Measured>>) -> Vec<NamedError> {
     let mut found = Vec::new();
     let mut seen = rustc_hash::FxHashSet::default();
     for item in &model.items {
@@ -218,27 +220,27 @@ fn in_source_order(model: &ast::Model, known: &FxHashMap<&str, Option<Meaning>>)
             other => forbids(other).into_iter().map(|forbid| group_name(forbid).0).collect(),
         };
         for name in names {
-            if let Some(Some(meaning)) = known.get(name)
+            if let Some(Some(lowered)) = known.get(name)
                 && seen.insert(name)
             {
-                found.push(NamedError { name: name.to_owned(), formula: meaning.formula.clone() });
+                found.push(NamedError { name: name.to_owned(), formula: lowered.formula.clone() });
             }
         }
     }
     found
 }
 
-/// A formula with its size.
+/// A lowered formula with its size and depth.
 #[derive(Clone)]
-struct Meaning {
+struct Measured {
     formula: ErrorFormula,
     size: usize,
     depth: usize,
 }
 
-impl Meaning {
-    /// Measures a formula (not deeper than formulas may be).
-    fn measured(formula: ErrorFormula) -> Self {
+impl Measured {
+    /// Measures a formula, which must be within the nesting limit.
+    fn of(formula: ErrorFormula) -> Self {
         fn measure(formula: &ErrorFormula) -> (usize, usize) {
             let parts = match formula {
                 ErrorFormula::Not(inner) => std::slice::from_ref(&**inner),
@@ -246,20 +248,21 @@ impl Meaning {
                 _ => &[],
             };
             let measures = parts.iter().map(measure);
-            let (size, depth) = measures.fold((0, 0), |all, one| (all.0 + one.0, usize::max(all.1, one.1)));
+            let (size, depth) =
+                measures.fold((0, 0), |all, part| (all.0 + part.0, usize::max(all.1, part.1)));
             (size + own_size(formula), depth + 1)
         }
         let (size, depth) = measure(&formula);
-        Meaning { formula, size, depth }
+        Measured { formula, size, depth }
     }
 
-    /// A formula without parts.
+    /// Measures a formula that has no operands.
     fn leaf(formula: ErrorFormula) -> Self {
-        Meaning { size: own_size(&formula), formula, depth: 1 }
+        Measured { size: own_size(&formula), formula, depth: 1 }
     }
 }
 
-/// The size of a formula without that of its parts.
+/// Returns the size of a formula, excluding its operands.
 fn own_size(formula: &ErrorFormula) -> usize {
     match formula {
         ErrorFormula::Count(count) => 1 + count.weights.len(),
@@ -269,19 +272,21 @@ fn own_size(formula: &ErrorFormula) -> usize {
     }
 }
 
-/// Lowers formulas; knows what names mean (`None`: a broken definition).
+/// The context for lowering formulas. `known` maps each name to its formula, or to `None` if its definition
+/// is invalid.
 pub(super) struct Lowerer<'c, 'n, 'a> {
     components: &'c Components<'a>,
-    known: FxHashMap<&'n str, Option<Meaning>>,
+    known: FxHashMap<&'n str, Option<Measured>>,
 }
 
 impl<'c, 'n, 'a> Lowerer<'c, 'n, 'a> {
-    /// For what stands in a text beside that of the system: its errors are known.
+    /// Creates the context for a separately given formula, in which the error conditions of `system` are in
+    /// scope.
     pub(super) fn of_system(system: &'n System, components: &'c Components<'a>) -> Self {
         let known = system
             .errors
             .iter()
-            .map(|error| (error.name.as_str(), Some(Meaning::measured(error.formula.clone()))));
+            .map(|error| (error.name.as_str(), Some(Measured::of(error.formula.clone()))));
         Lowerer { components, known: known.collect() }
     }
 }
@@ -289,76 +294,82 @@ impl<'c, 'n, 'a> Lowerer<'c, 'n, 'a> {
 impl Lowerer<'_, '_, '_> {
     /// Lowers a formula.
     pub(super) fn formula(&self, expression: &ErrorExpression, report: &mut Report) -> Option<ErrorFormula> {
-        self.expression(expression, 1, report).map(|meaning| meaning.formula)
+        self.expression(expression, 1, report).map(|lowered| lowered.formula)
     }
 
-    /// Lowers a formula that stands at the depth given.
-    fn expression(&self, expression: &ErrorExpression, depth: usize, report: &mut Report) -> Option<Meaning> {
+    /// Lowers a formula at the given nesting depth.
+    fn expression(
+        &self,
+        expression: &ErrorExpression,
+        depth: usize,
+        report: &mut Report,
+    ) -> Option<Measured> {
         if depth > MAX_FORMULA_DEPTH {
-            too_large(place(expression), report);
+            too_large(span_of(expression), report);
             return None;
         }
         match expression {
-            ErrorExpression::Deadlock(_) => Some(Meaning::leaf(ErrorFormula::Deadlock)),
-            ErrorExpression::Count(count) => self.count(count, report).map(Meaning::leaf),
-            ErrorExpression::Wsks(wsks) => lower_wsks(self.components, wsks, report).map(Meaning::leaf),
+            ErrorExpression::Deadlock(_) => Some(Measured::leaf(ErrorFormula::Deadlock)),
+            ErrorExpression::Count(count) => self.count(count, report).map(Measured::leaf),
+            ErrorExpression::Wsks(wsks) => lower_wsks(self.components, wsks, report).map(Measured::leaf),
             ErrorExpression::Arrangement(arrangement) => {
-                lower_arrangement(self.components, arrangement, report).map(Meaning::leaf)
+                lower_arrangement(self.components, arrangement, report).map(Measured::leaf)
             }
             ErrorExpression::Name(name) => {
-                let meaning = self.name(name, report)?;
-                if depth + meaning.depth > MAX_FORMULA_DEPTH {
+                let lowered = self.name(name, report)?;
+                if depth + lowered.depth > MAX_FORMULA_DEPTH {
                     too_large(Some(name.span), report);
                     return None;
                 }
-                Some(meaning.clone())
+                Some(lowered.clone())
             }
             ErrorExpression::Not(inner, _) => {
                 let inner = self.expression(inner, depth + 1, report)?;
-                Some(Meaning::measured(inner.formula.negated()))
+                Some(Measured::of(inner.formula.negated()))
             }
             ErrorExpression::And(parts) => {
-                let meaning = self.parts(parts, depth, ErrorFormula::And, report)?;
-                if let ErrorFormula::And(formulas) = &meaning.formula {
+                let lowered = self.parts(parts, depth, ErrorFormula::And, report)?;
+                if let ErrorFormula::And(formulas) = &lowered.formula {
                     warn_of_exclusion(parts, formulas, report);
                 }
-                Some(meaning)
+                Some(lowered)
             }
             ErrorExpression::Or(parts) => self.parts(parts, depth, ErrorFormula::Or, report),
         }
     }
 
-    /// Lowers the parts of a conjunction or disjunction.
+    /// Lowers the operands of a conjunction or disjunction.
     fn parts(
         &self,
         parts: &[ErrorExpression],
         depth: usize,
         join: fn(Vec<ErrorFormula>) -> ErrorFormula,
         report: &mut Report,
-    ) -> Option<Meaning> {
+    ) -> Option<Measured> {
         let mut formulas = Vec::new();
         let (mut size, mut deepest) = (1, 0);
         let mut is_broken = false;
         for part in parts {
-            let Some(part_meaning) = self.expression(part, depth + 1, report) else {
+            let Some(lowered_part) = self.expression(part, depth + 1, report) else {
                 is_broken = true;
                 continue;
             };
-            size += part_meaning.size;
-            deepest = deepest.max(part_meaning.depth);
+            size += lowered_part.size;
+            deepest = deepest.max(lowered_part.depth);
             if size > MAX_FORMULA_SIZE {
-                too_large(place(part), report);
+                too_large(span_of(part), report);
                 return None;
             }
-            formulas.push(part_meaning.formula);
+            formulas.push(lowered_part.formula);
         }
-        (!is_broken).then(|| Meaning { formula: join(formulas), size, depth: deepest + 1 })
+        (!is_broken).then(|| Measured { formula: join(formulas), size, depth: deepest + 1 })
     }
 
-    /// What a name means; `None` if it is unknown (reported) or its definition broken.
-    fn name(&self, name: &Ident, report: &mut Report) -> Option<&Meaning> {
-        if let Some(meaning) = self.known.get(name.text.as_str()) {
-            return meaning.as_ref();
+    /// Looks up an error condition by name. Returns `None` if its definition is invalid, or after reporting
+    /// an unknown name.
+    fn name(&self, name: &Ident, report: &mut Report) -> Option<&Measured> {
+        if let Some(lowered) = self.known.get(name.text.as_str()) {
+            return lowered.as_ref();
         }
         if !report.is_first(&errors::UNKNOWN_ERROR, &name.text) {
             return None;
@@ -410,7 +421,7 @@ impl Lowerer<'_, '_, '_> {
         }))
     }
 
-    /// The weight of every state in a sum; `None` if a term is broken (reported).
+    /// Returns the weight of every state in a sum, or `None` after reporting an invalid term.
     fn sum(&self, terms: &[CountTerm], report: &mut Report) -> Option<BTreeMap<(TypeId, StateId), u64>> {
         let mut weights = BTreeMap::new();
         let mut is_broken = false;
@@ -427,12 +438,13 @@ impl Lowerer<'_, '_, '_> {
         (!is_broken).then_some(weights)
     }
 
-    /// The states that a term means; `None` if there is none (reported).
+    /// Returns the states that a term denotes, or `None` after reporting that there are none.
     fn states(&self, term: &CountTerm, report: &mut Report) -> Option<Vec<(TypeId, StateId)>> {
         find_places(self.components, term.component.as_ref(), &term.state, report)
     }
 
-    /// The error `critical`: two components in the states of all `critical` items.
+    /// Builds the error condition `critical`: at least two components are in states listed in `critical`
+    /// items.
     fn critical(&self, model: &ast::Model, report: &mut Report) -> Option<ErrorFormula> {
         let mut weights = BTreeMap::new();
         for item in &model.items {
@@ -451,7 +463,7 @@ impl Lowerer<'_, '_, '_> {
     }
 }
 
-/// Whether a sum of natural numbers with these weights always or never compares so.
+/// Returns the truth value of a comparison if it is the same for all counts with these weights.
 fn constant(comparison: Comparison, bound: u64, weights: impl Iterator<Item = u64>) -> Option<bool> {
     let divisor = weights.fold(0, gcd);
     let is_hit = bound.is_multiple_of(divisor);
@@ -464,7 +476,7 @@ fn constant(comparison: Comparison, bound: u64, weights: impl Iterator<Item = u6
     }
 }
 
-/// The greatest common divisor.
+/// Returns the greatest common divisor.
 fn gcd(mut a: u64, mut b: u64) -> u64 {
     while b != 0 {
         (a, b) = (b, a % b);
@@ -472,19 +484,19 @@ fn gcd(mut a: u64, mut b: u64) -> u64 {
     a
 }
 
-/// Warns of parts of a conjunction that exclude each other: no marking at all is then in it.
+/// Warns if operands of a conjunction contradict each other, so that no global state satisfies it.
 fn warn_of_exclusion(parts: &[ErrorExpression], formulas: &[ErrorFormula], report: &mut Report) {
     let Some(positions) = excluding(formulas) else { return };
-    let mut places = positions.iter().filter_map(|&position| place(parts.get(position)?));
-    let Some(first) = places.next() else { return };
+    let mut spans = positions.iter().filter_map(|&position| span_of(parts.get(position)?));
+    let Some(first) = spans.next() else { return };
     let message = "these conditions exclude each other: no marking is in all of them";
     let diagnostic = Diagnostic::new(&warnings::EXCLUDED, message, first, "this one");
-    let diagnostic = places.fold(diagnostic, |diagnostic, place| diagnostic.label(place, "and this one"));
+    let diagnostic = spans.fold(diagnostic, |diagnostic, span| diagnostic.label(span, "and this one"));
     report.add(diagnostic.help("an error without markings is proved, whatever the system does"));
 }
 
-/// Some place in a formula.
-fn place(expression: &ErrorExpression) -> Option<Span> {
+/// Returns a representative span of a formula.
+fn span_of(expression: &ErrorExpression) -> Option<Span> {
     let mut expression = expression;
     loop {
         match expression {
@@ -498,7 +510,7 @@ fn place(expression: &ErrorExpression) -> Option<Span> {
     }
 }
 
-/// Complains of a formula that is too large, once.
+/// Reports that a formula is too large, at most once per model.
 pub(super) fn too_large(span: Option<Span>, report: &mut Report) {
     if report.is_first(&errors::TOO_LARGE, "formula") {
         report.add(

@@ -1,10 +1,10 @@
-//! Conjunctions of an error that no marking satisfies, whatever the system: comparisons that exclude each
-//! other.
+//! Detects conjunctions of contradictory comparisons, which are unsatisfiable in every system.
 //!
-//! Only comparisons are looked at, in what a conjunction demands of its own: its parts, the parts of these,
-//! and parts of a disjunction under `!`. Of two comparisons the sums need not be the same: where one counts
-//! all that the other counts, its value is as large at least. (What excludes each other for other reasons,
-//! as in a system with one lock only, is the business of a proof.)
+//! Only the comparisons that a conjunction directly requires are considered: its operands, the operands of
+//! nested conjunctions, and the operands of negated disjunctions. Two comparisons can conflict even if their
+//! sums differ, because a sum that includes all terms of another is at least as large. Conditions that
+//! exclude each other for other reasons, for example because the system has only one lock, are left to the
+//! verifier.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,50 +14,52 @@ use crate::error::{Comparison, Count, ErrorFormula};
 #[cfg(test)]
 mod tests;
 
-/// Comparisons of more parts of one conjunction are not looked at: pairs of them are.
+/// The maximum number of comparisons in a conjunction that is checked. The check is quadratic.
 const MAX_COMPARISONS: usize = 200;
 
-/// The positions of parts of a conjunction that exclude each other: two, or more that have the same sum.
-/// Parts that exclude each other within one of them are not looked for.
+/// Returns the positions of operands that contradict each other: either two operands, or several that
+/// constrain the same sum. A contradiction within a single operand is not reported.
 pub(super) fn excluding(parts: &[ErrorFormula]) -> Option<Vec<usize>> {
-    let mut demands = Vec::new();
+    let mut constraints = Vec::new();
     for (position, part) in parts.iter().enumerate() {
-        demanded(part, true, position, &mut demands);
+        collect_constraints(part, true, position, &mut constraints);
     }
-    if demands.len() > MAX_COMPARISONS {
+    if constraints.len() > MAX_COMPARISONS {
         return None;
     }
-    for (index, first) in demands.iter().enumerate() {
-        let others = demands.iter().skip(index + 1).filter(|second| second.position != first.position);
+    for (index, first) in constraints.iter().enumerate() {
+        let others = constraints.iter().skip(index + 1).filter(|second| second.position != first.position);
         for second in others {
             if first.excludes(second) || second.excludes(first) {
                 return Some(vec![first.position, second.position]);
             }
         }
     }
-    // Two by two they agree; of one sum, all together may leave no value.
-    let mut of_sum: BTreeMap<&BTreeMap<(TypeId, StateId), u64>, Vec<&Demand>> = BTreeMap::new();
-    for demand in demands.iter() {
-        of_sum.entry(&demand.weights).or_default().push(demand);
+    // The comparisons are pairwise consistent, but those on the same sum may still exclude every value
+    // together.
+    let mut of_sum: BTreeMap<&BTreeMap<(TypeId, StateId), u64>, Vec<&Constraint>> = BTreeMap::new();
+    for constraint in constraints.iter() {
+        of_sum.entry(&constraint.weights).or_default().push(constraint);
     }
-    let all = of_sum.into_values().find(|demands| {
-        let values = demands.iter().map(|demand| &demand.values);
-        values.fold(Values::any(), |all, one| all.and(one)).is_empty()
+    let all = of_sum.into_values().find(|constraints| {
+        let values = constraints.iter().map(|constraint| &constraint.values);
+        values.fold(Values::any(), |all, next| all.and(next)).is_empty()
     })?;
-    let positions: BTreeSet<usize> = all.iter().map(|demand| demand.position).collect();
+    let positions: BTreeSet<usize> = all.iter().map(|constraint| constraint.position).collect();
     (positions.len() > 1).then(|| positions.into_iter().collect())
 }
 
 /// A comparison that must hold.
-struct Demand {
+struct Constraint {
     position: usize,
     weights: BTreeMap<(TypeId, StateId), u64>,
     values: Values,
 }
 
-impl Demand {
-    /// Whether no marking satisfies both, as this one's sum is at least the other's.
-    fn excludes(&self, smaller: &Demand) -> bool {
+impl Constraint {
+    /// Whether the two comparisons contradict each other, using the fact that this sum is at least the sum of
+    /// `smaller`.
+    fn excludes(&self, smaller: &Constraint) -> bool {
         if self.weights == smaller.weights {
             return self.values.and(&smaller.values).is_empty();
         }
@@ -69,22 +71,32 @@ impl Demand {
     }
 }
 
-/// Collects the comparisons that must hold where `formula` is as `truth` says. As deep as formulas are.
-fn demanded(formula: &ErrorFormula, truth: bool, position: usize, demands: &mut Vec<Demand>) {
+/// Collects the comparisons that must hold if `formula` has the value `truth`. The recursion depth is bounded
+/// by the nesting limit for formulas.
+fn collect_constraints(
+    formula: &ErrorFormula,
+    truth: bool,
+    position: usize,
+    constraints: &mut Vec<Constraint>,
+) {
     match formula {
         ErrorFormula::Count(count) => {
             let weights = count.weights.iter().map(|&(owner, state, weight)| ((owner, state), weight));
-            demands.push(Demand { position, weights: weights.collect(), values: Values::of(count, truth) });
+            constraints.push(Constraint {
+                position,
+                weights: weights.collect(),
+                values: Values::of(count, truth),
+            });
         }
-        ErrorFormula::Not(inner) => demanded(inner, !truth, position, demands),
+        ErrorFormula::Not(inner) => collect_constraints(inner, !truth, position, constraints),
         ErrorFormula::And(parts) if truth => {
             for part in parts {
-                demanded(part, truth, position, demands);
+                collect_constraints(part, truth, position, constraints);
             }
         }
         ErrorFormula::Or(parts) if !truth => {
             for part in parts {
-                demanded(part, truth, position, demands);
+                collect_constraints(part, truth, position, constraints);
             }
         }
         ErrorFormula::And(_)
@@ -96,7 +108,7 @@ fn demanded(formula: &ErrorFormula, truth: bool, position: usize, demands: &mut 
     }
 }
 
-/// The values that a sum may have: those between two bounds, without some.
+/// The possible values of a sum: an interval with some values removed.
 struct Values {
     least: u64,
     most: Option<u64>,
@@ -108,7 +120,7 @@ impl Values {
         Values { least: 0, most: None, without: BTreeSet::new() }
     }
 
-    /// Those for which a comparison holds, or does not.
+    /// Returns the values for which a comparison has the value `truth`.
     fn of(count: &Count, truth: bool) -> Self {
         let (bound, any) = (count.bound, Values::any());
         let none = || Values { least: 1, most: Some(0), ..Values::any() };
@@ -138,7 +150,7 @@ impl Values {
         }
     }
 
-    /// The smallest value, if there is one at all.
+    /// Returns the smallest value, assuming that the set is not empty.
     fn smallest(&self) -> u64 {
         let mut least = self.least;
         for &hole in self.without.range(self.least..) {

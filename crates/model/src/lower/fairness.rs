@@ -1,4 +1,4 @@
-//! `fair` and `unfair`: which transitions of which component types they name.
+//! Resolves `fair` and `unfair` declarations to the transitions of component types.
 
 use std::collections::BTreeMap;
 
@@ -21,21 +21,25 @@ use paramcheck_text::reading::Ident;
 type Part = (TypeId, TransitionId);
 
 fn declarations(model: &Model) -> impl Iterator<Item = &FairnessDeclaration> {
-    model.items.iter().filter_map(|item| if let Item::Fairness(one) = item { Some(one) } else { None })
+    model
+        .items
+        .iter()
+        .filter_map(|item| if let Item::Fairness(fairness) = item { Some(fairness) } else { None })
 }
 
-/// What all declarations of a text say together.
+/// Combines all fairness declarations of a model.
 pub(super) fn lower_fairness(model: &Model, components: &Components, report: &mut Report) -> Fairness {
-    // The key `None` is `*`.
-    let mut said: BTreeMap<Option<Part>, (Strength, &Transitions)> = BTreeMap::new();
+    // The key `None` represents `*`.
+    let mut declared: BTreeMap<Option<Part>, (Strength, &Transitions)> = BTreeMap::new();
     let mut seen = FxHashSet::default();
-    let items = declarations(model).flat_map(|one| one.items.iter().map(|item| (one.strength, item)));
+    let items =
+        declarations(model).flat_map(|fairness| fairness.items.iter().map(|item| (fairness.strength, item)));
     for (strength, item) in items.filter(|(strength, item)| seen.insert((*strength, item.to_string()))) {
         let keys = match item {
             Transitions::Others(_) => vec![None],
             _ => parts(components, item, report).into_iter().flatten().map(Some).collect(),
         };
-        let mut earlier = keys.into_iter().map(|key| *said.entry(key).or_insert((strength, item)));
+        let mut earlier = keys.into_iter().map(|key| *declared.entry(key).or_insert((strength, item)));
         if let Some((other, first)) = earlier.find(|(other, _)| *other != strength) {
             let (before, now) = (declaration(other), declaration(strength));
             let message = format!("`{item}` is declared both `{before}` and `{now}`");
@@ -47,12 +51,12 @@ pub(super) fn lower_fairness(model: &Model, components: &Components, report: &mu
         }
     }
     Fairness {
-        named: said.iter().filter_map(|(&part, &(strength, _))| Some((part?, strength))).collect(),
-        otherwise: said.get(&None).map(|&(strength, _)| strength).unwrap_or_default(),
+        named: declared.iter().filter_map(|(&part, &(strength, _))| Some((part?, strength))).collect(),
+        otherwise: declared.get(&None).map(|&(strength, _)| strength).unwrap_or_default(),
     }
 }
 
-/// The transitions that an item names; `None` if something is wrong with it (reported).
+/// Returns the transitions that an item denotes, or `None` after reporting an error.
 fn parts(components: &Components, item: &Transitions, report: &mut Report) -> Option<Vec<Part>> {
     match item {
         Transitions::Others(_) => Some(Vec::new()),
@@ -63,7 +67,11 @@ fn parts(components: &Components, item: &Transitions, report: &mut Report) -> Op
             };
             let port = find_port(components, owner, name, report)?;
             let types = components.types.indices().filter(|&id| owner.is_none_or(|owner| owner == id));
-            Some(types.flat_map(|id| matching(components, id, |one| one.port == Some(port))).collect())
+            Some(
+                types
+                    .flat_map(|id| matching(components, id, |transition| transition.port == Some(port)))
+                    .collect(),
+            )
         }
         Transitions::AllInternal(component) => {
             let all = matching(components, find_type(components, component, report)?, |_| true);
@@ -83,12 +91,16 @@ fn parts(components: &Components, item: &Transitions, report: &mut Report) -> Op
     }
 }
 
-fn matching(components: &Components, component: TypeId, is_meant: impl Fn(&Transition) -> bool) -> Vec<Part> {
+fn matching(
+    components: &Components,
+    component: TypeId,
+    is_selected: impl Fn(&Transition) -> bool,
+) -> Vec<Part> {
     let transitions = components.types[component].transitions.enumerate();
-    transitions.filter(|(_, one)| is_meant(one)).map(|(id, _)| (component, id)).collect()
+    transitions.filter(|(_, transition)| is_selected(transition)).map(|(id, _)| (component, id)).collect()
 }
 
-/// The transitions from one state to another, with or without a port.
+/// Returns the transitions from one state to another, with or without a port.
 fn between(
     components: &Components,
     component: Option<&Ident>,
@@ -98,12 +110,14 @@ fn between(
     let [sources, targets] = ends.map(|state| find_places(components, component, state, report));
     let targets = targets?;
     let leaving = |(id, from)| {
-        matching(components, id, |one| one.from == from && targets.binary_search(&(id, one.to)).is_ok())
+        matching(components, id, |transition| {
+            transition.from == from && targets.binary_search(&(id, transition.to)).is_ok()
+        })
     };
     Some(sources?.into_iter().flat_map(leaving).collect())
 }
 
-/// The internal ones of `all`; `message` is reported if there is none.
+/// Returns the internal transitions in `all`. Reports `message` if there are none.
 fn internal(
     components: &Components,
     item: &Transitions,
@@ -122,7 +136,7 @@ fn internal(
     None
 }
 
-/// Warns of fairness in a text without a live property.
+/// Warns if a model declares fairness but has no liveness property.
 pub(super) fn warn(model: &Model, report: &mut Report) {
     let Some(first) = declarations(model).next() else { return };
     if !model.items.iter().any(|item| matches!(item, Item::Liveness(_))) {

@@ -1,4 +1,4 @@
-//! From drafts without mistakes to the system.
+//! Builds the system from drafts that have no errors.
 
 use rustc_hash::FxHashMap;
 
@@ -22,21 +22,21 @@ use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 
-/// Everything that has been found out.
+/// The results of the earlier passes.
 pub(super) struct Findings<'f, 'a> {
-    /// The rules.
+    /// The drafted rules.
     pub(crate) draft: &'f Draft<'a>,
-    /// What can be derived.
+    /// The productive and the reachable predicates.
     pub(crate) derivable: &'f Derivable,
-    /// Who creates what.
+    /// The owner of each variable.
     pub(crate) owners: &'f Owners,
-    /// Types.
+    /// The possible types of each variable.
     pub(crate) types: &'f Types,
-    /// Per rule, pattern and condition the states that match.
+    /// The matching states, indexed by rule, pattern and condition.
     pub(crate) conditions: &'f IndexVec<RuleId, Vec<Vec<Matches>>>,
 }
 
-/// Makes the system, if there was no error; leaves out rules that are there already.
+/// Builds the system if no error has been reported. Duplicate rules are dropped with a warning.
 pub(super) fn finish(
     findings: &Findings,
     named: Vec<NamedError>,
@@ -54,7 +54,7 @@ pub(super) fn finish(
     let mut seen = FxHashMap::default();
     let mut ordinals: FxHashMap<PredicateId, usize> = FxHashMap::default();
     for (id, rule) in draft.rules.enumerate() {
-        // Numbers are those of the source: a rule left out keeps its own.
+        // Rules are numbered as in the source, so a dropped rule still uses up its number.
         let ordinal = ordinals.entry(rule.head).or_default();
         *ordinal += 1;
         let label = format!("{}.{ordinal}", predicates[rule.head].name);
@@ -90,17 +90,17 @@ pub(super) fn finish(
     })
 }
 
-/// What to show of a rule: its head, or the alternative if there are several.
+/// Returns the span to show for a rule: its head, or its alternative if there are several.
 fn rule_span(rule: &RuleDraft) -> Span {
     if rule.syntax.bodies.len() == 1 { rule.syntax.head.span } else { rule.body.span }
 }
 
-/// How many net transitions one interaction may stand for at one node of a rewriting tree.
+/// The maximum number of net transitions that one interaction may expand to at one node of a rewriting tree.
 const MAX_COMBINATIONS: usize = 10_000;
 
 impl Findings<'_, '_> {
-    /// Refuses interactions that stand for too many combinations of transitions: each is a transition of
-    /// every instance.
+    /// Rejects interactions with too many combinations of transitions, since each combination becomes a
+    /// transition of the instance.
     fn reject_explosions(&self, report: &mut Report) {
         let types = &self.draft.components.types;
         for (id, rule) in self.draft.rules.enumerate() {
@@ -112,9 +112,9 @@ impl Findings<'_, '_> {
                         .map(|&component| types[component].transitions_on(participant.port).count())
                         .sum()
                 };
-                let picked = interaction.quantified.iter().filter(|one| one.quantifier == Quantifier::Some);
+                let picked = interaction.quantified.iter().filter(|part| part.quantifier == Quantifier::Some);
                 let picked =
-                    picked.map(|one| types.iter().flat_map(|any| any.transitions_on(one.port)).count());
+                    picked.map(|part| types.iter().flat_map(|any| any.transitions_on(part.port)).count());
                 let counts = interaction.participants.iter().map(choices).chain(picked);
                 let combinations = counts.fold(1usize, |product, count| product.saturating_mul(count.max(1)));
                 if combinations > MAX_COMBINATIONS {
@@ -130,7 +130,7 @@ impl Findings<'_, '_> {
         }
     }
 
-    /// The predicates, without their rules.
+    /// Builds the predicates, with empty lists of rules.
     fn predicates(&self) -> IndexVec<PredicateId, Predicate> {
         let parameter = |id, position| Parameter {
             ownership: if self.owners.parameters.is_owned(id, position) {
@@ -149,14 +149,14 @@ impl Findings<'_, '_> {
         predicates.collect()
     }
 
-    /// A rule.
+    /// Builds a rule from its draft.
     fn rule(&self, id: RuleId, rule: &RuleDraft, label: String) -> Rule {
         let variables = rule.variables.enumerate().map(|(variable, syntax)| Variable {
             name: syntax.name.text.clone(),
             types: self.types.of_variable(id, variable),
         });
         let interactions = rule.interactions.iter().map(|interaction| Interaction {
-            quantified: interaction.quantified.iter().filter_map(|one| rule.place(one)).collect(),
+            quantified: interaction.quantified.iter().filter_map(|part| rule.place(part)).collect(),
             participants: interaction.participants.iter().map(|part| (part.port, part.variable)).collect(),
         });
         let patterns = rule.patterns.iter().zip(&self.conditions[id]);
@@ -172,7 +172,7 @@ impl Findings<'_, '_> {
     }
 }
 
-/// An atom.
+/// Builds an atom from its draft.
 fn atom(atom: &AtomDraft) -> Option<Atom> {
     match &atom.target {
         Target::Instance(component, initial) => Some(Atom::Instance(InstanceAtom {
@@ -187,7 +187,7 @@ fn atom(atom: &AtomDraft) -> Option<Atom> {
     }
 }
 
-/// A pattern with the states found for its conditions.
+/// Builds a pattern from its draft and the states that match its conditions.
 fn finish_pattern(pattern: &PatternDraft, matches: &[Matches]) -> Pattern {
     let conditions = pattern.conditions.iter().zip(matches);
     Pattern {

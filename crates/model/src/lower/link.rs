@@ -1,6 +1,7 @@
-//! Links: named groups of interactions and patterns, replaced by what they stand for.
+//! Expands links, which are named groups of interactions and patterns.
 //!
-//! Every link is expanded once, into interactions over its parameters, links that it uses first.
+//! Each link is expanded once, after the links that it uses, into interactions and patterns over its
+//! parameters.
 
 use std::hash::Hash;
 
@@ -18,40 +19,41 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// How many participants all uses of links together may stand for.
+/// The maximum total number of participants that all link uses may expand to.
 const MAX_EXPANSION: usize = 2_000_000;
 
-/// Of a participant or a condition: its variable, where it stands, and where in a link it does.
+/// A participant or condition during substitution: its variable, its span, and its span in the originating
+/// link.
 type Place<'a> = (&'a mut VariableId, &'a mut Span, &'a mut Option<Span>);
 
-/// The links of a text.
+/// The links of a model.
 pub(super) struct Links<'a> {
     /// The links by name.
     pub(crate) named: FxHashMap<&'a str, LinkId>,
-    /// The links; one whose name is taken is not here.
+    /// The link declarations, excluding those with a duplicate name.
     pub(crate) declarations: IndexVec<LinkId, &'a ast::Link>,
-    /// What each stands for.
+    /// The expansion of each link.
     pub(crate) expanded: IndexVec<LinkId, Expanded<'a>>,
-    /// The links that each uses directly.
+    /// The links that each link uses directly.
     pub(crate) uses: IndexVec<LinkId, Vec<LinkId>>,
-    /// Parameters that no link uses, with their links.
+    /// The unused parameters, each with its link.
     pub(crate) unused_parameters: Vec<(LinkId, &'a Ident)>,
 }
 
-/// What a link stands for, over its parameters.
+/// The expansion of a link, in terms of its parameters.
 #[derive(Default)]
 pub(super) struct Expanded<'a> {
     interactions: Vec<InteractionDraft>,
     patterns: Vec<PatternDraft<'a>>,
 }
 
-/// How much more links may stand for.
+/// The remaining number of participants that links may expand to.
 pub(super) struct Budget {
     left: usize,
 }
 
 impl Budget {
-    /// The budget of a text.
+    /// Creates the budget for one model.
     pub(crate) fn new() -> Self {
         Budget { left: MAX_EXPANSION }
     }
@@ -69,8 +71,8 @@ pub(super) fn expand_links<'a>(
     let uses: IndexVec<LinkId, Vec<LinkId>> = declarations
         .iter()
         .map(|link| {
-            let names = link.interactions.iter().filter_map(|one| Some(one.single()?.name.text.as_str()));
-            // What is also a port has been reported; no more of it.
+            let names = link.interactions.iter().filter_map(|entry| Some(entry.single()?.name.text.as_str()));
+            // A name that is also a port has already been reported, so ignore it here.
             let names = names.filter(|name| !components.port_named.contains_key(name));
             names.filter_map(|name| named.get(name).copied()).collect()
         })
@@ -94,7 +96,7 @@ pub(super) fn expand_links<'a>(
     links
 }
 
-/// The links by name.
+/// Collects the links by name, and reports name clashes.
 fn collect<'a>(
     model: &'a ast::Model,
     components: &Components<'a>,
@@ -131,8 +133,8 @@ fn collect<'a>(
     (named, declarations)
 }
 
-/// The definitions in an order in which each comes after those that it `uses`. A use that closes a cycle is
-/// ignored, and the cycle is passed to `on_cycle`.
+/// Sorts definitions topologically, so that each comes after those that it `uses`. A use that closes a cycle
+/// is ignored, and the cycle is passed to `on_cycle`.
 pub(super) fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
     definitions: impl Iterator<Item = D>,
     uses: impl Fn(D) -> U,
@@ -168,13 +170,13 @@ pub(super) fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
     order
 }
 
-/// Complains of a cycle of definitions, once per first name.
+/// Reports a cycle of definitions, at most once for each starting name.
 pub(super) fn report_cycle(what: &str, code: Code, cycle: &[&Ident], report: &mut Report) {
     let Some((first, rest)) = cycle.split_first() else { return };
     if !report.is_first(code, &first.text) {
         return;
     }
-    // A long cycle is shown by its beginning.
+    // Show only the start of a long cycle.
     let mut names: Vec<String> = cycle.iter().take(8).map(|name| format!("`{}`", name.text)).collect();
     if cycle.len() > names.len() {
         names.push("…".to_owned());
@@ -193,7 +195,7 @@ pub(super) fn report_cycle(what: &str, code: Code, cycle: &[&Ident], report: &mu
 }
 
 impl<'a> Links<'a> {
-    /// Expands one link, those that it uses being expanded.
+    /// Expands one link. The links that it uses must already be expanded.
     fn expand(
         &mut self,
         id: LinkId,
@@ -220,7 +222,8 @@ impl<'a> Links<'a> {
         self.expanded[id] = Expanded { interactions: collector.interactions, patterns: collector.patterns };
     }
 
-    /// Resolves interactions and patterns, and inserts links. Also returns the links that were inserted.
+    /// Resolves interactions and patterns, and expands the links in them. Also returns the links that were
+    /// used.
     pub(crate) fn collect(
         &self,
         interactions: &'a [ast::Interaction],
@@ -252,7 +255,7 @@ impl<'a> Links<'a> {
         (collector, used_links)
     }
 
-    /// Inserts what a use of a link stands for.
+    /// Adds the expansion of a link use to `collector`.
     fn insert(
         &self,
         link_use: &LinkUse,
@@ -262,20 +265,20 @@ impl<'a> Links<'a> {
     ) {
         let expanded = &self.expanded[link_use.link];
         let mut clash: Option<(Span, Span)> = None;
-        // Puts arguments in place of parameters; false where two of them become one variable.
+        // Substitutes arguments for parameters. Returns false if two parameters become the same variable.
         let mut substitute = |parts: &mut dyn Iterator<Item = Place<'_>>| {
             let mut seen = FxHashMap::default();
-            let mut is_good = true;
+            let mut is_valid = true;
             for (variable, span, link) in parts {
                 let place = link.unwrap_or(*span);
                 let Some(&argument) = link_use.arguments.get(variable.index()) else { continue };
                 (*variable, *span, *link) = (argument, link_use.span, Some(place));
                 if let Some(first) = seen.insert(argument, place) {
-                    is_good = false;
+                    is_valid = false;
                     clash.get_or_insert((first, place));
                 }
             }
-            is_good
+            is_valid
         };
         for interaction in &expanded.interactions {
             let size = interaction.participants.len() + interaction.quantified.len();
@@ -291,10 +294,10 @@ impl<'a> Links<'a> {
                 }
             }
             let parts = &mut interaction.participants;
-            let is_good = substitute(
+            let is_valid = substitute(
                 &mut parts.iter_mut().map(|part| (&mut part.variable, &mut part.span, &mut part.link)),
             );
-            if is_good {
+            if is_valid {
                 collector.add_interaction(interaction, report);
             }
         }
@@ -305,10 +308,10 @@ impl<'a> Links<'a> {
             budget.left -= pattern.conditions.len();
             let mut pattern = PatternDraft { span: link_use.span, ..pattern.clone() };
             let parts = &mut pattern.conditions;
-            let is_good = substitute(
+            let is_valid = substitute(
                 &mut parts.iter_mut().map(|part| (&mut part.variable, &mut part.span, &mut part.link)),
             );
-            if is_good {
+            if is_valid {
                 collector.add_pattern(pattern, report);
             }
         }
@@ -327,7 +330,7 @@ impl<'a> Links<'a> {
         }
     }
 
-    /// Complains that links stand for too much, once.
+    /// Reports that the expansion limit is exceeded, at most once per model.
     fn too_large(&self, link_use: &LinkUse, budget: &mut Budget, report: &mut Report) {
         budget.left = 0;
         if report.is_first(&errors::TOO_LARGE, "") {

@@ -1,4 +1,4 @@
-//! Live properties: their states get their meaning, and those that say nothing are warned of.
+//! Lowers liveness properties: resolves their states, and warns about vacuous properties.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::component::Components;
 use super::draft::Draft;
-use super::error::{check_name, check_name_beside, is_reserved};
+use super::error::{check_external_name, check_name, is_reserved};
 use super::names::Report;
 use super::resolve::{find_places, find_type};
 use crate::component::{PortId, StateId, TypeId};
@@ -21,17 +21,18 @@ use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::graph;
 use paramcheck_text::source::Span;
 
-/// Lowers a live property that is not in the text of the system but given beside it. It comes with the warnings
-/// about it, places being in *its* text.
+/// Lowers a liveness property that is given separately from the model, such as on the command line. Returns
+/// it with its warnings, whose spans refer to the text of the *definition*.
 ///
 /// # Errors
-/// What is wrong with the definition, places likewise: unknown names, a name that is not free.
+/// The definition is invalid, for example because it uses unknown names, or because its own name is reserved
+/// or already defined. These spans also refer to the text of the definition.
 pub fn lower_live(
     system: &System,
     definition: &LivenessDefinition,
 ) -> Result<(NamedLiveness, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut report = Report::default();
-    check_name_beside(system, &definition.name, &mut report);
+    check_external_name(system, &definition.name, &mut report);
     match named(&Components::of_system(system), definition, &mut report) {
         Some(live) if !report.has_errors() => {
             warn_of(definition, &live.form, &entered(system), &mut report);
@@ -42,10 +43,11 @@ pub fn lower_live(
 }
 
 fn definitions(model: &Model) -> impl Iterator<Item = &LivenessDefinition> {
-    model.items.iter().filter_map(|item| if let Item::Liveness(one) = item { Some(one) } else { None })
+    model.items.iter().filter_map(|item| if let Item::Liveness(live) = item { Some(live) } else { None })
 }
 
-/// Lowers the live properties of a text, in source order; one is missing only if an error is reported.
+/// Lowers the liveness properties of a model, in source order. A property is omitted only if an error is
+/// reported.
 pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> Vec<NamedLiveness> {
     let errors = model.items.iter().filter_map(|item| match item {
         Item::Error(error) => Some((error.name.text.as_str(), error.name.span)),
@@ -118,7 +120,7 @@ fn all_of(components: &Components, component: TypeId) -> Places {
     components.types[component].states.indices().map(|state| (component, state)).collect()
 }
 
-/// The states of a list; `None` if a name is unknown (each is reported).
+/// Resolves a list of states. Returns `None` after reporting every unknown name.
 fn places(components: &Components, side: &[States], report: &mut Report) -> Option<Places> {
     let each = side.iter().unique_by(ToString::to_string).map(|states| match states {
         States::Named(component, state) => find_places(components, component.as_ref(), state, report),
@@ -128,7 +130,7 @@ fn places(components: &Components, side: &[States], report: &mut Report) -> Opti
     Some(each?.into_iter().flatten().sorted().dedup().collect())
 }
 
-/// Warns of the responses of a text that hold whatever the system does.
+/// Warns about response properties that hold vacuously.
 pub(super) fn warn(model: &Model, system: &System, report: &mut Report) {
     if system.lives.is_empty() {
         return;
@@ -160,24 +162,29 @@ fn warn_of(
         let message = format!("in `{name}` nobody ever waits: `{states}` {verb} never entered");
         let label = "no transition that can fire leads here";
         report.add(
-            Diagnostic::new(&warnings::NOBODY_WAITS, message, span_of(&definition.from), label).help(help),
+            Diagnostic::new(&warnings::VACUOUS_LEADS_TO, message, span_of(&definition.from), label)
+                .help(help),
         );
     }
 }
 
-/// What components reach in the graphs of their types, by internal transitions and ports that interactions name.
+/// Returns the states that are reachable in the graph of each component type, using internal transitions and
+/// the ports that occur in interactions.
 fn entered(system: &System) -> FxHashSet<(TypeId, StateId)> {
     let rules = || system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
     let mut used: FxHashSet<PortId> = FxHashSet::default();
     for interaction in rules().flat_map(|rule| &rule.interactions) {
         used.extend(interaction.participants.iter().map(|&(port, _)| port));
-        used.extend(interaction.quantified.iter().map(|one| one.port));
+        used.extend(interaction.quantified.iter().map(|part| part.port));
     }
     let mut successors: FxHashMap<_, Places> = FxHashMap::default();
     for (id, component) in system.types.enumerate() {
-        for one in component.transitions.iter().filter(|one| one.port.is_none_or(|port| used.contains(&port)))
+        for transition in component
+            .transitions
+            .iter()
+            .filter(|transition| transition.port.is_none_or(|port| used.contains(&port)))
         {
-            successors.entry((id, one.from)).or_default().push((id, one.to));
+            successors.entry((id, transition.from)).or_default().push((id, transition.to));
         }
     }
     let atoms = rules().flat_map(|rule| rule.instance_atoms());

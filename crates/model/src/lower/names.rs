@@ -1,4 +1,4 @@
-//! The list of diagnostics under construction, and near names for unknown ones.
+//! Collects diagnostics, and suggests similar names for unknown ones.
 
 use rustc_hash::FxHashSet;
 
@@ -6,24 +6,25 @@ use super::structure::Mention;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::source::Span;
 
-/// Comparing an unknown name with all known ones is quadratic in a text full of mistakes; after this
-/// many comparisons nothing is suggested any more.
+/// The maximum number of name comparisons, after which no more suggestions are made. Without a limit, a model
+/// with many unknown names would take quadratic time.
 const COMPARISONS: usize = 200_000;
 
-/// How many names a hint lists.
+/// The maximum number of names that a hint lists.
 const MAX_LISTED: usize = 5;
 
-/// Longer names get no suggestion.
+/// The maximum length of a name for which a suggestion is made.
 const MAX_NAME_LENGTH: usize = 60;
 
-/// Where diagnostics go.
+/// The collector for diagnostics.
 #[derive(Default)]
 pub(super) struct Report {
     diagnostics: Vec<Diagnostic>,
     has_errors: bool,
     comparisons: usize,
     unknown: FxHashSet<(&'static str, String)>,
-    /// What errors say of structure, and where: it is judged once there is a system.
+    /// The relations and predicates that error conditions use, with their spans. They are checked after the
+    /// system is built.
     pub(crate) mentions: Vec<(Mention, Span)>,
 }
 
@@ -39,18 +40,18 @@ impl Report {
         self.has_errors
     }
 
-    /// All diagnostics, in the order in which they were found.
+    /// Returns all diagnostics in the order in which they were added.
     pub(crate) fn into_diagnostics(self) -> Vec<Diagnostic> {
         self.diagnostics
     }
 
-    /// Whether `name` is mentioned for the first time in a diagnostic of this kind: a name written
-    /// wrongly everywhere is reported once.
+    /// Whether this is the first diagnostic with this code for `name`. This ensures that a consistently
+    /// misspelled name is reported only once.
     pub(crate) fn is_first(&mut self, code: Code, name: &str) -> bool {
         self.unknown.insert((code.id, name.to_owned()))
     }
 
-    /// `did you mean …?`, if some candidate is near.
+    /// Returns the hint `did you mean …?` if some candidate is similar to `name`.
     pub(crate) fn did_you_mean<'c>(
         &mut self,
         name: &str,
@@ -59,8 +60,8 @@ impl Report {
         self.nearest(name, candidates).map(|near| format!("did you mean `{near}`?"))
     }
 
-    /// The candidate that differs from `name` by the fewest edits, if these are at most a third of its
-    /// letters (at least one); ties go to the alphabetically first.
+    /// Returns the candidate with the smallest edit distance from `name`. The distance may be at most a third
+    /// of the name's length, but a distance of 1 is always allowed. Ties are broken alphabetically.
     fn nearest<'c>(&mut self, name: &str, candidates: impl IntoIterator<Item = &'c str>) -> Option<&'c str> {
         let length = name.chars().count();
         if length > MAX_NAME_LENGTH {
@@ -78,7 +79,7 @@ impl Report {
             } else if candidate.to_lowercase() == name.to_lowercase() {
                 0
             } else if length < 2 {
-                continue; // every other letter would be near
+                continue; // any two single letters would count as similar
             } else {
                 strsim::damerau_levenshtein(name, candidate)
             };
@@ -90,26 +91,30 @@ impl Report {
     }
 }
 
-/// Which names there are, as in ``the ports are `in`, `out` ``; `one` and `many` say of what. `None` where
-/// there are none.
-pub(super) fn listed<'n>(one: &str, many: &str, names: impl IntoIterator<Item = &'n str>) -> Option<String> {
+/// Lists the known names, as in ``the ports are `in`, `out` ``, using the given singular or plural noun.
+/// Returns `None` if there are no names.
+pub(super) fn listed<'n>(
+    singular: &str,
+    plural: &str,
+    names: impl IntoIterator<Item = &'n str>,
+) -> Option<String> {
     let mut names = names.into_iter();
     let shown: Vec<String> = names.by_ref().take(MAX_LISTED).map(|name| format!("`{name}`")).collect();
     let more = if names.next().is_some() { ", …" } else { "" };
     match shown.as_slice() {
         [] => None,
-        [only] if more.is_empty() => Some(format!("the only {one} is {only}")),
-        _ => Some(format!("the {many} are {}{more}", shown.join(", "))),
+        [only] if more.is_empty() => Some(format!("the only {singular} is {only}")),
+        _ => Some(format!("the {plural} are {}{more}", shown.join(", "))),
     }
 }
 
-/// The error for a second definition of `what`, whose name is at `name`.
+/// Builds the diagnostic for a duplicate definition of `what`, whose name is at the span `name`.
 pub(super) fn defined_twice(code: Code, what: &str, name: Span, first: Span) -> Diagnostic {
     Diagnostic::new(code, format!("{what} is defined twice"), name, "defined again here")
         .label(first, "first defined here")
 }
 
-/// Adds help, if there is any.
+/// Adds `help` to a diagnostic, if present.
 pub(super) fn with_help(diagnostic: Diagnostic, help: Option<String>) -> Diagnostic {
     match help {
         Some(text) => diagnostic.help(text),
@@ -117,7 +122,7 @@ pub(super) fn with_help(diagnostic: Diagnostic, help: Option<String>) -> Diagnos
     }
 }
 
-/// `one` or `many`, after `count`.
-pub(super) fn counted(count: usize, one: &str, many: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { many })
+/// Formats `count` followed by the singular or plural noun.
+pub(super) fn counted(count: usize, singular: &str, plural: &str) -> String {
+    format!("{count} {}", if count == 1 { singular } else { plural })
 }

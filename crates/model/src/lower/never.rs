@@ -1,13 +1,13 @@
-//! Warnings of what provably never happens, in no instance: states that no component enters, and ports that
-//! never fire because a partner is never ready.
+//! Warns about dead code that is provably dead in every instance: states that no component enters, and ports
+//! that never fire because a partner is never ready.
 //!
-//! A draft without errors comes in, warnings go out. What may happen is a least fixpoint over component types
-//! and ports: components of one type are not distinguished, so more may happen in it than in any instance.
-//! What is not in it happens in none.
+//! The input is a draft without errors, and the output is warnings. The analysis is a least fixpoint over
+//! component types and ports. It does not distinguish components of the same type, so it overapproximates the
+//! behavior of every instance.
 //!
-//! Each cause is warned of once. A state to which no transitions lead, even if all of them fire, is one
-//! (W0215); a port that nothing uses is another (`unused`); a port is warned of here (W0216) where a
-//! component comes to a state in which it waits for the port, but a partner never does.
+//! Each cause gets one warning. W0215 reports a state that is unreachable even if all transitions can fire.
+//! W0216 reports a port for which a component can become ready while a partner never does. A port that no
+//! interaction uses is reported by `unused`.
 
 use std::collections::BTreeSet;
 
@@ -30,17 +30,17 @@ use paramcheck_text::source::Span;
 #[cfg(test)]
 mod tests;
 
-/// At most this many places are shown in one warning, and this many states named.
-const SHOWN_PLACES: usize = 4;
+/// The maximum numbers of labels and of state names in one warning.
+const SHOWN_LABELS: usize = 4;
 const SHOWN_STATES: usize = 3;
 
-/// Where components of each type start, in the system; nowhere for a type of which there are none.
+/// The initial states of each type in the system. The set is empty for a type that is never instantiated.
 type Starts = IndexVec<TypeId, BTreeSet<StateId>>;
 
-/// Per type, whether each state is entered.
+/// For each type and state, whether the state is entered.
 type Entered = IndexVec<TypeId, IndexVec<StateId, bool>>;
 
-/// Warns of states that are never entered, and of ports that never fire because of a partner.
+/// Warns about states that are never entered, and ports that never fire because of a partner.
 pub(super) fn warn(draft: &Draft, derivable: &Derivable, types: &Types, report: &mut Report) {
     let mut starts: Starts = draft.components.types.iter().map(|_| BTreeSet::new()).collect();
     for rule in draft.rules.iter().filter(|rule| derivable.is_reachable[rule.head]) {
@@ -54,46 +54,51 @@ pub(super) fn warn(draft: &Draft, derivable: &Derivable, types: &Types, report: 
     ports_never_firing(draft, derivable, types, &starts, report);
 }
 
-/// Warns of states that a component does not come to even if all transitions of its type fire.
+/// Warns about states that are unreachable even if all transitions of their type can fire.
 fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
     let components = &draft.components;
-    // Types of which there are no components have been reported.
+    // Types that are never instantiated have already been reported.
     for (id, starts) in starts.enumerate().filter(|(_, starts)| !starts.is_empty()) {
         let component = &components.types[id];
         let entered = entered_alone(component, starts);
-        let mut places: Vec<(Span, StateId)> = Vec::new();
+        let mut spans: Vec<(Span, StateId)> = Vec::new();
         for name in components.declarations[id].items.iter().flat_map(states_of) {
             match components.state_in.get(&(id, name.text.as_str())) {
-                Some(&state) if !entered.contains(&state) => places.push((name.span, state)),
+                Some(&state) if !entered.contains(&state) => spans.push((name.span, state)),
                 _ => {}
             }
         }
-        let mut labels = places.iter().take(SHOWN_PLACES).map(|&(span, state)| {
-            let is_led_to = component.transitions.iter().any(|one| one.to == state && one.from != state);
-            let text = match is_led_to {
+        let mut labels = spans.iter().take(SHOWN_LABELS).map(|&(span, state)| {
+            let has_incoming = component
+                .transitions
+                .iter()
+                .any(|transition| transition.to == state && transition.from != state);
+            let text = match has_incoming {
                 true => "only states that are never entered lead here",
                 false => "no transition leads here, and nothing starts here",
             };
             (span, text)
         });
         let Some((span, label)) = labels.next() else { continue };
-        let (names, name) = (state_names(component, places.iter().map(|&(_, state)| state)), &component.name);
+        let (names, name) = (state_names(component, spans.iter().map(|&(_, state)| state)), &component.name);
         let message = format!("`{name}` never enters {names}");
         let diagnostic = Diagnostic::new(&warnings::NEVER_ENTERED, message, span, label);
         let diagnostic = labels.fold(diagnostic, |diagnostic, (span, label)| diagnostic.label(span, label));
-        let example = places.first().map_or("…", |&(_, state)| component.states[state].name.as_str());
+        let example = spans.first().map_or("…", |&(_, state)| component.states[state].name.as_str());
         report.add(diagnostic.help(format!(
             "let a transition lead there, or a component start there, as in `{name}[{example}](x)`"
         )));
     }
 }
 
-/// The states that are reached from `starts` if all transitions fire.
+/// Returns the states that are reachable from `starts` if all transitions can fire.
 fn entered_alone(component: &ComponentType, starts: &BTreeSet<StateId>) -> FxHashSet<StateId> {
-    graph::reachable(starts.iter().copied(), |state| component.transitions_from(state).map(|(_, one)| one.to))
+    graph::reachable(starts.iter().copied(), |state| {
+        component.transitions_from(state).map(|(_, transition)| transition.to)
+    })
 }
 
-/// The names of some states, as in `` `a`, `b` and 3 others ``.
+/// Formats a list of states, as in `` `a`, `b` and 3 others ``.
 fn state_names(component: &ComponentType, states: impl ExactSizeIterator<Item = StateId>) -> String {
     let left_out = states.len().saturating_sub(SHOWN_STATES);
     let shown = states.take(SHOWN_STATES).map(|state| format!("`{}`", component.states[state].name));
@@ -109,15 +114,15 @@ fn state_names(component: &ComponentType, states: impl ExactSizeIterator<Item = 
     }
 }
 
-/// A port that never fires, and the one that is the cause.
+/// Ports that never fire, and the partner port that blocks them.
 struct Blocked {
     ports: Vec<(TypeId, PortId)>,
-    /// Where an interaction stands in which the first of them takes part.
+    /// The span of an interaction in which the first port takes part.
     interaction: Span,
     cause: (TypeId, PortId),
 }
 
-/// Warns of ports that never fire although a component waits for it, since a partner is never ready.
+/// Warns about ports that a component waits on but that never fire, because a partner is never ready.
 fn ports_never_firing(
     draft: &Draft,
     derivable: &Derivable,
@@ -125,20 +130,25 @@ fn ports_never_firing(
     starts: &Starts,
     report: &mut Report,
 ) {
-    let may = May::compute(draft, derivable, types, starts);
-    // Ports with one cause are one warning.
+    let approximation = Approximation::compute(draft, derivable, types, starts);
+    // Ports that are blocked by the same cause share one warning.
     let mut found: Vec<Blocked> = Vec::new();
     let mut position_of: FxHashMap<(TypeId, PortId), usize> = FxHashMap::default();
     let mut seen: FxHashSet<(TypeId, PortId)> = FxHashSet::default();
-    for wait in may.waits.iter().filter(|wait| wait.open > 0) {
-        let demands = || wait.demands.iter().filter_map(|&demand| may.demands.get(demand));
-        let Some(blocker) = demands().find(|demand| !demand.is_met) else { continue };
+    for wait in approximation.waits.iter().filter(|wait| wait.open > 0) {
+        let requirements = || {
+            wait.requirements.iter().filter_map(|&requirement| approximation.requirements.get(requirement))
+        };
+        let Some(blocker) = requirements().find(|requirement| !requirement.is_met) else { continue };
         let Some(&cause) = blocker.types.first() else { continue };
         let cause = (cause, blocker.port);
-        for demand in demands().filter(|demand| demand.is_met) {
-            for &component in &demand.types {
-                let port = (component, demand.port);
-                if !may.offered.contains(&port) || may.fires.contains(&port) || !seen.insert(port) {
+        for requirement in requirements().filter(|requirement| requirement.is_met) {
+            for &component in &requirement.types {
+                let port = (component, requirement.port);
+                if !approximation.offered.contains(&port)
+                    || approximation.fires.contains(&port)
+                    || !seen.insert(port)
+                {
                     continue;
                 }
                 let position = *position_of.entry(cause).or_insert_with(|| {
@@ -158,14 +168,14 @@ impl Blocked {
     fn warn(&self, draft: &Draft, report: &mut Report) {
         let components = &draft.components;
         let place = |port: &(TypeId, PortId)| components.offers.get(port).copied();
-        let mut places = self.ports.iter().take(SHOWN_PLACES).filter_map(place);
-        let (Some(&(component, port)), Some(first)) = (self.ports.first(), places.next()) else { return };
+        let mut spans = self.ports.iter().take(SHOWN_LABELS).filter_map(place);
+        let (Some(&(component, port)), Some(first)) = (self.ports.first(), spans.next()) else { return };
         let type_name = |component: TypeId| &components.types[component].name;
         let (owner, partner) = (type_name(component), &components.types[self.cause.0]);
         let (port, partner_port) = (&components.ports[port], &components.ports[self.cause.1]);
         let message = format!("the port `{port}` of `{owner}` never fires, for its partner is never ready");
         let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "waits forever");
-        for span in places {
+        for span in spans {
             diagnostic = diagnostic.label(span, "so does this one");
         }
         diagnostic = diagnostic.label(self.interaction, format!("fires only together with `{partner_port}`"));
@@ -180,61 +190,63 @@ impl Blocked {
     }
 }
 
-/// That a component of some type is ready for a port: what an interaction demands of one participant.
-struct Demand {
+/// The requirement that an interaction places on one participant: a component of a suitable type is ready on
+/// a port.
+struct Requirement {
     port: PortId,
-    /// The types that the participant can be, of those that offer the port.
+    /// The possible types of the participant that have the port.
     types: Vec<TypeId>,
     is_met: bool,
-    /// The positions of the interactions that demand it.
+    /// The indexes of the interactions that have this requirement.
     waiting: Vec<usize>,
 }
 
-impl Demand {
+impl Requirement {
     fn ports(&self) -> impl Iterator<Item = (TypeId, PortId)> {
         self.types.iter().map(|&component| (component, self.port))
     }
 }
 
-/// An interaction that waits until all its demands are met.
+/// An interaction, which can fire once all its requirements are met.
 struct Wait {
     span: Span,
-    /// The positions of its demands.
-    demands: Vec<usize>,
-    /// How many of them are not met.
+    /// The indexes of its requirements.
+    requirements: Vec<usize>,
+    /// The number of requirements that are not yet met.
     open: usize,
 }
 
-/// A transition without the state it leaves: its port, and where it leads.
-type Way = (Option<PortId>, StateId);
+/// An outgoing transition: its port and its target state.
+type Edge = (Option<PortId>, StateId);
 
-/// What may happen.
+/// An overapproximation of the behavior of all instances.
 #[derive(Default)]
-struct May {
-    demands: Vec<Demand>,
+struct Approximation {
+    requirements: Vec<Requirement>,
     waits: Vec<Wait>,
-    /// Ports for which a component may be ready.
+    /// The ports on which a component may be ready.
     offered: FxHashSet<(TypeId, PortId)>,
-    /// Ports that may fire.
+    /// The ports that may fire.
     fires: FxHashSet<(TypeId, PortId)>,
 }
 
-impl May {
-    /// The least fixpoint, in time linear in the interactions and what their participants can be.
-    fn compute(draft: &Draft, derivable: &Derivable, types: &Types, starts: &Starts) -> May {
-        let mut may = May::default();
+impl Approximation {
+    /// Computes the least fixpoint, in time linear in the interactions and the possible types of their
+    /// participants.
+    fn compute(draft: &Draft, derivable: &Derivable, types: &Types, starts: &Starts) -> Approximation {
+        let mut approximation = Approximation::default();
         for (id, rule) in draft.rules.enumerate().filter(|(_, rule)| derivable.is_reachable[rule.head]) {
-            may.add_rule(draft, types, id, rule.interactions.len());
+            approximation.add_rule(draft, types, id, rule.interactions.len());
         }
         let components = &draft.components;
-        let mut demanding: FxHashMap<(TypeId, PortId), Vec<usize>> = FxHashMap::default();
-        for (position, demand) in may.demands.iter().enumerate() {
-            for &component in &demand.types {
-                demanding.entry((component, demand.port)).or_default().push(position);
+        let mut required_by: FxHashMap<(TypeId, PortId), Vec<usize>> = FxHashMap::default();
+        for (position, requirement) in approximation.requirements.iter().enumerate() {
+            for &component in &requirement.types {
+                required_by.entry((component, requirement.port)).or_default().push(position);
             }
         }
         let mut on_port: FxHashMap<(TypeId, PortId), Vec<(StateId, StateId)>> = FxHashMap::default();
-        let mut leaving: FxHashMap<(TypeId, StateId), Vec<Way>> = FxHashMap::default();
+        let mut leaving: FxHashMap<(TypeId, StateId), Vec<Edge>> = FxHashMap::default();
         for (id, component) in components.types.enumerate() {
             for transition in component.transitions.iter() {
                 leaving.entry((id, transition.from)).or_default().push((transition.port, transition.to));
@@ -258,14 +270,14 @@ impl May {
                     waiting.push((component, to));
                     continue;
                 };
-                if may.fires.contains(&(component, port)) {
+                if approximation.fires.contains(&(component, port)) {
                     waiting.push((component, to));
                 }
-                if !may.offered.insert((component, port)) {
+                if !approximation.offered.insert((component, port)) {
                     continue;
                 }
-                for &demand in demanding.get(&(component, port)).into_iter().flatten() {
-                    for fired in may.meet(demand) {
+                for &requirement in required_by.get(&(component, port)).into_iter().flatten() {
+                    for fired in approximation.meet(requirement) {
                         for &(from, to) in on_port.get(&fired).into_iter().flatten() {
                             if entered[fired.0][from] {
                                 waiting.push((fired.0, to));
@@ -275,64 +287,71 @@ impl May {
                 }
             }
         }
-        may
+        approximation
     }
 
-    /// Adds what the interactions of a rule demand.
+    /// Adds the requirements of a rule's interactions.
     fn add_rule(&mut self, draft: &Draft, types: &Types, id: RuleId, interactions: usize) {
         let rule = &draft.rules[id];
-        let mut demand_of = FxHashMap::default();
+        let mut requirement_of = FxHashMap::default();
         self.waits.reserve(interactions);
         for interaction in &rule.interactions {
             let number = self.waits.len();
             let mut own = Vec::new();
             for part in &interaction.participants {
-                let position = *demand_of.entry((part.port, part.variable)).or_insert_with(|| {
+                let position = *requirement_of.entry((part.port, part.variable)).or_insert_with(|| {
                     let mut types = types.of_variable(id, part.variable);
                     types.retain(|&component| draft.components.offers(component, part.port));
-                    self.demands.push(Demand { port: part.port, types, is_met: false, waiting: Vec::new() });
-                    self.demands.len() - 1
+                    self.requirements.push(Requirement {
+                        port: part.port,
+                        types,
+                        is_met: false,
+                        waiting: Vec::new(),
+                    });
+                    self.requirements.len() - 1
                 });
                 own.push(position);
-                if let Some(demand) = self.demands.get_mut(position) {
-                    demand.waiting.push(number);
+                if let Some(requirement) = self.requirements.get_mut(position) {
+                    requirement.waiting.push(number);
                 }
             }
-            own.extend(interaction.quantified.iter().map(|one| self.add_quantified(draft, one, number)));
-            let demands = || own.iter().map(|&demand| &self.demands[demand]);
-            let open = demands().filter(|demand| !demand.is_met).count();
+            own.extend(interaction.quantified.iter().map(|part| self.add_quantified(draft, part, number)));
+            let requirements = || own.iter().map(|&requirement| &self.requirements[requirement]);
+            let open = requirements().filter(|requirement| !requirement.is_met).count();
             if open == 0 {
-                self.fires.extend(demands().flat_map(Demand::ports));
+                self.fires.extend(requirements().flat_map(Requirement::ports));
             }
-            self.waits.push(Wait { span: interaction.span, open, demands: own });
+            self.waits.push(Wait { span: interaction.span, open, requirements: own });
         }
     }
 
-    /// Adds what a quantified participant of the interaction `wait` demands, and gives its position. An `all` is
-    /// met from the start, for it may cover nobody.
+    /// Adds the requirement of a quantified participant of the interaction `wait`, and returns its index. The
+    /// requirement of an `all` is met from the start, because its region may be empty.
     fn add_quantified(&mut self, draft: &Draft, quantified: &QuantifiedDraft, wait: usize) -> usize {
         let (components, port) = (&draft.components, quantified.port);
         let types = components.types.indices().filter(|&id| components.offers(id, port)).collect();
         let is_met = quantified.quantifier == Quantifier::All;
-        self.demands.push(Demand { port, types, is_met, waiting: vec![wait] });
-        self.demands.len() - 1
+        self.requirements.push(Requirement { port, types, is_met, waiting: vec![wait] });
+        self.requirements.len() - 1
     }
 
-    /// Meets a demand; the ports that now fire for the first time.
-    fn meet(&mut self, demand: usize) -> Vec<(TypeId, PortId)> {
+    /// Marks a requirement as met, and returns the ports that can now fire for the first time.
+    fn meet(&mut self, requirement: usize) -> Vec<(TypeId, PortId)> {
         let mut fired = Vec::new();
-        let Some(demand) = self.demands.get_mut(demand) else { return fired };
-        if std::mem::replace(&mut demand.is_met, true) {
+        let Some(requirement) = self.requirements.get_mut(requirement) else { return fired };
+        if std::mem::replace(&mut requirement.is_met, true) {
             return fired;
         }
-        for wait in std::mem::take(&mut demand.waiting) {
+        for wait in std::mem::take(&mut requirement.waiting) {
             let Some(wait) = self.waits.get_mut(wait) else { continue };
             wait.open -= 1;
             if wait.open > 0 {
                 continue;
             }
-            for demand in wait.demands.iter().filter_map(|&demand| self.demands.get(demand)) {
-                fired.extend(demand.ports().filter(|port| self.fires.insert(*port)));
+            for requirement in
+                wait.requirements.iter().filter_map(|&requirement| self.requirements.get(requirement))
+            {
+                fired.extend(requirement.ports().filter(|port| self.fires.insert(*port)));
             }
         }
         fired

@@ -1,13 +1,14 @@
-//! Who creates the component of each variable (design §1, "Owners").
+//! Infers which atom creates the component of each variable.
 //!
-//! A parameter is *owned* if in some rule an atom creates its component: an instance atom, or a
-//! predicate atom at a parameter that is owned (least fixpoint). Then every rule must have exactly one
-//! such atom for it; otherwise the parameter is borrowed and no rule has one. A variable bound by `new`
-//! has exactly one.
+//! A parameter is *owned* if some rule creates its component, either with an instance atom or by passing it
+//! to an owned parameter (a least fixpoint). Every rule of the predicate must then have exactly one such atom
+//! for it. Otherwise the parameter is *borrowed*, and no rule has such an atom. A variable bound by `new`
+//! needs exactly one.
 //!
-//! A parameter that is not owned is *doubtful* if a mistake reported elsewhere may be the reason: it is
-//! passed to an unknown atom, a rule has an atom with wrong arguments, where any variable may be missing, or
-//! no finite tree can be derived. Doubtful ones are not reported.
+//! A parameter that is not owned is *doubtful* if an error reported elsewhere may be the reason. This is the
+//! case if the parameter is passed to an unknown atom, if a rule has an atom with invalid arguments (from
+//! which any variable may be missing), or if the predicate derives no finite tree. Doubtful parameters are
+//! not reported.
 
 use std::collections::VecDeque;
 
@@ -19,22 +20,22 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// At most this many places are shown where a variable is passed on.
+/// The maximum number of labels for atoms that a variable is passed to.
 const SHOWN_ATOMS: usize = 4;
 
-/// Who creates what.
+/// The result of ownership inference.
 pub(super) struct Owners {
-    /// The parameters.
+    /// The ownership of the parameters.
     pub(crate) parameters: Parameters,
-    /// Per rule and variable the position of the atom that creates its component.
+    /// For each rule and variable, the position of the atom that creates the component.
     pub(crate) owner: IndexVec<RuleId, IndexVec<VariableId, Option<usize>>>,
 }
 
-/// What is known of parameters.
+/// The ownership of all parameters, indexed by predicate and position.
 pub(super) struct Parameters {
-    /// A rule that creates the parameter's component, if it is owned.
+    /// A rule that creates the parameter's component, if the parameter is owned.
     owned: IndexVec<PredicateId, Vec<Option<RuleId>>>,
-    /// A rule with a mistake on which it depends whether the parameter is owned.
+    /// An invalid rule on which the ownership of the parameter depends, if any.
     doubtful: IndexVec<PredicateId, Vec<Option<RuleId>>>,
 }
 
@@ -44,14 +45,14 @@ impl Parameters {
         self.owned[predicate].get(position).is_some_and(Option::is_some)
     }
 
-    /// Whether the parameter is not owned, but perhaps ought to be.
+    /// Whether the parameter is not owned, possibly because of an error reported elsewhere.
     pub(crate) fn is_doubtful(&self, predicate: PredicateId, position: usize) -> bool {
         !self.is_owned(predicate, position)
             && self.doubtful[predicate].get(position).is_some_and(Option::is_some)
     }
 
-    /// Whether the atom creates the component of its argument at `position`; `None` if a mistake
-    /// reported elsewhere hides it.
+    /// Whether the atom creates the component of its argument at `position`. Returns `None` if this is
+    /// unknown because of an error reported elsewhere.
     fn creates(&self, atom: &AtomDraft, position: usize) -> Option<bool> {
         match atom.target {
             _ if atom.is_broken => None,
@@ -63,7 +64,7 @@ impl Parameters {
     }
 }
 
-/// Infers owners; reports variables that have none, several, or now one and now none.
+/// Infers owners. Reports variables with no owner or several, and parameters that only some rules own.
 pub(super) fn infer(draft: &Draft, derivable: &Derivable, report: &mut Report) -> Owners {
     let parameters = infer_parameters(draft, derivable);
     let mut owner = IndexVec::new();
@@ -90,7 +91,7 @@ type Place = (RuleId, usize);
 /// Finds the owned and the doubtful parameters.
 fn infer_parameters(draft: &Draft, derivable: &Derivable) -> Parameters {
     let none = || draft.predicates.iter().map(|predicate| vec![None; predicate.arity]).collect();
-    // Per parameter, the parameters that rules pass to it.
+    // For each parameter, the parameters that rules pass to it.
     let mut passed: IndexVec<PredicateId, Vec<Vec<Place>>> =
         draft.predicates.iter().map(|predicate| vec![Vec::new(); predicate.arity]).collect();
     let mut creating: VecDeque<Place> = VecDeque::new();
@@ -126,15 +127,14 @@ fn infer_parameters(draft: &Draft, derivable: &Derivable) -> Parameters {
     }
 }
 
-/// Whether some atom has arguments that are not what it needs, or an unknown one: another variable may have
-/// to be among them.
+/// Whether some atom has invalid or unbound arguments, in which case another variable may have been intended.
 pub(super) fn has_broken_atom(rule: &RuleDraft) -> bool {
     let is_bound = |&argument: &VariableId| rule.variables[argument].is_bound;
     rule.atoms.iter().any(|atom| atom.is_broken || !atom.arguments.iter().all(is_bound))
 }
 
-/// Passes a property of parameters on to those that are passed to them. First come, first served: what
-/// is found early has the shortest explanation.
+/// Propagates a flag from each parameter to the parameters that are passed to it. The search is
+/// breadth-first, so that each parameter gets the shortest explanation.
 fn propagate(
     draft: &Draft,
     passed: &IndexVec<PredicateId, Vec<Vec<Place>>>,
@@ -152,19 +152,19 @@ fn propagate(
     found
 }
 
-/// Who creates the component of a variable.
+/// The atom that creates the component of a variable.
 #[derive(Clone, Copy)]
 enum Creator {
-    /// No atom.
+    /// No atom creates it.
     NoAtom,
     /// The atom at this position.
     Atom(usize),
-    /// A mistake reported elsewhere hides it.
+    /// Unknown, because of an error reported elsewhere.
     Hidden,
 }
 
 impl Creator {
-    /// The atom.
+    /// Returns the position of the atom, if there is one.
     fn atom(&self) -> Option<usize> {
         match self {
             Creator::Atom(position) => Some(*position),
@@ -173,7 +173,8 @@ impl Creator {
     }
 }
 
-/// The owners in one rule; reports variables that have several, and those bound by `new` without one.
+/// Finds the owners in one rule. Reports variables with several owners, and variables bound by `new` that
+/// have none.
 fn check_rule(
     draft: &Draft,
     parameters: &Parameters,
@@ -265,7 +266,7 @@ fn not_created(
     report.add(diagnostic.help(format!("add an atom that creates it, as in `{example}({})`", name.text)));
 }
 
-/// A component type to show in an example: one of the same rule, or else the first.
+/// Chooses a component type for an example: one that the same rule uses, or else the first type.
 fn example_type<'d>(draft: &'d Draft, rule: &RuleDraft) -> Option<&'d str> {
     let same = rule.atoms.iter().find_map(|atom| match atom.target {
         Target::Instance(component, _) => Some(component),
@@ -275,7 +276,7 @@ fn example_type<'d>(draft: &'d Draft, rule: &RuleDraft) -> Option<&'d str> {
     Some(&draft.components.types[component].name)
 }
 
-/// Reports parameters whose component is created by one rule and not by another, once per parameter.
+/// Reports parameters whose component is created by one rule but not by another, once per parameter.
 fn check_mixed(
     draft: &Draft,
     lacking: &IndexVec<PredicateId, Vec<Option<RuleId>>>,

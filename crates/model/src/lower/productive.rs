@@ -1,4 +1,5 @@
-//! Which predicates derive a finite tree, and which occur in trees of the system.
+//! Finds the productive predicates, which derive a finite tree, and the predicates that are reachable from
+//! the root.
 
 use super::draft::{Draft, RuleDraft, Target};
 use super::names::Report;
@@ -8,22 +9,21 @@ use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// At most this many rules are shown with a complaint.
+/// The maximum number of rules labeled in one diagnostic.
 const SHOWN_RULES: usize = 6;
 
-/// What can be derived.
+/// The productive and the reachable predicates.
 pub(super) struct Derivable {
-    /// Whether the predicate derives a finite tree.
+    /// Whether each predicate derives a finite tree.
     pub(crate) is_productive: Predicates,
-    /// Whether the predicate occurs in what the system's predicate is rewritten to (of nothing if there
-    /// is no system).
+    /// Whether each predicate is reachable from the root predicate. None is if there is no root.
     pub(crate) is_reachable: Predicates,
 }
 
 /// A set of predicates.
 pub(super) type Predicates = IndexVec<PredicateId, bool>;
 
-/// The predicate atoms of a rule: position and predicate.
+/// Returns the position and the predicate of each predicate atom in a rule.
 pub(super) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateId)> {
     rule.atoms.iter().enumerate().filter_map(|(position, atom)| match atom.target {
         Target::Predicate(callee) => Some((position, callee)),
@@ -31,12 +31,12 @@ pub(super) fn calls(rule: &RuleDraft) -> impl Iterator<Item = (usize, PredicateI
     })
 }
 
-/// The predicates in the rules of `head`.
+/// Returns the predicates that occur in the rules of `head`.
 pub(super) fn callees(draft: &Draft, head: PredicateId) -> impl Iterator<Item = PredicateId> {
     draft.predicates[head].rules.iter().flat_map(|&rule| calls(&draft.rules[rule])).map(|(_, callee)| callee)
 }
 
-/// The predicates to which `next` leads from `starts`, these included.
+/// Returns the predicates that are reachable from `starts` along `next`, including `starts`.
 pub(super) fn reached<I: Iterator<Item = PredicateId>>(
     draft: &Draft,
     starts: impl IntoIterator<Item = PredicateId>,
@@ -52,17 +52,17 @@ pub(super) fn reached<I: Iterator<Item = PredicateId>>(
     is_reached
 }
 
-/// Finds out what can be derived; reports predicates without a finite tree.
+/// Finds the productive and the reachable predicates, and reports those that derive no finite tree.
 ///
-/// Components of the call graph are judged bottom up, each as if those below it were fine: so every
-/// predicate that is at fault itself is reported, and no other.
+/// The strongly connected components of the call graph are checked bottom-up, each under the assumption that
+/// those below it are productive. This reports every predicate that is itself at fault, and no others.
 pub(super) fn analyze(draft: &Draft, report: &mut Report) -> Derivable {
     let components = strong_components(draft);
     let mut is_fine: Predicates = draft.predicates.iter().map(|_| false).collect();
     for members in &components {
         let faulty = unproductive_members(draft, members, &mut is_fine);
         if !faulty.is_empty() {
-            complain(draft, &faulty, report);
+            report_unproductive(draft, &faulty, report);
         }
         for &member in members {
             is_fine[member] = true;
@@ -72,7 +72,8 @@ pub(super) fn analyze(draft: &Draft, report: &mut Report) -> Derivable {
     Derivable { is_productive: truly_productive(draft), is_reachable }
 }
 
-/// Marks in `is_fine` the members that derive a finite tree, those outside as marked; the others.
+/// Marks the productive members in `is_fine`, relying on the existing marks of all other predicates. Returns
+/// the unproductive members.
 fn unproductive_members(
     draft: &Draft,
     members: &[PredicateId],
@@ -83,17 +84,18 @@ fn unproductive_members(
     members.iter().copied().filter(|&member| !is_fine[member]).collect()
 }
 
-/// The predicates that derive a finite tree. Unknown atoms count as if they did.
+/// Returns the productive predicates. Unknown atoms count as productive.
 fn truly_productive(draft: &Draft) -> Predicates {
     let mut is_productive = draft.predicates.iter().map(|_| false).collect();
     saturate(draft, draft.rules.indices(), &mut is_productive);
     is_productive
 }
 
-/// Least fixpoint over the rules given: a predicate is marked when all predicates of one of its rules
-/// are.
+/// Computes a least fixpoint over `rules`: a predicate is marked once all predicates in one of its rules are
+/// marked.
 fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut Predicates) {
-    // Per unmarked predicate the rules that wait for it; per waiting rule how many of its atoms do.
+    // `waiting` maps each unmarked predicate to the rules that use it, and `missing` counts the unmarked
+    // atoms of each rule.
     let mut waiting: rustc_hash::FxHashMap<PredicateId, Vec<usize>> = Default::default();
     let mut missing: Vec<(PredicateId, usize)> = Vec::new();
     let mut ready = Vec::new();
@@ -124,8 +126,8 @@ fn saturate(draft: &Draft, rules: impl Iterator<Item = RuleId>, is_marked: &mut 
     }
 }
 
-/// Reports that these predicates, which need each other, derive no finite tree.
-fn complain(draft: &Draft, faulty: &[PredicateId], report: &mut Report) {
+/// Reports that these mutually dependent predicates derive no finite tree.
+fn report_unproductive(draft: &Draft, faulty: &[PredicateId], report: &mut Report) {
     let Some(&first) = faulty.first() else { return };
     let name = &draft.predicates[first].head.text;
     let rules: Vec<RuleId> =
@@ -155,7 +157,7 @@ fn complain(draft: &Draft, faulty: &[PredicateId], report: &mut Report) {
     report.add(diagnostic.help(format!("add a rule for `{name}` that ends the recursion")));
 }
 
-/// The strongly connected components of the call graph, callees before callers.
+/// Returns the strongly connected components of the call graph, callees before callers.
 fn strong_components(draft: &Draft) -> Vec<Vec<PredicateId>> {
     let callees_of = |head| callees(draft, head).map(|callee| callee.index() as u32).collect();
     let successors: Vec<Vec<u32>> = draft.predicates.indices().map(callees_of).collect();

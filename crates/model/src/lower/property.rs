@@ -1,4 +1,4 @@
-//! Properties of runs: names of components, states, ports and errors get their meaning.
+//! Lowers LTL properties by resolving the names of components, states, ports and error conditions.
 
 use std::cell::RefCell;
 
@@ -14,10 +14,10 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::reading::Ident;
 
-/// Lowers a property of the runs of an instance of a system. It comes with the warnings about it.
+/// Lowers an LTL property of an instance of `system`, and returns it with its warnings.
 ///
 /// # Errors
-/// What is wrong with it: unknown names.
+/// The property is invalid, for example because it uses unknown names.
 pub fn lower_property(
     system: &System,
     definition: &ast::PropertyDefinition,
@@ -34,7 +34,7 @@ pub fn lower_property(
     if report.has_errors() {
         return Err(report.into_diagnostics());
     }
-    // Without errors every atom has a meaning.
+    // Since no error was reported, every atom is resolved.
     let formula = formula.try_map(
         &mut |atom| atom.clone().map(paramcheck_temporal::formula::Formula::Atom).ok_or(()),
         &mut |atom| atom.clone().ok_or(()),
@@ -48,7 +48,7 @@ pub fn lower_property(
     }
 }
 
-/// What names mean.
+/// The context for resolving names.
 struct Resolution<'a> {
     components: &'a Components<'a>,
     errors: Lowerer<'a, 'a, 'a>,
@@ -56,7 +56,7 @@ struct Resolution<'a> {
 }
 
 impl Resolution<'_> {
-    /// What an atom means; nothing if something is wrong with it (reported).
+    /// Resolves an atom, or returns `None` after reporting an error.
     fn atom(&self, atom: &ast::PropertyAtom) -> Option<Atom> {
         Some(match atom {
             ast::PropertyAtom::Error(expression) => {
@@ -90,7 +90,7 @@ impl Resolution<'_> {
         Some(Port { owner, port: self.named(owner, &port.name)? })
     }
 
-    /// The port of this name that the owner has.
+    /// Looks up a port of `owner` by name.
     fn named(&self, owner: Owner, name: &Ident) -> Option<PortId> {
         let types = match owner {
             Owner::Any => None,
@@ -100,7 +100,8 @@ impl Resolution<'_> {
     }
 }
 
-/// The port of this name, of one type or of any; `None` if there is none (reported).
+/// Looks up a port by name, in the given type or in all types. Returns `None` after reporting an unknown
+/// port.
 pub(super) fn find_port(
     components: &Components,
     types: Option<TypeId>,

@@ -1,8 +1,9 @@
-//! Whether the regions of quantified participants make sense among the rules.
+//! Checks the regions of quantified participants against the rules.
 //!
-//! Drafts come in, diagnostics go out. [`check`] keeps the promises of `model::collective`; [`warn`] finds
-//! regions in which nobody ever is. Both search the graph of predicates, `check` once per predicate
-//! behind `within`, `warn` within a bound.
+//! The input is the drafts, and the output is diagnostics. [`check`] establishes the invariants of
+//! `model::quantified_interaction`, and [`warn`] finds regions that are always empty. Both search the call
+//! graph of the predicates: `check` once for each predicate used after `within`, and `warn` up to a work
+//! limit.
 
 use std::collections::BTreeMap;
 
@@ -20,23 +21,24 @@ use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::source::Span;
 
-/// After so many atoms were looked at for a warning, every region counts as having somebody.
+/// The maximum number of atoms to visit for warnings. After that, every region is assumed to be nonempty.
 const MAX_VISITS: usize = 5_000_000;
 
-/// Reports sides of components that are created elsewhere, rules outside of their `within`, and `all` that
-/// overlap; each place once, however often its link is used.
+/// Reports a `left of` or `right of` whose component is created elsewhere, a rule that can be used outside
+/// its `within` predicate, and overlapping `all` participants. Each span is reported once, even if its link
+/// is used several times.
 pub(super) fn check(draft: &Draft, report: &mut Report) {
     let mut outside: FxHashMap<PredicateId, Predicates> = FxHashMap::default();
     let mut reported = FxHashSet::default();
     for rule in &draft.rules {
         for interaction in &rule.interactions {
-            for (position, one) in interaction.quantified.iter().enumerate() {
+            for (position, participant) in interaction.quantified.iter().enumerate() {
                 let mut earlier = interaction.quantified[..position].iter();
-                let mistake = created_elsewhere(rule, one)
-                    .or_else(|| not_within(draft, rule, one, &mut outside))
-                    .or_else(|| earlier.find_map(|first| covered_twice(draft, rule, first, one)));
-                let Some(mistake) = mistake.filter(|_| reported.insert(one.span)) else { continue };
-                report.add(match one.link_use {
+                let mistake = created_elsewhere(rule, participant)
+                    .or_else(|| not_within(draft, rule, participant, &mut outside))
+                    .or_else(|| earlier.find_map(|first| covered_twice(draft, rule, first, participant)));
+                let Some(mistake) = mistake.filter(|_| reported.insert(participant.span)) else { continue };
+                report.add(match participant.link_use {
                     Some(span) => mistake.label(span, "the link is used here"),
                     None => mistake,
                 });
@@ -58,7 +60,8 @@ fn created_elsewhere(rule: &RuleDraft, quantified: &QuantifiedDraft) -> Option<D
     Some(Diagnostic::new(&errors::CREATED_ELSEWHERE, message, quantified.span, label).help(help))
 }
 
-/// `outside` keeps, per predicate of a `within`, which predicates occur without it above them.
+/// Checks that the rule is used only below its `within` predicate. For each such predicate, `outside` caches
+/// the predicates that can occur without it as an ancestor.
 fn not_within(
     draft: &Draft,
     rule: &RuleDraft,
@@ -91,8 +94,8 @@ fn covered_twice(
     }
     let regions = [rule.place(first)?.region, rule.place(second)?.region];
     let meet_around = match &regions {
-        [Region::Around { side: one, .. }, Region::Around { side: other, .. }] => {
-            one.zip(*other).is_none_or(|((one, _), (other, _))| one == other)
+        [Region::Around { side, .. }, Region::Around { side: other, .. }] => {
+            side.zip(*other).is_none_or(|((side, _), (other, _))| side == other)
         }
         _ => false,
     };
@@ -111,28 +114,29 @@ fn covered_twice(
     )
 }
 
-/// Warns of quantified participants that cover nobody in any instance, wherever their link is used.
+/// Warns about quantified participants that match no component in any instance. A participant in a link is
+/// reported only if this holds for every use of the link.
 pub(super) fn warn(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     let rules = draft.rules.iter().filter(|rule| derivable.is_reachable[rule.head]).collect_vec();
     let size: usize = rules.iter().map(|rule| rule.atoms.len()).sum();
     let mut searches = 0..MAX_VISITS / size.max(1);
-    // Per place the participant, as long as nobody was found for it.
+    // Maps each span to its participant, or to `None` once a matching component has been found.
     let mut empty: BTreeMap<Span, Option<&QuantifiedDraft>> = BTreeMap::new();
     for rule in &rules {
         for interaction in &rule.interactions {
-            for one in &interaction.quantified {
+            for participant in &interaction.quantified {
                 let covers = |placed| may_cover(draft, &rules, rule, interaction, &placed);
-                let entry = empty.entry(one.span).or_insert(Some(one));
-                entry.take_if(|_| searches.next().is_none() || rule.place(one).is_none_or(covers));
+                let entry = empty.entry(participant.span).or_insert(Some(participant));
+                entry.take_if(|_| searches.next().is_none() || rule.place(participant).is_none_or(covers));
             }
         }
     }
-    for one in empty.into_values().flatten() {
-        let port = &draft.components.ports[one.port];
-        let message = format!("`{} {port}` covers nobody", one.quantifier.word());
+    for participant in empty.into_values().flatten() {
+        let port = &draft.components.ports[participant.port];
+        let message = format!("`{} {port}` covers nobody", participant.quantifier.word());
         let label = format!("nobody else with the port `{port}` is ever there");
-        report.add(Diagnostic::new(&warnings::COVERS_NOBODY, message, one.span, label).help(
-            match one.quantifier {
+        report.add(Diagnostic::new(&warnings::EMPTY_REGION, message, participant.span, label).help(
+            match participant.quantifier {
                 Quantifier::All => "it demands nothing: leave it out, or change its region",
                 Quantifier::Some => "the interaction never fires: leave it out, or change the region",
             },
@@ -140,7 +144,8 @@ pub(super) fn warn(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     }
 }
 
-/// False only if no instance has a component for `quantified`. `rules` are those that occur.
+/// Whether some instance may have a component that matches `quantified`. Only the result `false` is exact.
+/// `rules` are the reachable rules.
 fn may_cover(
     draft: &Draft,
     rules: &[&RuleDraft],
@@ -161,7 +166,7 @@ fn may_cover(
     has_port(draft, &atoms, quantified.port)
 }
 
-/// The atoms that a region can gain above a node of `head`.
+/// Returns the atoms that a region can include above a node of `head`.
 fn atoms_beyond<'r, 'a>(
     draft: &Draft,
     rules: &[&'r RuleDraft<'a>],
@@ -178,7 +183,7 @@ fn atoms_beyond<'r, 'a>(
     let is_passed = reached(draft, [head], |callee| callers[callee].iter().copied());
     let mut atoms = Vec::new();
     for rule in rules {
-        // From an atom between these two, the region gains nothing more.
+        // The atoms between the first and the last add nothing further to the region.
         let from = calls(rule).filter(|&(_, callee)| is_passed[callee]).minmax().into_option();
         let Some(((first, _), (last, _))) = from else { continue };
         let is_gained = |&atom: &usize| beyond.covers(atom, first) || beyond.covers(atom, last);
@@ -187,7 +192,7 @@ fn atoms_beyond<'r, 'a>(
     atoms
 }
 
-/// Whether one of the atoms can create a component with the port, itself or below.
+/// Whether one of the atoms can create a component with `port`, directly or in its subtree.
 fn has_port(draft: &Draft, atoms: &[&AtomDraft], port: PortId) -> bool {
     let starts = atoms.iter().filter_map(|atom| match atom.target {
         Target::Predicate(callee) => Some(callee),

@@ -1,4 +1,4 @@
-//! Interactions, uses of links and patterns, as they stand in rules and in links alike.
+//! Resolves the names in interactions, link uses and patterns, in both rules and links.
 
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -23,7 +23,7 @@ mod quantified;
 
 /// The variables in scope.
 pub(super) struct Scope<'a> {
-    /// Parameters, then those bound by `new`, then unbound ones.
+    /// The variables: parameters first, then those bound by `new`, then unbound ones.
     pub(crate) variables: IndexVec<VariableId, VariableDraft<'a>>,
     named: FxHashMap<&'a str, VariableId>,
     is_used: Vec<bool>,
@@ -31,7 +31,8 @@ pub(super) struct Scope<'a> {
 }
 
 impl<'a> Scope<'a> {
-    /// A scope with parameters; `help_unbound` states how else variables are bound.
+    /// Creates a scope with these parameters. `help_unbound` ends the hint for an unbound variable, and may
+    /// mention other ways to bind it.
     pub(crate) fn new(parameters: &'a [Ident], help_unbound: &'static str, report: &mut Report) -> Self {
         let mut scope = Scope {
             variables: IndexVec::new(),
@@ -41,14 +42,14 @@ impl<'a> Scope<'a> {
         };
         for name in parameters {
             let is_bound = scope.is_free("a parameter", name, report);
-            // A parameter keeps its position even if its name is taken.
+            // A parameter with a duplicate name still occupies its position.
             let id = scope.push(VariableDraft { name, is_bound });
             scope.named.entry(&name.text).or_insert(id);
         }
         scope
     }
 
-    /// Binds a variable by `new`.
+    /// Binds a variable with `new`.
     pub(crate) fn bind(&mut self, name: &'a Ident, report: &mut Report) {
         if self.is_free("bound by `new`", name, report) {
             let id = self.push(VariableDraft { name, is_bound: true });
@@ -56,7 +57,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Whether nothing of this name is bound yet; complains if there is.
+    /// Whether `name` is not yet bound. Reports an error if it is.
     fn is_free(&self, what: &str, name: &Ident, report: &mut Report) -> bool {
         let Some(&first) = self.named.get(name.text.as_str()) else { return true };
         let first = self.variables[first].name.span;
@@ -73,7 +74,7 @@ impl<'a> Scope<'a> {
         false
     }
 
-    /// The variable of this name; an unknown one is reported once and added as unbound.
+    /// Looks up a variable by name. An unknown variable is reported once and added as unbound.
     pub(crate) fn use_variable(&mut self, name: &'a Ident, report: &mut Report) -> VariableId {
         if let Some(&id) = self.named.get(name.text.as_str()) {
             if let Some(is_used) = self.is_used.get_mut(id.index()) {
@@ -102,7 +103,7 @@ impl<'a> Scope<'a> {
         variables.all(|variable| self.variables[variable].is_bound)
     }
 
-    /// The variables that nothing uses.
+    /// Returns the unused variables.
     pub(crate) fn unused(&self) -> impl Iterator<Item = &'a Ident> {
         let pairs = self.variables.iter().zip(&self.is_used);
         pairs.filter(|(_, is_used)| !**is_used).map(|(variable, _)| variable.name)
@@ -114,43 +115,43 @@ impl<'a> Scope<'a> {
     }
 }
 
-/// The use of a link.
+/// A use of a link.
 pub(super) struct LinkUse {
     /// The link.
     pub(crate) link: LinkId,
-    /// What to put for its parameters, as many as it has; may repeat.
+    /// One argument for each parameter of the link. Arguments may repeat.
     pub(crate) arguments: Vec<VariableId>,
-    /// The atom.
+    /// The span of the use.
     pub(crate) span: Span,
 }
 
-/// What stands between the angle brackets.
+/// A resolved entry between the angle brackets.
 pub(super) enum Resolved {
     /// An interaction.
     Interaction(InteractionDraft),
-    /// The use of a link.
+    /// A use of a link.
     Use(LinkUse),
 }
 
-/// What names mean in interactions and patterns.
+/// The symbol tables for resolving interactions and patterns.
 #[derive(Clone, Copy)]
 pub(super) struct Resolver<'d, 'a> {
-    /// Types, ports, states.
+    /// The component types, ports and states.
     pub(crate) components: &'d Components<'a>,
-    /// Pattern groups.
+    /// The pattern groups.
     pub(crate) groups: &'d Groups<'a>,
-    /// Links by name.
+    /// The links by name.
     pub(crate) link_named: &'d FxHashMap<&'a str, LinkId>,
-    /// Links.
+    /// The link declarations.
     pub(crate) links: &'d IndexVec<LinkId, &'a ast::Link>,
-    /// Predicates by name.
+    /// The predicates by name.
     pub(crate) predicate_named: &'d FxHashMap<&'a str, PredicateId>,
-    /// The atoms of the rule; `None` in a link.
+    /// The atoms of the rule, or `None` in a link.
     pub(crate) atoms: Option<&'a [ast::Atom]>,
 }
 
 impl<'a> Resolver<'_, 'a> {
-    /// Resolves an interaction or the use of a link; `None` if it is broken (reported).
+    /// Resolves an interaction or a link use, or returns `None` after reporting an error.
     pub(crate) fn interaction(
         &self,
         interaction: &'a ast::Interaction,
@@ -175,19 +176,19 @@ impl<'a> Resolver<'_, 'a> {
         let places = participants.iter().map(|participant| (participant.variable, participant.span));
         let is_distinct = all_distinct(places, scope, "in one interaction", report);
         let quantified = self.quantified(interaction, scope, report)?;
-        let is_whole =
+        let is_complete =
             participants.len() == interaction.atoms.len() && participants.len() + quantified.len() > 0;
-        let is_good = is_distinct
-            && is_whole
+        let is_valid = is_distinct
+            && is_complete
             && scope.are_bound(participants.iter().map(|participant| participant.variable));
-        is_good.then_some(Resolved::Interaction(InteractionDraft {
+        is_valid.then_some(Resolved::Interaction(InteractionDraft {
             participants,
             quantified,
             span: interaction.span,
         }))
     }
 
-    /// Resolves a pattern of a group; `None` if it is broken (reported).
+    /// Resolves a pattern of `group`, or returns `None` after reporting an error.
     pub(crate) fn pattern(
         &self,
         group: PatternGroupId,
@@ -217,13 +218,14 @@ impl<'a> Resolver<'_, 'a> {
         }
         let places = conditions.iter().map(|condition| (condition.variable, condition.span));
         let is_distinct = all_distinct(places, scope, "in one pattern", report);
-        let is_whole = conditions.len() == pattern.atoms.len() && !conditions.is_empty();
-        let is_good =
-            is_distinct && is_whole && scope.are_bound(conditions.iter().map(|condition| condition.variable));
-        is_good.then_some(PatternDraft { group, conditions, span: pattern.span })
+        let is_complete = conditions.len() == pattern.atoms.len() && !conditions.is_empty();
+        let is_valid = is_distinct
+            && is_complete
+            && scope.are_bound(conditions.iter().map(|condition| condition.variable));
+        is_valid.then_some(PatternDraft { group, conditions, span: pattern.span })
     }
 
-    /// The port of an atom.
+    /// Resolves the port of an atom.
     fn port(&self, atom: &ast::PortAtom, is_alone: bool, report: &mut Report) -> Option<PortId> {
         let name = atom.name.text.as_str();
         if let Some(qualifier) = &atom.qualifier {
@@ -239,7 +241,7 @@ impl<'a> Resolver<'_, 'a> {
         }
         let port = self.components.port_named.get(name).map(|&(port, _)| port);
         if port.is_some() {
-            // Even if there is a link of this name: that has been reported.
+            // If a link has the same name, the clash has already been reported.
             return port;
         }
         if let Some(&link) = self.link_named.get(name) {
@@ -288,7 +290,7 @@ impl<'a> Resolver<'_, 'a> {
         None
     }
 
-    /// The use of a link.
+    /// Resolves the arguments of a link use.
     fn link_use(
         &self,
         link: LinkId,
@@ -317,12 +319,13 @@ impl<'a> Resolver<'_, 'a> {
             );
             return None;
         }
-        let is_good = scope.are_bound(arguments.iter().copied());
-        is_good.then_some(LinkUse { link, arguments, span: atom.span })
+        let is_valid = scope.are_bound(arguments.iter().copied());
+        is_valid.then_some(LinkUse { link, arguments, span: atom.span })
     }
 }
 
-/// The only argument of a port or state; complains of more or none, if it `is_known` what it is.
+/// Returns the single argument of a port or state. A wrong number of arguments is reported only if the name
+/// `is_known`.
 fn one_argument<'a>(
     atom: &'a ast::PortAtom,
     what: &str,
@@ -349,7 +352,7 @@ fn one_argument<'a>(
     None
 }
 
-/// Whether no variable is named twice; complains of the first that is.
+/// Whether all variables are distinct. Reports the first repeated variable.
 fn all_distinct(
     places: impl Iterator<Item = (VariableId, Span)>,
     scope: &Scope,
@@ -376,10 +379,10 @@ fn all_distinct(
     true
 }
 
-/// How many states are looked at for those that a hint lists: types often have the same ones.
+/// The maximum number of states to scan for a hint that lists distinct names. Types often share state names.
 const MAX_COMPARED: usize = 50;
 
-/// The component type of this name; reports an unknown one, once per name.
+/// Looks up a component type by name. Each unknown name is reported once.
 pub(super) fn find_type(components: &Components, name: &Ident, report: &mut Report) -> Option<TypeId> {
     let found = components.type_named.get(name.text.as_str()).copied();
     if found.is_none() && report.is_first(&errors::UNKNOWN_ATOM, &name.text) {
@@ -397,7 +400,7 @@ pub(super) fn find_type(components: &Components, name: &Ident, report: &mut Repo
     found
 }
 
-/// Whether some type has a state of this name; reports an unknown one, once per name.
+/// Whether some type has a state with this name. Each unknown name is reported once.
 pub(super) fn find_state(components: &Components, name: &Ident, report: &mut Report) -> bool {
     let is_known = components.states_named.contains_key(name.text.as_str());
     if !is_known && report.is_first(&errors::UNKNOWN_STATE, &name.text) {
@@ -421,7 +424,7 @@ pub(super) fn find_state(components: &Components, name: &Ident, report: &mut Rep
     is_known
 }
 
-/// Interactions and patterns under construction, without duplicates.
+/// The interactions and patterns collected so far, without duplicates.
 #[derive(Default)]
 pub(super) struct Collector<'a> {
     /// The interactions.
@@ -433,21 +436,21 @@ pub(super) struct Collector<'a> {
     warned: Option<Span>,
 }
 
-/// An interaction, the order of its participants forgotten.
+/// An interaction with its participants sorted.
 type InteractionKey = (Vec<(PortId, VariableId)>, Vec<(Quantifier, PortId, RegionDraft)>);
 
-/// A pattern, the order of its conditions forgotten.
+/// A pattern with its conditions sorted.
 type PatternKey<'a> = (PatternGroupId, Vec<(VariableId, Option<TypeId>, &'a str)>);
 
 impl<'a> Collector<'a> {
-    /// Adds an interaction that is not there yet.
+    /// Adds an interaction, or warns if it is a duplicate.
     pub(crate) fn add_interaction(&mut self, interaction: InteractionDraft, report: &mut Report) {
         let named = interaction.participants.iter().map(|part| (part.port, part.variable));
         let quantified =
-            interaction.quantified.iter().map(|one| (one.quantifier, one.port, one.region.clone()));
+            interaction.quantified.iter().map(|part| (part.quantifier, part.port, part.region.clone()));
         let key = (named.sorted().collect(), quantified.sorted().collect());
         let is_from_link = interaction.participants.iter().any(|part| part.link.is_some())
-            || interaction.quantified.iter().any(|one| one.link_use.is_some());
+            || interaction.quantified.iter().any(|part| part.link_use.is_some());
         match self.seen.get(&key) {
             Some(&first) => self.warn("interaction", interaction.span, first, is_from_link, report),
             None => {
@@ -457,7 +460,7 @@ impl<'a> Collector<'a> {
         }
     }
 
-    /// Adds a pattern that is not there yet.
+    /// Adds a pattern, or warns if it is a duplicate.
     pub(crate) fn add_pattern(&mut self, pattern: PatternDraft<'a>, report: &mut Report) {
         let mut conditions: Vec<_> =
             pattern.conditions.iter().map(|part| (part.variable, part.component, part.state)).collect();
@@ -472,7 +475,7 @@ impl<'a> Collector<'a> {
         }
     }
 
-    /// Warns of a duplicate, once per place.
+    /// Warns about a duplicate, once per span.
     fn warn(&mut self, what: &str, span: Span, first: Span, is_from_link: bool, report: &mut Report) {
         if self.warned == Some(span) {
             return;
@@ -488,7 +491,8 @@ impl<'a> Collector<'a> {
     }
 }
 
-/// `Type.state`, or the state of every type that has it, ascending; `None` if there is none (reported).
+/// Resolves `Type.state`, or an unqualified state in every type that has it, to a list in ascending order.
+/// Returns `None` after reporting an unknown name.
 pub(super) fn find_places(
     components: &Components,
     component: Option<&Ident>,

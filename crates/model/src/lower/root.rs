@@ -1,4 +1,4 @@
-//! Which predicate is the system.
+//! Finds and checks the root predicate, which generates the system.
 
 use super::draft::Draft;
 use super::names::{Report, with_help};
@@ -11,8 +11,8 @@ use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::Span;
 
-/// Whether the smallest instance can be written out; if not, that is reported.
-pub(super) fn begins_small(draft: &Draft, system: &System, report: &mut Report) -> bool {
+/// Whether the smallest instance is small enough to build. Reports an error if it is not.
+pub(super) fn check_smallest_size(draft: &Draft, system: &System, report: &mut Report) -> bool {
     let is_too_large = cheapest(system)[system.root].is_some_and(|tree| tree.is_too_large());
     if is_too_large {
         let message = format!(
@@ -25,7 +25,7 @@ pub(super) fn begins_small(draft: &Draft, system: &System, report: &mut Report) 
     !is_too_large
 }
 
-/// Finds the system's predicate: that of `system P;`, else that of the first rule.
+/// Finds the root predicate: the one declared with `system P;`, or else the head of the first rule.
 pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Report) {
     let mut declarations = model.items.iter().filter_map(|item| match item {
         ast::Item::System(declaration) => Some(declaration),
@@ -84,12 +84,14 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
     draft.root = Some(root);
 }
 
-/// Reports which predicates could be the system; of none, what would make one of `name`.
+/// Returns a hint that lists the predicates that could be the root. If there are none, it suggests a rule for
+/// `name`.
 fn candidates(draft: &Draft, name: &str) -> Option<String> {
-    /// The most that are named.
+    /// The maximum number of predicates listed.
     const MAX_NAMED: usize = 5;
     let mut names = draft.predicates.iter().filter(|predicate| predicate.arity == 0);
-    let named: Vec<_> = names.by_ref().take(MAX_NAMED).map(|one| format!("`{}`", one.head.text)).collect();
+    let named: Vec<_> =
+        names.by_ref().take(MAX_NAMED).map(|predicate| format!("`{}`", predicate.head.text)).collect();
     let more = if names.next().is_some() { ", …" } else { "" };
     Some(match named.is_empty() {
         true => format!("add its rule: `{name}() <- …;`"),
@@ -97,7 +99,8 @@ fn candidates(draft: &Draft, name: &str) -> Option<String> {
     })
 }
 
-/// Rejects a system with parameters. `declaration` is the name in `system NAME;`, if there is one.
+/// Rejects a root predicate with parameters. `declaration` is the span of the name in `system NAME;`, if
+/// there is one.
 fn check_parameters(draft: &Draft, root: PredicateId, declaration: Option<Span>, report: &mut Report) {
     let predicate = &draft.predicates[root];
     if predicate.arity == 0 {

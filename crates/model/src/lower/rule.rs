@@ -1,4 +1,4 @@
-//! From rules as written to drafts: one per alternative, names resolved.
+//! Turns the rules of the syntax tree into drafts, one per alternative, with names resolved.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -46,7 +46,7 @@ pub(super) fn draft_rules<'a>(
     for rule in rules() {
         let Some(&head) = draft.predicate_named.get(rule.head.text.as_str()) else { continue };
         for (position, body) in rule.bodies.iter().enumerate() {
-            // What is wrong with the parameters is reported once, not per alternative.
+            // Errors in the parameters are reported once, not for every alternative.
             let mut scope = if position == 0 {
                 Scope::new(&rule.parameters, " or bind it by `new`", report)
             } else {
@@ -97,7 +97,7 @@ pub(super) fn draft_rules<'a>(
 }
 
 impl<'a> Draft<'a> {
-    /// Makes the rule's head a predicate, or checks that it fits the one there is.
+    /// Registers the rule's head as a predicate, or checks it against the existing predicate.
     fn add_predicate(&mut self, rule: &'a ast::Rule, report: &mut Report) {
         let name = &rule.head;
         if let Some(&component) = self.components.type_named.get(name.text.as_str())
@@ -155,12 +155,12 @@ impl<'a> Draft<'a> {
             && expected != arguments.len()
         {
             is_broken = true;
-            let is_that_of_a_rule = match target {
+            let matches_other_rule = match target {
                 Target::Predicate(id) => self.predicates[id].other_arities.contains(&arguments.len()),
                 _ => false,
             };
-            // That the rules differ has been reported.
-            if !is_that_of_a_rule {
+            // The mismatch between the rules has already been reported.
+            if !matches_other_rule {
                 report.add(self.wrong_arity(atom, &target, expected));
             }
         }
@@ -183,7 +183,7 @@ impl<'a> Draft<'a> {
         AtomDraft { target, arguments, is_broken, syntax: atom }
     }
 
-    /// The complaint that an atom has the wrong number of arguments.
+    /// Builds the diagnostic for an atom with the wrong number of arguments.
     fn wrong_arity(&self, atom: &ast::Atom, target: &Target, expected: usize) -> Diagnostic {
         let given = atom.arguments.len();
         let name = &atom.name.text;
@@ -205,7 +205,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// What an atom refers to.
+    /// Resolves the name of an atom.
     fn target(&self, atom: &ast::Atom, report: &mut Report) -> Target {
         let name = atom.name.text.as_str();
         if let Some(&component) = self.components.type_named.get(name) {
@@ -244,13 +244,13 @@ impl<'a> Draft<'a> {
         Target::Unknown
     }
 
-    /// Where a component starts, ascending.
+    /// Returns the possible initial states of an atom's component, in ascending order.
     fn initial(&self, component: TypeId, atom: &ast::Atom, report: &mut Report) -> Vec<StateId> {
         if let Some(set) = &atom.initial {
             return self.components.resolve_set(component, set, report);
         }
         let definition = &self.components.types[component];
-        // A type without states, or with an `init` of unknown ones, has been reported.
+        // A type with no states, or whose `init` lists unknown states, has already been reported.
         let declaration = self.components.declarations[component];
         let is_init = |item: &ast::ComponentItem| matches!(item, ast::ComponentItem::Init(_));
         if definition.initial.is_empty()
@@ -277,7 +277,7 @@ impl<'a> Draft<'a> {
     }
 }
 
-/// The atom with an initial state, as an example.
+/// Formats the atom with an initial state, as an example for a hint.
 fn example(atom: &ast::Atom, definition: &ComponentType) -> String {
     let state = definition.states.iter().next().map_or("…", |state| state.name.as_str());
     let arguments: Vec<&str> = atom.arguments.iter().map(|name: &Ident| name.text.as_str()).collect();

@@ -1,7 +1,8 @@
-//! What errors say of structure, held against the finished system.
+//! Checks the relations and predicates in error conditions against the finished system.
 //!
-//! In: the relations and predicates that `wsks` has noted. Out: warnings of those that hold of nobody, and an
-//! error where order is asked of a system that was read without regard to it.
+//! The input is the list of mentions that `wsks` recorded. The output is a warning for each relation that
+//! never holds or set that is always empty, and an error if a formula depends on the order of atoms but the
+//! system was lowered without regard to that order.
 
 use rustc_hash::FxHashMap;
 
@@ -14,32 +15,35 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::model::{errors, warnings};
 use paramcheck_text::source::Span;
 
-/// Something of structure that an error speaks of.
+/// A structural feature that an error condition uses.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Mention {
     Relation(Relation),
-    /// A predicate as a set.
+    /// A predicate used as a set of components.
     CreatedBy(PredicateId),
 }
 
-/// Judges what has been noted in `report`.
+/// Checks the mentions recorded in `report`.
 pub(super) fn check(system: &System, report: &mut Report) {
     let mut reasons = FxHashMap::default();
     for (mention, span) in std::mem::take(&mut report.mentions) {
         if mention == Mention::Relation(Relation::Left) {
             reject_order(system, span, report);
         }
-        if let Some((message, help)) = reasons.entry(mention).or_insert_with(|| why_empty(system, mention)) {
+        if let Some((message, help)) =
+            reasons.entry(mention).or_insert_with(|| explain_empty(system, mention))
+        {
             let label =
                 if matches!(mention, Mention::CreatedBy(_)) { "always empty" } else { "always false" };
             report.add(
-                Diagnostic::new(&warnings::HOLDS_OF_NOBODY, message.clone(), span, label).help(help.clone()),
+                Diagnostic::new(&warnings::EMPTY_RELATION, message.clone(), span, label).help(help.clone()),
             );
         }
     }
 }
 
-/// An answer about order would overlook the trees of a rule that was left out.
+/// Rejects a formula about order if a reordered duplicate rule was dropped, because the verdict would ignore
+/// the trees of that rule.
 fn reject_order(system: &System, span: Span, report: &mut Report) {
     if let Some(rule) = &system.reordered_duplicate
         && report.is_first(&errors::ORDER_IGNORED, rule)
@@ -52,8 +56,8 @@ fn reject_order(system: &System, span: Span, report: &mut Report) {
     }
 }
 
-/// Why it holds of nobody, and what helps.
-fn why_empty(system: &System, mention: Mention) -> Option<(String, String)> {
+/// Returns a message and a help text if the relation never holds or the set is always empty.
+fn explain_empty(system: &System, mention: Mention) -> Option<(String, String)> {
     let mut rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
     match mention {
         Mention::Relation(Relation::Within(id)) | Mention::CreatedBy(id)
@@ -78,17 +82,18 @@ fn why_empty(system: &System, mention: Mention) -> Option<(String, String)> {
                 (None, None) => String::new(),
             };
             let help = "`x.p meets y.q` needs an interaction with `p(x) q(y)`; `all` and `some` tie nobody";
-            let is_tied = rules.flat_map(|rule| &rule.interactions).any(|one| ties(one, p, q));
+            let is_tied =
+                rules.flat_map(|rule| &rule.interactions).any(|interaction| ties(interaction, p, q));
             (!is_tied).then(|| (format!("no interaction ties two components{by}"), help.to_owned()))
         }
         Mention::Relation(Relation::Left | Relation::Above | Relation::Within(_)) => None,
     }
 }
 
-/// Whether it names one by `p` and another by `q`.
+/// Whether the interaction names one component with `p` and another with `q`.
 fn ties(interaction: &Interaction, p: Option<PortId>, q: Option<PortId>) -> bool {
     let named = |wanted: Option<PortId>| {
-        interaction.participants.iter().filter(move |one| wanted.is_none_or(|port| port == one.0)).take(2)
+        interaction.participants.iter().filter(move |part| wanted.is_none_or(|port| port == part.0)).take(2)
     };
-    named(p).any(|one| named(q).any(|other| one != other))
+    named(p).any(|first| named(q).any(|other| first != other))
 }

@@ -1,4 +1,4 @@
-//! Tests of lowering, by subject.
+//! Tests of lowering, grouped by topic.
 
 use super::load;
 use crate::system::System;
@@ -12,25 +12,26 @@ mod robust;
 mod rules;
 mod types;
 
-/// A component type with which most tests can do.
+/// A component type that suffices for most tests.
 const NODE: &str = "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }\n";
 
-/// What `never` warns of has tests of its own: here many a model has only idle nodes.
+/// The warnings of `never`, which have their own tests. They are ignored here because many test models have
+/// only idle nodes.
 const NEVER: [&str; 2] = ["W0215", "W0216"];
 
-/// The system of a text that must have one, and no warning.
+/// Loads a model that must be valid and free of warnings.
 fn system(text: &str) -> System {
     assert!(codes(text).is_empty(), "{}", show(text));
     load(text).system.unwrap()
 }
 
-/// The codes of what is wrong with a text.
+/// Returns the codes of a model's diagnostics.
 fn codes(text: &str) -> Vec<&'static str> {
     let codes = load(text).diagnostics.into_iter().map(|diagnostic| diagnostic.code.id);
     codes.filter(|code| !NEVER.contains(code)).collect()
 }
 
-/// A text and what is wrong with it, for snapshots.
+/// Renders a model and its diagnostics for a snapshot.
 fn show(text: &str) -> String {
     let file = SourceFile::new("", text);
     let mut shown = format!("{text}\n");

@@ -1,8 +1,9 @@
-//! Which component types each variable can have, and whether its ports and states fit.
+//! Infers the possible component types of each variable, and checks that the ports and states used with it
+//! fit.
 //!
-//! Types flow along one graph: up from the atoms that create components to the parameters that are
-//! owned, and down from callers to parameters that are borrowed (from rules that occur in the system
-//! only). The least fixpoint remembers for every type one atom that creates such a component.
+//! Types propagate along a flow graph: upward from the atoms that create components to owned parameters, and
+//! downward from reachable callers to borrowed parameters. For each type, the least fixpoint records one atom
+//! that creates such a component.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -19,44 +20,44 @@ use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
-/// How many pairs of a variable and a type the inference may find: 2,048 rules with as many types.
+/// The maximum number of (variable, type) pairs to infer. It allows for 2,048 rules with 2,048 types each.
 const MAX_INFERENCE: usize = 4_250_000;
 
-/// At most this many types are named in a complaint.
+/// The maximum number of types named in a diagnostic.
 const SHOWN_TYPES: usize = 5;
 
-/// Component types, each with a place where such a component is created.
+/// A set of component types, each with the span of an atom that creates such a component.
 type TypeSet = BTreeMap<TypeId, Span>;
 
 /// The types of variables and parameters.
 pub(super) struct Types {
-    /// First node of each predicate's parameters.
+    /// The flow graph node of each predicate's first parameter.
     parameters: IndexVec<PredicateId, usize>,
-    /// First node of each rule's variables.
+    /// The flow graph node of each rule's first variable.
     variables: IndexVec<RuleId, usize>,
-    /// Per node the types found.
+    /// The types found for each node.
     found: Vec<TypeSet>,
-    /// Per node whether mistakes reported elsewhere hide some of its types.
+    /// For each node, whether some types may be missing because of errors reported elsewhere.
     is_doubtful: Vec<bool>,
 }
 
 impl Types {
-    /// The types of a parameter, ascending.
+    /// Returns the types of a parameter, in ascending order.
     pub(crate) fn of_parameter(&self, predicate: PredicateId, position: usize) -> Vec<TypeId> {
         self.at(self.parameters[predicate] + position).keys().copied().collect()
     }
 
-    /// The types of a variable, ascending.
+    /// Returns the types of a variable, in ascending order.
     pub(crate) fn of_variable(&self, rule: RuleId, variable: VariableId) -> Vec<TypeId> {
         self.places(rule, variable).keys().copied().collect()
     }
 
-    /// The types of a variable with their places.
+    /// Returns the types of a variable, each with the span of an atom that creates it.
     fn places(&self, rule: RuleId, variable: VariableId) -> &TypeSet {
         self.at(self.variables[rule] + variable.index())
     }
 
-    /// Whether all types of the variable are known, and there is one.
+    /// Whether the variable has at least one type, and all its types are known.
     fn is_certain(&self, rule: RuleId, variable: VariableId) -> bool {
         let node = self.variables[rule] + variable.index();
         !self.at(node).is_empty() && self.is_doubtful.get(node) == Some(&false)
@@ -68,7 +69,7 @@ impl Types {
     }
 }
 
-/// Something that flows: a type with its place, or a doubt.
+/// A fact that propagates: a type with its origin, or `None` to mark a node as doubtful.
 type Token = Option<(TypeId, Span)>;
 
 /// Infers the types of all variables and parameters.
@@ -111,7 +112,7 @@ pub(super) fn infer(draft: &Draft, derivable: &Derivable, owners: &Owners, repor
     types
 }
 
-/// The edges along which types flow, and what flows first.
+/// Builds the edges of the flow graph and the initial facts.
 fn flow_graph(
     draft: &Draft,
     derivable: &Derivable,
@@ -145,7 +146,7 @@ fn flow_graph(
         }
         for atom in &rule.atoms {
             if let (Target::Predicate(callee), true) = (&atom.target, atom.is_broken) {
-                // What should be passed to it may be of any type.
+                // The intended arguments could have any type.
                 let parameters =
                     types.parameters[*callee]..types.parameters[*callee] + draft.predicates[*callee].arity;
                 sources.extend(parameters.map(|parameter| (parameter, None)));
@@ -179,7 +180,8 @@ fn flow_graph(
 /// The states that match a condition.
 pub(super) type Matches = Vec<(TypeId, StateId)>;
 
-/// Checks that ports and states fit; gives per rule, pattern and condition the states that match.
+/// Checks that ports and states fit the types of their variables. Returns the matching states, indexed by
+/// rule, pattern and condition.
 pub(super) fn check(
     draft: &Draft,
     types: &Types,
@@ -189,7 +191,7 @@ pub(super) fn check(
     for (id, rule) in draft.rules.enumerate() {
         let mut checked = FxHashSet::default();
         for part in rule.interactions.iter().flat_map(|interaction| &interaction.participants) {
-            // Once per rule: a mistake about a variable is seldom made in one interaction only.
+            // Check each pair once per rule, since such a mistake usually affects several interactions.
             if checked.insert((part.port, part.variable)) {
                 check_port(draft, types, id, rule, part, report);
             }
@@ -204,7 +206,7 @@ pub(super) fn check(
     conditions
 }
 
-/// Complains if no type of the variable has the port.
+/// Reports an error if no type of the variable has the port.
 fn check_port(
     draft: &Draft,
     types: &Types,
@@ -231,7 +233,7 @@ fn check_port(
     report.add(explain(draft, diagnostic, candidates, link));
 }
 
-/// The states that match a condition; complains if there is none.
+/// Returns the states that match a condition, and reports an error if there are none.
 fn check_state(
     draft: &Draft,
     types: &Types,
@@ -244,7 +246,7 @@ fn check_state(
     let components = &draft.components;
     let candidates = types.places(id, variable);
     if candidates.is_empty() {
-        // Nothing is known of the variable: its predicate is unreachable (or broken).
+        // The variable has no known type, because its predicate is unreachable or invalid.
         let every = components.states_named.get(state).into_iter().flatten().copied();
         return every.filter(|(found, _)| component.is_none_or(|wanted| wanted == *found)).collect();
     }
@@ -265,7 +267,7 @@ fn check_state(
             type_names(draft, name, candidates),
         );
         let diagnostic = match link {
-            // A link is used by several rules, whose variables differ in what they can be.
+            // A link may be used by several rules whose variables have different types.
             Some(_) => diagnostic
                 .help(format!("leave `{what}({name})` out of the link; write it in the rules it fits")),
             None => diagnostic,
@@ -275,7 +277,7 @@ fn check_state(
     matches
 }
 
-/// What a variable can be, as in ``  `x` can be a `Node` or a `Holder`  ``.
+/// Describes the possible types of a variable, as in ``  `x` can be a `Node` or a `Holder`  ``.
 fn type_names(draft: &Draft, variable: &str, candidates: &TypeSet) -> String {
     let name = |component: &TypeId| format!("a `{}`", draft.components.types[*component].name);
     let mut names: Vec<String> = candidates.keys().take(SHOWN_TYPES).map(name).collect();
@@ -286,7 +288,7 @@ fn type_names(draft: &Draft, variable: &str, candidates: &TypeSet) -> String {
     format!("`{variable}` {verb} {}", names.join(" or "))
 }
 
-/// Adds where the types come from, and the place in the link.
+/// Adds labels for the origin of each type, and for the span in the link.
 fn explain(
     draft: &Draft,
     mut diagnostic: Diagnostic,

@@ -1,4 +1,5 @@
-//! Warnings of what is merely never used, or never final. Looked for only in models without errors.
+//! Warns about unused definitions and types without final states. This pass runs only on models without
+//! errors.
 
 use rustc_hash::FxHashSet;
 
@@ -16,11 +17,11 @@ use paramcheck_text::graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::source::Span;
 
-/// At most this many places are shown for one port.
-const SHOWN_PLACES: usize = 4;
+/// The maximum number of labels for one port.
+const SHOWN_LABELS: usize = 4;
 
-/// Warns of predicates, component types, ports, links and parameters that are never used, and of component
-/// types that are never final.
+/// Warns about unused predicates, component types, ports, links and parameters, and about component types
+/// without final states.
 pub(super) fn warn(draft: &Draft, links: &Links, derivable: &Derivable, types: &Types, report: &mut Report) {
     unreachable_predicates(draft, derivable, report);
     types_never_created(draft, report);
@@ -51,7 +52,7 @@ fn unreachable_predicates(draft: &Draft, derivable: &Derivable, report: &mut Rep
     }
 }
 
-/// The component types that an atom of a rule creates.
+/// Returns the component types instantiated by the rules of the selected predicates.
 fn created_types(draft: &Draft, is_considered: impl Fn(PredicateId) -> bool) -> FxHashSet<TypeId> {
     let rules = draft.rules.iter().filter(|rule| is_considered(rule.head));
     let created = rules.flat_map(|rule| &rule.atoms).filter_map(|atom| match atom.target {
@@ -76,8 +77,8 @@ fn types_never_created(draft: &Draft, report: &mut Report) {
     }
 }
 
-/// Types that say nothing of where they may rest, where others do. Only types that occur in the system are
-/// considered: the others have been reported.
+/// Warns about types without `final` if another type has it. Types that do not occur in the system are
+/// skipped, because they have already been reported.
 fn types_never_final(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     let declarations = &draft.components.declarations;
     let is_final = |declaration: &ast::Component| {
@@ -101,7 +102,8 @@ fn types_never_final(draft: &Draft, derivable: &Derivable, report: &mut Report) 
     }
 }
 
-/// Only types that occur in the system are considered: the others have been reported.
+/// Warns about ports that no interaction uses. Types that do not occur in the system are skipped, because
+/// they have already been reported.
 fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report: &mut Report) {
     let is_reachable = |head: PredicateId| derivable.is_reachable[head];
     let mut used: FxHashSet<(TypeId, PortId)> = FxHashSet::default();
@@ -114,7 +116,7 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
     }
     let rules = draft.rules.iter().filter(|rule| is_reachable(rule.head));
     let quantified: FxHashSet<PortId> =
-        rules.flat_map(|rule| rule.quantified()).map(|one| one.port).collect();
+        rules.flat_map(|rule| rule.quantified()).map(|part| part.port).collect();
     used.extend(draft.components.offers.keys().filter(|(_, port)| quantified.contains(port)));
     let created = created_types(draft, is_reachable);
     let used_by_any: FxHashSet<PortId> = used
@@ -129,19 +131,19 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
             unused[port].push((span, component));
         }
     }
-    for (port, places) in unused.enumerate() {
-        let mut places = places.clone();
-        places.sort_unstable();
+    for (port, spans) in unused.enumerate() {
+        let mut spans = spans.clone();
+        spans.sort_unstable();
         let name = &draft.components.ports[port];
         if used_by_any.contains(&port) {
-            for (span, component) in places {
+            for (span, component) in spans {
                 let component = &draft.components.types[component].name;
                 let message = format!("no interaction uses the port `{name}` of `{component}`");
                 report.add(never_fires(message, span));
             }
-        } else if let Some((&(first, _), others)) = places.split_first() {
+        } else if let Some((&(first, _), others)) = spans.split_first() {
             let mut diagnostic = never_fires(format!("no interaction uses the port `{name}`"), first);
-            for &(span, _) in others.iter().take(SHOWN_PLACES - 1) {
+            for &(span, _) in others.iter().take(SHOWN_LABELS - 1) {
                 diagnostic = diagnostic.label(span, "nor does this one");
             }
             report.add(diagnostic);
@@ -175,8 +177,8 @@ fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
     }
 }
 
-/// A parameter is used where a rule has it in an instance atom, an interaction or a pattern, or passes it
-/// to a parameter that is used.
+/// Warns about unused parameters. A parameter is used if it occurs in an instance atom, an interaction or a
+/// pattern, or is passed to a parameter that is used.
 fn unused_parameters(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     let mut passed: IndexVec<PredicateId, Vec<Vec<(PredicateId, usize)>>> =
         draft.predicates.iter().map(|predicate| vec![Vec::new(); predicate.arity]).collect();

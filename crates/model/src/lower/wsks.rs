@@ -1,9 +1,8 @@
-//! Formulas over components: what names mean in them, and whether components and sets of components stand
-//! where they should.
+//! Lowers formulas over components: resolves names, and checks that components and sets are not confused.
 //!
-//! A name is the innermost variable of that name, else a state (of every type that has it), else a component
-//! type (all its states), else a predicate (what its rules create). `relations`: what is said of structure.
-//! `resolved`: the forms that the result is given.
+//! A name resolves to the first of the following that exists: the innermost variable, a state (of every type
+//! that has it), a component type (all its states), or a predicate (the components that its rules create).
+//! `relations` handles structural atoms, and `resolved` converts the result into its final form.
 
 use std::sync::Arc;
 
@@ -32,7 +31,7 @@ mod resolved;
 
 use resolved::{Members, Resolved};
 
-/// Lowers a formula; `None` if it is broken (reported).
+/// Lowers a formula, or returns `None` after reporting an error.
 pub(super) fn lower_wsks(
     components: &Components<'_>,
     wsks: &Wsks,
@@ -47,7 +46,7 @@ pub(super) fn lower_wsks(
     Some(ErrorFormula::Components(Arc::new(lowerer.builder.finish(whole, &components.types, is_created))))
 }
 
-/// Lowers an arrangement; `None` if it is broken (reported).
+/// Lowers an arrangement, or returns `None` after reporting an error.
 pub(super) fn lower_arrangement(
     components: &Components<'_>,
     arrangement: &Arrangement,
@@ -66,7 +65,7 @@ struct Bound<'w> {
     is_used: bool,
 }
 
-/// What a name means.
+/// The denotation of a name.
 enum Meaning {
     Component(Variable),
     Set(Members),
@@ -85,7 +84,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         Lowerer { components, span, scope: Vec::new(), builder: Builder::default(), report }
     }
 
-    /// The error of a formula that speaks of structure; `None` if it is too large (reported).
+    /// Builds a structural error formula, or returns `None` after reporting that it is too large.
     fn structural(self, resolved: &Resolved, written: &ErrorExpression) -> Option<ErrorFormula> {
         let formula = resolved.structural(&self.builder, print::expression(written));
         if formula.is_none() {
@@ -94,7 +93,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         Some(ErrorFormula::Structure(Arc::new(formula?)))
     }
 
-    /// The variable that is bound at `span`, where so many are in scope; `None` if too many are (reported).
+    /// Returns the variable bound at `span`, where `in_scope` variables are already in scope. Returns `None`
+    /// after reporting that there are too many.
     fn variable(&mut self, in_scope: usize, span: Span) -> Option<Variable> {
         let variable = Variable::new(in_scope);
         if variable.is_none() {
@@ -105,7 +105,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         variable
     }
 
-    /// Lowers a formula that stands at the depth given.
+    /// Lowers a formula at the given nesting depth.
     fn formula(&mut self, formula: &'w WsksFormula, depth: usize) -> Option<Resolved> {
         if depth > MAX_FORMULA_DEPTH {
             too_large(Some(self.span), self.report);
@@ -124,7 +124,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    /// Lowers all, so that everything wrong is found.
+    /// Lowers all formulas, even after a failure, so that every error is reported.
     fn formulas(&mut self, formulas: &'w [WsksFormula], depth: usize) -> Option<Vec<Resolved>> {
         let parts: Vec<Option<Resolved>> = formulas.iter().map(|part| self.formula(part, depth)).collect();
         parts.into_iter().collect()
@@ -140,7 +140,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         Some(Box::new((left?, right?)))
     }
 
-    /// Lowers a quantifier, one variable after the other: each is a level.
+    /// Lowers a quantifier. Each of its variables counts as one nesting level.
     fn quantified(&mut self, quantified: &'w WsksQuantified, depth: usize) -> Option<Resolved> {
         let outer = self.scope.len();
         let mut names: FxHashSet<&str> = FxHashSet::default();
@@ -159,7 +159,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 is_broken = true;
                 continue;
             }
-            self.warn_hidden(name, outer);
+            self.warn_shadowed(name, outer);
             let Some(variable) = self.variable(self.scope.len(), name.span) else {
                 self.scope.truncate(outer);
                 return None;
@@ -191,10 +191,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         part.filter(|_| !is_broken)
     }
 
-    /// Warns where a new variable hides a name; `outer` variables were in scope before its quantifier.
-    fn warn_hidden(&mut self, name: &Ident, outer: usize) {
-        let hidden = self.scope.iter().take(outer).rev().find(|bound| bound.name.text == name.text);
-        let what = if hidden.is_some() {
+    /// Warns if a new variable shadows a name. `outer` is the number of variables in scope before its
+    /// quantifier.
+    fn warn_shadowed(&mut self, name: &Ident, outer: usize) {
+        let shadowed = self.scope.iter().take(outer).rev().find(|bound| bound.name.text == name.text);
+        let what = if shadowed.is_some() {
             "an outer variable"
         } else if self.components.states_named.contains_key(name.text.as_str()) {
             "the state"
@@ -210,8 +211,8 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
             format!("from here on `{}` is this variable", name.text),
         )
         .help("choose another name");
-        if let Some(hidden) = hidden {
-            diagnostic = diagnostic.label(hidden.name.span, "the outer variable");
+        if let Some(shadowed) = shadowed {
+            diagnostic = diagnostic.label(shadowed.name.span, "the outer variable");
         }
         self.report.add(diagnostic);
     }
@@ -252,7 +253,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    /// The component that a name stands for; `None` if it stands for none (reported).
+    /// Resolves a name to a component, or returns `None` after reporting an error.
     fn component(&mut self, name: &WsksName) -> Option<Variable> {
         match self.name(name, Some(Order::First))? {
             Meaning::Component(variable) => Some(variable),
@@ -273,7 +274,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    /// The set of components that a name stands for; `None` if it stands for none (reported).
+    /// Resolves a name to a set of components, or returns `None` after reporting an error.
     fn set(&mut self, name: &WsksName) -> Option<Members> {
         match self.name(name, Some(Order::Second))? {
             Meaning::Set(set) => Some(set),
@@ -293,7 +294,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    /// Complains that `right` is not of the `order` that `left` has.
+    /// Reports a comparison between a component and a set. `order` is the order of `left`.
     fn wrong_order(&mut self, right: &WsksName, order: Order, left: &WsksName) {
         let message = match order {
             Order::First => {
@@ -328,8 +329,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         }
     }
 
-    /// What a name means; `None` if it is unknown (reported). `order`: what is needed there, if that is
-    /// known.
+    /// Resolves a name, or returns `None` after reporting an error. `order` is the expected order, if known.
     fn name(&mut self, name: &WsksName, order: Option<Order>) -> Option<Meaning> {
         let key = (name.component.as_ref().map(|ident| ident.text.clone()), name.name.text.clone());
         if let Some(component) = &name.component {
@@ -384,7 +384,7 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         Meaning::Set(Members::Term(SetTerm::States(self.builder.set(name, states))))
     }
 
-    /// Complains of a name that means nothing.
+    /// Reports an unknown name.
     fn unknown(&mut self, name: &Ident, order: Option<Order>) {
         let is_set = order == Some(Order::Second);
         let code = if is_set { &errors::UNKNOWN_STATE } else { &errors::UNBOUND_VARIABLE };

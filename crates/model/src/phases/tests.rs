@@ -15,28 +15,29 @@ fn worker(transition: usize) -> Local {
     (TypeId::new(1), TransitionId::new(transition))
 }
 
-/// The phases of `ROUNDS` where these fired, of the first three transitions of `Boss` and two of `Worker`.
+/// Computes the phases of `ROUNDS` if only these combinations fired. They use the first three transitions of
+/// `Boss` and the first two of `Worker`.
 fn phases(system: &System, fired: &[[Local; 2]]) -> Phases {
-    let all = (0..4).flat_map(|one| (0..2).map(move |other| [boss(one), worker(other)]));
-    let never: Vec<Combination> = all.filter(|one| !fired.contains(one)).map(Vec::from).collect();
+    let all = (0..4).flat_map(|first| (0..2).map(move |other| [boss(first), worker(other)]));
+    let never: Vec<Combination> = all.filter(|pair| !fired.contains(pair)).map(Vec::from).collect();
     let fired: Vec<Combination> = fired.iter().copied().map(Vec::from).collect();
     Phases::new(system, &fired, &never)
 }
 
 #[test]
-fn what_fires_together_is_in_one_phase() {
+fn transitions_that_fire_together_share_a_phase() {
     let system = load(ROUNDS).system.unwrap();
     let (get, put) = (PortId::new(0), PortId::new(1));
     assert_eq!((&system.ports[get][..], &system.ports[put][..]), ("get", "put"));
     let found = phases(&system, &[[boss(0), worker(0)], [boss(1), worker(1)]]);
     assert!(found.mixes(&vec![boss(0), worker(1)]) && !found.mixes(&vec![boss(0), worker(0)]));
-    // One that never fired is in no phase, so it mixes none.
+    // A transition that never fired is in no phase, so it cannot mix phases.
     assert!(!found.mixes(&vec![boss(2), worker(1)]));
     assert_eq!(found.names(&system, get), ["get1", "get2"]);
-    // There is a `put1` already.
+    // The name `put1` is already taken.
     assert_eq!(found.names(&system, put), ["put_1", "put_2"]);
     let split = found.split(&system);
-    // Those that never fired come once per phase.
+    // Transitions that never fired are copied once per phase.
     assert_eq!(split.types[TypeId::new(0)].transitions.len(), 2 + 2 * 2);
     let fired = phases(&system, &[[boss(0), worker(0)], [boss(1), worker(0)], [boss(1), worker(1)]]);
     assert!(!fired.mixes(&vec![boss(0), worker(1)]));
@@ -44,7 +45,7 @@ fn what_fires_together_is_in_one_phase() {
 }
 
 #[test]
-fn what_no_combination_mixes_keeps_its_port() {
+fn ports_without_mixed_combinations_are_not_split() {
     let text =
         "component A { states a, b; init a; a -go-> b; } component B { states c, d; init c; c -go-> d; }
          component C { states e, f; init e; e -on-> f; f -on-> e; }

@@ -1,4 +1,4 @@
-//! Interactions of a system and their quantified participants, written as in a model.
+//! Prints interactions and quantified participants in the syntax of the language.
 
 use super::{Quantified, Region};
 use crate::rule::{Atom, Interaction, PredicateId, Rule, VariableId};
@@ -7,17 +7,17 @@ use crate::system::System;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// An interaction of `rule`, the named participants first: `go(x) all free`.
+/// Prints an interaction of `rule` with its named participants first, such as `go(x) all free`.
 pub fn print_interaction(system: &System, rule: &Rule, interaction: &Interaction) -> String {
     let named = interaction.participants.iter();
     let named =
         named.map(|&(port, variable)| format!("{}({})", system.ports[port], rule.variables[variable].name));
-    let quantified = interaction.quantified.iter().map(|one| print_quantified(system, rule, one));
+    let quantified = interaction.quantified.iter().map(|part| print_quantified(system, rule, part));
     itertools::join(named.chain(quantified), " ")
 }
 
-/// A quantified participant of an interaction of `rule`: `all free left of x`. Behind `in`, arguments are
-/// written only where they tell atoms apart.
+/// Prints a quantified participant of an interaction of `rule`, such as `all free left of x`. Arguments after
+/// `in` are printed only if they are needed to distinguish atoms.
 pub fn print_quantified(system: &System, rule: &Rule, quantified: &Quantified) -> String {
     let ident = |text: &str| Ident { text: text.to_owned(), span: Span::default() };
     let variable = |id: VariableId| ident(&rule.variables[id].name);

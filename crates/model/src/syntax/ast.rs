@@ -1,6 +1,6 @@
-//! Abstract syntax of rewriting systems, as written: names are text, every node has its place.
+//! The syntax tree of rewriting systems. Names are unresolved, and nodes carry their spans.
 //!
-//! Equality of trees with spans is rarely what is wanted: spans change when a text is formatted.
+//! Comparing trees with `==` is rarely useful, because spans change when a text is formatted.
 
 pub use paramcheck_text::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;
@@ -15,7 +15,7 @@ mod wsks;
 pub use quantified_interaction::{Quantified, Region};
 pub use wsks::{Order, Quantifier, Wsks, WsksAtom, WsksFormula, WsksName, WsksQuantified, WsksRelation};
 
-/// A whole file: its items in order.
+/// A whole source file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Model {
     /// The items in source order.
@@ -48,9 +48,9 @@ pub enum Item {
 pub struct Component {
     /// The component type's name.
     pub name: Ident,
-    /// What stands between the braces, in order.
+    /// The statements between the braces, in source order.
     pub items: Vec<ComponentItem>,
-    /// From `component` to `}`.
+    /// The span from `component` to `}`.
     pub span: Span,
 }
 
@@ -69,7 +69,7 @@ pub enum ComponentItem {
     Guard(Guard),
 }
 
-/// A set of states: named ones, or all.
+/// A set of states: either a list of names, or all states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StateSet {
     /// `*`
@@ -79,7 +79,7 @@ pub enum StateSet {
 }
 
 impl StateSet {
-    /// Whether it has the state of this name, given that its component type has.
+    /// Whether the set contains `state`, which must be a state of the component type.
     pub fn contains(&self, state: &str) -> bool {
         match self {
             StateSet::All(_) => true,
@@ -95,20 +95,20 @@ pub struct Guard {
     pub port: Ident,
     /// The states.
     pub states: StateSet,
-    /// The whole statement.
+    /// The span of the statement.
     pub span: Span,
 }
 
 /// `from -port-> to;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The states left: it stands for one transition from each.
+    /// The source states. The statement declares one transition from each.
     pub from: StateSet,
     /// The port, or `None` for an internal transition.
     pub port: Option<Ident>,
-    /// The state entered.
+    /// The target state.
     pub to: Ident,
-    /// The whole statement.
+    /// The span of the statement.
     pub span: Span,
 }
 
@@ -117,11 +117,11 @@ pub struct Transition {
 pub struct Rule {
     /// The predicate.
     pub head: Ident,
-    /// Its parameters.
+    /// The parameters.
     pub parameters: Vec<Ident>,
-    /// The alternatives; at least one.
+    /// The alternatives. There is at least one.
     pub bodies: Vec<Body>,
-    /// From the head to the last body.
+    /// The span from the head to the end of the last body.
     pub span: Span,
 }
 
@@ -130,29 +130,30 @@ pub struct Rule {
 pub struct Body {
     /// The variables bound by `new`.
     pub fresh: Vec<Ident>,
-    /// The interactions, or uses of a link.
+    /// The interactions and link uses.
     pub interactions: Vec<Interaction>,
     /// The local patterns.
     pub forbids: Vec<Forbid>,
-    /// Instance and predicate atoms.
+    /// The instance atoms and predicate atoms.
     pub atoms: Vec<Atom>,
-    /// The whole body.
+    /// The span of the body.
     pub span: Span,
 }
 
-/// `out(x) in(y)`: an interaction, the use of a link (a single atom), or a pattern of states.
+/// An interaction such as `out(x) in(y)`, a link use (a single atom), or a pattern of states.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interaction {
-    /// Its atoms; at least one, unless there are quantified participants.
+    /// The atoms. There is at least one, unless there are quantified participants.
     pub atoms: Vec<PortAtom>,
-    /// Its `all` and `some`. Where they stand among the atoms is not kept.
+    /// The `all` and `some` participants. Their position among the atoms is not recorded.
     pub quantified: Vec<Quantified>,
-    /// The whole interaction.
+    /// The span of the interaction.
     pub span: Span,
 }
 
 impl Interaction {
-    /// Its atom, if that is all there is: only then it may be the use of a link.
+    /// Returns the only atom, if the interaction contains nothing else. Only such an interaction can be a
+    /// link use.
     pub fn single(&self) -> Option<&PortAtom> {
         self.atoms.first().filter(|_| self.atoms.len() == 1 && self.quantified.is_empty())
     }
@@ -161,37 +162,37 @@ impl Interaction {
 /// `out(x)`, `pass(x, y)` (a link), `eat(p)` or `Phil.eat(p)` (a state, in patterns only).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PortAtom {
-    /// The component type before a dot (patterns only).
+    /// The component type before the dot, which is valid only in patterns.
     pub qualifier: Option<Ident>,
-    /// Port, link or state.
+    /// The name of the port, link or state.
     pub name: Ident,
     /// The variables.
     pub arguments: Vec<Ident>,
-    /// The whole atom.
+    /// The span of the atom.
     pub span: Span,
 }
 
 /// `forbid <eat(p) eat(q) + …>`, or `forbid name <…>`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forbid {
-    /// The error it belongs to; `None` is `forbidden`.
+    /// The name of the error condition that the patterns belong to. `None` means `forbidden`.
     pub name: Option<Ident>,
-    /// The alternatives.
+    /// The patterns, any of which may match.
     pub patterns: Vec<Interaction>,
-    /// The whole clause.
+    /// The span of the clause.
     pub span: Span,
 }
 
 /// `Node(x)`, `Node[busy](x)`, `Node[*](x)` or `Chain(x, y)`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Atom {
-    /// Component type or predicate.
+    /// The name of the component type or predicate.
     pub name: Ident,
-    /// The initial states between brackets.
+    /// The initial states in brackets, if any.
     pub initial: Option<StateSet>,
     /// The variables.
     pub arguments: Vec<Ident>,
-    /// The whole atom.
+    /// The span of the atom.
     pub span: Span,
 }
 
@@ -200,24 +201,24 @@ pub struct Atom {
 pub struct Link {
     /// The link's name.
     pub name: Ident,
-    /// Its parameters.
+    /// The parameters.
     pub parameters: Vec<Ident>,
-    /// The interactions it stands for.
+    /// The interactions that the link expands to.
     pub interactions: Vec<Interaction>,
-    /// The patterns it stands for.
+    /// The patterns that the link expands to.
     pub forbids: Vec<Forbid>,
-    /// The whole item.
+    /// The span of the item.
     pub span: Span,
 }
 
 /// `error NAME = …;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ErrorDefinition {
-    /// The error's name.
+    /// The name of the error condition.
     pub name: Ident,
-    /// What it means.
+    /// The formula.
     pub body: ErrorExpression,
-    /// The whole item.
+    /// The span of the item.
     pub span: Span,
 }
 
@@ -226,7 +227,7 @@ pub struct ErrorDefinition {
 pub enum ErrorExpression {
     /// `deadlock`
     Deadlock(Span),
-    /// The name of an error or of a group of patterns.
+    /// The name of an error condition or a pattern group.
     Name(Ident),
     /// `#a + #T.b >= 2`
     Count(Count),
@@ -236,22 +237,22 @@ pub enum ErrorExpression {
     Arrangement(structure::Arrangement),
     /// `!e`
     Not(Box<ErrorExpression>, Span),
-    /// `a & b & …` (two or more).
+    /// `a & b & …`, with at least two operands.
     And(Vec<ErrorExpression>),
-    /// `a | b | …` (two or more).
+    /// `a | b | …`, with at least two operands.
     Or(Vec<ErrorExpression>),
 }
 
 /// `#a + #T.b >= 2`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Count {
-    /// The sum's terms; at least one.
+    /// The terms of the sum. There is at least one.
     pub terms: Vec<CountTerm>,
-    /// How the sum is compared.
+    /// The comparison operator.
     pub comparison: Comparison,
-    /// With what.
+    /// The constant on the right-hand side.
     pub bound: u64,
-    /// The whole comparison.
+    /// The span of the comparison.
     pub span: Span,
 }
 
@@ -262,7 +263,7 @@ pub struct CountTerm {
     pub component: Option<Ident>,
     /// The state.
     pub state: Ident,
-    /// The term with its `#`.
+    /// The span of the term, including its `#`.
     pub span: Span,
 }
 
@@ -271,15 +272,15 @@ pub struct CountTerm {
 pub struct Critical {
     /// The critical states.
     pub states: Vec<CountTerm>,
-    /// The whole item.
+    /// The span of the item.
     pub span: Span,
 }
 
 /// `system P;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SystemDeclaration {
-    /// The predicate that is the system.
+    /// The root predicate.
     pub predicate: Ident,
-    /// The whole item.
+    /// The span of the item.
     pub span: Span,
 }

@@ -1,28 +1,29 @@
-//! Texts in another language, given where a rewriting system is expected: met by one message.
+//! Recognizes input that is in another language, so that it gets one diagnostic instead of many syntax
+//! errors.
 //!
-//! Only a text that can't be read is looked at, and only one without a component or an error, so no model is
-//! ever refused by this. Lines that begin as in one of the languages decide, the language with most of them.
+//! The check runs only on text that fails to parse and has no component or error definition, so it never
+//! rejects a valid model. It counts the lines that look typical of each language, and chooses the language
+//! with the most.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax::OTHER_LANGUAGE;
 use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
-/// More lines are not looked at.
+/// The maximum number of lines to examine.
 const MAX_LINES: usize = 1_000;
 
-/// A language that is none of rewriting systems.
+/// A language that a user may pass in place of a rewriting system.
 struct Language {
-    /// What a text in it is called.
+    /// The name of the language in the message.
     what: &'static str,
-    /// What to do with it.
+    /// Advice on what to do with such a file.
     help: &'static str,
-    /// Whether a line, without white space around, belongs to it, where it is known whether `@` stands in the
-    /// text.
+    /// Whether a trimmed line looks like this language. The second argument is whether the text contains `@`.
     has: fn(&str, bool) -> bool,
 }
 
-/// Of equally many lines the first language wins.
+/// The known languages. In a tie, the earlier one wins.
 const LANGUAGES: [Language; 9] = [
     Language {
         what: "Cubicle",
@@ -44,13 +45,13 @@ const LANGUAGES: [Language; 9] = [
     Language {
         what: "CCS",
         help: "processes are checked with `paramcheck FILE`: end the file in `.ccs`, or give `--language ccs`",
-        has: |line, has_peers| !has_peers && is_of_process(line),
+        has: |line, has_peers| !has_peers && is_process_line(line),
     },
     Language {
         what: "a choreography",
         help: "choreographies are checked with `paramcheck FILE`: end the file in `.chor`, or give \
                `--language chor`",
-        has: |line, has_peers| has_peers && is_of_process(line),
+        has: |line, has_peers| has_peers && is_process_line(line),
     },
     Language {
         what: "Promela",
@@ -95,7 +96,7 @@ const LANGUAGES: [Language; 9] = [
     },
 ];
 
-/// What to say of a text that can't be read, if it is in another language.
+/// Returns the diagnostic for an unparsable text, if it appears to be in another language.
 pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let mut counts = [0_usize; LANGUAGES.len()];
     let mut first = [None; LANGUAGES.len()];
@@ -121,16 +122,17 @@ pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     Some(Diagnostic::new(&OTHER_LANGUAGE, message, span, "").help(language.help))
 }
 
-/// Whether a line begins with one of these words.
+/// Whether a line starts with one of these space-separated words.
 fn begins(line: &str, words: &str) -> bool {
     let end = line.find(|letter: char| !(letter.is_alphanumeric() || letter == '_')).unwrap_or(line.len());
     let (word, rest) = line.split_at(end);
-    // What has parameters or a `<-` is, or was to be, a rule.
-    !word.is_empty() && words.split(' ').any(|one| one == word) && !rest.contains("<-")
+    // A line that contains `<-` is a rule, or was intended as one.
+    !word.is_empty() && words.split(' ').any(|keyword| keyword == word) && !rest.contains("<-")
 }
 
-/// Whether a line is one of a process or choreography: a check, the system, or a definition with a prefix.
-fn is_of_process(line: &str) -> bool {
+/// Whether a line looks like part of a process or choreography: a `check`, the `system`, or a definition with
+/// a process operator.
+fn is_process_line(line: &str) -> bool {
     if line.contains("<-") || line.contains('#') {
         return false;
     }
@@ -182,17 +184,20 @@ mod tests {
     ];
 
     #[test]
-    fn other_languages_are_met_with_one_message() {
+    fn other_languages_get_one_diagnostic() {
         for (what, text) in TEXTS {
             let found = parse(text).diagnostics;
-            let [one] = found.as_slice() else { panic!("{text}: {found:?}") };
-            assert_eq!(one.code, &OTHER_LANGUAGE, "{text}");
-            assert!(one.message.contains(&format!("looks like {what}")) && one.help.is_some(), "{one:?}");
+            let [diagnostic] = found.as_slice() else { panic!("{text}: {found:?}") };
+            assert_eq!(diagnostic.code, &OTHER_LANGUAGE, "{text}");
+            assert!(
+                diagnostic.message.contains(&format!("looks like {what}")) && diagnostic.help.is_some(),
+                "{diagnostic:?}"
+            );
         }
     }
 
     #[test]
-    fn models_with_mistakes_are_models() {
+    fn invalid_models_are_not_mistaken_for_other_languages() {
         let node = "component Node { states idle; init idle; }\n";
         for text in [
             &format!("{node}fn main() {{ }}\nRing() <- new x . Node(x);"),
@@ -207,7 +212,7 @@ mod tests {
             "nonsense",
         ] {
             let found = parse(text).diagnostics;
-            assert!(found.iter().all(|one| one.code != &OTHER_LANGUAGE), "{text}: {found:?}");
+            assert!(found.iter().all(|diagnostic| diagnostic.code != &OTHER_LANGUAGE), "{text}: {found:?}");
         }
     }
 }

@@ -1,15 +1,17 @@
-//! Tokens to syntax tree.
+//! Parses tokens into a syntax tree.
 //!
-//! [`parse`] is total: whatever the text, it returns every item that could be read and diagnostics
-//! for the rest, in linear time and with bounded recursion. After an error reading goes on behind
-//! the next `;` or `}`, or at the next token that can only begin an item. One parser per construct:
-//! `item` (components, links, …, heads of rules), `body` (bodies of rules), `error` (formulas), `wsks`
-//! (formulas over components), `collective` (`all`, `some`, `guard`), `live` (with `fair`, `unfair`);
-//! `input` has what they share.
+//! [`parse`] is total: for any text, it returns every item that could be parsed and diagnostics for the rest,
+//! in linear time and with bounded recursion. After an error, parsing resumes after the next `;` or `}`, or
+//! at the next token that can only start an item.
 //!
-//! What is wrong beyond doubt in a small way (`=` for `<-`, a missing `)`) is reported and read as
-//! intended, so that later errors are found in the same run. The tree of a text with errors is thus a
-//! best guess and must not be given a meaning.
+//! Each construct has its own submodule: `item` (components, links, rule heads and other items), `body` (rule
+//! bodies), `error` (error formulas), `wsks` (formulas over components), `structure` (relations and
+//! arrangements), `quantified_interaction` (`all`, `some`, `guard`), `live` (`live`, `fair`, `unfair`) and
+//! `property` (LTL). `input` contains the shared helpers.
+//!
+//! Small, unambiguous mistakes, such as `=` for `<-` or a missing `)`, are reported and then parsed as
+//! intended, so that later errors are found in the same run. The tree of a text with errors is therefore a
+//! best guess, and must not be lowered.
 
 use nom::Parser;
 
@@ -36,19 +38,19 @@ mod tests;
 
 use input::{Input, ParseResult, SyntaxError};
 
-/// What [`parse`] makes of a text.
+/// The result of [`parse`].
 #[derive(Clone, Debug)]
 pub struct Parsed {
-    /// Every item that could be read, in source order.
+    /// Every item that could be parsed, in source order.
     pub model: Model,
     /// The comments of the text, in source order.
     pub comments: Vec<Comment>,
-    /// What is wrong, by place; at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) and one that reports
-    /// that there are more.
+    /// The diagnostics, sorted by span. There are at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS), plus
+    /// one that reports that more were omitted.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Reads a model. Never fails: see [`Parsed::diagnostics`].
+/// Parses a model. This never fails: errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str) -> Parsed {
     let mut read = reading::read(Rewriting, text, |input| reading::items(input, item::item, next_item));
     if read.diagnostics.iter().any(Diagnostic::is_error)
@@ -59,26 +61,27 @@ pub fn parse(text: &str) -> Parsed {
     Parsed { model: Model { items: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 
-/// Reads one error definition given apart from a model: `NAME = #busy >= 2`, with or without the
-/// word `error` before and `;` behind. The definition is there if it could be read, even if
-/// something was reported.
+/// Parses an error definition that is given separately from a model, such as `NAME = #busy >= 2`. The leading
+/// `error` and the trailing `;` are optional. The definition is returned whenever it could be parsed, even if
+/// there are diagnostics.
 pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, error::single_definition)
 }
 
-/// Reads one live property given apart from a model: `NAME = waits ~> holds`, with or without the word `live`
-/// before and `;` behind. It is there if it could be read, even if something was reported.
+/// Parses a liveness property that is given separately from a model, such as `NAME = waits ~> holds`. The
+/// leading `live` and the trailing `;` are optional. The property is returned whenever it could be parsed,
+/// even if there are diagnostics.
 pub fn parse_live_definition(text: &str) -> (Option<LivenessDefinition>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, live::single_definition)
 }
 
-/// Reads one property of runs given apart from a model: `NAME = G (#busy >= 1 -> F did out)`. It is there if it
-/// could be read, even if something was reported.
+/// Parses an LTL property, such as `NAME = G (#busy >= 1 -> F did out)`. The property is returned whenever it
+/// could be parsed, even if there are diagnostics.
 pub fn parse_property(text: &str) -> (Option<PropertyDefinition>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, property::single_property)
 }
 
-/// Where to go on after an error.
+/// Skips to the point where parsing resumes after an error.
 fn next_item(mut input: Input<'_>) -> Input<'_> {
     while !input.is_at_end() && !item::begins_item(input) {
         let is_end = input.at(Symbol::Semicolon) || input.at(Symbol::RightBrace);
@@ -90,7 +93,7 @@ fn next_item(mut input: Input<'_>) -> Input<'_> {
     input
 }
 
-/// Repeats a parser as long as the next token is of the right kind.
+/// Repeats a parser as long as `begins` accepts the kind of the next token.
 fn while_at<'a, T>(
     begins: impl Fn(TokenKind) -> bool,
     mut parser: impl Parser<Input<'a>, Output = T, Error = SyntaxError<'a>>,

@@ -1,13 +1,13 @@
-//! Syntax tree to text.
+//! Prints syntax trees.
 //!
-//! [`print`](print()) gives the canonical text of a tree: ASCII spelling, one statement or item per line
-//! where it fits, long ones broken before interactions, patterns, atoms and operands. [`format`](format())
-//! does the same for a text and keeps its comments and single blank lines. Parsing the result gives the same
-//! tree except for spans, and formatting it again gives the same text.
+//! [`print`](print()) produces the canonical text of a tree, in ASCII, with one statement or item per line.
+//! Long lines are broken before interactions, patterns, atoms and operands. [`format`](format()) does the
+//! same for a source text, and preserves its comments and single blank lines. Parsing the result gives the
+//! same tree except for spans, and formatting is idempotent.
 //!
-//! `pieces` cuts a tree into pieces that are never broken, each with its place in the source; here they are
-//! arranged in a [`Doc`]. A comment is written before the first piece that it precedes in the source, so none can
-//! be lost, doubled or overtaken by another. Whether a construct is broken depends only on its width and on the
+//! `pieces` splits a tree into unbreakable pieces, each with its source offset, and this module arranges them
+//! in a [`Doc`]. A comment is printed before the first piece that follows it in the source, so comments are
+//! never lost, duplicated or reordered. Whether a construct is broken depends only on its width and on the
 //! comments before its last piece, so the decision is the same when the output is formatted again.
 
 use crate::syntax::ast::live::LivenessDefinition;
@@ -24,32 +24,33 @@ mod tests;
 
 use pieces::{Construct, Piece, Segment, Style};
 
-/// The canonical text of a tree.
+/// Returns the canonical text of a tree.
 pub fn print(model: &Model) -> String {
     write(model, Source::default())
 }
 
-/// The canonical text of a statement of a component, in one line and without its `;`.
+/// Returns the canonical text of a component's statement, on one line and without the `;`.
 pub fn statement(item: &ComponentItem) -> String {
     let construct = pieces::statement(item);
     construct.pieces().fold(construct.head.clone(), |text, piece| text + " " + &piece.text)
 }
 
-/// An error's formula in one line.
+/// Prints an error formula on one line.
 pub(crate) fn expression(expression: &ErrorExpression) -> String {
     pieces::expression_text(expression)
 }
 
-/// What stands behind the `=` of a live property, in one line.
+/// Prints the part of a liveness property after the `=`, on one line.
 pub(crate) fn live(definition: &LivenessDefinition) -> String {
     itertools::join(pieces::live(definition).pieces().map(|piece| &piece.text), " ")
 }
 
-/// The canonical text of a model with its comments, each exactly once and in order, and with its line endings.
+/// Formats a model canonically. Every comment is kept exactly once and in order, and the style of line
+/// endings is preserved.
 ///
 /// # Errors
 ///
-/// The diagnostics of a text that cannot be read without error.
+/// Returns the diagnostics if the text has syntax errors.
 pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     let parsed = parse(text);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
@@ -71,7 +72,7 @@ fn write(model: &Model, source: Source<'_>) -> String {
     Layout::text(&Doc::group(parts).broken(), source)
 }
 
-/// Items with the same number are not set apart by blank lines.
+/// Returns the group of an item. Adjacent items of different groups are separated by a blank line.
 fn group(item: &Item) -> u8 {
     match item {
         Item::Component(_) => 0,
@@ -104,7 +105,7 @@ fn component(component: &Component, source: Source<'_>) -> Doc {
         let start = match statement {
             ComponentItem::Transition(transition) => transition.span.start,
             ComponentItem::Guard(guard) => guard.span.start,
-            // The tree does not keep the place of the keyword.
+            // The tree does not record the span of the keyword.
             ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Final(_) => {
                 let first = pieces.pieces().next().map_or(component.span.start, |piece| piece.at);
                 source.word_before(&pieces.head, first).unwrap_or(first)
@@ -117,13 +118,13 @@ fn component(component: &Component, source: Source<'_>) -> Doc {
     Doc::group(vec![head, Doc::Indented(inside), Doc::Hard, Doc::plain("}")]).broken()
 }
 
-/// The comments before offset `start`, then `doc` on a new line.
+/// Lays out the comments before offset `start`, and then `doc` on a new line.
 fn on_new_line(start: usize, doc: Doc, source: Source<'_>) -> Doc {
     let line = if source.breaks_before(start) > 1 { Doc::BlankLine } else { Doc::Hard };
     Doc::group(vec![Doc::Comments { before: start, keeps_blank_lines: true }, line, doc]).broken()
 }
 
-/// A statement or item that starts at offset `start`, with its `;`.
+/// Lays out a statement or item that starts at offset `start`, including its `;`.
 fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
     let mut parts = vec![Doc::plain(&construct.head)];
     match construct.style {
@@ -139,7 +140,8 @@ fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
     on_new_line(start, Doc::group(parts).broken_if(has_comments), source)
 }
 
-/// A body of a rule or link, after `|` if it `is_alternative`. Each segment starts a line unless all fit in one.
+/// Lays out the body of a rule or link, preceded by `|` if it `is_alternative`. Each segment starts a new
+/// line unless all fit on one.
 fn body(segments: &[Segment], is_alternative: bool, source: Source<'_>) -> Option<[Doc; 3]> {
     let (first, last) = (segments.first()?.first()?, segments.last()?.last()?);
     let mut parts = Vec::new();
@@ -157,7 +159,7 @@ fn body(segments: &[Segment], is_alternative: bool, source: Source<'_>) -> Optio
     Some([Doc::Indented(vec![comments_before(first)]), lead, Doc::Indented(vec![body])])
 }
 
-/// As many pieces to a line as fit, with room for a `;` after each.
+/// Fills each line with as many pieces as fit, leaving room for a `;` after each piece.
 fn filled<'p>(pieces: impl Iterator<Item = &'p Piece>) -> Vec<Doc> {
     pieces.flat_map(|piece| [comments_before(piece), Doc::filled(&piece.text, ";".len())]).collect()
 }

@@ -1,4 +1,4 @@
-//! The words and signs of rewriting systems.
+//! The keywords and symbols of rewriting systems.
 
 use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::syntax as codes;
@@ -7,11 +7,11 @@ use paramcheck_text::reading::{self, Codes, Vocabulary};
 #[cfg(test)]
 mod tests;
 
-/// The language of rewriting systems, for lexer and parsers.
+/// The marker type that selects rewriting systems in the lexer and the parsers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rewriting;
 
-/// What a token of a rewriting system is.
+/// The kind of a token in a rewriting system.
 pub type TokenKind = reading::TokenKind<Rewriting>;
 
 /// The hint for the arrows of other notations.
@@ -66,7 +66,7 @@ define_spellings! {
         States = "states",
         Init = "init",
         Final = "final",
-        // The last one is in mathematical italics.
+        // The last spelling is the mathematical italic nu.
         New = "new" | "ν" | "\u{1d708}",
         Forbid = "forbid",
         Link = "link",
@@ -77,7 +77,7 @@ define_spellings! {
 }
 
 impl Keyword {
-    /// Whether a top-level item begins with it.
+    /// Whether the keyword starts a top-level item.
     pub(crate) fn starts_item(self) -> bool {
         matches!(
             self,
@@ -87,7 +87,7 @@ impl Keyword {
 }
 
 define_spellings! {
-    /// Punctuation.
+    /// A punctuation symbol or operator.
     pub enum Symbol {
         DoubleArrow = "<=>",
         LeftArrow = "<-" | "←" | "\u{27f5}",
@@ -121,7 +121,7 @@ define_spellings! {
         Tilde = "~",
         Equal = "=",
         Hash = "#",
-        /// (only in terms of rewriting trees)
+        /// Used only in terms that denote rewriting trees.
         Caret = "^",
         MiddleDot = "·" | "\u{387}" | "\u{22c5}",
     }

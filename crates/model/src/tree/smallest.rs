@@ -1,4 +1,5 @@
-//! How large the smallest subtree of each predicate is. No tree is made: it may be exponential in the text.
+//! Computes the size of the smallest subtree of each predicate. The tree itself is not built, because it may
+//! be exponentially larger than the model.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,41 +8,43 @@ use crate::rule::{PredicateId, RuleId};
 use crate::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// The smallest tree of a system has no more nodes or components than this. Every answer shows it.
+/// The maximum number of nodes or components in the smallest tree of a system. The limit is needed because
+/// this tree is built for every result.
 pub const MAX_SMALLEST_TREE: u64 = 1_000_000;
 
-/// A smallest subtree of a predicate.
+/// The size and root rule of a predicate's smallest subtree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cheapest {
-    /// How many components it has, saturated.
+    /// The number of components, saturating on overflow.
     pub components: u64,
-    /// How many nodes, saturated.
+    /// The number of nodes, saturating on overflow.
     pub nodes: u64,
-    /// The rule at its root.
+    /// The rule at the root of the subtree.
     pub rule: RuleId,
 }
 
 impl Cheapest {
-    /// Whether it has more nodes or components than [`MAX_SMALLEST_TREE`].
+    /// Whether the subtree has more than [`MAX_SMALLEST_TREE`] nodes or components.
     pub fn is_too_large(self) -> bool {
         self.components.max(self.nodes) > MAX_SMALLEST_TREE
     }
 
-    /// What is compared.
+    /// Returns the key by which subtrees are compared: components first, then nodes.
     pub fn cost(self) -> (u64, u64) {
         (self.components, self.nodes)
     }
 }
 
-/// Per predicate its smallest subtree. A subtree costs more than each of its children, so the rules
-/// found don't run in a circle.
+/// Finds the smallest subtree of each predicate. A subtree costs more than each of its children, so the
+/// chosen rules cannot form a cycle.
 ///
-/// Predicates are settled in the order of their costs (Knuth's generalization of Dijkstra's algorithm). Among
-/// rules that cost the same, one counts that is known first when all rules are gone through in their order,
-/// again and again.
+/// Predicates are settled in order of cost (Knuth's generalization of Dijkstra's algorithm). Among rules of
+/// equal cost, the winner is the one whose cost would be known first in repeated sweeps over all rules in
+/// order.
 pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
     let mut best: IndexVec<PredicateId, Option<Cheapest>> = system.predicates.iter().map(|_| None).collect();
-    // Per predicate the rules that need it, once for each atom; per rule how many of its atoms wait.
+    // `users` lists the rules that use each predicate, once per atom, and `missing` counts the unsettled
+    // atoms of each rule.
     let mut users: IndexVec<PredicateId, Vec<RuleId>> =
         system.predicates.iter().map(|_| Vec::new()).collect();
     let mut missing: IndexVec<RuleId, usize> = IndexVec::new();
@@ -56,7 +59,7 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
             queue.extend(cost(system, &best, id).map(|cost| Reverse((cost.cost(), id))));
         }
     }
-    // Per predicate when its subtree is known: in which round, and by which rule.
+    // For each predicate, the sweep and the rule at which its subtree would become known.
     let mut known: IndexVec<PredicateId, (u64, RuleId)> =
         system.predicates.iter().map(|_| (0, RuleId::new(0))).collect();
     while let Some(Reverse((_, first))) = queue.pop() {
@@ -86,7 +89,8 @@ pub fn cheapest(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
     best
 }
 
-/// What a subtree costs that begins with `rule`, if its children's are known.
+/// Returns the cost of the smallest subtree with `rule` at its root, or `None` if the cost of some child is
+/// unknown.
 pub fn cost(
     system: &System,
     best: &IndexVec<PredicateId, Option<Cheapest>>,

@@ -1,15 +1,18 @@
-//! The tree automaton of a structural formula. Its states are *terms*, made as they are met.
+//! The tree automaton of a structural formula. Its states are *terms*, which are built on demand.
 //!
-//! A term is what a part of a marked rewriting tree shows of the formula, and has the formula's shape. A
-//! connective has the terms of its parts. A quantifier has one term of its scope for each choice that it can
-//! make in this part, and, if it binds a component, one for a component elsewhere. A [literal] is decided, or
-//! says where its components are.
+//! A term summarizes what a fragment of a rewriting tree, with the current states of its components,
+//! contributes to the truth of the formula. It has the same shape as the formula. The term of a connective
+//! consists of the terms of its operands. The term of a quantifier has one term of the body for each way to
+//! choose the variable within the fragment, and, for a first-order quantifier, one more for a component
+//! outside the fragment. A [literal] is either decided or records the positions of its components.
 //!
-//! Components come in by [`Terms::component`]. [`Terms::node`] puts the atoms of a rule together, and
-//! [`Terms::add`] does so one atom at a time, in any order ([`steps`]). [`Terms::holds`] reads the root.
+//! [`Terms::component`] builds the term of a single component. [`Terms::node`] combines the terms of the
+//! atoms of a rule, and [`Terms::add`] does the same one atom at a time, in any order (see [`steps`]).
+//! [`Terms::holds`] evaluates the term of the root.
 //!
-//! Terms are ordered ([`Terms::is_below`]), and all operations are monotone. So a quantifier keeps only its best
-//! choices. `docs/internals/engine.md` has the argument. The checker of certificates uses nothing of this.
+//! Terms are ordered by subsumption ([`Terms::is_below`]) and all operations are monotone, so a quantifier
+//! keeps only an antichain of its best choices. `docs/internals/engine.md` gives the argument. The
+//! certificate checker does not use this module.
 
 pub mod literal;
 pub mod steps;
@@ -31,15 +34,15 @@ use crate::rule::{PredicateId, RuleId};
 use literal::{Change, Component, Open, Value};
 use steps::Step;
 
-/// The most choices that a quantifier keeps in one term.
+/// The maximum number of choices that a quantifier keeps in one term.
 pub const MAX_CHOICES: usize = 1000;
-/// The most terms of all subformulas together.
+/// The maximum number of terms, summed over all subformulas.
 pub const MAX_SUBTERMS: usize = 1_000_000;
-/// The most results of one operation that are remembered; then all are forgotten.
-const MAX_REMEMBERED: usize = 1 << 22;
+/// The maximum number of cached results per operation. A full cache is cleared.
+const MAX_CACHED: usize = 1 << 22;
 
 define_index! {
-    /// A term. Equal terms of one automaton have equal numbers.
+    /// The index of a term. Within one automaton, equal terms have equal indexes.
     pub struct TermId;
 }
 
@@ -54,7 +57,7 @@ impl TermId {
     }
 }
 
-/// Why a term was not made.
+/// The reason why a term could not be built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoTerm {
     /// See [`MAX_CHOICES`].
@@ -63,46 +66,48 @@ pub enum NoTerm {
     /// See [`MAX_SUBTERMS`].
     #[error("the parts of the formula need more than {MAX_SUBTERMS} terms")]
     Subterms,
-    /// The budget ended.
+    /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
 }
 
-/// A term, one level deep.
+/// The top level of a term.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Term {
-    /// The same in every context.
+    /// A truth value that does not depend on the context.
     Decided(bool),
-    /// Of a literal.
+    /// The term of an undecided literal.
     Literal(SubformulaId, Open),
-    /// Of a connective.
+    /// The term of a connective.
     Parts {
-        /// Whether it is a conjunction.
+        /// Whether the connective is a conjunction.
         is_all: bool,
-        /// The terms of its parts.
+        /// The terms of the operands.
         parts: Vec<TermId>,
     },
-    /// Of a quantifier.
+    /// The term of a quantifier.
     Choices {
-        /// Whether it is universal.
+        /// Whether the quantifier is universal.
         is_all: bool,
-        /// Its scope if the component is elsewhere; `None` if it binds a set.
+        /// The term of the body when the bound component is outside the fragment, or `None` for a set
+        /// quantifier.
         elsewhere: Option<TermId>,
-        /// Its scope for the choices here: an antichain, by ascending numbers.
+        /// The terms of the body for the choices within the fragment: an antichain, sorted by index.
         here: Vec<TermId>,
     },
 }
 
-/// The terms of one component, by subformula and by the variables that are this component, or contain it.
+/// The terms of a single component, keyed by subformula and by the set of variables that denote or contain
+/// the component.
 type Leaves = FxHashMap<(SubformulaId, u64), TermId>;
 
-/// The automaton of one formula.
+/// The tree automaton of one formula.
 #[derive(Clone, Debug)]
 pub struct Terms {
     formula: Arc<StructuralFormula>,
-    /// The free variables of each subformula, as bits.
+    /// The free variables of each subformula, as a bit set.
     free: IndexVec<SubformulaId, u64>,
-    /// Whether `meets` is in the formula.
+    /// Whether the formula uses `meets`.
     has_ties: bool,
     /// Each term, and whether it holds at the root.
     terms: IndexVec<TermId, (Arc<Term>, bool)>,
@@ -118,7 +123,7 @@ pub struct Terms {
 }
 
 impl Terms {
-    /// The automaton of `formula`. Its operations end when `budget` does.
+    /// Creates the automaton of `formula`. Its operations stop when `budget` is exhausted.
     pub fn new(formula: Arc<StructuralFormula>, budget: &Budget) -> Self {
         let mut free: IndexVec<SubformulaId, u64> = IndexVec::new();
         let mut has_ties = false;
@@ -151,20 +156,20 @@ impl Terms {
         }
     }
 
-    /// The term with this number.
+    /// Returns the term with this index.
     pub fn get(&self, term: TermId) -> &Term {
         &self.terms[term].0
     }
 
-    /// Whether the formula holds in a whole instance that has this term.
+    /// Whether the formula holds in a complete instance whose root has this term.
     pub fn holds(&self, term: TermId) -> bool {
         self.terms[term].1
     }
 
-    /// The term of a component that a rule of `creator` creates.
+    /// Returns the term of a component of type `component` in `state` that is created by a rule of `creator`.
     ///
     /// # Errors
-    /// A limit was reached.
+    /// A size limit is reached, or the budget is exhausted.
     pub fn component(
         &mut self,
         creator: PredicateId,
@@ -174,17 +179,18 @@ impl Terms {
         self.leaf(Some(Component { creator, place: (component, state) }))
     }
 
-    /// The term of no component at all, and so of a borrowed one.
+    /// Returns the term of the empty fragment, which is also the term of a borrowed component.
     ///
     /// # Errors
-    /// A limit was reached.
+    /// A size limit is reached, or the budget is exhausted.
     pub fn nothing(&mut self) -> Result<TermId, NoTerm> {
         self.leaf(None)
     }
 
-    /// If so, every context in which `low` makes the formula true does the same for `high`.
+    /// Whether `high` subsumes `low`. If it does, every context that makes the formula true with `low` also
+    /// makes it true with `high`.
     pub fn is_below(&self, low: TermId, high: TermId) -> bool {
-        // Pairs of whole terms are too many to remember; those of their parts come again and again.
+        // There are too many pairs of top-level terms to cache, but pairs of subterms recur often.
         match (self.get(low), self.get(high)) {
             (Term::Literal(of, low), Term::Literal(_, high)) => {
                 let is_negated = matches!(self.formula.subformulas[*of], Subformula::Literal(_, false));
@@ -199,13 +205,15 @@ impl Terms {
             ) => {
                 let (each, some) = if *is_all { (high, low) } else { (low, high) };
                 elsewhere.zip(*other).is_none_or(|(low, high)| self.is_part_below(low, high))
-                    && each.iter().all(|&one| some.iter().any(|&best| self.is_as_good(*is_all, best, one)))
+                    && each
+                        .iter()
+                        .all(|&choice| some.iter().any(|&best| self.makes_redundant(*is_all, best, choice)))
             }
             _ => low == TermId::FALSE || high == TermId::TRUE,
         }
     }
 
-    /// The same, remembered.
+    /// Like [`Self::is_below`], but cached.
     fn is_part_below(&self, low: TermId, high: TermId) -> bool {
         if low == high || low.min(high) <= TermId::TRUE {
             return low == high || low == TermId::FALSE || high == TermId::TRUE;
@@ -214,12 +222,12 @@ impl Terms {
             return known;
         }
         let result = self.is_below(low, high);
-        remember(&mut self.order.borrow_mut(), (low, high), result)
+        cache(&mut self.order.borrow_mut(), (low, high), result)
     }
 
-    /// Whether a quantifier that has the choice `one` has no need of `other`.
-    fn is_as_good(&self, is_all: bool, one: TermId, other: TermId) -> bool {
-        if is_all { self.is_part_below(one, other) } else { self.is_part_below(other, one) }
+    /// Whether `choice` makes `other` redundant for a quantifier.
+    fn makes_redundant(&self, is_all: bool, choice: TermId, other: TermId) -> bool {
+        if is_all { self.is_part_below(choice, other) } else { self.is_part_below(other, choice) }
     }
 
     fn leaf(&mut self, component: Option<Component>) -> Result<TermId, NoTerm> {
@@ -227,7 +235,7 @@ impl Terms {
             return Ok(known);
         }
         let term = self.leaf_of(component, self.formula.whole, 0, &mut Leaves::default())?;
-        Ok(remember(&mut self.leaves, component, term))
+        Ok(cache(&mut self.leaves, component, term))
     }
 
     fn leaf_of(
@@ -266,19 +274,19 @@ impl Terms {
         Ok(term)
     }
 
-    /// The term of two disjoint groups of atoms of one rule.
-    fn join(&mut self, one: TermId, other: TermId) -> Result<TermId, NoTerm> {
-        let key = (one.min(other), one.max(other));
+    /// Returns the term of the union of two disjoint groups of atoms of one rule.
+    fn join(&mut self, first: TermId, other: TermId) -> Result<TermId, NoTerm> {
+        let key = (first.min(other), first.max(other));
         if key.0 <= TermId::TRUE {
             return Ok(key.0);
         }
         if let Some(&known) = self.joins.get(&key) {
             return Ok(known);
         }
-        let join = |terms: &mut Self, (&one, &other): (&TermId, &TermId)| terms.join(one, other);
-        let term = match (&*Arc::clone(&self.terms[one].0), &*Arc::clone(&self.terms[other].0)) {
-            (Term::Literal(of, one), Term::Literal(_, other)) => {
-                self.literal(*of, |atom| one.join(other, atom))?
+        let join = |terms: &mut Self, (&first, &other): (&TermId, &TermId)| terms.join(first, other);
+        let term = match (&*Arc::clone(&self.terms[first].0), &*Arc::clone(&self.terms[other].0)) {
+            (Term::Literal(of, first), Term::Literal(_, other)) => {
+                self.literal(*of, |atom| first.join(other, atom))?
             }
             (Term::Parts { is_all, parts }, Term::Parts { parts: others, .. }) => {
                 self.parts(*is_all, parts.iter().zip(others), join)?
@@ -296,10 +304,10 @@ impl Terms {
             }
             _ => unreachable!("terms of one subformula have one shape"),
         };
-        Ok(remember(&mut self.joins, key, term))
+        Ok(cache(&mut self.joins, key, term))
     }
 
-    /// `term` with all its literals changed.
+    /// Applies `change` to all literals of `term`.
     fn change(&mut self, term: TermId, change: &Change) -> Result<TermId, NoTerm> {
         let number = self.changes.get(change).copied().unwrap_or(self.changes.len());
         if number == self.changes.len() {
@@ -322,10 +330,10 @@ impl Terms {
                 self.choices(*is_all, elsewhere, here, changed)?
             }
         };
-        Ok(remember(&mut self.changed, (number, term), result))
+        Ok(cache(&mut self.changed, (number, term), result))
     }
 
-    /// The term of a literal, given the value of its atom.
+    /// Builds the term of a literal from the value of its atom.
     fn literal(
         &mut self,
         of: SubformulaId,
@@ -340,17 +348,17 @@ impl Terms {
         }
     }
 
-    /// The term of a connective. No part is made after one that decides it.
+    /// Builds the term of a connective, stopping at the first operand that decides it.
     fn parts<T>(
         &mut self,
         is_all: bool,
         items: impl IntoIterator<Item = T>,
-        mut make: impl FnMut(&mut Self, T) -> Result<TermId, NoTerm>,
+        mut build: impl FnMut(&mut Self, T) -> Result<TermId, NoTerm>,
     ) -> Result<TermId, NoTerm> {
         let mut parts = Vec::new();
         for item in items {
             self.spend(1)?;
-            match make(self, item)? {
+            match build(self, item)? {
                 part if part == TermId::of(!is_all) => return Ok(part),
                 part => parts.push(part),
             }
@@ -362,27 +370,27 @@ impl Terms {
         self.number(Term::Parts { is_all, parts }, holds)
     }
 
-    /// The term of a quantifier, with the best of the choices.
+    /// Builds the term of a quantifier, keeping only the choices that no other choice makes redundant.
     fn choices<T>(
         &mut self,
         is_all: bool,
         elsewhere: Option<TermId>,
         items: impl IntoIterator<Item = T>,
-        mut make: impl FnMut(&mut Self, T) -> Result<TermId, NoTerm>,
+        mut build: impl FnMut(&mut Self, T) -> Result<TermId, NoTerm>,
     ) -> Result<TermId, NoTerm> {
         let useless = TermId::of(is_all);
         let mut here: Vec<TermId> = Vec::new();
         for item in items {
             self.spend(1 + here.len())?;
-            let new = make(self, item)?;
+            let new = build(self, item)?;
             if new == TermId::of(!is_all) {
                 return Ok(new);
             }
             if new != useless
                 && !here.contains(&new)
-                && !here.iter().any(|&old| self.is_as_good(is_all, old, new))
+                && !here.iter().any(|&old| self.makes_redundant(is_all, old, new))
             {
-                here.retain(|&old| !self.is_as_good(is_all, new, old));
+                here.retain(|&old| !self.makes_redundant(is_all, new, old));
                 here.push(new);
             }
             if here.len() > MAX_CHOICES {
@@ -397,7 +405,7 @@ impl Terms {
         self.number(Term::Choices { is_all, elsewhere, here }, holds)
     }
 
-    /// Whether all of `terms` hold at the root, or some.
+    /// Whether all of `terms` (if `is_all`) or some of them hold at the root.
     fn hold(&self, is_all: bool, terms: &[TermId]) -> bool {
         let holds = |&term: &TermId| self.holds(term);
         if is_all { terms.iter().all(holds) } else { terms.iter().any(holds) }
@@ -415,7 +423,7 @@ impl Terms {
         Ok(self.terms.push((term, holds)))
     }
 
-    /// Looks at the budget now and then.
+    /// Records `work`, and checks the budget periodically.
     fn spend(&mut self, work: usize) -> Result<(), NoTerm> {
         self.work += work;
         if self.work < 4096 {
@@ -426,8 +434,8 @@ impl Terms {
     }
 }
 
-fn remember<K: Eq + std::hash::Hash, V: Copy>(known: &mut FxHashMap<K, V>, key: K, value: V) -> V {
-    if known.len() >= MAX_REMEMBERED {
+fn cache<K: Eq + std::hash::Hash, V: Copy>(known: &mut FxHashMap<K, V>, key: K, value: V) -> V {
+    if known.len() >= MAX_CACHED {
         known.clear();
     }
     known.insert(key, value);

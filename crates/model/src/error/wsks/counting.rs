@@ -1,27 +1,30 @@
-//! Formulas over components as Boolean combinations of counts.
+//! Translates formulas over components into Boolean combinations of counts.
 //!
-//! **Thresholds.** Let φ be a part of a formula and t(φ) be
-//! - 0 for constants, x ∈ X and x = y; 1 for X = Y and X ⊆ Y;
-//! - the largest of its parts' for a connective;
-//! - t(ψ) + 1 for a quantifier over components with body ψ, 2·t(ψ) for one over sets. Where the variable is
-//!   not free in ψ: the larger of t(ψ) and 1, or t(ψ).
+//! **Thresholds.** The threshold t(φ) of a subformula φ is:
+//! - 0 for constants, x ∈ X and x = y, and 1 for X = Y and X ⊆ Y;
+//! - the maximum over the operands for a connective;
+//! - t(ψ) + 1 for a first-order quantifier with body ψ, and 2·t(ψ) for a set quantifier. If the variable is
+//!   not free in ψ, it is max(t(ψ), 1) and t(ψ), respectively.
 //!
-//! Claim: whether φ holds does not change when the count of an anonymous [cell](super::evaluate) is
-//! changed from one number ≥ t(φ) to another. By induction. What x ∈ X and x = y say depends on the cells of
-//! bound components, which have no counts. X = Y and X ⊆ Y say which cells are not empty. Parts of a
-//! connective see sums of the cells, as they know fewer variables; a sum with a part ≥ t is ≥ t. ∃x ψ: a
-//! component can be taken out of a cell if its count is ≥ 1, then one less is left: a count ≥ t(ψ) + 1
-//! leaves one ≥ t(ψ). ∃X ψ: a cell of n components is split into k and n − k, of which ψ only sees min(k, t)
-//! and min(n − k, t) with t = t(ψ). If n ≥ 2t, the pairs that can be seen so are (a, t) and (t, b) for all
-//! a, b ≤ t, which does not depend on n: were both parts smaller than t, n would be less than 2t; and (a, t)
-//! is seen at k = a for a < t, as then n − k > t, and (t, t) at k = t. Universal quantifiers are negations.
+//! **Claim.** The truth of φ does not change when the count of an anonymous [cell](super::evaluate) changes
+//! from one number ≥ t(φ) to another. The proof is by induction on φ.
+//! - x ∈ X and x = y depend only on the cells of bound components, which are not anonymous. X = Y and X ⊆ Y
+//!   depend only on which cells are nonempty.
+//! - An operand of a connective may have fewer free variables, and then sees sums of cells. A sum with a
+//!   summand ≥ t is itself ≥ t.
+//! - ∃x ψ takes one component out of a nonempty cell, so a count ≥ t(ψ) + 1 leaves a count ≥ t(ψ).
+//! - ∃X ψ splits a cell of n components into k and n − k, of which ψ sees only min(k, t) and min(n − k, t),
+//!   where t = t(ψ). If n ≥ 2t, the observable pairs are (a, t) and (t, b) for all a, b ≤ t, independently of
+//!   n. Both parts cannot be smaller than t, since n ≥ 2t. The pair (a, t) with a < t arises for k = a,
+//!   because then n − k > t, and (t, t) arises for k = t.
+//! - Universal quantifiers follow by negation.
 //!
-//! So with T = t of the whole, the formula is a function of the counts of all colors that some component can
-//! have, each capped at T: of (T + 1)^(number of colors) cases. Each is evaluated once, and the table
-//! becomes a decision diagram over the colors, whose equal branches are one; its branches are comparisons
-//! `#color >= k`.
+//! Let T be the threshold of the whole formula. The formula is then a function of the counts of the colors
+//! that a component can have, each capped at T, which gives (T + 1)^(number of colors) cases. Each case is
+//! evaluated once, and the truth table is turned into a reduced decision diagram over the colors. The
+//! branches of the diagram become comparisons such as `#color >= k`.
 //!
-//! The cases are limited: where there are too many, there is no reduction, and never a wrong one.
+//! The number of cases is limited. Beyond the limit the translation fails; it never approximates.
 
 use std::borrow::Cow;
 
@@ -34,14 +37,14 @@ use crate::error::{Comparison, Count, ErrorFormula};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::join::joined;
 
-/// The most cases that are evaluated.
+/// The maximum number of cases to evaluate.
 const MAX_CASES: u64 = 4_096;
-/// The most steps that this may take.
+/// The maximum number of evaluation steps for all cases together.
 const MAX_WORK: u64 = 5_000_000;
-/// The most comparisons that are written.
+/// The maximum number of comparisons in the result.
 const MAX_COMPARISONS: usize = 4_096;
 
-/// Why a formula over components is not made a combination of counts.
+/// The reason why a formula over components could not be translated into counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotCounting {
     /// There are too many cases to distinguish.
@@ -50,9 +53,9 @@ pub enum NotCounting {
          more than {MAX_CASES} cases"
     )]
     Cases {
-        /// Colors.
+        /// The number of colors.
         colors: usize,
-        /// The number up to which they are counted.
+        /// The threshold at which each count is capped.
         threshold: u64,
     },
     /// The cases take too long to evaluate.
@@ -70,16 +73,17 @@ impl From<TooMuchWork> for NotCounting {
 }
 
 impl ErrorFormula {
-    /// The formula with every formula over components replaced by an equivalent combination of counts. The
-    /// same formula gives the same result: error states of a certificate are laid out by it.
+    /// Replaces every formula over components by an equivalent combination of counts. The result is
+    /// deterministic, which matters because it fixes the layout of the error states in a certificate.
     ///
     /// # Errors
-    /// One of them has none that is small enough.
+    /// The translation of some formula over components exceeds a limit.
     pub fn counting(&self) -> Result<Cow<'_, ErrorFormula>, NotCounting> {
         if self.has_component_formula() { Ok(Cow::Owned(self.replaced()?)) } else { Ok(Cow::Borrowed(self)) }
     }
 
-    /// Whether a formula over components is part of it. Without recursion: any formula may be given.
+    /// Whether the formula contains a formula over components. The search is iterative, so any nesting depth
+    /// is safe.
     pub(crate) fn has_component_formula(&self) -> bool {
         let mut open = vec![self];
         while let Some(formula) = open.pop() {
@@ -114,7 +118,8 @@ impl ErrorFormula {
 }
 
 impl ComponentFormula {
-    /// The number up to which components of one color have to be counted: t of the module's text.
+    /// Returns the threshold t defined in the module documentation: components of one color need only be
+    /// counted up to this number.
     pub fn threshold(&self) -> u64 {
         let mut thresholds: IndexVec<PartId, u64> = IndexVec::new();
         for part in self.parts.iter() {
@@ -135,18 +140,18 @@ impl ComponentFormula {
         thresholds[self.whole()]
     }
 
-    /// A Boolean combination of counts that holds in the same markings.
+    /// Returns a Boolean combination of counts that holds in the same global states.
     ///
     /// # Errors
-    /// There is none that is small enough and quickly found.
+    /// There are too many cases, their evaluation takes too long, or the result is too large.
     pub(crate) fn counting(&self) -> Result<ErrorFormula, NotCounting> {
         let threshold = self.threshold();
-        // No component ever has one of the others.
+        // The other colors always have a count of 0.
         let colors = self.occurring.len();
         let too_many = NotCounting::Cases { colors, threshold };
         let values = threshold.checked_add(1).ok_or(too_many)?;
         let mut cases: u64 = 1;
-        // A threshold of 0 has one case, however many colors there are.
+        // A threshold of 0 gives a single case, regardless of the number of colors.
         for _ in 0..if threshold > 0 { colors } else { 0 } {
             cases = cases.saturating_mul(values);
             if cases > MAX_CASES {
@@ -158,7 +163,7 @@ impl ComponentFormula {
         let mut table = Vec::new();
         for case in 0..cases {
             let mut rest = case;
-            // The last color changes fastest.
+            // The last color varies fastest.
             for &color in self.occurring.iter().rev() {
                 counts[color.index()] = rest % values;
                 rest /= values;
@@ -172,12 +177,13 @@ impl ComponentFormula {
     }
 }
 
-/// A node of a decision diagram: 0 is false, 1 is true, the others are in [`Diagram::nodes`].
+/// A node of a decision diagram: 0 is false, 1 is true, and the others are stored in [`Diagram::nodes`].
 type DiagramNode = usize;
 
 /// A reduced decision diagram over the counts of colors.
 struct Diagram {
-    /// A color, and per count the node to go on with. Those of 0 and 1 are empty.
+    /// For each node, its color and its successor for each count. The entries for nodes 0 and 1 are
+    /// placeholders.
     nodes: Vec<(usize, Vec<DiagramNode>)>,
     known: FxHashMap<(usize, Vec<DiagramNode>), DiagramNode>,
 }
@@ -187,11 +193,12 @@ impl Diagram {
         Diagram { nodes: vec![(0, Vec::new()), (0, Vec::new())], known: FxHashMap::default() }
     }
 
-    /// The diagram of a table that has one entry per case, the last color's count changing fastest; each
-    /// count has `values` values.
+    /// Builds the diagram of a truth table with one entry per case. Each count ranges over `values` values,
+    /// and the count of the last color varies fastest.
     fn of_table(&mut self, table: &[bool], values: usize) -> DiagramNode {
         let mut row: Vec<DiagramNode> = table.iter().map(|&value| usize::from(value)).collect();
-        // How many colors there are, from the number of cases: the last one first.
+        // Derive the number of colors from the number of cases. The diagram is then built from the last color
+        // up.
         let mut color = 0;
         let mut cases = row.len();
         while values > 1 && cases > 1 {
@@ -220,19 +227,20 @@ impl Diagram {
         self.nodes.len() - 1
     }
 
-    /// A diagram as a formula. (Parts that the diagram shares are written again.)
+    /// Converts a diagram into a formula. Shared nodes are duplicated.
     fn formula(
         &self,
         root: DiagramNode,
         colors: &[&Vec<(TypeId, StateId)>],
     ) -> Result<ErrorFormula, NotCounting> {
-        // Children have smaller numbers than their parents. Per node its formula and its comparisons.
+        // The formula of each node and its number of comparisons. Children have smaller indexes than their
+        // parents.
         let mut formulas: Vec<(ErrorFormula, usize)> =
             vec![(ErrorFormula::Or(Vec::new()), 0), (ErrorFormula::And(Vec::new()), 0)];
         for (color, children) in self.nodes.iter().skip(2) {
             let places = colors[*color];
             let mut size = 0_usize;
-            let mut ways = Vec::new();
+            let mut disjuncts = Vec::new();
             let mut from = 0;
             while let Some(&child) = children.get(from) {
                 let rest = &children[from..];
@@ -249,17 +257,17 @@ impl Diagram {
                         ErrorFormula::And(more) => parts.extend(more.iter().cloned()),
                         other => parts.push(other.clone()),
                     }
-                    ways.push(joined(parts, ErrorFormula::And));
+                    disjuncts.push(joined(parts, ErrorFormula::And));
                 }
                 from = to;
             }
-            formulas.push((joined(ways, ErrorFormula::Or), size));
+            formulas.push((joined(disjuncts, ErrorFormula::Or), size));
         }
         formulas.into_iter().nth(root).map(|(formula, _)| formula).ok_or(NotCounting::Size)
     }
 }
 
-/// The comparisons that say: at least `from` components are at these places, and fewer than `to`.
+/// Returns comparisons stating that at least `from` and fewer than `to` components are in these states.
 fn range(places: &[(TypeId, StateId)], from: usize, to: Option<usize>) -> Vec<ErrorFormula> {
     let compare = |comparison, bound: usize| {
         let weights = places.iter().map(|&(component, state)| (component, state, 1)).collect();

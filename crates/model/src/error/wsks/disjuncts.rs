@@ -1,16 +1,16 @@
-//! The disjuncts of a formula over components.
+//! Splits a formula over components into disjuncts.
 //!
-//! Conjunction and existential quantification distribute over disjunction. So a formula with a disjunction below
-//! only these is equivalent to the disjunction of its copies, each of which keeps one disjunct.
+//! Conjunction and existential quantification distribute over disjunction. If a disjunction is nested only in
+//! these, the formula is equivalent to a disjunction of copies, each of which keeps one disjunct.
 
 use super::{Builder, ComponentFormula, Part, PartId, SetTerm};
 use crate::system::System;
 
 impl ComponentFormula {
-    /// Splits the formula at its first disjunction that can be moved to the top, if it has one.
+    /// Splits the formula at the first disjunction that can be moved to the top level, if there is one.
     ///
-    /// The formula has the value `truth` in a marking if and only if one of the results has that value. There
-    /// are at least two results.
+    /// The formula has the value `truth` in a global state if and only if one of the results has that value.
+    /// There are at least two results.
     pub fn disjuncts<'a>(
         &'a self,
         system: &'a System,
@@ -25,7 +25,7 @@ impl ComponentFormula {
         }))
     }
 
-    /// The path to the disjunction, as positions of operands, and the number of its disjuncts.
+    /// Returns the path to the disjunction, as a list of operand positions, and the number of its disjuncts.
     fn first_disjunction(&self, id: PartId, truth: bool) -> Option<(Vec<usize>, usize)> {
         let conjuncts = match (&self.parts[id], truth) {
             (Part::Or(parts), true) | (Part::And(parts), false) if parts.len() > 1 => {
@@ -47,7 +47,7 @@ impl ComponentFormula {
         })
     }
 
-    /// Copies a part. The last step of `path` selects the operand that replaces its disjunction.
+    /// Copies a subformula. The last step of `path` selects the operand that replaces its disjunction.
     fn copy(&self, id: PartId, path: &[usize], builder: &mut Builder) -> PartId {
         let mut part = self.parts[id].clone();
         if let &[choice] = path {

@@ -1,32 +1,34 @@
-//! The truth of a formula, by the numbers of components of each color.
+//! Evaluates a formula over components, given the number of components of each color.
 //!
-//! What a formula can see of the components is a multiset of *cells*: color, which of the set variables in
-//! scope contain it, and how many components are so; a component that a variable is bound to is a cell of its
-//! own. A component variable is bound to one component of some cell: which one makes no difference. A set
-//! variable takes some number of components out of each cell, again no matter which. So there are
-//! polynomially many choices, not exponentially many. Parts are evaluated once per state of their free
-//! variables.
+//! A formula observes the components as a multiset of *cells*. A cell consists of a color, the set variables
+//! in scope that contain its components, and a count. A component that is bound to a variable forms a cell of
+//! its own, and all other cells are *anonymous*.
+//!
+//! A first-order quantifier chooses only a cell, since the components in a cell are indistinguishable.
+//! Likewise, a set quantifier chooses only how many components to take from each cell. The number of choices
+//! is therefore polynomial rather than exponential. Quantified subformulas are evaluated once per valuation
+//! of their free variables.
 
 use rustc_hash::FxHashMap;
 
 use super::{ComponentFormula, Order, Part, PartId, SetTerm, Variable};
 use paramcheck_text::index::Idx;
 
-/// The evaluation takes more work than allowed.
+/// The error returned when an evaluation exceeds its step limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("evaluating the formula over components takes too long")]
 pub struct TooMuchWork;
 
 impl ComponentFormula {
-    /// Whether the formula holds where `counts` components are of each color, in at most `work` steps.
+    /// Whether the formula holds when `counts[c]` components have the color `c`.
     ///
     /// # Errors
-    /// It takes more steps.
+    /// The evaluation needs more than `work` steps.
     pub fn holds(&self, counts: &[u64], work: u64) -> Result<bool, TooMuchWork> {
         Evaluation::new(self, work).whole(counts)
     }
 
-    /// As [`ComponentFormula::holds`], with its errors, and how many steps were taken.
+    /// Like [`ComponentFormula::holds`], but also returns the number of steps taken.
     pub fn holds_and_cost(&self, counts: &[u64], work: u64) -> (Result<bool, TooMuchWork>, u64) {
         let mut evaluation = Evaluation::new(self, work);
         let holds = evaluation.whole(counts);
@@ -34,21 +36,21 @@ impl ComponentFormula {
     }
 }
 
-/// Components that look alike to the variables in scope.
+/// A group of components that the variables in scope cannot distinguish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Cell {
     color: usize,
-    /// The set variables that contain them.
+    /// The set variables that contain the components, as a bit set.
     sets: u64,
-    /// The component variables bound to the component; where there is one, it is alone.
+    /// The first-order variables bound to the component, as a bit set. If there are any, the count is 1.
     names: u64,
     count: u64,
 }
 
-/// Cells in ascending order, none empty, anonymous ones different in color or sets.
+/// Nonempty cells in ascending order. Any two anonymous cells differ in their color or their sets.
 type State = Vec<Cell>;
 
-/// Evaluates one formula, perhaps for several counts.
+/// An evaluator for one formula, which can be reused for several vectors of counts.
 pub(super) struct Evaluation<'a> {
     formula: &'a ComponentFormula,
     known: FxHashMap<(PartId, State), bool>,
@@ -56,19 +58,19 @@ pub(super) struct Evaluation<'a> {
 }
 
 impl<'a> Evaluation<'a> {
-    /// Evaluates `formula` in at most `work` steps altogether.
+    /// Creates an evaluator for `formula` with a total limit of `work` steps.
     pub(super) fn new(formula: &'a ComponentFormula, work: u64) -> Self {
         Evaluation { formula, known: FxHashMap::default(), work }
     }
 
-    /// Whether the formula holds for these numbers of components per color.
+    /// Whether the formula holds for these counts per color.
     pub(super) fn whole(&mut self, counts: &[u64]) -> Result<bool, TooMuchWork> {
         let cells = counts.iter().enumerate().map(|(color, &count)| Cell { color, sets: 0, names: 0, count });
         let state: State = cells.filter(|cell| cell.count > 0).collect();
         self.part(self.formula.whole(), &state)
     }
 
-    /// Whether a part holds. Recursion is bounded by the nesting of formulas.
+    /// Whether a subformula holds. The recursion depth is bounded by the nesting limit for formulas.
     fn part(&mut self, id: PartId, state: &State) -> Result<bool, TooMuchWork> {
         self.spend(1 + state.len() as u64)?;
         let formula = self.formula;
@@ -107,10 +109,11 @@ impl<'a> Evaluation<'a> {
                     return Ok(known);
                 }
                 let state = &key.1;
-                // For all = there is none that does not.
+                // ∀x φ is evaluated as ¬∃x ¬φ.
                 let wanted = !quantifier.is_universal;
                 let found = if !formula.is_free(*variable, *body) {
-                    // Every choice is as good as any other; for a component there may be none.
+                    // All choices are equivalent, but a first-order variable has no choice in an empty
+                    // instance.
                     let is_choice = quantifier.order == Order::Second || !state.is_empty();
                     is_choice && self.part(*body, state)? == wanted
                 } else if quantifier.order == Order::First {
@@ -125,7 +128,7 @@ impl<'a> Evaluation<'a> {
         }
     }
 
-    /// Whether some component makes `body` as `wanted`.
+    /// Whether `body` has the value `wanted` for some component.
     fn some_component(
         &mut self,
         variable: Variable,
@@ -148,7 +151,7 @@ impl<'a> Evaluation<'a> {
         Ok(false)
     }
 
-    /// Whether some set of components makes `body` as `wanted`.
+    /// Whether `body` has the value `wanted` for some set of components.
     fn some_set(
         &mut self,
         variable: Variable,
@@ -156,7 +159,7 @@ impl<'a> Evaluation<'a> {
         wanted: bool,
         state: &State,
     ) -> Result<bool, TooMuchWork> {
-        // Per cell how many of its components are taken.
+        // The number of components taken from each cell.
         let mut taken = vec![0_u64; state.len()];
         loop {
             let mut chosen = State::with_capacity(2 * state.len());
@@ -171,7 +174,7 @@ impl<'a> Evaluation<'a> {
             if self.part(body, &chosen)? == wanted {
                 return Ok(true);
             }
-            // The next combination.
+            // Advance to the next combination.
             let mut is_last = true;
             for (number, cell) in taken.iter_mut().zip(state) {
                 if *number < cell.count {
@@ -201,12 +204,12 @@ impl<'a> Evaluation<'a> {
     }
 }
 
-/// The cell of the component that `variable` is bound to.
+/// Returns the cell of the component that `variable` is bound to.
 fn cell_of(state: &State, variable: Variable) -> Option<&Cell> {
     state.iter().find(|cell| cell.names & variable.bit() != 0)
 }
 
-/// What can be seen of a state by these variables alone.
+/// Projects a state onto the variables in `free`, merging the cells that become indistinguishable.
 fn restricted(state: &State, free: u64) -> State {
     let mut cells: State =
         state.iter().map(|cell| Cell { sets: cell.sets & free, names: cell.names & free, ..*cell }).collect();

@@ -1,7 +1,7 @@
-//! Formulas over components as text: the syntax tree that they could have come from, printed.
+//! Prints formulas over components by converting them back into syntax trees.
 //!
-//! A set of states is called as it was where it was read; one that is a single state of one type gets its
-//! type.
+//! A state set keeps the name that it had in the source, except that a single state of a single type is
+//! qualified with its type.
 
 use super::{ComponentFormula, Part, PartId, SetTerm, StateSetId, Variable};
 use crate::syntax::ast::{
@@ -14,7 +14,7 @@ use paramcheck_text::source::Span;
 const NOWHERE: Span = Span { start: 0, end: 0 };
 
 impl ComponentFormula {
-    /// The formula as text, `wsks { … }`. It can be read again.
+    /// Prints the formula as `wsks { … }`, in a form that can be parsed again.
     pub fn print(&self, system: &System) -> String {
         let formula = Printer { formula: self, system, names: Vec::new() }.part(self.whole());
         crate::syntax::print::expression(&ErrorExpression::Wsks(Wsks { formula, span: NOWHERE }))
@@ -24,12 +24,12 @@ impl ComponentFormula {
 struct Printer<'a> {
     formula: &'a ComponentFormula,
     system: &'a System,
-    /// What the variables in scope are called.
+    /// The names of the variables in scope.
     names: Vec<&'a str>,
 }
 
 impl<'a> Printer<'a> {
-    /// Recursion is bounded by the nesting of formulas.
+    /// Converts a subformula. The recursion depth is bounded by the nesting limit for formulas.
     fn part(&mut self, id: PartId) -> WsksFormula {
         let formula = self.formula;
         match &formula.parts[id] {
@@ -66,7 +66,7 @@ impl<'a> Printer<'a> {
                 let mut variables = vec![ident(name)];
                 self.names.push(name);
                 let mut body = *body;
-                // `ex1 x: ex1 y:` is `ex1 x, y:`, unless that would bind a name twice.
+                // Merge `ex1 x: ex1 y:` into `ex1 x, y:`, unless that would bind a name twice.
                 while let Part::Quantified { quantifier: next, name, body: inner, .. } = &formula.parts[body]
                     && next == quantifier
                     && variables.iter().all(|variable| variable.text != *name)

@@ -1,15 +1,16 @@
 use crate::lower::load;
 
-/// The texts that the warnings W0215 and W0216 about a model point at, the first place of each.
+/// Returns the code and the primary source fragment of each W0215 and W0216 warning.
 fn warned(text: &str) -> Vec<String> {
     let lowered = load(text);
     assert!(lowered.system.is_some(), "{text}: {:?}", lowered.diagnostics);
-    let found = lowered.diagnostics.iter().filter(|one| ["W0215", "W0216"].contains(&one.code.id));
-    let place = found.map(|one| (one.code.id, one.labels.first().unwrap().span));
+    let found =
+        lowered.diagnostics.iter().filter(|diagnostic| ["W0215", "W0216"].contains(&diagnostic.code.id));
+    let place = found.map(|diagnostic| (diagnostic.code.id, diagnostic.labels.first().unwrap().span));
     place.map(|(id, span)| format!("{id} {}", &text[span.start..span.end])).collect()
 }
 
-/// A lock and its user, with these lines for the lock.
+/// Returns a model of a lock and its user, with `lock` as the body of the lock's type.
 fn locked(lock: &str) -> String {
     format!(
         "component Lock {{ {lock} }}
@@ -19,37 +20,37 @@ fn locked(lock: &str) -> String {
 }
 
 #[test]
-fn states_to_which_nothing_leads_are_warned_of() {
+fn unreachable_states_get_a_warning() {
     let lock = "states free, taken, lost; init free; free -take-> taken; taken -give-> free;";
     assert_eq!(warned(&locked(lock)), ["W0215 lost"]);
-    // A transition from the state itself, or to elsewhere, does not help.
+    // Self-loops and outgoing transitions do not make a state reachable.
     assert_eq!(warned(&locked(&format!("{lock} lost -> lost; lost -take-> free;"))), ["W0215 lost"]);
     assert_eq!(warned(&locked(&format!("{lock} taken -> lost;"))), [""; 0]);
-    // States that lead to each other are not led to.
+    // Nor does a cycle of unreachable states.
     let pair = format!("{} lost -> gone; gone -> lost;", lock.replace("lost", "lost, gone"));
     assert_eq!(warned(&locked(&pair)), ["W0215 lost"]);
 }
 
 #[test]
-fn where_components_start_depends_on_the_rules_that_occur() {
+fn initial_states_come_from_reachable_rules() {
     let types = "component Node { states a, b; init a; a -tick-> a; b -tick-> b; }\n";
     assert_eq!(warned(&format!("{types} Sys() <- new x . <tick(x)> (Node(x));")), ["W0215 b"]);
     assert_eq!(warned(&format!("{types} Sys() <- new x . <tick(x)> (Node[b](x));")), ["W0215 a"]);
     assert_eq!(warned(&format!("{types} Sys() <- new x . <tick(x)> (Node[*](x));")), [""; 0]);
     let spare = "Sys() <- new x . <tick(x)> (Node(x)); Spare() <- new x . <tick(x)> (Node[b](x));";
     assert_eq!(warned(&format!("{types} {spare}")), ["W0215 b"]);
-    // Of a type without components nothing is expected.
+    // A type that is never instantiated gets no warning.
     let other = "component Other { states c, d; init c; } Sys() <- new x . <tick(x)> (Node[a, b](x));";
     assert_eq!(warned(&format!("{types} {other}")), [""; 0]);
 }
 
 #[test]
-fn ports_that_wait_for_each_other_are_warned_of() {
+fn ports_that_block_each_other_get_a_warning() {
     let turned = "states free, taken; init taken; free -take-> taken; taken -give-> free;";
     assert_eq!(warned(&locked(turned)), ["W0216 give", "W0216 enter"]);
     assert_eq!(warned(&locked(&turned.replace("init taken", "init free"))), [""; 0]);
     assert_eq!(warned(&locked(&format!("{turned} taken -> free;"))), [""; 0]);
-    // The cause may be a state that is never entered, or a port that nothing uses.
+    // The cause may be an unreachable state or an unused port.
     let lost = "states free, taken, lost; init free; lost -take-> taken; taken -give-> free;";
     assert_eq!(
         warned(&locked(&format!("{lost} free -> taken;"))),
@@ -59,14 +60,15 @@ fn ports_that_wait_for_each_other_are_warned_of() {
 }
 
 #[test]
-fn partners_of_one_cause_are_one_warning() {
+fn ports_with_the_same_cause_share_a_warning() {
     let text = "component Door { states shut, open; init shut; open -pass-> open; shut -> shut; }
         component Man { states out, in1; init out; out -go-> in1; in1 -> out; }
         component Dog { states far, near; init far; far -run-> near; near -> far; }
         Sys() <- new d, m, h . <pass(d) go(m) run(h)> (Door(d), Man(m), Dog(h));";
     let lowered = load(text);
-    let found: Vec<_> = lowered.diagnostics.iter().map(|one| (one.code.id, one.labels.len())).collect();
-    // The port of the man, that of the dog, the interaction, and that of the door.
+    let found: Vec<_> =
+        lowered.diagnostics.iter().map(|diagnostic| (diagnostic.code.id, diagnostic.labels.len())).collect();
+    // The labels are the man's port, the dog's port, the interaction and the door's port.
     assert_eq!(found, [("W0215", 1), ("W0216", 4)]);
 }
 

@@ -1,4 +1,5 @@
-//! The names in quantified participants. What needs all rules to be checked is in `lower::collective`.
+//! Resolves the names in quantified participants. Checks that need all rules are in
+//! `lower::quantified_interaction`.
 
 use itertools::Itertools;
 
@@ -14,7 +15,7 @@ use paramcheck_text::diagnostic::codes::model::errors;
 use paramcheck_text::reading::Ident;
 
 impl<'a> Resolver<'_, 'a> {
-    /// The quantified participants of an interaction; `None` if one is broken (reported).
+    /// Resolves the quantified participants of an interaction, or returns `None` after reporting an error.
     pub(super) fn quantified(
         &self,
         interaction: &'a ast::Interaction,
@@ -22,16 +23,17 @@ impl<'a> Resolver<'_, 'a> {
         report: &mut Report,
     ) -> Option<Vec<QuantifiedDraft>> {
         let written = &interaction.quantified;
-        let mut picked = written.iter().filter(|one| one.quantifier == Quantifier::Some);
+        let mut picked = written.iter().filter(|part| part.quantifier == Quantifier::Some);
         if let Some(excess) = picked.nth(MAX_PICKED).or(written.get(MAX_QUANTIFIED)) {
             let message = "this interaction has too many quantified participants";
             let help = format!("it may have {MAX_QUANTIFIED}, of which {MAX_PICKED} may be `some`");
             report.add(Diagnostic::new(&errors::TOO_LARGE, message, excess.span, "one too many").help(help));
             return None;
         }
-        let drafts = written.iter().filter_map(|one| {
-            let (port, region) = (self.quantified_port(one, report), self.region(&one.region, scope, report));
-            let (quantifier, span) = (one.quantifier, one.span);
+        let drafts = written.iter().filter_map(|part| {
+            let (port, region) =
+                (self.quantified_port(part, report), self.region(&part.region, scope, report));
+            let (quantifier, span) = (part.quantifier, part.span);
             Some(QuantifiedDraft { quantifier, port: port?, region: region?, span, link_use: None })
         });
         Some(drafts.collect_vec()).filter(|drafts| drafts.len() == written.len())
@@ -85,7 +87,7 @@ impl<'a> Resolver<'_, 'a> {
         }
     }
 
-    /// The positions of the atoms that `in` names; or what is wrong, and what helps.
+    /// Returns the positions of the atoms that `in` refers to, or an error message with its help text.
     fn atoms_of(
         &self,
         predicate: &Ident,
@@ -107,10 +109,10 @@ impl<'a> Resolver<'_, 'a> {
         }
         let list = |names: &[Ident]| format!("({})", names.iter().map(|name| &name.text).format(", "));
         let wanted = arguments.map(list);
-        let is_meant = |atom: &ast::Atom| {
+        let is_selected = |atom: &ast::Atom| {
             atom.name.text == name && wanted.as_ref().is_none_or(|wanted| *wanted == list(&atom.arguments))
         };
-        let found = atoms.iter().positions(is_meant).collect_vec();
+        let found = atoms.iter().positions(is_selected).collect_vec();
         if !found.is_empty() {
             return Ok(found);
         }
@@ -123,7 +125,7 @@ impl<'a> Resolver<'_, 'a> {
         ))
     }
 
-    /// The predicate that `within` names.
+    /// Resolves the predicate after `within`.
     fn predicate(&self, name: &Ident, report: &mut Report) -> Option<PredicateId> {
         let found = self.predicate_named.get(name.text.as_str()).copied();
         if found.is_none() && report.is_first(&errors::NOT_WITHIN, &name.text) {
@@ -136,7 +138,7 @@ impl<'a> Resolver<'_, 'a> {
     }
 }
 
-/// The complaint of a quantified participant behind `forbid`.
+/// Builds the diagnostic for a quantified participant in a `forbid` pattern.
 pub(super) fn in_pattern(quantified: &ast::Quantified) -> Diagnostic {
     let message = format!("`{}` stands in a pattern", quantified.quantifier.word());
     Diagnostic::new(&errors::QUANTIFIED_PATTERN, message, quantified.span, "only interactions have it")

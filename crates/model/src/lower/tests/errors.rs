@@ -1,4 +1,4 @@
-//! Errors: what they mean, and how they are printed.
+//! Tests of lowering and printing error conditions.
 
 use pretty_assertions::assert_eq;
 
@@ -15,7 +15,7 @@ const SYSTEM: &str =
     "component Holder { states idle, hbusy; init hbusy; hbusy -out-> idle; idle -in-> hbusy; }
 Sys() <- new x, y . <out(x) in(y) + out(y) in(x)> forbid near <busy(x) hbusy(y)> (Node(x), Holder(y));\n";
 
-/// The errors of a text behind `SYSTEM`, printed.
+/// Appends `text` to `SYSTEM`, and prints the resulting error conditions.
 fn errors(text: &str) -> Vec<String> {
     let system = system(&format!("{NODE}{SYSTEM}{text}"));
     system
@@ -26,7 +26,7 @@ fn errors(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn names_are_replaced_in_any_order_and_errors_come_in_source_order() {
+fn names_are_inlined_in_any_order_and_errors_keep_source_order() {
     assert_eq!(
         errors(
             "error last = first & !near | deadlock;
@@ -44,7 +44,7 @@ fn names_are_replaced_in_any_order_and_errors_come_in_source_order() {
 }
 
 #[test]
-fn a_state_without_type_is_that_of_every_type_and_sums_add() {
+fn an_unqualified_state_counts_in_every_type_and_weights_add_up() {
     assert_eq!(
         errors("error e = #idle + #Holder.idle + #busy + #busy + #busy < 7;")[1],
         "e = #Node.idle + #Node.busy + #Node.busy + #Node.busy + #Holder.idle + #Holder.idle < 7"
@@ -93,7 +93,7 @@ fn lower_given(system: &System, text: &str) -> Result<NamedError, Vec<Diagnostic
 }
 
 #[test]
-fn an_error_given_beside_the_text_may_name_those_in_it() {
+fn an_external_error_may_refer_to_those_of_the_model() {
     let system = system(&format!("{NODE}{SYSTEM}critical busy, hbusy;\nerror both = critical & near;"));
     let error = lower_given(&system, "extra = both | !deadlock & #Node.idle + #busy <= 1").unwrap();
     assert_eq!(error.name, "extra");
@@ -113,7 +113,7 @@ fn an_error_given_beside_the_text_may_name_those_in_it() {
         rejected("extra = nea | #bussy == 1 | #Nod.busy == 1 | #Node.hbusy == 1"),
         ["E0205", "E0204", "E0202", "E0204"]
     );
-    // A warning does not refuse it.
+    // A warning does not cause rejection.
     assert!(lower_given(&system, "extra = #busy >= 0").is_ok());
 }
 

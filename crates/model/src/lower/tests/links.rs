@@ -1,4 +1,4 @@
-//! What links stand for.
+//! Tests of link expansion.
 
 use pretty_assertions::assert_eq;
 
@@ -6,7 +6,7 @@ use super::{NODE, codes, system};
 use crate::rule::Rule;
 use crate::system::System;
 
-/// A rule's interactions and patterns as text, in order.
+/// Prints the interactions and patterns of a rule, in order.
 fn contents(system: &System, rule: &Rule) -> Vec<String> {
     let name = |variable| rule.variables[variable].name.as_str();
     let interactions = rule.interactions.iter().map(|interaction| {
@@ -61,7 +61,7 @@ fn links_in_links_in_any_order() {
 }
 
 #[test]
-fn the_same_variable_for_two_parameters_is_fine_if_it_does_not_meet_itself() {
+fn a_link_may_repeat_an_argument_across_interactions() {
     let text = format!(
         "{NODE}link each(a, b) = <out(a) + in(b)>;
          Ring() <- new x . <each(x, x)> (Node(x));"
@@ -73,7 +73,7 @@ fn the_same_variable_for_two_parameters_is_fine_if_it_does_not_meet_itself() {
 }
 
 #[test]
-fn what_links_bring_in_twice_is_there_once() {
+fn duplicates_from_links_are_removed() {
     let text = format!(
         "{NODE}link pass(a, b) = <out(a) in(b)>;
          Ring() <- new x, y . <pass(x, y) + in(y) out(x) + in(x)> (Node(x), Node(y));"
@@ -84,7 +84,7 @@ fn what_links_bring_in_twice_is_there_once() {
 }
 
 #[test]
-fn patterns_of_a_link_that_no_rule_uses_are_no_error() {
+fn patterns_of_an_unused_link_define_no_error_condition() {
     let text = format!(
         "{NODE}link never(a) = <out(a)> forbid rare <busy(a)>;
          Ring() <- new x . <out(x) + in(x)> forbid <busy(x)> (Node(x));"

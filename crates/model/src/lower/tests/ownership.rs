@@ -1,4 +1,4 @@
-//! Who creates what.
+//! Tests of ownership inference.
 
 use super::{NODE, codes, system};
 use crate::rule::Ownership::{self, Borrowed, Owned};
@@ -22,7 +22,7 @@ fn a_root_known_to_every_node_of_a_tree_is_borrowed() {
 }
 
 #[test]
-fn a_centre_handed_down_a_list_is_owned() {
+fn a_center_passed_down_a_list_is_owned() {
     let system = system(&format!(
         "{ROOT}{NODE}Star() <- new m . (List(m));
          List(m) <- new s . <give(m) in(s) + take(m) out(s)> (Node(s), List(m));
@@ -45,7 +45,7 @@ fn owned_and_borrowed_pass_through_other_predicates() {
 
 #[test]
 fn recursion_alone_creates_nothing() {
-    // The first rule of Loop passes x on to itself; only the second decides.
+    // The first rule of `Loop` only passes x to itself, so the second rule decides.
     let system = system(&format!(
         "{NODE}Main() <- new x . <out(x) + in(x)> (Loop(x));
          Loop(x) <- Loop(x);
@@ -65,7 +65,7 @@ fn mixed_ownership_is_an_error_also_through_recursion() {
 
 #[test]
 fn a_mistake_elsewhere_is_not_taken_for_a_missing_owner() {
-    // Whether x is created is unknown while Typo is; so is what Sub does.
+    // Because `Typo` is unknown, it is unknown whether `Other` and `Sub` create x.
     let typo =
         format!("{NODE}Main() <- new x . <out(x)> (Sub(x));\nSub(x) <- Other(x);\nOther(x) <- Typo(x);");
     assert_eq!(codes(&typo), ["E0202"]);

@@ -1,4 +1,4 @@
-//! Large and odd inputs: nothing overflows the stack or takes more than near-linear time.
+//! Tests with large and unusual inputs, which must not overflow the stack or take more than near-linear time.
 
 use std::fmt::Write;
 
@@ -34,12 +34,12 @@ fn many_mistakes() {
     }
     let loaded = load(&text);
     assert_eq!(loaded.system, None);
-    // Port, two unknown atoms and an unbound variable each.
+    // Each rule has an unknown port, two unknown atoms and an unbound variable.
     assert_eq!(loaded.diagnostics.len(), 4 * MANY);
 }
 
 #[test]
-fn a_long_cycle_without_end() {
+fn a_long_unproductive_cycle() {
     let mut text = format!("{NODE}Sys() <- P0();\n");
     for i in 0..MANY {
         writeln!(text, "P{i}() <- new x . <out(x)> (Node(x), P{}());", (i + 1) % MANY).unwrap();
@@ -48,7 +48,7 @@ fn a_long_cycle_without_end() {
 }
 
 #[test]
-fn a_long_chain_without_end_has_one_fault() {
+fn a_long_unproductive_chain_is_reported_once() {
     let mut text = format!("{NODE}Sys() <- P0();\n");
     for i in 0..MANY {
         writeln!(text, "P{i}() <- (P{}());", (i + 1).min(MANY - 1)).unwrap();
@@ -68,7 +68,7 @@ fn long_chains_and_cycles_of_links() {
 
 #[test]
 fn links_that_grow_with_every_step() {
-    // Every link stands for all its uses by the next with the variables permuted.
+    // Each link uses the previous one three times, with permuted variables.
     let variables = ["a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k"].join(", ");
     let kinds: String = (0..11).fold(String::new(), |all, i| format!("{all} s -p{i}-> s;"));
     let distinct: String =
@@ -101,7 +101,7 @@ fn errors_that_grow_with_every_step() {
 }
 
 #[test]
-fn errors_that_are_deep_by_their_names() {
+fn errors_that_are_deep_after_inlining() {
     let mut text = format!("{NODE}Sys() <- new x . <out(x) + in(x)> (Node(x));\nerror e0 = deadlock;\n");
     for i in 0..MANY {
         writeln!(text, "error e{} = !e{i};", i + 1).unwrap();
@@ -112,7 +112,7 @@ fn errors_that_are_deep_by_their_names() {
 }
 
 #[test]
-fn a_deep_formula_from_elsewhere() {
+fn a_deep_formula_built_without_the_parser() {
     let mut expression = ErrorExpression::Deadlock(Default::default());
     for _ in 0..5_000 {
         expression = ErrorExpression::Not(Box::new(expression), Default::default());
@@ -141,10 +141,10 @@ fn formulas_over_components_have_limits() {
     let (few, negations) = (used(30).replace(": ", ": !("), "!".repeat(180));
     assert_eq!(with(&format!("{negations}{few})")), ["E0229"]);
     assert_eq!(with(&"!".repeat(201)), ["E0107"]);
-    // Wide ones have none.
+    // The width of a formula is not limited.
     let wide = vec!["(ex1 x: x in busy)"; MANY].join(" & ");
     assert_eq!(with(&wide), [] as [&str; 0]);
-    // Many states, each named.
+    // A formula may refer to many states.
     let states: Vec<String> = (0..MANY).map(|i| format!("s{i}")).collect();
     let all = states.iter().map(|state| format!("x in {state} | x in Many.{state}")).collect::<Vec<_>>();
     let text = format!(
@@ -178,7 +178,7 @@ fn one_rule_of_many_variables() {
 #[test]
 #[ignore = "reaches the limit of type inference, which takes millions of steps"]
 fn slow_many_types_of_many_variables_are_rejected() {
-    // 1,500 types at each of 1,500 predicates, and as often at their rules.
+    // Each of 1,500 predicates, and each of their rules, has 1,500 possible types.
     let count = 1_500;
     let mut text = String::new();
     for i in 0..count {
@@ -192,7 +192,7 @@ fn slow_many_types_of_many_variables_are_rejected() {
 }
 
 #[test]
-fn empty_parts_from_elsewhere() {
+fn empty_nodes_built_without_the_parser() {
     let name = |text: &str| Ident { text: text.to_owned(), span: Default::default() };
     let body = ast::Body {
         fresh: vec![],
@@ -212,7 +212,7 @@ fn empty_parts_from_elsewhere() {
     assert_eq!(codes_of(empty), ["E0227"]);
 }
 
-/// An interaction with far too many combinations is refused, not expanded.
+/// An interaction with too many combinations is rejected without being expanded.
 #[test]
 fn interactions_that_explode_are_rejected() {
     let model = |participants: usize| {
@@ -232,9 +232,9 @@ fn interactions_that_explode_are_rejected() {
     assert_eq!(codes(&model(60)), ["E0229"]);
 }
 
-/// A rule that is left out keeps its number, so that labels are those of the source.
+/// A dropped rule keeps its number, so that labels match the source.
 #[test]
-fn labels_count_rules_that_are_left_out() {
+fn labels_count_dropped_rules() {
     let text = "component A { states a; init a; a -p-> a; }
         S() <- new x . <p(x)> (T(x));
         T(x) <- A(x); T(x) <- A(x); T(x) <- new y . <p(x) p(y)> (A(x), A(y));";
@@ -243,7 +243,7 @@ fn labels_count_rules_that_are_left_out() {
     assert_eq!(labels, ["S.1", "T.1", "T.3"]);
 }
 
-/// Rules that double: too many nodes, too many components, more than can be counted.
+/// Rules that double the tree can exceed the limit on nodes or on components, or overflow the counters.
 #[test]
 fn the_smallest_instance_is_bounded() {
     let is_rejected = |depth: usize, leaf: &str| {

@@ -1,4 +1,4 @@
-//! Rules, the system's predicate, duplicates, component types.
+//! Tests of rules, the root predicate, duplicates and component types.
 
 use pretty_assertions::assert_eq;
 
@@ -83,7 +83,7 @@ fn a_port_name_is_one_port_of_many_types_and_transitions() {
 }
 
 #[test]
-fn duplicates_are_left_out() {
+fn duplicates_are_dropped() {
     let text = format!(
         "{NODE}Sys() <- new x, y . <out(x) in(y)> (Sub(x), Node(y));
          Sub(x) <- new a, b, c . <out(a) in(b) + out(b) in(c) + out(c) in(x)> (Node(x), Node(a), Node(b), Node(c));
@@ -114,8 +114,8 @@ fn rules_that_differ_are_kept() {
 }
 
 #[test]
-fn faults_at_several_levels_are_each_reported_and_their_consequences_not() {
-    // B and D are at fault themselves; Sys and C only need B.
+fn only_predicates_at_fault_are_reported_as_unproductive() {
+    // B and D are unproductive themselves, whereas Sys and C only depend on B.
     let text = format!(
         "{NODE}Sys() <- (B(), C());
          B() <- B();

@@ -1,4 +1,4 @@
-//! What types variables can have, and what follows.
+//! Tests of type inference and the checks that depend on it.
 
 use super::{NODE, codes, system};
 use crate::system::System;
@@ -10,7 +10,7 @@ fn names(system: &System, types: &[crate::component::TypeId]) -> Vec<String> {
     types.iter().map(|&component| system.types[component].name.clone()).collect()
 }
 
-/// The types of a variable of a rule.
+/// Returns the possible types of a variable of a rule.
 fn types(system: &System, rule: &str, variable: &str) -> Vec<String> {
     let rule = system.rules.iter().find(|found| found.label == rule).unwrap();
     let variable = rule.variables.iter().find(|found| found.name == variable).unwrap();
@@ -36,14 +36,14 @@ fn owned_types_come_from_below_and_are_exact_in_each_rule() {
 }
 
 #[test]
-fn borrowed_types_come_from_callers_that_occur() {
+fn borrowed_types_come_from_reachable_callers() {
     let text = format!(
         "{NODE}{OTHERS}Main() <- new x, y . <out(y)> (Node(x), Use(y, x), Plain(y));
          Use(y, x) <- new z, v . <out(z) in(x) + in(z) in(y)> (Node(z), Root(v), Use(v, x));
          Use(y, x) <- new z . <out(z) in(y) in(x)> (Node(z));
          Spare(x) <- new y, z . (Use(x, z), Root(z), Root(y));"
     );
-    // A Plain has no port out.
+    // `Plain` has no port `out`.
     assert_eq!(codes(&text), ["E0218"]);
     let system = super::load(&text.replace("<out(y)>", "<in(y)>")).system.unwrap();
     assert_eq!(types(&system, "Use.1", "y"), ["Plain", "Root"]);
@@ -61,7 +61,7 @@ fn an_unreachable_predicate_is_not_blamed_for_what_it_borrows() {
     let mut found = codes(&text);
     found.retain(|code| code.starts_with('E'));
     assert_eq!(found, [""; 0]);
-    // But for what it creates it is.
+    // The components that it creates itself are still checked.
     assert!(
         codes(&text.replace("(Node(y));", "(Root(y));").replace("in(y)> forbid", "out(y)> forbid"))
             .contains(&"E0218")
@@ -69,7 +69,7 @@ fn an_unreachable_predicate_is_not_blamed_for_what_it_borrows() {
 }
 
 #[test]
-fn a_pattern_state_without_type_means_the_types_the_variable_can_be() {
+fn an_unqualified_pattern_state_matches_the_types_of_its_variable() {
     let system = system(&format!(
         "{NODE}{OTHERS}Main() <- new x, y . <out(x) in(y)> forbid <idle(x) idle(y)> (Node(x), Sub(y));
          Sub(y) <- Node(y) | Plain(y) | Root(y);

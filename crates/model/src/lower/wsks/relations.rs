@@ -1,6 +1,6 @@
-//! Relations between components, and arrangements: their names resolved, abbreviations written out.
+//! Lowers arrangements and relations between components, resolving names and expanding abbreviations.
 //!
-//! What can be judged only of the finished system is noted for `lower::structure`.
+//! Checks that need the finished system are recorded for `lower::structure`.
 
 use itertools::Itertools;
 
@@ -34,8 +34,8 @@ impl Directed {
     }
 }
 
-/// Whether a chain of these relations never leads back to where it began.
-fn leads_away(chain: &[Directed]) -> bool {
+/// Whether the composition of these relations is known to be irreflexive.
+fn is_irreflexive(chain: &[Directed]) -> bool {
     chain.iter().all_equal_value().is_ok_and(|step| match step.relation {
         Relation::Left | Relation::Above => true,
         Relation::Meets(..) => chain.len() == 1,
@@ -49,7 +49,7 @@ fn exists(variable: Variable, body: Resolved) -> Resolved {
 }
 
 impl Lowerer<'_, '_, '_> {
-    /// `x left y` and the like; `None` if it is broken (reported).
+    /// Lowers an atom such as `x left y`, or returns `None` after reporting an error.
     pub(super) fn structural_atom(&mut self, atom: &StructuralAtom) -> Option<Resolved> {
         let (word, span) = (atom.position.word(), atom.span);
         let x = self.related(&atom.subject, word);
@@ -63,7 +63,7 @@ impl Lowerer<'_, '_, '_> {
                 let among: Vec<Members> = among.iter().map(|set| self.set(set)).collect::<Option<_>>()?;
                 let (x, y, z) = (x?, y?, self.variable(self.scope.len(), span)?);
                 let left = self.relation(&ast::Relation::Side(Side::Left), span)?;
-                let member = |one| among.iter().map(move |&set| Resolved::In(one, set));
+                let member = |variable| among.iter().map(move |&set| Resolved::In(variable, set));
                 let between = member(z).chain([left.between(x, z), left.between(z, y)]).collect();
                 let adjacent = [left.between(x, y), exists(z, Resolved::And(between)).negated()];
                 Some(Resolved::And(member(x).chain(member(y)).chain(adjacent).collect()))
@@ -77,7 +77,7 @@ impl Lowerer<'_, '_, '_> {
         }
     }
 
-    /// `some a left of some b`; `None` if it is broken (reported).
+    /// Lowers an arrangement such as `some a left of some b`, or returns `None` after reporting an error.
     pub(super) fn arrangement(&mut self, arrangement: &Arrangement) -> Option<Resolved> {
         let variables = arrangement.sets().enumerate().map(|(number, set)| self.variable(number, set.span()));
         let variables: Vec<Variable> = variables.collect::<Option<_>>()?;
@@ -89,10 +89,10 @@ impl Lowerer<'_, '_, '_> {
         let steps: Vec<Directed> = steps.into_iter().collect::<Option<_>>()?;
         let mut parts = variables.iter().zip(&sets).map(|(&x, &set)| Resolved::In(x, set)).collect_vec();
         parts.extend(variables.iter().tuple_windows().zip(&steps).map(|((&x, &y), step)| step.between(x, y)));
-        // That two differ is said only where it does not follow.
+        // Add a disequality only if the relations and the sets do not already imply it.
         for later in 0..sets.len() {
             for earlier in 0..later {
-                if !leads_away(&steps[earlier..later]) && self.may_overlap(sets[earlier], sets[later]) {
+                if !is_irreflexive(&steps[earlier..later]) && self.may_overlap(sets[earlier], sets[later]) {
                     parts.push(Resolved::Same(variables[earlier], variables[later]).negated());
                 }
             }
@@ -100,15 +100,15 @@ impl Lowerer<'_, '_, '_> {
         Some(variables.iter().rfold(Resolved::And(parts), |body, &x| exists(x, body)))
     }
 
-    fn may_overlap(&self, one: Members, other: Members) -> bool {
-        let (Members::Term(SetTerm::States(one)), Members::Term(SetTerm::States(other))) = (one, other)
+    fn may_overlap(&self, first: Members, other: Members) -> bool {
+        let (Members::Term(SetTerm::States(first)), Members::Term(SetTerm::States(other))) = (first, other)
         else {
             return true;
         };
-        self.builder.states(one).iter().any(|state| self.builder.states(other).binary_search(state).is_ok())
+        self.builder.states(first).iter().any(|state| self.builder.states(other).binary_search(state).is_ok())
     }
 
-    /// The component that stands beside the relation `word`.
+    /// Resolves an argument of the relation `word`, which must be a component.
     fn related(&mut self, name: &Ident, word: &str) -> Option<Variable> {
         let written = WsksName { component: None, name: name.clone() };
         if let Meaning::Component(variable) = self.name(&written, Some(Order::First))? {
@@ -138,7 +138,7 @@ impl Lowerer<'_, '_, '_> {
         Some(Directed { relation, is_converse })
     }
 
-    /// The predicate that `within` names.
+    /// Resolves the predicate after `within`.
     fn predicate(&mut self, name: &Ident) -> Option<PredicateId> {
         let (text, predicates) = (name.text.as_str(), &self.components.predicate_named);
         let found = predicates.get(text).copied();
@@ -170,14 +170,14 @@ impl Lowerer<'_, '_, '_> {
         found
     }
 
-    /// The name near `unknown`, or else which there are.
+    /// Suggests a name similar to `unknown`, or else lists the known names.
     fn hint<'n>(
         &mut self,
         unknown: &str,
-        one: &str,
-        many: &str,
+        singular: &str,
+        plural: &str,
         known: impl Iterator<Item = &'n str> + Clone,
     ) -> Option<String> {
-        self.report.did_you_mean(unknown, known.clone()).or_else(|| listed(one, many, known.sorted()))
+        self.report.did_you_mean(unknown, known.clone()).or_else(|| listed(singular, plural, known.sorted()))
     }
 }

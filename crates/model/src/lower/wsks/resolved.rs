@@ -1,7 +1,8 @@
-//! A formula over components whose names are resolved, and the two forms that it is given.
+//! Formulas over components after name resolution, and their conversion into one of two final forms.
 //!
-//! One that knows components by their states alone becomes the parts of a `ComponentFormula`. Any other is
-//! brought into negation normal form, as a [`StructuralFormula`]. Recursion is as deep as formulas may be.
+//! A formula that distinguishes components only by their states becomes a `ComponentFormula`. Any other
+//! formula is converted to negation normal form, as a [`StructuralFormula`]. The recursion depth is bounded
+//! by the nesting limit for formulas.
 
 use rustc_hash::FxHashMap;
 
@@ -11,7 +12,7 @@ use crate::lower::error::MAX_FORMULA_SIZE;
 use crate::rule::PredicateId;
 use paramcheck_text::index::IndexVec;
 
-/// A formula.
+/// A formula whose names are resolved.
 pub(super) enum Resolved {
     Constant(bool),
     In(Variable, Members),
@@ -24,7 +25,7 @@ pub(super) enum Resolved {
     Or(Vec<Resolved>),
     Implies(Box<(Resolved, Resolved)>),
     Iff(Box<(Resolved, Resolved)>),
-    /// With the variable's name.
+    /// A quantifier, its variable, the variable's name, and the body.
     Quantified(Quantifier, Variable, String, Box<Resolved>),
 }
 
@@ -49,7 +50,7 @@ impl Resolved {
         Resolved::Not(Box::new(self))
     }
 
-    /// Adds its parts to `builder`; `None` if it speaks of structure.
+    /// Adds the subformulas to `builder`. Returns `None` if the formula is structural.
     pub(super) fn by_states(&self, builder: &mut Builder) -> Option<PartId> {
         let mut add = |part: &Resolved| part.by_states(builder);
         let part = match self {
@@ -71,8 +72,8 @@ impl Resolved {
         Some(builder.add(part))
     }
 
-    /// Its negation normal form, with the sets of states of `sets`; `None` if that is too large as a tree:
-    /// each `<=>` doubles its sides.
+    /// Converts the formula to negation normal form, looking up state sets in `sets`. Returns `None` if the
+    /// result is too large as a tree, which can happen because each `<=>` duplicates its operands.
     pub(super) fn structural(&self, sets: &Builder, text: String) -> Option<StructuralFormula> {
         let mut normal = NormalForm {
             sets,
@@ -90,12 +91,12 @@ struct NormalForm<'a> {
     sets: &'a Builder,
     subformulas: IndexVec<SubformulaId, Subformula>,
     known: FxHashMap<Subformula, SubformulaId>,
-    /// How many more subformulas may be added, equal ones too.
+    /// The number of subformulas that may still be added, counting duplicates.
     room: usize,
 }
 
 impl NormalForm<'_> {
-    /// That `formula` has the value `truth`.
+    /// Adds `formula` if `truth` is true, and its negation otherwise.
     fn formula(&mut self, formula: &Resolved, truth: bool) -> Option<SubformulaId> {
         let atom = match *formula {
             Resolved::In(x, set) => Atom::In(x, self.set(set)),

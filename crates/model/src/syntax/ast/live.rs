@@ -1,4 +1,4 @@
-//! Live properties and fairness, as they are written.
+//! The syntax tree of liveness properties and fairness declarations.
 
 use std::fmt;
 
@@ -8,19 +8,19 @@ use paramcheck_text::source::Span;
 /// `live NAME = …;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LivenessDefinition {
-    /// Its name.
+    /// The name of the property.
     pub name: Ident,
-    /// What it demands.
+    /// The syntactic form of the property.
     pub form: Form,
-    /// The states left of `~>`; empty unless the form is [`Form::Response`].
+    /// The states on the left of `~>`. The list is empty unless the form is [`Form::Response`].
     pub from: Vec<States>,
-    /// The states that are to be reached; empty exactly if the form is [`Form::Terminates`].
+    /// The target states. The list is empty if and only if the form is [`Form::Terminates`].
     pub to: Vec<States>,
-    /// The whole, without `;`.
+    /// The span of the item, excluding the `;`.
     pub span: Span,
 }
 
-/// The ways to write a live property.
+/// The syntactic forms of a liveness property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
     /// `terminates`
@@ -42,7 +42,8 @@ pub enum Form {
 }
 
 impl Form {
-    /// The forms that are some words and then states; of two that begin alike, the longer first.
+    /// The forms that consist of keywords followed by states. If one form is a prefix of another, the longer
+    /// one comes first.
     pub const PREFIXED: [Form; 6] = [
         Form::AlwaysSome,
         Form::AlwaysEach,
@@ -52,7 +53,7 @@ impl Form {
         Form::PossibleEach,
     ];
 
-    /// What stands before the states that are to be reached.
+    /// Returns the keywords that precede the target states.
     pub fn words(self) -> &'static str {
         match self {
             Form::Terminates => "terminates",
@@ -67,17 +68,17 @@ impl Form {
     }
 }
 
-/// States in a live property.
+/// An entry in the list of states of a liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum States {
-    /// `Type.s`, or `s` of every type that has it.
+    /// `Type.s`, or an unqualified `s`, which denotes that state in every type that has it.
     Named(Option<Ident>, Ident),
     /// `Type.*`
     All(Ident),
 }
 
 impl States {
-    /// Where its names stand.
+    /// Returns the span of the names.
     pub fn span(&self) -> Span {
         match self {
             States::Named(component, state) => component.as_ref().unwrap_or(state).span.to(state.span),
@@ -86,21 +87,22 @@ impl States {
     }
 }
 
-/// How much a run owes a transition; the least first.
+/// The fairness assumed for a transition, from weakest to strongest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Strength {
-    /// Nothing: the run may end while it is enabled.
+    /// No assumption: a run may end while the transition is enabled.
     Unfair,
-    /// The run does not end while it is enabled.
+    /// A run does not end while the transition is enabled.
     #[default]
     Progress,
-    /// It is not enabled forever, from some point on, without firing.
+    /// If the transition is continuously enabled from some point on, it eventually fires.
     Weak,
-    /// If it is enabled infinitely often, it fires infinitely often.
+    /// If the transition is enabled infinitely often, it fires infinitely often.
     Strong,
 }
 
-/// The words with which a declaration of this strength begins. `progress` is no word of the language.
+/// Returns the keywords that start a declaration of this strength. `progress` is used only in output, and is
+/// not part of the language.
 pub fn declaration(strength: Strength) -> &'static str {
     match strength {
         Strength::Unfair => "unfair",
@@ -113,29 +115,29 @@ pub fn declaration(strength: Strength) -> &'static str {
 /// `fair weak …;`, `fair strong …;` or `unfair …;`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FairnessDeclaration {
-    /// Which of the three; never [`Strength::Progress`], which needs no declaration.
+    /// The declared strength. It is never [`Strength::Progress`], which needs no declaration.
     pub strength: Strength,
-    /// Of what it is said; at least one.
+    /// The transitions that the declaration applies to. There is at least one entry.
     pub items: Vec<Transitions>,
-    /// The whole, without `;`.
+    /// The span of the item, excluding the `;`.
     pub span: Span,
 }
 
-/// Transitions in a declaration of fairness. Without a type, those of every type.
+/// An entry in a fairness declaration. An unqualified entry applies to every type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Transitions {
-    /// `*`: those of which nothing else is said.
+    /// `*`: all transitions that no other entry covers.
     Others(Span),
     /// `Type.port`, `port`
     Port(Option<Ident>, Ident),
-    /// `Type ->`: all its internal ones.
+    /// `Type ->`: all internal transitions of the type.
     AllInternal(Ident),
     /// `Type.from -> to`, `from -> to`
     Internal(Option<Ident>, Ident, Ident),
 }
 
 impl Transitions {
-    /// Where its names stand.
+    /// Returns the span of the names.
     pub fn span(&self) -> Span {
         match self {
             Transitions::Others(span) => *span,

@@ -1,5 +1,4 @@
-//! Properties of runs, as they are written: linear temporal logic over the markings and transitions of an
-//! instance.
+//! The syntax tree of LTL properties over the global states and transitions of an instance.
 
 use super::ErrorExpression;
 use paramcheck_temporal::formula::Formula;
@@ -9,58 +8,58 @@ use paramcheck_text::source::Span;
 /// `NAME = φ`
 #[derive(Clone, Debug, PartialEq)]
 pub struct PropertyDefinition {
-    /// Its name.
+    /// The name of the property.
     pub name: Ident,
-    /// What every run must satisfy.
+    /// The formula that every run must satisfy.
     pub formula: Formula<PropertyAtom>,
-    /// The formula on one line, with the parentheses that show how it was read.
+    /// The formula on one line, with parentheses that show how it was parsed.
     pub text: String,
 }
 
-/// What a property speaks of.
+/// An atomic proposition.
 #[derive(Clone, Debug, PartialEq)]
 pub enum PropertyAtom {
-    /// The marking is in an error: `#busy >= 2`, `deadlock`, the name of an error.
+    /// The current global state satisfies an error condition: `#busy >= 2`, `deadlock`, or a name.
     Error(ErrorExpression),
-    /// A component is in a state: `Node#1.busy`.
+    /// A component is in the given state: `Node#1.busy`.
     State(Component, Ident),
-    /// The last transition moved a component by this port: `did out`.
+    /// The last transition moved a component through this port: `did out`.
     Did(Port),
-    /// Such a transition is enabled: `can out`.
+    /// A transition on this port is enabled: `can out`.
     Can(Port),
-    /// Such a transition fires now: `<<out>>`.
+    /// A transition on this port fires now: `<<out>>`.
     Fires(Port),
-    /// A transition fires now: `<<true>>`.
+    /// Some transition fires now: `<<true>>`.
     FiresAny,
 }
 
 /// A component of the instance: `Node#1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Component {
-    /// Its type.
+    /// The type of the component.
     pub component_type: Ident,
-    /// Which of this type, from 1.
+    /// The number of the component within its type, starting at 1.
     pub number: u64,
-    /// The whole.
+    /// The span of the reference.
     pub span: Span,
 }
 
-/// A port: of any component, of those of a type, or of one: `out`, `Node.out`, `Node#1.out`.
+/// A port of any component (`out`), of one type (`Node.out`), or of one component (`Node#1.out`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Port {
-    /// Whose.
+    /// The components whose port is meant.
     pub owner: Owner,
     /// The port.
     pub name: Ident,
 }
 
-/// Whose port is meant.
+/// The components that a port reference applies to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Owner {
-    /// That of any component.
+    /// Any component.
     Any,
-    /// That of any component of this type.
+    /// Any component of this type.
     Type(Ident),
-    /// That of this component.
+    /// This component only.
     Component(Component),
 }

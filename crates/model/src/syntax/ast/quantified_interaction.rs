@@ -1,4 +1,4 @@
-//! Quantified participants as written, and their canonical text.
+//! The syntax tree of quantified participants, and their canonical text.
 
 use std::fmt;
 
@@ -14,23 +14,23 @@ pub struct Quantified {
     pub quantifier: Quantifier,
     /// The port.
     pub port: Ident,
-    /// What follows the port.
+    /// The region after the port.
     pub region: Region,
-    /// From the quantifier to the end of the region.
+    /// The span from the quantifier to the end of the region.
     pub span: Span,
 }
 
-/// How many components of a region take part.
+/// The quantifier that determines which components of a region take part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Quantifier {
-    /// Everybody who is neither named nor picked.
+    /// Every component that is neither named in the interaction nor picked by a `some`.
     All,
-    /// Any one who is neither named nor picked by another `some`.
+    /// Any one component that is neither named in the interaction nor picked by another `some`.
     Some,
 }
 
 impl Quantifier {
-    /// Its spelling.
+    /// Returns the keyword.
     pub fn word(self) -> &'static str {
         match self {
             Quantifier::All => "all",
@@ -39,17 +39,17 @@ impl Quantifier {
     }
 }
 
-/// A direction in document order: the order of atoms when all rules are written out.
+/// A direction in document order, which is the order of atoms when all rules are expanded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Side {
-    /// Before.
+    /// Earlier in document order.
     Left,
-    /// After.
+    /// Later in document order.
     Right,
 }
 
 impl Side {
-    /// Its spelling.
+    /// Returns the keyword.
     pub fn word(self) -> &'static str {
         match self {
             Side::Left => "left",
@@ -68,7 +68,7 @@ pub enum Region {
         /// The arguments, if there are parentheses.
         arguments: Option<Vec<Ident>>,
     },
-    /// `left of x within P`; both parts may be missing.
+    /// `left of x within P`, where both parts are optional.
     Around {
         /// The side and the variable.
         side: Option<(Side, Ident)>,

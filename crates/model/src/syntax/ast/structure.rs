@@ -1,5 +1,5 @@
-//! What errors say of structure, as written, and its canonical text: the atoms `x left y` of formulas over
-//! components, and arrangements, `some a left of some b`.
+//! The syntax tree and canonical text of structural conditions: atoms such as `x left y` in formulas over
+//! components, and arrangements such as `some a left of some b`.
 
 use std::fmt;
 
@@ -11,22 +11,22 @@ use paramcheck_text::source::Span;
 /// `x left y`, `x.out meets y.in`, `x first in Node`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StructuralAtom {
-    /// The variable that it begins with.
+    /// The variable on the left.
     pub subject: Ident,
-    /// What is said of it.
+    /// The position that the atom asserts for the subject.
     pub position: Position,
-    /// The whole atom.
+    /// The span of the atom.
     pub span: Span,
 }
 
-/// Where a component stands.
+/// The position of a component relative to other components.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Position {
     /// `above y`
     Related(Relation, Ident),
     /// `next y`, `next y in S`
     Next(Ident, Option<WsksName>),
-    /// `first in S` (at the left end), `last in S`
+    /// `first in S` (the left end) or `last in S` (the right end).
     End(Side, WsksName),
 }
 
@@ -41,30 +41,31 @@ pub enum Relation {
     Below,
     /// `within P`
     Within(Ident),
-    /// `meets`, with the ports of the two. An arrangement has no ports.
+    /// `meets`, with an optional port for each component. Arrangements have no ports.
     Meets(Option<Ident>, Option<Ident>),
 }
 
-/// `some a left of some b above some c`: different components, each related to the next.
+/// `some a left of some b above some c`: a sequence of distinct components, each related to the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Arrangement {
-    /// The set that the first is in.
+    /// The set that contains the first component.
     pub first: WsksName,
-    /// For each further one, how the one before is related to it, and its set; at least one.
+    /// For each further component, the relation from the previous component to it, and its set. There is at
+    /// least one entry.
     pub rest: Vec<(Relation, WsksName)>,
-    /// The whole.
+    /// The span of the arrangement.
     pub span: Span,
 }
 
 impl Arrangement {
-    /// The sets of its components.
+    /// Returns the set of each component, in order.
     pub fn sets(&self) -> impl Iterator<Item = &WsksName> {
         std::iter::once(&self.first).chain(self.rest.iter().map(|(_, set)| set))
     }
 }
 
 impl Position {
-    /// The word that it begins with.
+    /// Returns the first keyword.
     pub fn word(&self) -> &'static str {
         match self {
             Position::Related(relation, _) => relation.word(),
@@ -76,7 +77,7 @@ impl Position {
 }
 
 impl Relation {
-    /// The word that it begins with.
+    /// Returns the first keyword.
     pub fn word(&self) -> &'static str {
         match self {
             Relation::Side(side) => side.word(),
@@ -87,7 +88,7 @@ impl Relation {
         }
     }
 
-    /// How an arrangement spells it.
+    /// Returns the spelling of the relation in an arrangement.
     pub(crate) fn in_arrangement(&self) -> String {
         match self {
             Relation::Side(side) => format!("{} of", side.word()),

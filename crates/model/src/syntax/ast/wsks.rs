@@ -1,6 +1,6 @@
-//! Formulas over components, `wsks { … }`: what stands between the braces.
+//! The syntax tree of formulas over components, written `wsks { … }`.
 //!
-//! Whether a name is a component, a set of components, a state or a component type is not known here.
+//! Names are unresolved here: each may denote a component, a set of components, a state or a component type.
 
 use std::fmt;
 
@@ -12,9 +12,9 @@ use paramcheck_text::source::Span;
 /// `wsks { … }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Wsks {
-    /// What stands between the braces.
+    /// The formula between the braces.
     pub formula: WsksFormula,
-    /// The whole, from the word `wsks` to the closing brace.
+    /// The span from `wsks` to the closing brace.
     pub span: Span,
 }
 
@@ -29,9 +29,9 @@ pub enum WsksFormula {
     Structural(Box<StructuralAtom>),
     /// `!f`, `~f`
     Not(Box<WsksFormula>, Span),
-    /// `f & g & …` (two or more).
+    /// `f & g & …`, with at least two operands.
     And(Vec<WsksFormula>),
-    /// `f | g | …` (two or more).
+    /// `f | g | …`, with at least two operands.
     Or(Vec<WsksFormula>),
     /// `f => g`
     Implies(Box<WsksFormula>, Box<WsksFormula>),
@@ -44,36 +44,36 @@ pub enum WsksFormula {
 /// `ex1 x, y: f`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WsksQuantified {
-    /// Which.
+    /// The quantifier.
     pub quantifier: Quantifier,
-    /// What it binds; at least one.
+    /// The bound variables. There is at least one.
     pub variables: Vec<Ident>,
-    /// What it binds them in.
+    /// The body.
     pub body: Box<WsksFormula>,
-    /// The quantifier's word.
+    /// The span of the quantifier's keyword.
     pub span: Span,
 }
 
-/// What a variable stands for.
+/// The order of a variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Order {
-    /// A component.
+    /// A first-order variable, which denotes a component.
     First,
-    /// A set of components.
+    /// A second-order variable, which denotes a set of components.
     Second,
 }
 
 /// `ex1`, `all1`, `ex2` or `all2`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Quantifier {
-    /// Whether it is *for all* (otherwise *there is*).
+    /// Whether the quantifier is universal rather than existential.
     pub is_universal: bool,
-    /// What it speaks of.
+    /// The order of the bound variables.
     pub order: Order,
 }
 
 impl Quantifier {
-    /// All of them.
+    /// All four quantifiers.
     pub const ALL: [Quantifier; 4] = [
         Quantifier { is_universal: false, order: Order::First },
         Quantifier { is_universal: true, order: Order::First },
@@ -81,7 +81,7 @@ impl Quantifier {
         Quantifier { is_universal: true, order: Order::Second },
     ];
 
-    /// Its word, which is MONA's.
+    /// Returns the keyword, which is the same as in MONA.
     pub fn word(self) -> &'static str {
         match (self.is_universal, self.order) {
             (false, Order::First) => "ex1",
@@ -95,18 +95,18 @@ impl Quantifier {
 /// `x in busy`, `x notin X`, `x = y`, `x != y`, `X sub Y`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WsksAtom {
-    /// What stands on the left.
+    /// The left operand.
     pub left: WsksName,
-    /// The relation between the two.
+    /// The relation between the operands.
     pub relation: WsksRelation,
-    /// What stands on the right.
+    /// The right operand.
     pub right: WsksName,
-    /// The whole atom.
+    /// The span of the atom.
     pub span: Span,
 }
 
 define_spellings! {
-    /// The relation that an atom states between its two sides.
+    /// The relation between the two operands of an atom.
     pub enum WsksRelation {
         In = "in",
         NotIn = "notin",
@@ -121,12 +121,12 @@ define_spellings! {
 pub struct WsksName {
     /// The component type before the dot.
     pub component: Option<Ident>,
-    /// The variable, state or (without a dot) component type or predicate.
+    /// The name of a state. Without a qualifier, it may also be a variable, a component type or a predicate.
     pub name: Ident,
 }
 
 impl WsksName {
-    /// Its place.
+    /// Returns the span, including the qualifier.
     pub(crate) fn span(&self) -> Span {
         self.component.as_ref().map_or(self.name.span, |component| component.span.to(self.name.span))
     }

@@ -1,4 +1,4 @@
-//! Bodies of rules: binders, interactions, patterns, atoms.
+//! Parses rule bodies: binders, interactions, patterns and atoms.
 
 use nom::Parser;
 use nom::combinator::cut;
@@ -14,7 +14,7 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-/// How far the parts of a body have come; they follow one another in this order.
+/// The sections of a body, in the order in which they must appear.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Stage {
     Binders,
@@ -23,7 +23,7 @@ enum Stage {
     Atoms,
 }
 
-/// The body of a rule up to `|` or `;`. Parts out of order are reported and read all the same.
+/// Parses the body of a rule, up to `|` or `;`. Sections that are out of order are reported but still parsed.
 pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
     let start = input.peek().span;
     let mut body = Body {
@@ -74,7 +74,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
                 rest
             }
         };
-        // Binders may follow binders; everything else only what comes before it.
+        // The stage never decreases, even after a section that is out of order.
         stage = stage.max(found);
     }
     if !has_atoms {
@@ -110,14 +110,15 @@ fn out_of_order(input: Input<'_>, found: Stage, stage: Stage) -> Diagnostic {
     input.diagnose(&codes::BODY_ORDER, message, "").help(help)
 }
 
-/// Whether the next token is `νy`, written for `ν y`.
+/// Whether the next token is `νy`, a mistake for `ν y`.
 fn is_glued_binder(input: Input<'_>) -> bool {
     input.word().strip_prefix('ν').is_some_and(|name| !name.is_empty())
         && !input.is_ahead(1, Symbol::LeftParen)
         && !input.is_ahead(1, Symbol::LeftBracket)
 }
 
-/// Whether the next token is `exists` or its like, with a variable behind it where an atom has parentheses.
+/// Whether the next token is a binder from another language, such as `exists`. A binder is followed by a
+/// variable, whereas an atom is followed by parentheses.
 fn is_foreign_binder(input: Input<'_>) -> bool {
     ["exists", "ex", "ex1", "let", "nu"].contains(&input.word()) && input.peek_at(1).kind == TokenKind::Name
 }
@@ -133,7 +134,7 @@ fn foreign_binder(input: Input<'_>) -> Diagnostic {
         .help(format!("write `new {} . …`", shortened(variable)))
 }
 
-/// `new x, y .`, or several binders in a row (`ν x ν y .`).
+/// Parses `new x, y .`, or several binders in a row (`ν x ν y .`).
 fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     let mut fresh = Vec::new();
     let mut input = input;
@@ -171,7 +172,7 @@ fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     Ok((input, fresh))
 }
 
-/// `<out(x) in(y) + …>`, possibly empty.
+/// Parses `<out(x) in(y) + …>`, which may be empty.
 pub(crate) fn group(input: Input<'_>) -> ParseResult<'_, Vec<Interaction>> {
     let (mut input, open) = symbol(Symbol::LeftAngle, "`<`").parse(input)?;
     let mut interactions = Vec::new();
@@ -203,7 +204,7 @@ fn wrong_separator(input: Input<'_>, message: &str) -> Diagnostic {
         .help("ports of one interaction stand side by side, `out(x) in(y)`; `+` begins another interaction")
 }
 
-/// Whether an atom begins here; a keyword before `(` is a name misused.
+/// Whether a port atom starts here. A keyword before `(` is treated as a misused name.
 fn begins_port_atom(input: Input<'_>) -> bool {
     match input.kind() {
         TokenKind::Name => true,
@@ -212,7 +213,7 @@ fn begins_port_atom(input: Input<'_>) -> bool {
     }
 }
 
-/// Port atoms and quantified participants side by side, `·` between them or not.
+/// Parses a sequence of port atoms and quantified participants, optionally separated by `·`.
 fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     let start = input.peek().span;
     let (mut atoms, mut quantified) = (Vec::new(), Vec::new());
@@ -245,12 +246,12 @@ fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     Ok((input, PortAtom { qualifier, name, arguments, span: input.span_from(start) }))
 }
 
-/// Any number of `forbid` clauses.
+/// Parses any number of `forbid` clauses.
 pub(crate) fn forbids(input: Input<'_>) -> ParseResult<'_, Vec<Forbid>> {
     while_at(|kind| kind == TokenKind::Keyword(Keyword::Forbid), forbid).parse(input)
 }
 
-/// `forbid <…>` or `forbid name <…>`.
+/// Parses `forbid <…>` or `forbid name <…>`.
 fn forbid(input: Input<'_>) -> ParseResult<'_, Forbid> {
     let (input, start) = keyword(Keyword::Forbid).parse(input)?;
     let is_misused = matches!(input.kind(), TokenKind::Keyword(_)) && input.is_ahead(1, Symbol::LeftAngle);
@@ -263,7 +264,7 @@ fn forbid(input: Input<'_>) -> ParseResult<'_, Forbid> {
     Ok((input, Forbid { name, patterns, span: input.span_from(start) }))
 }
 
-/// Atoms between parentheses, or a single one without.
+/// Parses a parenthesized list of atoms, or a single atom without parentheses.
 fn atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
     if !input.at(Symbol::LeftParen) {
         return bare_atoms(input);
@@ -312,7 +313,7 @@ fn bare_atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
     Ok((input, atoms))
 }
 
-/// `Node(x)`, `Node[busy](x)`, `Chain(x, y)`.
+/// Parses `Node(x)`, `Node[busy](x)` or `Chain(x, y)`.
 fn atom(input: Input<'_>) -> ParseResult<'_, Atom> {
     let start = input.peek().span;
     let (input, name) = name("a component type or predicate").parse(input)?;

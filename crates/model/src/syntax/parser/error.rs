@@ -1,4 +1,4 @@
-//! Error definitions: Boolean formulas over counts, `deadlock`, names and formulas over components.
+//! Parses error definitions: Boolean formulas over counts, `deadlock`, names and formulas over components.
 
 mod foreign;
 
@@ -16,10 +16,10 @@ use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operat
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-/// How deep parentheses and negations may be nested.
+/// The maximum nesting depth of parentheses and negations.
 const MAX_DEPTH: usize = 200;
 
-/// `error NAME = …;`
+/// Parses `error NAME = …;`.
 pub(crate) fn definition(input: Input<'_>) -> ParseResult<'_, ErrorDefinition> {
     let (input, start) = keyword(Keyword::Error).parse(input)?;
     let (input, definition) = cut(named_body(start)).parse(input)?;
@@ -27,7 +27,7 @@ pub(crate) fn definition(input: Input<'_>) -> ParseResult<'_, ErrorDefinition> {
     Ok((input, definition))
 }
 
-/// `NAME = …` and nothing else; `error` and `;` may be there.
+/// Parses `NAME = …` as the entire input. The `error` and the `;` are optional.
 pub(crate) fn single_definition(input: Input<'_>) -> ParseResult<'_, ErrorDefinition> {
     let start = input.peek().span;
     let (input, _) = opt(keyword(Keyword::Error)).parse(input)?;
@@ -40,7 +40,7 @@ pub(crate) fn single_definition(input: Input<'_>) -> ParseResult<'_, ErrorDefini
     if input.is_at_end() { Ok((input, definition)) } else { input.expected("the end of the definition") }
 }
 
-/// The diagnostic for a definition of `what`, given on its own, that does not start with a name.
+/// Builds the diagnostic for a separately given definition of `what` that does not start with a name.
 pub(super) fn nameless(input: Input<'_>, what: &str) -> Diagnostic {
     let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
     let message = format!("expected a name for the {what}, found {}", input.found());
@@ -57,16 +57,16 @@ fn named_body<'a>(start: Span) -> impl Parser<Input<'a>, Output = ErrorDefinitio
     }
 }
 
-/// A connective in another spelling, and the right one.
+/// Builds the diagnostic for a connective that should be spelled `right`.
 pub(super) fn wrong_connective(input: Input<'_>, right: &str) -> Diagnostic {
     input.misspelled(&codes::WRONG_CONNECTIVE, right)
 }
 
-/// The precedence levels of `|` and `&`. The arrows of `wsks` are below them.
+/// The precedence levels of `|` and `&`. The arrows of `wsks` formulas bind less tightly.
 const OR: u8 = 2;
 const AND: u8 = 3;
 
-/// Reads `&` or `|`, whose nodes `and` and `or` build. Another spelling is reported.
+/// Parses `&` or `|`, whose nodes are built by `and` and `or`. Other spellings are reported and accepted.
 pub(super) fn connective<T: 'static>(
     input: Input<'_>,
     and: fn(Vec<T>) -> T,
@@ -87,7 +87,7 @@ fn formula(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     operators(input, start, |input, _, _| connective(input, ErrorExpression::And, ErrorExpression::Or))
 }
 
-/// Reads a negation, a `(` or an operand.
+/// Parses a negation, a `(` or an operand.
 fn start<'a>(
     input: Input<'a>,
     pending: &Pending<'static, ErrorExpression>,
@@ -110,7 +110,7 @@ fn start<'a>(
     Ok((input.advance(), found))
 }
 
-/// Whether the word `not` stands for `!` here.
+/// Whether the word `not` is used in place of `!` here.
 pub(super) fn is_word_not(input: Input<'_>) -> bool {
     let token = input.peek();
     token.kind == TokenKind::Name
@@ -122,7 +122,7 @@ pub(super) fn is_word_not(input: Input<'_>) -> bool {
         )
 }
 
-/// What formulas are made of: a count, `deadlock`, a name, a formula over components, an arrangement.
+/// Parses an operand: a count, `deadlock`, a name, a formula over components or an arrangement.
 pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     let token = input.peek();
     match token.kind {
@@ -148,26 +148,26 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
             )
             .help("write the number on the right: `#busy >= 2`"),
         ),
-        // `critical s;` defines the error of that name, so here the word is no keyword.
+        // `critical s;` defines an error condition named `critical`, so the word is a name here.
         TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => {
             Ok((input.advance(), ErrorExpression::Name(input.ident())))
         }
         TokenKind::Keyword(_) => named(input),
-        TokenKind::Symbol(Symbol::LeftAngle | Symbol::LeftBracket) if is_temporal_sign(input) => {
+        TokenKind::Symbol(Symbol::LeftAngle | Symbol::LeftBracket) if is_temporal_symbol(input) => {
             input.fail(temporal(input))
         }
         _ => input.expected("a count such as `#busy >= 2`, `deadlock` or the name of an error"),
     }
 }
 
-/// Words for "in every state", in temporal logics and other checkers.
+/// The words for "in every state" in temporal logics and other model checkers.
 const ALWAYS: [&str; 6] = ["always", "globally", "never", "invariantly", "G", "AG"];
 
-/// Words for what happens at some time.
+/// The words for temporal operators that refer to the future.
 const AT_SOME_TIME: [&str; 9] =
     ["eventually", "finally", "sometimes", "inevitably", "F", "AF", "EF", "EG", "next"];
 
-/// Whether the next word is a temporal operator: one of their names, with its operand behind it.
+/// Whether the next word is the name of a temporal operator and is followed by an operand.
 fn is_temporal(input: Input<'_>) -> bool {
     let is_operand = matches!(
         input.peek_at(1).kind,
@@ -176,17 +176,17 @@ fn is_temporal(input: Input<'_>) -> bool {
     is_operand && (ALWAYS.contains(&input.word()) || AT_SOME_TIME.contains(&input.word()))
 }
 
-/// Whether `<>` or `[]` stands here.
-fn is_temporal_sign(input: Input<'_>) -> bool {
+/// Whether the next tokens are `<>` or `[]`.
+fn is_temporal_symbol(input: Input<'_>) -> bool {
     let right = if input.at(Symbol::LeftAngle) { Symbol::RightAngle } else { Symbol::RightBracket };
     input.is_ahead(1, right) && input.peek_at(1).span.start == input.peek().span.end
 }
 
-/// Where a temporal operator stands in an error.
+/// Builds the diagnostic for a temporal operator in an error condition.
 fn temporal(input: Input<'_>) -> Diagnostic {
     let token = input.peek();
-    let is_sign = token.kind != TokenKind::Name;
-    let span = if is_sign { token.span.to(input.peek_at(1).span) } else { token.span };
+    let is_symbol = token.kind != TokenKind::Name;
+    let span = if is_symbol { token.span.to(input.peek_at(1).span) } else { token.span };
     let is_always = ALWAYS.contains(&input.word()) || input.at(Symbol::LeftBracket);
     let message = format!("`{}` says nothing in an error, which is about one marking", input.slice(span));
     let help = match is_always {
@@ -198,7 +198,7 @@ fn temporal(input: Input<'_>) -> Diagnostic {
     Diagnostic::new(&codes::UNEXPECTED, message, span, "expected what must never be reached").help(help)
 }
 
-/// A state without its `#`, `deadlock`, or the name of an error.
+/// Parses `deadlock`, the name of an error condition, or a count whose `#` is missing.
 fn named(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     if is_uncounted(input) {
         return count.map(ErrorExpression::Count).parse(input);
@@ -209,12 +209,12 @@ fn named(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     name("the name of an error").map(ErrorExpression::Name).parse(input)
 }
 
-/// Whether a state without `#` is summed up or compared here.
+/// Whether a state without `#` is added or compared here.
 fn is_uncounted(input: Input<'_>) -> bool {
-    let behind =
+    let after =
         if input.is_ahead(1, Symbol::Dot) && input.peek_at(2).kind == TokenKind::Name { 3 } else { 1 };
     matches!(
-        input.peek_at(behind).kind,
+        input.peek_at(after).kind,
         TokenKind::Symbol(
             Symbol::Plus
                 | Symbol::AtLeast
@@ -229,7 +229,7 @@ fn is_uncounted(input: Input<'_>) -> bool {
     )
 }
 
-/// `#a + #T.b >= 2`
+/// Parses a comparison such as `#a + #T.b >= 2`.
 fn count(input: Input<'_>) -> ParseResult<'_, Count> {
     let start = input.peek().span;
     let (input, terms) = input.list(Symbol::Plus, term)?;
@@ -238,7 +238,7 @@ fn count(input: Input<'_>) -> ParseResult<'_, Count> {
     Ok((input, Count { terms, comparison, bound, span: input.span_from(start) }))
 }
 
-/// `#s` or `#Type.s`; a missing `#` is reported.
+/// Parses `#s` or `#Type.s`. A missing `#` is reported.
 fn term(input: Input<'_>) -> ParseResult<'_, CountTerm> {
     let start = input.peek();
     if let Some(diagnostic) = foreign::count(input) {
@@ -248,7 +248,7 @@ fn term(input: Input<'_>) -> ParseResult<'_, CountTerm> {
         input.report(diagnostic);
         let inner = input.advance().advance();
         let (rest, (component, state)) = qualified("a state").parse(inner)?;
-        // The bracket is behind the state.
+        // Skip the closing bracket after the state.
         let rest = if rest.position() == inner.position() + length { rest.advance() } else { rest };
         return Ok((rest, CountTerm { component, state, span: rest.span_from(start.span) }));
     }
@@ -284,7 +284,7 @@ fn wrong_comparison(input: Input<'_>, message: impl Into<String>, span: Span) ->
 
 fn comparison(input: Input<'_>) -> ParseResult<'_, Comparison> {
     let second = input.advance();
-    let (last, comparison, is_slip) = match input.kind() {
+    let (last, comparison, is_typo) = match input.kind() {
         TokenKind::Symbol(symbol) => match symbol {
             Symbol::AtLeast => (input, Comparison::AtLeast, false),
             Symbol::AtMost => (input, Comparison::AtMost, false),
@@ -300,7 +300,7 @@ fn comparison(input: Input<'_>) -> ParseResult<'_, Comparison> {
         },
         _ => return no_comparison(input),
     };
-    if is_slip {
+    if is_typo {
         let span = input.peek().span.to(last.peek().span);
         let message = format!("`{}` is not a comparison", input.slice(span));
         input.report(wrong_comparison(input, message, span).help(format!("write `{}`", comparison.symbol())));
@@ -320,7 +320,7 @@ fn no_comparison<T>(input: Input<'_>) -> ParseResult<'_, T> {
     input.fail(wrong_comparison(input, message, input.peek().span).help(help))
 }
 
-/// The number on the right of a comparison.
+/// Parses the number on the right of a comparison.
 fn bound(input: Input<'_>) -> ParseResult<'_, u64> {
     let token = input.peek();
     match token.kind {

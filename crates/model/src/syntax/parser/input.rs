@@ -1,4 +1,4 @@
-//! What the parsers of rewriting systems share: parsers of single tokens and of lists.
+//! Helpers shared by the parsers of rewriting systems: parsers for single tokens and for lists.
 
 use nom::Parser;
 
@@ -8,16 +8,16 @@ use paramcheck_text::reading;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The tokens still to be read.
+/// The remaining tokens.
 pub(crate) type Input<'a> = reading::Input<'a, Rewriting>;
 
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Rewriting, T>;
 
-/// Why a construct could not be read.
+/// The error returned when a construct cannot be parsed.
 pub(crate) type SyntaxError<'a> = reading::SyntaxError<'a, Rewriting>;
 
-/// This symbol.
+/// Parses the given symbol.
 pub(crate) fn symbol<'a>(
     symbol: Symbol,
     what: &'static str,
@@ -27,7 +27,7 @@ pub(crate) fn symbol<'a>(
     }
 }
 
-/// This keyword.
+/// Parses the given keyword.
 pub(crate) fn keyword<'a>(
     keyword: Keyword,
 ) -> impl Parser<Input<'a>, Output = Span, Error = SyntaxError<'a>> {
@@ -40,8 +40,8 @@ pub(crate) fn keyword<'a>(
     }
 }
 
-/// A name, called `what` in messages. A reserved word is reported and taken as the name, unless it
-/// begins a line: then it more likely begins what follows.
+/// Parses a name, which messages describe as `what`. A reserved word is reported and accepted as the name,
+/// unless it starts a line, in which case it more likely starts the next construct.
 pub(crate) fn name<'a>(
     what: &'static str,
 ) -> impl Parser<Input<'a>, Output = Ident, Error = SyntaxError<'a>> {
@@ -56,14 +56,14 @@ pub(crate) fn name<'a>(
     }
 }
 
-/// At least one, with commas between; a comma at the end is harmless.
+/// Parses a nonempty comma-separated list. A trailing comma is allowed.
 pub(crate) fn list<'a, T>(
     mut input: Input<'a>,
-    one: fn(Input<'a>) -> ParseResult<'a, T>,
+    element: fn(Input<'a>) -> ParseResult<'a, T>,
 ) -> ParseResult<'a, Vec<T>> {
     let mut all = Vec::new();
     loop {
-        let (rest, next) = one(input)?;
+        let (rest, next) = element(input)?;
         all.push(next);
         if !rest.at(Symbol::Comma) {
             return Ok((rest, all));
@@ -75,7 +75,7 @@ pub(crate) fn list<'a, T>(
     }
 }
 
-/// Names separated by commas, at least one; a comma at the end is harmless. A comma missing within a
+/// Parses a nonempty comma-separated list of names. A trailing comma is allowed, and a missing comma within a
 /// line is reported.
 pub(crate) fn names<'a>(
     what: &'static str,
@@ -101,7 +101,8 @@ pub(crate) fn names<'a>(
     }
 }
 
-/// A keyword where a list goes on: in the same line, and the list goes on behind it.
+/// Whether the next token is a keyword used as a list element: it is on the same line, and a separator or
+/// terminator follows it.
 fn is_misused_keyword(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Keyword(_))
         && !input.peek().starts_line
@@ -113,7 +114,7 @@ fn is_misused_keyword(input: Input<'_>) -> bool {
         )
 }
 
-/// A name in the same line that is not the beginning of an atom, a transition or a comparison.
+/// Whether the next token is a name on the same line that does not start an atom, a transition or a rule.
 fn is_name_after_missing_comma(input: Input<'_>) -> bool {
     let token = input.peek();
     token.kind == TokenKind::Name
@@ -130,7 +131,7 @@ fn is_name_after_missing_comma(input: Input<'_>) -> bool {
         )
 }
 
-/// `(x, y)`: the variables of a head or an atom, possibly none.
+/// Parses the variables of a rule head or an atom, such as `(x, y)`. The list may be empty.
 pub(crate) fn arguments<'a>(
     what: &'static str,
 ) -> impl Parser<Input<'a>, Output = Vec<Ident>, Error = SyntaxError<'a>> {
@@ -145,8 +146,8 @@ pub(crate) fn arguments<'a>(
     }
 }
 
-/// The `;` at the end of an item or statement. A missing one is reported; it is taken as written
-/// where the next token begins something new.
+/// Parses the `;` at the end of an item or statement. A missing `;` is reported, and parsing continues if the
+/// next token starts a new construct.
 pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
     if input.at(Symbol::Semicolon) {
         return Ok((input.advance(), ()));
@@ -154,13 +155,13 @@ pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
     let token = input.peek();
     let (code, help) =
         (&codes::MISSING_SEMICOLON, "items end with `;`, and so does each line of a component");
-    let begins_anew = match token.kind {
+    let starts_new_construct = match token.kind {
         TokenKind::End | TokenKind::Symbol(Symbol::RightBrace) => true,
         TokenKind::Keyword(keyword) => !matches!(keyword, Keyword::New | Keyword::Forbid),
         TokenKind::Name => token.starts_line,
         _ => false,
     };
-    if begins_anew {
+    if starts_new_construct {
         input.report(input.missing(code, ";").help(help));
         return Ok((input, ()));
     }

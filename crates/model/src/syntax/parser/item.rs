@@ -1,4 +1,4 @@
-//! Items: components with their statements, heads of rules, links, `critical` and `system`.
+//! Parses items: components and their statements, rule heads, links, `critical` and `system`.
 
 use nom::Parser;
 use nom::combinator::cut;
@@ -20,8 +20,8 @@ use paramcheck_text::reading::Ident;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-/// One item; `None` where something was read that is none (a stray `;` or `}`, a component without a
-/// name).
+/// Parses one item. Returns `None` if it consumed input that is not an item, such as a stray `;` or `}`, or a
+/// component without a name.
 pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     match input.kind() {
         TokenKind::Keyword(Keyword::Component) => component(input),
@@ -52,7 +52,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     }
 }
 
-/// Reports what is a comment in other languages, and skips it to the end of its line.
+/// Reports a comment in the syntax of another language, and skips to the end of its line.
 fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     let message = format!("{} where an item should begin", input.found());
     input.report(
@@ -63,10 +63,10 @@ fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     Ok((input.advance().skip_to(|input| input.peek().starts_line), None))
 }
 
-/// Whether the next tokens can only begin an item.
+/// Whether the next tokens can only be the start of an item.
 pub(crate) fn begins_item(input: Input<'_>) -> bool {
     match input.kind() {
-        // In formulas `critical` is the name of an error.
+        // In formulas, `critical` is the name of an error condition.
         TokenKind::Keyword(Keyword::Critical) => {
             matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
         }
@@ -76,8 +76,8 @@ pub(crate) fn begins_item(input: Input<'_>) -> bool {
     }
 }
 
-/// Whether `Head(x, y) <-` comes next. Names and commas between the parentheses begin no head
-/// themselves, so a look at every token of a text costs linear time altogether.
+/// Whether `Head(x, y) <-` comes next. The names and commas between the parentheses cannot start another
+/// head, so calling this at every token takes linear time in total.
 fn is_rule_head(input: Input<'_>) -> bool {
     if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::LeftParen) {
         return false;
@@ -89,7 +89,7 @@ fn is_rule_head(input: Input<'_>) -> bool {
     input.is_ahead(ahead, Symbol::RightParen) && input.is_ahead(ahead + 1, Symbol::LeftArrow)
 }
 
-/// `word Name {`: nothing else begins so.
+/// Whether `word Name {` comes next. Only a component starts like this.
 fn is_component_with_other_word(input: Input<'_>) -> bool {
     input.peek_at(1).kind == TokenKind::Name && input.is_ahead(2, Symbol::LeftBrace)
 }
@@ -99,7 +99,7 @@ fn component(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     component_after(start, input)
 }
 
-/// A component behind its keyword, which is at `start`.
+/// Parses the rest of a component after its keyword, whose span is `start`.
 fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     let (input, name) = if input.at(Symbol::LeftBrace) {
         input.report_expected("a name for the component type");
@@ -142,11 +142,11 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
     Ok((input, name.map(|name| Item::Component(Component { name, items, span }))))
 }
 
-/// Reports an error in the statement that begins at `start` and finds the next statement, the end of
-/// the component, or the next item: at least one token later.
+/// Reports an error in the statement at `start`, and skips to the next statement, the end of the component,
+/// or the next item. It always consumes at least one token.
 fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> Input<'a> {
     let mut input = start.recover(error);
-    // What stands in braces belongs to the statement, with the `;` in it.
+    // Text in braces belongs to the statement, including any `;` in it.
     let mut depth = 0usize;
     if input.position() == start.position() {
         depth += usize::from(input.at(Symbol::LeftBrace));
@@ -176,7 +176,7 @@ fn recover_statement<'a>(start: Input<'a>, error: nom::Err<SyntaxError<'a>>) -> 
     }
 }
 
-/// One statement of a component with its `;`.
+/// Parses one statement of a component, including its `;`.
 fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
     let kind = if input.is_ahead(1, Symbol::Dash) || input.is_ahead(1, Symbol::RightArrow) {
         TokenKind::Name
@@ -197,8 +197,8 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
     Ok((input, item))
 }
 
-/// What follows `states`, `init` or `final`, read by `list`. A sign before it and brackets around it are reported
-/// once and skipped.
+/// Uses `list` to parse the states after `states`, `init` or `final`. A symbol before the list and brackets
+/// around it are reported once and skipped.
 fn listed<'a>(
     statement: Input<'a>,
     list: impl Parser<Input<'a>, Output = ComponentItem, Error = SyntaxError<'a>>,
@@ -229,18 +229,18 @@ fn listed<'a>(
         );
     }
     let (input, item) = cut(list).parse(input)?;
-    // A bracket that is not closed is part of what was reported.
+    // An unclosed bracket is covered by the diagnostic above.
     let is_closed = bracket.is_some_and(|(_, close)| input.at(close) && !is_last_brace(input));
     Ok((if is_closed { input.advance() } else { input }, item))
 }
 
-/// Whether the next token is a brace behind which no statement can stand: it ends the component.
+/// Whether the next token is the brace that closes the component, because no statement can follow it.
 fn is_last_brace(input: Input<'_>) -> bool {
-    let behind = input.advance();
-    input.at(Symbol::RightBrace) && (behind.is_at_end() || begins_item(behind))
+    let after = input.advance();
+    input.at(Symbol::RightBrace) && (after.is_at_end() || begins_item(after))
 }
 
-/// `*`, or names of states.
+/// Parses `*` or a list of states.
 pub(crate) fn state_set(input: Input<'_>) -> ParseResult<'_, StateSet> {
     if input.at(Symbol::Star) {
         return Ok((input.advance(), StateSet::All(input.peek().span)));
@@ -253,7 +253,8 @@ fn malformed(message: impl Into<String>, span: Span, label: &str) -> Diagnostic 
         .help("a transition is written `from -port-> to`, or `from -> to` without a port")
 }
 
-/// `*`, or names of states. A name without a comma before it is left for the arrow: it may be the port.
+/// Parses the source states of a transition: `*` or a list of states. A name without a preceding comma is
+/// left unparsed, because it may be the port.
 fn sources(input: Input<'_>) -> ParseResult<'_, StateSet> {
     if input.at(Symbol::Star) {
         return state_set(input);
@@ -275,7 +276,8 @@ fn transition(input: Input<'_>) -> ParseResult<'_, Transition> {
     Ok((input, Transition { from, port, to, span }))
 }
 
-/// `->` or `-port->`, with the slips that leave no doubt. `statement` is where the statement begins.
+/// Parses `->` or `-port->`, recovering from unambiguous typos. `statement` is the input at the start of the
+/// statement.
 fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'a, Option<Ident>> {
     let next = input.peek();
     if input.at(Symbol::RightArrow) {
@@ -323,7 +325,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
     input.fail(missing)
 }
 
-/// The diagnostic that no item or statement begins with the next token, a name.
+/// Builds the diagnostic for a name that does not start any item or statement.
 fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnostic {
     let token = start.peek();
     let text = start.text_of(token);
@@ -408,7 +410,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
     Ok((input, Rule { head, parameters, bodies, span }))
 }
 
-/// `<-`, and what is written instead of it.
+/// Parses `<-`, and reports common substitutes.
 fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
     let token = input.peek();
     let wrong = |span, message: String| {
@@ -442,7 +444,7 @@ fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
     }
 }
 
-/// `=`, and what is written instead of it.
+/// Parses `=`, and reports common substitutes.
 pub(crate) fn equals<'a>(what: &'static str) -> impl Parser<Input<'a>, Output = (), Error = SyntaxError<'a>> {
     move |input: Input<'a>| match input.kind() {
         TokenKind::Symbol(Symbol::Equal) | TokenKind::Junk => Ok((input.advance(), ())),
@@ -481,7 +483,7 @@ fn critical(input: Input<'_>) -> ParseResult<'_, Critical> {
     Ok((input, Critical { states, span }))
 }
 
-/// `s` or `Type.s`.
+/// Parses `s` or `Type.s`.
 fn critical_state(input: Input<'_>) -> ParseResult<'_, CountTerm> {
     let start = input.peek().span;
     let input = if input.at(Symbol::Hash) {
@@ -502,7 +504,7 @@ fn critical_state(input: Input<'_>) -> ParseResult<'_, CountTerm> {
     Ok((input, CountTerm { component, state, span: input.span_from(start) }))
 }
 
-/// `name` or `Type.name`.
+/// Parses `name` or `Type.name`.
 pub(crate) fn qualified<'a>(
     what: &'static str,
 ) -> impl Parser<Input<'a>, Output = (Option<Ident>, Ident), Error = SyntaxError<'a>> {

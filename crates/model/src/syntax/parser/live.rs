@@ -1,6 +1,7 @@
-//! Live properties and declarations of fairness.
+//! Parses liveness properties and fairness declarations.
 //!
-//! None of their words is reserved. A word of a form is one only if a name follows, which never follows a state.
+//! Their keywords are contextual. A word such as `eventually` is a keyword only if a name follows, which is
+//! unambiguous because a name never follows a state.
 
 use nom::Parser;
 use nom::combinator::cut;
@@ -20,14 +21,14 @@ use paramcheck_text::source::Span;
 const FORMS: &str = "the forms are `s ~> t`, `always eventually [some] t`, `eventually some t`, `possible [some] \
                      t` and `terminates`";
 
-/// Whether the item that begins here is one of this module, and no rule.
+/// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
 pub(super) fn is_item(input: Input<'_>) -> bool {
     matches!(input.word(), "live" | "fair" | "unfair")
         && !input.is_ahead(1, Symbol::LeftParen)
         && !input.is_ahead(1, Symbol::LeftArrow)
 }
 
-/// Whether the next tokens can only begin such an item, wherever they stand.
+/// Whether the next tokens can only be the start of such an item, in any context.
 pub(super) fn begins_item(input: Input<'_>) -> bool {
     let is_named = input.peek_at(1).kind == TokenKind::Name;
     let is_before = |sign| input.is_ahead(2, sign);
@@ -39,7 +40,7 @@ pub(super) fn begins_item(input: Input<'_>) -> bool {
     }
 }
 
-/// `live …;`, `fair …;` or `unfair …;`
+/// Parses `live …;`, `fair …;` or `unfair …;`.
 pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
     let (input, item) = if input.word() == "live" {
         cut(|rest| named_form(input.peek().span, rest)).map(Item::Liveness).parse(input.advance())?
@@ -50,7 +51,7 @@ pub(super) fn item(input: Input<'_>) -> ParseResult<'_, Item> {
     Ok((input, item))
 }
 
-/// `NAME = …` and nothing else; `live` and `;` may be there.
+/// Parses `NAME = …` as the entire input. The `live` and the `;` are optional.
 pub(super) fn single_definition(input: Input<'_>) -> ParseResult<'_, LivenessDefinition> {
     let start = input.peek().span;
     let has_word = input.word() == "live" && input.peek_at(1).kind == TokenKind::Name;
@@ -87,7 +88,7 @@ fn is_terminates(input: Input<'_>) -> bool {
         && ![Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign))
 }
 
-/// The form whose words stand here, and what is behind them.
+/// Parses the keywords of a prefixed form, if they come next. Returns the remaining input and the form.
 fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
     Form::PREFIXED.into_iter().find_map(|form| {
         let mut words = form.words().split(' ');
@@ -96,7 +97,7 @@ fn prefix(input: Input<'_>) -> Option<(Input<'_>, Form)> {
     })
 }
 
-/// `s, t ~>`
+/// Parses `s, t ~>`.
 fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
     let (rest, from) = list(input, states)?;
     if rest.at(Symbol::RightArrow) || rest.at(Symbol::FatArrow) {
@@ -114,7 +115,8 @@ fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
     input.diagnose(&codes::MALFORMED_LIVE, message, "unknown form").help(help)
 }
 
-/// What to say if a word or sign of another logic, or of another form, stands in place of a state.
+/// Returns a help text if an operator of another logic, or a keyword of another form, appears in place of a
+/// state.
 fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let next = input.advance();
     let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
@@ -137,7 +139,7 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
     })
 }
 
-/// `s`, `Type.s` or `Type.*`
+/// Parses `s`, `Type.s` or `Type.*`.
 fn states(input: Input<'_>) -> ParseResult<'_, States> {
     if let Some(help) = misplaced(input) {
         return input.fail(no_form(input, help));
@@ -175,7 +177,7 @@ fn malformed_fairness(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&codes::MALFORMED_FAIRNESS, message, span, "")
 }
 
-/// `*`, `Type.port`, `Type ->` or `Type.from -> to`
+/// Parses `*`, `Type.port`, `Type ->` or `Type.from -> to`.
 fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
     if start.at(Symbol::Star) {
         return Ok((start.advance(), Transitions::Others(start.peek().span)));

@@ -1,4 +1,4 @@
-//! Properties of runs: formulas of linear temporal logic whose atoms are about markings and transitions.
+//! Parses LTL properties, whose atoms refer to global states and transitions.
 
 use paramcheck_temporal::formula::parser::{self, Notation};
 use paramcheck_text::diagnostic::Code;
@@ -11,11 +11,11 @@ use crate::syntax::ast::property::{Component, Owner, Port, PropertyAtom, Propert
 use crate::syntax::vocabulary::{Rewriting, Symbol, TokenKind};
 use nom::Parser;
 
-/// What an atom may be, for messages.
+/// The description of the possible atoms, for messages.
 const ATOMS: &str =
     "a count such as `#busy >= 1`, `Node#1.busy`, `did port`, `can port` or the name of an error";
 
-/// `NAME = φ` and nothing else; `;` may be there.
+/// Parses `NAME = φ` as the entire input. The `;` is optional.
 pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefinition> {
     let is_nameless = input.kind() != TokenKind::End && !input.is_ahead(1, Symbol::Equal);
     if is_nameless {
@@ -33,7 +33,7 @@ pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefin
     Ok((input, PropertyDefinition { name, formula, text }))
 }
 
-/// How temporal formulas are read.
+/// The notation of LTL formulas over rewriting systems.
 struct Temporal;
 
 impl Notation for Temporal {
@@ -78,7 +78,7 @@ fn atom(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
         }
         _ => match component(input)? {
             Some((input, component)) => {
-                let (input, state) = behind_dot(input, "a state")?;
+                let (input, state) = after_dot(input, "a state")?;
                 Ok((input, PropertyAtom::State(component, state)))
             }
             None if matches!(input.kind(), TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
@@ -100,7 +100,7 @@ fn observation(input: Input<'_>) -> ParseResult<'_, PropertyAtom> {
     Ok((input, PropertyAtom::Fires(port)))
 }
 
-/// The operator that a word or sign of other notations stands for, where one does.
+/// Returns the operator to suggest if the next token is a spelling from another notation.
 fn other_spelling(input: Input<'_>) -> Option<&'static str> {
     let is_operand = matches!(
         input.peek_at(1).kind,
@@ -116,7 +116,7 @@ fn other_spelling(input: Input<'_>) -> Option<&'static str> {
     }
 }
 
-/// A component, if one stands here: `Node#1`.
+/// Parses a component such as `Node#1`, if one comes next.
 fn component(input: Input<'_>) -> Result<Option<(Input<'_>, Component)>, nom::Err<super::SyntaxError<'_>>> {
     let number = input.peek_at(2);
     if input.kind() != TokenKind::Name || !input.is_ahead(1, Symbol::Hash) || number.kind != TokenKind::Number
@@ -126,30 +126,30 @@ fn component(input: Input<'_>) -> Result<Option<(Input<'_>, Component)>, nom::Er
     let (rest, component_type) = name("a component type").parse(input)?;
     let rest = rest.advance();
     let span = input.peek().span.to(number.span);
-    // No instance has a component with a number that large.
+    // On overflow, use a number that no component of any instance has.
     let number = rest.word().parse().unwrap_or(u64::MAX);
     Ok(Some((rest.advance(), Component { component_type, number, span })))
 }
 
-/// The name behind a dot.
-fn behind_dot<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, paramcheck_text::reading::Ident> {
+/// Parses a dot and the name after it.
+fn after_dot<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, paramcheck_text::reading::Ident> {
     if !input.at(Symbol::Dot) {
         return input.expected("`.`");
     }
     name(what).parse(input.advance())
 }
 
-/// `out`, `Node.out` or `Node#1.out`
+/// Parses `out`, `Node.out` or `Node#1.out`.
 fn port(input: Input<'_>) -> ParseResult<'_, Port> {
     const WHAT: &str = "a port";
     if let Some((input, component)) = component(input)? {
-        let (input, name) = behind_dot(input, WHAT)?;
+        let (input, name) = after_dot(input, WHAT)?;
         return Ok((input, Port { owner: Owner::Component(component), name }));
     }
     let (rest, first) = name(WHAT).parse(input)?;
     if !rest.at(Symbol::Dot) {
         return Ok((rest, Port { owner: Owner::Any, name: first }));
     }
-    let (rest, name) = behind_dot(rest, WHAT)?;
+    let (rest, name) = after_dot(rest, WHAT)?;
     Ok((rest, Port { owner: Owner::Type(first), name }))
 }

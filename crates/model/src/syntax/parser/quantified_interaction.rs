@@ -1,6 +1,6 @@
-//! Quantified participants with their regions, and guards.
+//! Parses quantified participants with their regions, and guards.
 //!
-//! None of their words is reserved. Each is a word only before a name: `in(y)` is a port.
+//! Their keywords are contextual: each is a keyword only before a name, so `in(y)` is a port.
 
 use nom::Parser;
 use nom::combinator::cut;
@@ -14,17 +14,17 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::{Ident, shortened};
 
-/// Whether `word` comes next, and is not the name of a port atom.
+/// Whether `word` comes next as a keyword, rather than as the name of a port atom.
 fn at_word(input: Input<'_>, word: &str) -> bool {
     input.word() == word && !input.is_ahead(1, Symbol::LeftParen) && !input.is_ahead(1, Symbol::Dot)
 }
 
-/// The quantifier that comes next.
+/// Returns the quantifier that comes next, if any.
 pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
-    [Quantifier::All, Quantifier::Some].into_iter().find(|one| at_word(input, one.word()))
+    [Quantifier::All, Quantifier::Some].into_iter().find(|quantifier| at_word(input, quantifier.word()))
 }
 
-/// `all p` or `some p` with its region, from the word of `quantifier` on.
+/// Parses `all p` or `some p` with its region, starting at the keyword of `quantifier`.
 pub(super) fn quantified(quantifier: Quantifier, input: Input<'_>) -> ParseResult<'_, Quantified> {
     let start = input.peek().span;
     let (input, port) = cut(name("a port, as in `all free`")).parse(input.advance())?;
@@ -47,7 +47,7 @@ fn malformed(input: Input<'_>, message: String) -> Diagnostic {
 }
 
 fn region(input: Input<'_>) -> ParseResult<'_, Region> {
-    if let (input, Some(predicate)) = predicate_behind("in", input)? {
+    if let (input, Some(predicate)) = predicate_after("in", input)? {
         let (input, arguments) = match input.at(Symbol::LeftParen) {
             true => arguments("a variable").map(Some).parse(input)?,
             false => (input, None),
@@ -55,7 +55,7 @@ fn region(input: Input<'_>) -> ParseResult<'_, Region> {
         return Ok((input, Region::In { predicate, arguments }));
     }
     let (input, side) = side(input)?;
-    let (input, within) = predicate_behind("within", input)?;
+    let (input, within) = predicate_after("within", input)?;
     if let Some(predicate) = within.as_ref().filter(|_| input.at(Symbol::LeftParen)) {
         let message = "`within` names a predicate, without parentheses".to_owned();
         let help = format!("write `within {}`", shortened(&predicate.text));
@@ -64,15 +64,15 @@ fn region(input: Input<'_>) -> ParseResult<'_, Region> {
     Ok((input, Region::Around { side, within }))
 }
 
-/// `word P`, if the word comes next.
-fn predicate_behind<'a>(word: &str, input: Input<'a>) -> ParseResult<'a, Option<Ident>> {
+/// Parses `word P`, if the word comes next.
+fn predicate_after<'a>(word: &str, input: Input<'a>) -> ParseResult<'a, Option<Ident>> {
     if !at_word(input, word) {
         return Ok((input, None));
     }
     cut(name("a predicate")).map(Some).parse(input.advance())
 }
 
-/// `left of x` or `right of x`, if it comes next.
+/// Parses `left of x` or `right of x`, if it comes next.
 fn side(input: Input<'_>) -> ParseResult<'_, Option<(Side, Ident)>> {
     let Some(side) = [Side::Left, Side::Right].into_iter().find(|side| at_word(input, side.word())) else {
         return Ok((input, None));
@@ -84,14 +84,14 @@ fn side(input: Input<'_>) -> ParseResult<'_, Option<(Side, Ident)>> {
     cut(name("a variable")).map(|variable| Some((side, variable))).parse(input.advance().advance())
 }
 
-/// Whether a guard comes next, and no transition from a state that is called `guard`.
+/// Whether a guard comes next, rather than a transition from a state named `guard`.
 pub(super) fn begins_guard(input: Input<'_>) -> bool {
     input.word() == "guard"
         && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Keyword(_))
         && !input.is_ahead(2, Symbol::RightArrow)
 }
 
-/// `guard p: a, b`
+/// Parses `guard p: a, b`.
 pub(super) fn guard(input: Input<'_>) -> ParseResult<'_, Guard> {
     let start = input.peek().span;
     let (input, port) = cut(name("a port")).parse(input.advance())?;

@@ -1,8 +1,8 @@
-//! What errors say of structure: atoms such as `x left y` within `wsks { … }`, and arrangements such as
-//! `some a left of some b` outside.
+//! Parses structural conditions: atoms such as `x left y` inside `wsks { … }`, and arrangements such as
+//! `some a left of some b` outside it.
 //!
-//! None of their words is reserved. A relation is a word only behind a variable or a set, `some` only before
-//! a set with a relation behind it.
+//! Their keywords are contextual. A relation is a keyword only after a variable or a set, and `some` only
+//! before a set that is followed by a relation.
 
 use nom::Parser;
 use nom::combinator::cut;
@@ -18,13 +18,13 @@ use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::{Ident, shortened};
 use paramcheck_text::source::Span;
 
-/// The words that say where a component stands.
+/// The keywords of structural atoms.
 const WORDS: [&str; 9] = ["left", "right", "above", "below", "within", "meets", "next", "first", "last"];
 
 /// The relations of arrangements, for hints.
 const RELATIONS: &str = "`left of`, `right of`, `above`, `below`, `within P` and `meets`";
 
-/// Whether one of the words of structure comes next.
+/// Whether the keyword of a structural atom comes next.
 pub(super) fn at_word(input: Input<'_>) -> bool {
     WORDS.contains(&input.word())
 }
@@ -39,7 +39,7 @@ fn set(input: Input<'_>) -> ParseResult<'_, WsksName> {
     Ok((input, WsksName { component, name }))
 }
 
-/// The relation that comes next, without `of` and ports.
+/// Parses the relation that comes next, if any, excluding `of` and ports.
 fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
     let relation = match input.word() {
         "left" => Relation::Side(Side::Left),
@@ -62,7 +62,7 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
     Ok((input.advance(), Some(relation)))
 }
 
-/// The rest of an atom that begins with `left`, [`at_word`].
+/// Parses the rest of an atom whose first operand is `left`. The input must satisfy [`at_word`].
 pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, StructuralAtom> {
     let (start, word) = (left.span(), input.word());
     let (subject, port) = with_port(input, left, word);
@@ -92,26 +92,28 @@ pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, Structur
     Ok((rest, StructuralAtom { subject, position, span: rest.span_from(start) }))
 }
 
-/// `in S`, if it comes next.
+/// Parses `in S`, if it comes next.
 fn among(input: Input<'_>) -> ParseResult<'_, Option<WsksName>> {
     if input.word() == "in" { set.map(Some).parse(input.advance()) } else { Ok((input, None)) }
 }
 
-/// The variable behind the relation `word`, and its port. An `of` or `to` before it is reported.
+/// Parses the variable after the relation `word`, with its optional port. An `of` or `to` before it is
+/// reported.
 fn second<'a>(mut input: Input<'a>, word: &str) -> ParseResult<'a, (Ident, Option<Ident>)> {
-    let behind = input.advance();
-    if matches!(input.word(), "of" | "to") && behind.kind() == TokenKind::Name && behind.word() != "in" {
+    let after = input.advance();
+    if matches!(input.word(), "of" | "to") && after.kind() == TokenKind::Name && after.word() != "in" {
         let message = format!("between variables, `{word}` stands without `{}`", input.word());
         input.report(
             malformed(message, input.peek().span, "leave it out").help(format!("write `x {word} y`")),
         );
-        input = behind;
+        input = after;
     }
     let (input, (component, name)) = qualified("a variable").parse(input)?;
     Ok((input, with_port(input, WsksName { component, name }, word)))
 }
 
-/// `x` or `x.p` beside the relation `word`, as variable and port. A dot is reported unless that is `meets`.
+/// Splits an operand `x` or `x.p` of the relation `word` into a variable and a port. A port is reported
+/// unless the relation is `meets`.
 fn with_port(input: Input<'_>, written: WsksName, word: &str) -> (Ident, Option<Ident>) {
     let span = written.span();
     let Some(variable) = written.component else { return (written.name, None) };
@@ -123,29 +125,29 @@ fn with_port(input: Input<'_>, written: WsksName, word: &str) -> (Ident, Option<
     (variable, Some(written.name))
 }
 
-/// Whether an arrangement comes next, or what is meant as one.
+/// Whether an arrangement comes next, possibly a malformed one.
 pub(super) fn begins_arrangement(input: Input<'_>) -> bool {
     if input.word() != "some" || input.peek_at(1).kind != TokenKind::Name {
         return false;
     }
-    let behind = input.advance().advance();
-    let behind = if behind.at(Symbol::Dot) { behind.advance().advance() } else { behind };
-    at_word(behind) || (behind.kind() == TokenKind::Name && behind.advance().word() == "some")
+    let after = input.advance().advance();
+    let after = if after.at(Symbol::Dot) { after.advance().advance() } else { after };
+    at_word(after) || (after.kind() == TokenKind::Name && after.advance().word() == "some")
 }
 
-/// `some S left of some S …`, where it [begins](begins_arrangement).
+/// Parses `some S left of some S …`. The input must satisfy [`begins_arrangement`].
 pub(super) fn arrangement(start: Input<'_>) -> ParseResult<'_, Arrangement> {
     let (mut input, first) = set(start.advance())?;
     let mut rest = Vec::new();
-    while let (behind, Some(relation)) = relation(input)? {
+    while let (after, Some(relation)) = relation(input)? {
         let help = format!("write `some a {} some b`", shortened(&relation.in_arrangement()));
-        input = behind;
+        input = after;
         if matches!(relation, Relation::Side(_)) {
             input = skip(input, "of", &help);
         }
-        let (behind, set) = set(skip(input, "some", &help))?;
+        let (after, set) = set(skip(input, "some", &help))?;
         rest.push((relation, set));
-        input = behind;
+        input = after;
     }
     if rest.is_empty() || at_word(input) {
         let help = match at_word(input) {
@@ -158,7 +160,7 @@ pub(super) fn arrangement(start: Input<'_>) -> ParseResult<'_, Arrangement> {
     Ok((input, Arrangement { first, rest, span: input.span_from(start.peek().span) }))
 }
 
-/// Skips `word`. A missing one is reported and taken as written.
+/// Skips `word`. If it is missing, reports an error and continues.
 fn skip<'a>(input: Input<'a>, word: &str, help: &str) -> Input<'a> {
     if input.word() == word {
         return input.advance();

@@ -1,4 +1,4 @@
-//! Tests of the parser: what is read, and what is still read beside an error.
+//! Tests of the parser and its error recovery.
 
 use pretty_assertions::assert_eq;
 
@@ -7,19 +7,19 @@ use crate::syntax::ast::Item;
 use crate::syntax::print;
 use paramcheck_text::reading::MAX_DIAGNOSTICS;
 
-/// The canonical text of a text without errors.
+/// Parses a valid text and returns its canonical form.
 fn read(text: &str) -> String {
     let parsed = parse(text);
     assert_eq!(parsed.diagnostics, [], "{text}");
     print(&parsed.model)
 }
 
-/// The codes of what is wrong with a text.
+/// Returns the codes of a text's diagnostics.
 fn codes(text: &str) -> Vec<&'static str> {
     parse(text).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
-/// Checks that a text has errors with these codes and is read like another one.
+/// Checks that `text` has errors with the `expected` codes, and parses to the same tree as `meant`.
 #[track_caller]
 fn repaired(text: &str, expected: &[&str], meant: &str) {
     assert_eq!(codes(text), expected, "{text}");
@@ -80,20 +80,20 @@ fn critical_is_the_name_of_an_error_in_formulas() {
 }
 
 #[test]
-fn formulas_over_components_bind_as_they_should() {
+fn operator_precedence_in_formulas_over_components() {
     let same = |text: &str, expected: &str| {
         assert_eq!(
             read(&format!("error e = wsks {{ {text} }};")),
             format!("error e = wsks {{ {expected} }};\n")
         );
     };
-    // Tight to loose: `!`, `&`, `|`, arrows, quantifiers.
+    // From highest to lowest precedence: `!`, `&`, `|`, arrows, quantifiers.
     same("((!(a = b)) & (c = d)) | (e = f)", "!a = b & c = d | e = f");
     same("((a = b) & (c = d)) => ((a = b) | (c = d))", "a = b & c = d => a = b | c = d");
     same("a = b => (c = d => (e = f))", "a = b => c = d => e = f");
     same("(a = b => c = d) => e = f", "(a = b => c = d) => e = f");
     same("(a = b => c = d) <=> (e = f | a = b)", "(a = b => c = d) <=> e = f | a = b");
-    // A quantifier goes on to the end, or to the next closing parenthesis.
+    // The scope of a quantifier extends to the end, or to the enclosing parenthesis.
     same("ex1 x: (x = y & (all2 X: (x in X | true)))", "ex1 x: x = y & all2 X: x in X | true");
     same("(ex1 x: x = y) & z = z", "(ex1 x: x = y) & z = z");
     same("!(ex1 x: x = y) | z = z", "!(ex1 x: x = y) | z = z");
@@ -102,9 +102,9 @@ fn formulas_over_components_bind_as_they_should() {
     same("a = b => (ex1 x: c = d <=> e = f)", "a = b => ex1 x: c = d <=> e = f");
     same("(a = b | ex1 x: c = d) <=> e = f", "a = b | (ex1 x: c = d) <=> e = f");
     same("a ~= b & T.s sub X & x notin T.s", "a != b & T.s sub X & x notin T.s");
-    // Words are words only where they can be.
+    // Keywords are contextual.
     same("ex1 x: x in in & x in true & true", "ex1 x: x in in & x in true & true");
-    // Operands of other errors.
+    // A formula can be an operand of an error condition.
     assert_eq!(
         read("error e = !wsks{true}&(#a >= 1|wsks { ex1 x: x in a });"),
         "error e = !wsks { true } & (#a >= 1 | wsks { ex1 x: x in a });\n"
@@ -171,7 +171,7 @@ fn an_error_in_one_statement_leaves_the_others() {
 }
 
 #[test]
-fn slips_are_read_as_meant() {
+fn typos_are_parsed_as_intended() {
     repaired("A(x) = B(x);", &["E0115"], "A(x) <- B(x);");
     repaired("A <- B();", &["E0110"], "A() <- B();");
     repaired("A() <- new x B(x);", &["E0116"], "A() <- new x . B(x);");
@@ -195,7 +195,7 @@ fn reserved_words_are_reported_and_taken_as_names() {
         "component init { states new, a; new -error-> a; }\nA() <- <link(x)> forbid final <a(x)> B(x);";
     assert_eq!(codes(text), ["E0106"; 6]);
     assert!(print(&parse(text).model).contains("new -error-> a;"));
-    // Not at the beginning of a line: there it more likely begins a statement.
+    // At the start of a line, a reserved word more likely starts a statement.
     let shown = print(&parse("component C { states a,\ninit\n a;\n}").model);
     assert_eq!(shown, "component C {\n    states a;\n    init a;\n}\n");
 }
@@ -226,7 +226,7 @@ fn nesting_is_bounded() {
     let alternating = |pairs: usize| format!("error e = {}a{};", "!(a & ".repeat(pairs), ")".repeat(pairs));
     assert_eq!(read(&alternating(100)).matches('!').count(), 100);
     assert_eq!(codes(&alternating(101)), ["E0107"]);
-    // Negations beside one another do not add up.
+    // Sibling negations do not add to the depth.
     assert!(codes(&format!("error e = {}a;", "!(a) & ".repeat(1000))).is_empty());
     let (definition, diagnostics) = parse_error_definition(&format!("e = {}a", "!(".repeat(5000)));
     assert!(definition.is_none() && diagnostics.len() == 1);
@@ -252,7 +252,7 @@ fn diagnostics_are_in_source_order() {
 }
 
 #[test]
-fn comments_within_comments_are_one_mistake() {
+fn nested_comments_get_one_diagnostic() {
     let rest = "component A { states x; init x; }\nS() <- new a . A(a);";
     for comment in [
         "/* a /* b */ c */",
@@ -262,13 +262,17 @@ fn comments_within_comments_are_one_mistake() {
         "/* /* */ // */\n */",
     ] {
         let found = parse(&format!("{comment} {rest}")).diagnostics;
-        let [one] = found.as_slice() else { panic!("{comment}: {found:?}") };
-        assert_eq!((one.code.id, one.message.as_str()), ("E0101", "comments do not nest"), "{comment}");
+        let [diagnostic] = found.as_slice() else { panic!("{comment}: {found:?}") };
+        assert_eq!(
+            (diagnostic.code.id, diagnostic.message.as_str()),
+            ("E0101", "comments do not nest"),
+            "{comment}"
+        );
         let places: Vec<_> =
-            one.labels.iter().map(|label| &comment[label.span.start..label.span.end]).collect();
+            diagnostic.labels.iter().map(|label| &comment[label.span.start..label.span.end]).collect();
         assert_eq!(places, ["*/", "/*"], "{comment}");
     }
-    // Where each comment ends, a `/*` in one is no mistake.
+    // A `/*` inside a comment is allowed if no stray `*/` follows.
     for comment in ["/* a /* b */", "/* /* */ /* /* */", "/* /* */ // */\n", "/*/ /* */"] {
         assert!(codes(&format!("{comment} {rest}")).is_empty(), "{comment}");
     }
@@ -276,7 +280,7 @@ fn comments_within_comments_are_one_mistake() {
 }
 
 #[test]
-fn what_can_not_be_asked_in_an_error_is_one_mistake() {
+fn unsupported_constructs_in_an_error_get_one_diagnostic() {
     let temporal = [
         "eventually #busy == 1",
         "#busy >= 1 & F (#idle >= 1)",
@@ -290,25 +294,25 @@ fn what_can_not_be_asked_in_an_error_is_one_mistake() {
     ];
     for formula in temporal {
         let found = parse(&format!("error e = {formula};")).diagnostics;
-        let [one] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(one.message.contains("an error, which is about one marking"), "{one:?}");
+        let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
+        assert!(diagnostic.message.contains("an error, which is about one marking"), "{diagnostic:?}");
         let pages = ["docs/guides/modeling.md", "docs/guides/liveness.md"];
-        let help = one.help.as_deref().unwrap_or_default();
-        assert!(pages.iter().any(|page| help.contains(page)), "{one:?}");
+        let help = diagnostic.help.as_deref().unwrap_or_default();
+        assert!(pages.iter().any(|page| help.contains(page)), "{diagnostic:?}");
     }
     for formula in ["Node#1.busy", "Node#1", "#idle >= 1 & !Node#12.busy", "Node#1.busy & Node#2.busy"] {
         let found = parse(&format!("error e = {formula};")).diagnostics;
-        let [one] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(one.message.contains("can't be named in an error"), "{one:?}");
+        let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
+        assert!(diagnostic.message.contains("can't be named in an error"), "{diagnostic:?}");
     }
-    // Errors may be called so.
+    // These words are valid names of error conditions.
     for formula in ["F & G", "always | !never", "eventually", "(next)"] {
         assert!(codes(&format!("error e = {formula};")).is_empty(), "{formula}");
     }
 }
 
 #[test]
-fn comments_of_other_languages_are_met_with_ours() {
+fn foreign_comments_get_a_hint() {
     let rest = "component A { states x; init x; }\nS() <- new a . A(a);";
     for mark in ["# ", "#", "-- ", "--", "\\* ", "% "] {
         let found = parse(&format!("{mark}one two (three\n{rest}")).diagnostics;
@@ -321,7 +325,7 @@ fn comments_of_other_languages_are_met_with_ours() {
     }
 }
 
-/// One mistake is one message, and what stands behind it is read.
+/// Each mistake gets one diagnostic, and the rest of the text is parsed.
 #[test]
 fn lists_of_states_in_other_notations_are_read() {
     let component = |states: &str, init: &str| {
@@ -339,7 +343,7 @@ fn lists_of_states_in_other_notations_are_read() {
         &["E0110", "E0111"],
         "component N { states a, b; init a; }",
     );
-    // The brace of the component is not taken for that of the list.
+    // The closing brace of the component is not mistaken for that of the list.
     repaired(
         "component N { states {a, b }\nA() <- N(x);",
         &["E0110", "E0111"],
@@ -347,7 +351,7 @@ fn lists_of_states_in_other_notations_are_read() {
     );
 }
 
-/// Braces of other languages within a component do not end it.
+/// Braces in the style of other languages do not end a component.
 #[test]
 fn braces_within_a_component_are_skipped_as_a_whole() {
     for statement in ["{ a -p-> b; }", "a { go p; }", "init a { x; { y; } z }", "on p { a = b; };"] {
@@ -358,7 +362,7 @@ fn braces_within_a_component_are_skipped_as_a_whole() {
     }
 }
 
-/// The help of the only message about an error definition.
+/// Returns the code and the help text of the only diagnostic for an error definition.
 #[track_caller]
 fn help(formula: &str) -> String {
     let parsed = parse(&format!("error e = {formula};\nerror f = deadlock;"));
@@ -368,7 +372,7 @@ fn help(formula: &str) -> String {
 }
 
 #[test]
-fn errors_in_other_notations_are_met_with_the_count() {
+fn errors_in_other_notations_get_a_count_as_a_hint() {
     for (formula, code, count) in [
         ("exists x . busy(x)", "E0110", "`#busy >= 1`"),
         ("exists x : busy(x)", "E0110", "`#busy >= 1`"),
@@ -398,7 +402,7 @@ fn errors_in_other_notations_are_met_with_the_count() {
         let help = help(formula);
         assert!(help.starts_with(code) && help.contains(count), "{formula}: {help}");
     }
-    // Words of other notations are names here.
+    // The keywords of other notations are valid names here.
     for text in ["error all = deadlock;", "error e = all & some;", "error e = no | (any);"] {
         assert_eq!(codes(text), [""; 0], "{text}");
     }
@@ -406,6 +410,6 @@ fn errors_in_other_notations_are_met_with_the_count() {
         assert_eq!(codes(text), ["E0111"], "{text}");
     }
     assert_eq!(codes("error e = all and any;"), ["E0123"]);
-    // A missing formula is no predicate.
+    // A rule head after a missing formula is not mistaken for a predicate in the formula.
     assert_eq!(codes("error e =\nA() <- B();").len(), 1);
 }

@@ -1,9 +1,11 @@
-//! Formulas over components: `wsks { … }`.
+//! Parses formulas over components, written `wsks { … }`.
 //!
-//! From loose to tight: quantifiers, whose scope is as far to the right as possible; `=>` (to the right)
-//! and `<=>`; `|`; `&`; `!`. A formula with `=>` beside `<=>`, or with two `<=>`, needs parentheses:
-//! MONA and readers disagree about what it means without. The words `ex1 all1 ex2 all2 in notin sub true
-//! false` are words only here; elsewhere they are names like any other, and so they are behind `in`.
+//! From lowest to highest precedence, the operators are: quantifiers, whose scope extends as far to the right
+//! as possible; `=>` (right-associative) and `<=>`; `|`; `&`; and `!`. Mixing `=>` with `<=>`, or chaining
+//! `<=>`, requires parentheses, because MONA and human readers would disagree about the grouping.
+//!
+//! The words `ex1 all1 ex2 all2 in notin sub true false` are keywords only inside a formula. They are
+//! ordinary names elsewhere, and also after `in`.
 
 use super::error::{connective, is_word_not, wrong_connective};
 use super::input::{Input, ParseResult};
@@ -21,12 +23,12 @@ mod quantifier;
 use atom::operand;
 use quantifier::{colon, quantifier, variables};
 
-/// How deep parentheses, quantifiers and other operators may be nested.
+/// The maximum nesting depth of parentheses, quantifiers and other operators.
 const MAX_DEPTH: usize = 200;
 
-/// The words of quantifiers.
+/// The keywords of the quantifiers.
 const QUANTIFIERS: [&str; 4] = ["ex1", "all1", "ex2", "all2"];
-/// Words that no variable can have as its name.
+/// The words that cannot be used as variable names.
 const WORDS: [&str; 9] = ["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"];
 
 /// Whether `wsks {` comes next.
@@ -34,8 +36,8 @@ pub(super) fn begins(input: Input<'_>) -> bool {
     input.at_word("wsks") && input.is_ahead(1, Symbol::LeftBrace)
 }
 
-/// `wsks { … }`, where it [`begins`]. What is wrong between the braces is reported, and reading goes on
-/// behind them.
+/// Parses `wsks { … }`. The input must satisfy [`begins`]. Errors between the braces are reported, and
+/// parsing resumes after the closing brace.
 pub(super) fn block(input: Input<'_>) -> (Input<'_>, Wsks) {
     let start = input.peek().span;
     let open = input.peek_at(1).span;
@@ -51,7 +53,7 @@ pub(super) fn block(input: Input<'_>) -> (Input<'_>, Wsks) {
     (rest, Wsks { formula, span: rest.span_from(start) })
 }
 
-/// Complains of what stands between a formula and the end of the block.
+/// Reports unexpected tokens between a formula and the end of its block.
 fn report_tail(input: Input<'_>) {
     let token = input.peek();
     match token.kind {
@@ -77,10 +79,9 @@ fn report_tail(input: Input<'_>) {
     }
 }
 
-/// Skips to the `}` of the block that is open since `open` and over it. A missing one is reported and
-/// taken as written.
+/// Skips past the `}` that matches the brace at `open`. If it is missing, reports an error and continues.
 fn close_block(mut input: Input<'_>, open: Span) -> Input<'_> {
-    // Braces within the block, which have been complained of.
+    // The number of open braces inside the block, which have already been reported.
     let mut inner = 0_usize;
     loop {
         if input.at(Symbol::LeftBrace) {
@@ -113,7 +114,7 @@ fn close_block(mut input: Input<'_>, open: Span) -> Input<'_> {
 const IMPLIES: u8 = 0;
 const IFF: u8 = 1;
 
-/// Reads a `(`, a negation, a quantifier with its variables, or an atom.
+/// Parses a `(`, a negation, a quantifier with its variables, or an atom.
 fn start_operand<'a>(
     input: Input<'a>,
     pending: &Pending<'static, WsksFormula>,
@@ -142,7 +143,7 @@ fn start_operand<'a>(
     if pending.depth() == MAX_DEPTH { rest.fail(too_deep(span)) } else { Ok((rest, found)) }
 }
 
-/// Reads a connective. Another spelling is reported.
+/// Parses a connective. Other spellings are reported and accepted.
 fn next<'a>(
     input: Input<'a>,
     pending: &Pending<'static, WsksFormula>,
@@ -155,7 +156,7 @@ fn next<'a>(
             input.report(wrong_connective(input, "=>"));
             (input.advance(), IMPLIES)
         }
-        // `<->` is `<-` and `>`.
+        // `<->` is lexed as `<-` and `>`.
         TokenKind::Symbol(Symbol::LeftArrow) if input.is_ahead(1, Symbol::RightAngle) => {
             let span = input.peek().span.to(input.peek_at(1).span);
             let message = "`<->` is written `<=>`";

@@ -1,6 +1,6 @@
-//! Cuts statements and items into pieces of text that stay on one line.
+//! Splits statements and items into pieces of text that are never broken across lines.
 //!
-//! Only the spelling is decided here, not where lines end.
+//! This module determines the spelling, but not the line breaks.
 
 use itertools::Itertools;
 
@@ -13,9 +13,9 @@ use paramcheck_text::reading::Ident;
 
 mod wsks;
 
-/// Text that stays on one line, and the place in the source before which comments may stand.
+/// An unbreakable piece of text, with the source offset that is used to place comments.
 pub(crate) struct Piece {
-    /// Comments that begin before this place in the source are written before the piece.
+    /// The source offset. Comments that start before it are printed before the piece.
     pub(crate) at: usize,
     /// The text.
     pub(crate) text: String,
@@ -27,25 +27,25 @@ impl Piece {
     }
 }
 
-/// Pieces that are filled into lines together.
+/// A sequence of pieces that are filled into lines together.
 pub(crate) type Segment = Vec<Piece>;
 
-/// How a construct that does not fit in one line is broken.
+/// The layout of a construct that does not fit on one line.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Style {
-    /// The pieces follow the head, as many to a line as fit.
+    /// The pieces follow the head, with as many on each line as fit.
     Filled,
-    /// The head stands alone, every segment begins a line.
+    /// The head is on its own line, and every segment starts a new line.
     Block,
 }
 
 /// A statement or item, without its `;`.
 pub(crate) struct Construct {
-    /// What comes first.
+    /// The leading text.
     pub(crate) head: String,
-    /// How it is broken.
+    /// The layout to use if the construct is broken.
     pub(crate) style: Style,
-    /// What follows the head: alternatives (joined by `|`) of segments. Never empty segments.
+    /// The alternatives after the head, joined by `|`. Each is a list of nonempty segments.
     pub(crate) bodies: Vec<Vec<Segment>>,
 }
 
@@ -55,13 +55,13 @@ impl Construct {
         Construct { head: head.into(), style: Style::Filled, bodies }
     }
 
-    /// All pieces in order.
+    /// Returns all pieces in order.
     pub(crate) fn pieces(&self) -> impl DoubleEndedIterator<Item = &Piece> {
         self.bodies.iter().flatten().flatten()
     }
 }
 
-/// A statement of a component.
+/// Splits a statement of a component into pieces.
 pub(crate) fn statement(item: &ComponentItem) -> Construct {
     match item {
         ComponentItem::States(names) => Construct::filled("states", name_pieces(names)),
@@ -74,7 +74,7 @@ pub(crate) fn statement(item: &ComponentItem) -> Construct {
     }
 }
 
-/// A rule.
+/// Splits a rule into pieces.
 pub(crate) fn rule(rule: &Rule) -> Construct {
     let mut head = format!("{}({}) <-", rule.head.text, names(&rule.parameters));
     let mut bodies: Vec<Vec<Segment>> = rule.bodies.iter().map(body).collect();
@@ -89,7 +89,7 @@ pub(crate) fn rule(rule: &Rule) -> Construct {
     Construct { head, style: Style::Block, bodies }
 }
 
-/// A link.
+/// Splits a link into pieces.
 pub(crate) fn link(link: &Link) -> Construct {
     let head = format!("link {}({}) =", link.name.text, names(&link.parameters));
     let mut segments = Vec::new();
@@ -100,27 +100,27 @@ pub(crate) fn link(link: &Link) -> Construct {
     Construct { head, style: Style::Block, bodies: vec![segments] }
 }
 
-/// An error definition.
+/// Splits an error definition into pieces.
 pub(crate) fn error(definition: &ErrorDefinition) -> Construct {
     let mut pieces = Vec::new();
     Formula { pieces: &mut pieces, prefix: String::new() }.add(&definition.body);
     Construct::filled(format!("error {} =", definition.name.text), pieces)
 }
 
-/// An error's formula in one line.
+/// Prints an error formula on one line.
 pub(crate) fn expression_text(expression: &ErrorExpression) -> String {
     let mut pieces = Vec::new();
     Formula { pieces: &mut pieces, prefix: String::new() }.add(expression);
     pieces.iter().map(|piece| &piece.text).join(" ")
 }
 
-/// A `critical` item.
+/// Splits a `critical` item into pieces.
 pub(crate) fn critical(item: &Critical) -> Construct {
     let pieces = item.states.iter().map(|term| Piece::new(term.span.start, counted(term))).collect();
     Construct::filled("critical", with_commas(pieces))
 }
 
-/// A live property.
+/// Splits a liveness property into pieces.
 pub(crate) fn live(definition: &LivenessDefinition) -> Construct {
     let piece = |states: &States| Piece::new(states.span().start, states.to_string());
     let [mut pieces, mut to] =
@@ -134,13 +134,13 @@ pub(crate) fn live(definition: &LivenessDefinition) -> Construct {
     Construct::filled(format!("live {} =", definition.name.text), pieces)
 }
 
-/// A `fair` or `unfair` item.
+/// Splits a `fair` or `unfair` item into pieces.
 pub(crate) fn fairness(item: &FairnessDeclaration) -> Construct {
-    let pieces = item.items.iter().map(|one| Piece::new(one.span().start, one.to_string())).collect();
+    let pieces = item.items.iter().map(|entry| Piece::new(entry.span().start, entry.to_string())).collect();
     Construct::filled(declaration(item.strength), with_commas(pieces))
 }
 
-/// A `system` item.
+/// Converts a `system` item, which has only a head.
 pub(crate) fn system(item: &SystemDeclaration) -> Construct {
     Construct::filled(format!("system {}", item.predicate.text), Vec::new())
 }
@@ -216,7 +216,7 @@ fn forbid(forbid: &Forbid) -> Segment {
     segment
 }
 
-/// `prefix<a + b>`; `at` is its place if there is nothing between the angles.
+/// Splits `prefix<a + b>` into pieces. `at` is the offset to use if the angle brackets are empty.
 fn group(prefix: &str, at: usize, interactions: &[Interaction]) -> Segment {
     let mut pieces: Segment = interactions
         .iter()
@@ -260,14 +260,15 @@ fn counted(term: &CountTerm) -> String {
     }
 }
 
-/// Cuts a formula into operands; what stands before an operand waits in `prefix`.
+/// A builder that splits a formula into one piece per operand. `prefix` holds the text that precedes the next
+/// operand.
 struct Formula<'a> {
     pieces: &'a mut Segment,
     prefix: String,
 }
 
 impl Formula<'_> {
-    /// Recursion is bounded by the parser's limit on nesting.
+    /// Adds the pieces of a formula. The recursion depth is bounded by the parser's nesting limit.
     fn add(&mut self, formula: &ErrorExpression) {
         match formula {
             ErrorExpression::Deadlock(span) => self.operand(span.start, "deadlock"),
@@ -308,7 +309,7 @@ impl Formula<'_> {
         }
     }
 
-    /// Puts a closing sign behind the last piece.
+    /// Appends a closing delimiter to the last piece.
     fn append(&mut self, text: &str) {
         if let Some(last) = self.pieces.last_mut() {
             last.text.push_str(text);

@@ -1,4 +1,4 @@
-//! Tests of the printer: where lines end, and where comments go.
+//! Tests of the printer: line breaks and the placement of comments.
 
 use pretty_assertions::assert_eq;
 
@@ -35,7 +35,7 @@ fn spelling_becomes_canonical() {
 }
 
 #[test]
-fn groups_are_set_apart_and_single_blank_lines_stay() {
+fn groups_are_separated_and_single_blank_lines_are_kept() {
     formats_to(
         "component A{}component B{states s;\n\n\n\nfinal *;}A()<-B();\nB()<-C();\n\n\nC()<-D();system A;",
         "component A {\n}\n\ncomponent B {\n    states s;\n\n    final *;\n}\n\n\
@@ -54,7 +54,7 @@ fn comments_stay_with_their_lines() {
 }
 
 #[test]
-fn comments_break_the_construct_they_stand_in() {
+fn comments_break_the_enclosing_construct() {
     formats_to(
         "A(x) <- // head\n new y . <p(x) // pass\n + q(y)\n // next\n + r(x)> // here\n (B(x), // b\n C(y)) // c\n;",
         "A(x) <- new y . // head\n    <p(x) // pass\n      + q(y)\n      // next\n      + r(x)> // here\n    \
@@ -71,19 +71,19 @@ fn comments_break_the_construct_they_stand_in() {
 }
 
 #[test]
-fn comments_in_small_constructs_move_behind_them() {
+fn comments_in_small_constructs_move_to_the_end() {
     formats_to("system /* which? */ P /* that */ ;", "system P; /* which? */ /* that */\n");
     formats_to("component A { a -/* port */p-> b; }", "component A {\n    a -p-> b; /* port */\n}\n");
 }
 
 #[test]
-fn comments_of_several_lines_stay_as_they_are() {
+fn multiline_comments_are_unchanged() {
     formats_to("/* a\n   b */\nsystem P; /* c\nd */ // e", "/* a\n   b */\nsystem P; /* c\nd */ // e\n");
 }
 
 #[test]
 fn long_rules_are_broken_before_their_parts() {
-    let interaction = "a_rather_long_port(x) another_long_port(y)";
+    let interaction = "a_long_port(x) another_port(y)";
     formats_to(
         &format!(
             "Chain(x) <- new y . <{0} + {0} + {0}> forbid <s(x) s(y)> (Node(x), Chain(y)) | Node(x);",
@@ -101,10 +101,10 @@ fn long_rules_are_broken_before_their_parts() {
 fn long_lists_are_filled() {
     let names: Vec<String> = (0..30).map(|number| format!("state{number}")).collect();
     let formatted = format(&format!("component A {{ states {}; }}", names.join(","))).unwrap();
-    assert!(formatted.lines().all(|line| line.chars().count() <= 100));
-    assert_eq!(formatted.lines().count(), 5, "{formatted}");
+    assert!(formatted.lines().all(|line| line.chars().count() <= 80));
+    assert_eq!(formatted.lines().count(), 6, "{formatted}");
     let sum = names.join(" + #");
     let formatted = format(&format!("error e = deadlock & #{sum} >= 2 | a;")).unwrap();
-    assert!(formatted.lines().all(|line| line.chars().count() <= 100));
-    assert_eq!(formatted.lines().count(), 4, "{formatted}");
+    assert!(formatted.lines().all(|line| line.chars().count() <= 80));
+    assert_eq!(formatted.lines().count(), 5, "{formatted}");
 }

@@ -1,4 +1,5 @@
-//! Tests of the lexer on rewriting systems: kinds, places, both spellings, comments, junk.
+//! Tests of the lexer on rewriting systems: token kinds, spans, ASCII and Unicode spellings, comments and
+//! invalid text.
 
 use pretty_assertions::assert_eq;
 
@@ -9,7 +10,7 @@ fn lex(text: &str) -> Lexed<Rewriting> {
     paramcheck_text::reading::lex(Rewriting, text)
 }
 
-/// The kinds and texts of the tokens, without the end.
+/// Returns the kind and text of each token, excluding the end token.
 fn tokens(text: &str) -> Vec<(TokenKind, &str)> {
     let lexed = lex(text);
     let (end, others) = lexed.tokens.split_last().unwrap();
@@ -85,7 +86,7 @@ fn tokens_know_whether_they_start_a_line() {
 }
 
 #[test]
-fn comments_are_kept_without_white_space_behind() {
+fn comments_are_kept_without_trailing_whitespace() {
     let text = "// a \t\r\n/* b */ x //\n/* c // d */";
     let comments: Vec<(&str, bool)> = lex(text)
         .comments
@@ -115,7 +116,7 @@ fn junk_is_merged_and_reported_once() {
         messages("/ ::= '$/"),
         ["unreadable text `/`", "unreadable text `::=`", "unreadable text `'$/`"]
     );
-    // A comment ends the run.
+    // A comment ends a run of invalid characters.
     assert_eq!(tokens("$// c"), [(TokenKind::Junk, "$")]);
     assert_eq!(messages("\u{200b}"), ["unreadable character U+200B"]);
     assert_eq!(messages("2pc"), ["`2pc` is neither a number nor a name"]);
@@ -134,7 +135,7 @@ fn a_byte_order_mark_is_skipped_at_the_start_only() {
 }
 
 #[test]
-fn arrows_and_colons_are_told_apart() {
+fn arrows_and_colons_are_distinguished() {
     let symbols: Vec<TokenKind> =
         [Symbol::DoubleArrow, Symbol::FatArrow, Symbol::AtMost, Symbol::LeftArrow, Symbol::RightAngle]
             .into_iter()

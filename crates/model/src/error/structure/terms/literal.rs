@@ -1,7 +1,8 @@
-//! What a part of a marked tree shows of one atom of a formula: its value, or where its components are.
+//! The summary of a tree fragment for one atom of a formula: the atom's truth value, or the positions of its
+//! components.
 //!
-//! All that the automaton knows of the meaning of relations is here. Negations, connectives and quantifiers
-//! are in [`terms`](super).
+//! This module contains all that the automaton knows about the semantics of the relations. Negation,
+//! connectives and quantifiers are handled in [`terms`](super).
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -13,55 +14,55 @@ use crate::error::structure::{Atom, Relation, Set};
 use crate::error::wsks::Variable;
 use crate::rule::{Ownership, PredicateId, VariableId};
 
-/// Where a component is, as far as a relation cares.
+/// The position of a component, as precise as its relation requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Position {
-    /// Somewhere in the subtree. For `within P`: with no node of P around it.
+    /// Somewhere in the subtree. For `within P`, not yet enclosed by a node of P.
     Below,
-    /// For `above`: created by the rule that is being joined.
+    /// For `above`: created by the rule whose atoms are being joined.
     Node,
-    /// For `left`: in the run of atoms of that rule that begins with this one.
+    /// For `left`: in the run of consecutive atoms of the current rule that starts at this atom.
     Atom(usize),
-    /// For `meets`: bound to this variable of that rule, or to this parameter.
+    /// For `meets`: bound to this variable or parameter of the current rule.
     Bound(VariableId),
-    /// For `meets`: no further interaction names it.
+    /// For `meets`: not named by any remaining interaction.
     Hidden,
 }
 
-/// An interaction names these two, by the ports of x and of y. `None` is x (or y) itself; a variable stands
-/// for a component that may yet turn out to be it.
+/// Two components that an interaction names with the ports of x and y, respectively. `None` is x (or y)
+/// itself, and a variable denotes a component that may still turn out to be x (or y).
 pub type Tie = [Option<VariableId>; 2];
 
-/// An atom that is not decided yet.
+/// The state of an undecided atom.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Open {
-    /// Where x and y of a relation are; `None`: elsewhere.
+    /// The positions of x and y in a relation. `None` means outside the fragment.
     pub positions: [Option<Position>; 2],
-    /// For `meets`: the ties so far.
+    /// For `meets`: the ties found so far.
     pub ties: BTreeSet<Tie>,
 }
 
-/// What is known of an atom.
+/// The value of an atom in a fragment.
 pub(super) enum Value {
     Decided(bool),
     Open(Open),
 }
 
-/// What a formula can tell of one component.
+/// The attributes of a component that a formula can observe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Component {
     pub(super) creator: PredicateId,
     pub(super) place: (TypeId, StateId),
 }
 
-/// What happens to a part beside joins.
+/// An operation on a fragment, other than a join.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Change {
-    /// A subtree or a component becomes this atom of a rule.
+    /// A subtree or a component is substituted for this atom of a rule.
     Enter { atom: usize, arguments: Vec<VariableId> },
-    /// An interaction has these participants.
+    /// An interaction with these participants is added.
     Tie(Vec<(PortId, VariableId)>),
-    /// The atoms of `run` are all joined, and the rule has no more use for the `hidden`.
+    /// All atoms in `run` have been joined, and the rule no longer uses the `hidden` variables.
     Forget { run: Range<usize>, hidden: Vec<VariableId> },
     /// The rule is complete.
     End { head: PredicateId, parameters: Vec<Ownership> },
@@ -71,7 +72,7 @@ fn bit(variable: &Variable) -> u64 {
     1 << variable.index()
 }
 
-/// The variables of an atom, as bits.
+/// Returns the variables of an atom as a bit set.
 pub(super) fn variables(atom: &Atom) -> u64 {
     let of_set = |set: &Set| if let Set::Variable(variable) = set { bit(variable) } else { 0 };
     match atom {
@@ -81,17 +82,19 @@ pub(super) fn variables(atom: &Atom) -> u64 {
     }
 }
 
-/// Whether interactions matter to an atom.
+/// Whether the value of an atom depends on interactions.
 pub(super) fn has_ties(atom: &Atom) -> bool {
     matches!(atom, Atom::Related(_, Relation::Meets(..), _))
 }
 
-/// The value of an atom that is still open at the root: an inclusion had no exception, a relation no reason.
+/// Returns the value of an atom that is still undecided at the root. An inclusion is true because no
+/// exception was found, and any other atom is false because no witness was found.
 pub(super) fn holds_if_open(atom: &Atom) -> bool {
     matches!(atom, Atom::Subset(..))
 }
 
-/// What one component, or none, shows. The `chosen` variables are this component, or contain it.
+/// Evaluates an atom on a single component, or on the empty fragment. `chosen` is the bit set of the
+/// variables that denote or contain the component.
 pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Value {
     let Some(component) = component else { return Value::Open(Open::default()) };
     let is_here = |variable| chosen & bit(variable) != 0;
@@ -114,7 +117,7 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Va
                 Relation::Meets(..) => Position::Bound(VariableId::new(0)),
             };
             Value::Open(Open {
-                positions: [x, y].map(|one| is_here(one).then_some(position)),
+                positions: [x, y].map(|variable| is_here(variable).then_some(position)),
                 ties: BTreeSet::new(),
             })
         }
@@ -122,14 +125,15 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Va
 }
 
 impl Open {
-    /// If so, the atom comes true with `other` wherever it does with this.
+    /// Whether `other` subsumes `self`. If it does, every context that makes the atom true with `self` also
+    /// makes it true with `other`.
     pub(super) fn is_below(&self, other: &Open) -> bool {
         let mut both = self.positions.iter().zip(&other.positions);
         both.all(|(low, high)| low == high || (*low == Some(Position::Hidden) && high.is_some()))
             && self.ties.is_subset(&other.ties)
     }
 
-    /// What two groups of atoms of one rule show together.
+    /// Combines the summaries of two groups of atoms of one rule.
     pub(super) fn join(&self, other: &Open, atom: &Atom) -> Value {
         let positions = [0, 1].map(|side| self.positions[side].or(other.positions[side]));
         match (atom, positions) {
@@ -141,7 +145,7 @@ impl Open {
         }
     }
 
-    /// What it shows after `change`.
+    /// Returns the value of the atom after `change`.
     pub(super) fn changed(&self, atom: &Atom, change: &Change) -> Value {
         let Atom::Related(_, relation, _) = atom else { return Value::Open(self.clone()) };
         let [x, y] = self.positions.map(|position| position.is_some());
@@ -162,7 +166,7 @@ impl Open {
         Value::Open(Open { positions, ties: BTreeSet::new() })
     }
 
-    /// The same for `meets` with these ports.
+    /// Implements [`Self::changed`] for `meets` with these ports.
     fn meeting(&self, ports: [Option<PortId>; 2], change: &Change) -> Value {
         let ties = self.ties.iter().copied();
         match change {
@@ -188,7 +192,7 @@ impl Open {
                 });
                 tied(positions, ties.filter(|tie| !tie.iter().flatten().any(|end| hidden.contains(end))))
             }
-            // A component that is created here, and is not x by now, never will be.
+            // If a component created in this subtree is not x by now, it cannot become x later.
             Change::End { parameters, .. } => {
                 let is_borrowed = |end: &VariableId| parameters[end.index()] == Ownership::Borrowed;
                 tied(self.positions, ties.filter(|tie| tie.iter().flatten().all(is_borrowed)))
@@ -201,7 +205,7 @@ impl Open {
     }
 }
 
-/// Keeps the ties that can be between x and y, and decides if they allow it.
+/// Keeps the ties that may still connect x and y, and decides the atom if possible.
 fn tied(positions: [Option<Position>; 2], ties: impl Iterator<Item = Tie>) -> Value {
     let end = |tie: Tie, side: usize| match (tie[side], positions[side]) {
         (Some(variable), Some(position)) => (position == Position::Bound(variable)).then_some(None),

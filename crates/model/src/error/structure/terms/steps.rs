@@ -1,8 +1,9 @@
-//! The term of a node from those of its atoms, one at a time.
+//! Computes the term of a node incrementally, one atom at a time.
 //!
-//! A rule and an order of its parts come in. Each [`Step`] says which interactions are complete with its part,
-//! and what can be forgotten then. So terms inside a rule are as few as its cut is narrow. The term at the end
-//! is the same for every order.
+//! The input is a rule and an order of its parts. Each [`Step`] records which interactions its part
+//! completes, and which variables can be forgotten afterward. The number of intermediate terms therefore
+//! depends on the width of the cut between the parts already added and the remaining ones. The final term is
+//! the same for every order.
 
 use std::sync::Arc;
 
@@ -14,14 +15,15 @@ use crate::component::{PortId, TypeId};
 use crate::rule::{InteractionId, RuleId, VariableId};
 use crate::system::System;
 
-/// What is to do when one part of a rule is added to those before it.
+/// The operations that add one part of a rule to the parts before it.
 #[derive(Clone, Debug)]
 pub struct Step {
     variables: Vec<VariableId>,
     enter: Option<Change>,
-    /// The ports that interactions ask of the variables that are new, by their positions in the part.
-    asked: Vec<(usize, PortId, InteractionId)>,
-    /// The interactions whose participants are all there now.
+    /// The ports that interactions require of the variables that first occur in this part. Each variable is
+    /// given by its position in the part.
+    required_ports: Vec<(usize, PortId, InteractionId)>,
+    /// The interactions whose last participant is added by this step.
     complete: Vec<(InteractionId, Change)>,
     finish: Vec<Change>,
 }
@@ -29,18 +31,18 @@ pub struct Step {
 /// A part of a rule.
 #[derive(Clone, Copy, Debug)]
 pub enum Part {
-    /// The atom at this position.
+    /// The atom at this position in the rule.
     Atom(usize),
-    /// A borrowed parameter that no atom has.
+    /// A borrowed parameter that occurs in no atom.
     Parameter(VariableId),
 }
 
-/// What some parts of a rule show together.
+/// The summary of the parts of a rule that have been added so far.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Partial {
-    /// Their term.
+    /// The term of these parts.
     pub term: TermId,
-    /// The interactions, not complete yet, of which a participant lacks the port; ascending.
+    /// The incomplete interactions in which some participant lacks its port, in ascending order.
     pub vanished: Vec<InteractionId>,
 }
 
@@ -50,10 +52,10 @@ impl From<TermId> for Partial {
     }
 }
 
-/// The steps for all parts of a rule, in this order.
+/// Returns the steps that add all parts of a rule in the given order.
 pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
     let rule = &system.rules[rule];
-    // Per variable the step and the position at which it comes, and the last step that needs it.
+    // For each variable, the step and position of its first occurrence, and the last step that uses it.
     let mut first: IndexVec<VariableId, Option<(usize, usize)>> =
         rule.variables.iter().map(|_| None).collect();
     let mut last: IndexVec<VariableId, usize> = rule.variables.iter().map(|_| 0).collect();
@@ -68,20 +70,22 @@ pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
             last[variable] = step;
         }
         let enter = atom.map(|atom| Change::Enter { atom, arguments: variables.clone() });
-        steps.push(Step { variables, enter, asked: vec![], complete: vec![], finish: vec![] });
+        steps.push(Step { variables, enter, required_ports: vec![], complete: vec![], finish: vec![] });
     }
-    for (id, interaction) in rule.interactions.enumerate().filter(|(_, one)| one.participants.len() > 1) {
+    for (id, interaction) in
+        rule.interactions.enumerate().filter(|(_, interaction)| interaction.participants.len() > 1)
+    {
         let mut complete = 0;
         for &(port, variable) in &interaction.participants {
             let Some((step, position)) = first[variable] else {
                 unreachable!("the order has a part for every variable")
             };
-            steps[step].asked.push((position, port, id));
+            steps[step].required_ports.push((position, port, id));
             complete = complete.max(step);
         }
         steps[complete].complete.push((id, Change::Tie(interaction.participants.clone())));
-        for &(_, one) in &interaction.participants {
-            last[one] = last[one].max(complete);
+        for &(_, variable) in &interaction.participants {
+            last[variable] = last[variable].max(complete);
         }
     }
     let mut hidden = vec![Vec::new(); order.len()];
@@ -92,15 +96,17 @@ pub fn steps(system: &System, rule: RuleId, order: &[Part]) -> Vec<Step> {
         step.finish.push(Change::Forget { run, hidden });
     }
     if let Some(step) = steps.last_mut() {
-        let parameters = system.predicates[rule.head].parameters.iter().map(|one| one.ownership).collect();
+        let parameters =
+            system.predicates[rule.head].parameters.iter().map(|parameter| parameter.ownership).collect();
         step.finish.push(Change::End { head: rule.head, parameters });
     }
     steps
 }
 
-/// For each part the atoms side by side with it, of those up to it.
+/// Returns, for each part, the maximal run of consecutive atoms that contains it, among the atoms added so
+/// far.
 fn runs(atoms: usize, order: &[Part]) -> impl Iterator<Item = std::ops::Range<usize>> {
-    // Per gap between atoms at which a run ends, the gap at its other end.
+    // Runs start and end at gaps between atoms. This maps each end of a run to the other end.
     let mut across: Vec<usize> = (0..=atoms).collect();
     order.iter().map(move |&part| {
         let Part::Atom(atom) = part else { return 0..0 };
@@ -110,20 +116,21 @@ fn runs(atoms: usize, order: &[Part]) -> impl Iterator<Item = std::ops::Range<us
     })
 }
 
-/// The parts of a rule: the parameters that no atom has, then the atoms as they are written.
+/// Returns the parts of a rule: first the parameters that occur in no atom, then the atoms in source order.
 pub fn parts(system: &System, rule: RuleId) -> Vec<Part> {
     let rule = &system.rules[rule];
     let parameters = (0..rule.parameter_count).map(VariableId::new);
-    let loose = parameters.filter(|one| !rule.atoms.iter().any(|atom| atom.variables().contains(one)));
+    let loose =
+        parameters.filter(|parameter| !rule.atoms.iter().any(|atom| atom.variables().contains(parameter)));
     loose.map(Part::Parameter).chain((0..rule.atoms.len()).map(Part::Atom)).collect()
 }
 
 impl Terms {
-    /// Adds a part that has `term` to those before it; before the first there is [`Terms::nothing`]. `type_at`
-    /// gives the component types of the part's variables, by position.
+    /// Adds a part whose term is `term` to the parts summarized in `before`. For the first part, `before` is
+    /// [`Terms::nothing`]. `type_at` maps the position of a variable in the part to its component type.
     ///
     /// # Errors
-    /// A limit was reached.
+    /// A size limit is reached, or the budget is exhausted.
     pub fn add(
         &mut self,
         system: &System,
@@ -140,7 +147,8 @@ impl Terms {
         if self.has_ties {
             let lacks =
                 |position, port| system.types[type_at(position)].transitions_on(port).next().is_none();
-            vanished.extend(step.asked.iter().filter(|one| lacks(one.0, one.1)).map(|one| one.2));
+            vanished
+                .extend(step.required_ports.iter().filter(|need| lacks(need.0, need.1)).map(|need| need.2));
             vanished.sort_unstable();
             vanished.dedup();
             for (id, tie) in &step.complete {
@@ -155,11 +163,11 @@ impl Terms {
         Ok(Partial { term, vanished })
     }
 
-    /// The term of a node with `rule`, given the terms of its `atoms` as they are written, and the types of the
-    /// components that its variables are bound to.
+    /// Returns the term of a node that applies `rule`. `atoms` holds the terms of the rule's atoms in source
+    /// order, and `type_of` maps each variable to the type of its component.
     ///
     /// # Errors
-    /// A limit was reached.
+    /// A size limit is reached, or the budget is exhausted.
     pub fn node(
         &mut self,
         system: &System,

@@ -1,7 +1,8 @@
-//! Errors in other notations: quantifiers, predicates and single components, where an error counts.
+//! Diagnoses error conditions written in other notations, which use quantifiers, predicates or individual
+//! components instead of counts.
 //!
-//! In: the place where an operand or a count begins. Out: the diagnostic with the right spelling, in the states
-//! that stand there; `None` where this is no other notation that is known.
+//! Each function takes the input at the start of an operand or a count. It returns a diagnostic that suggests
+//! the correct syntax with the user's own states, or `None` if it recognizes no other notation.
 
 use crate::syntax::parser::input::Input;
 use crate::syntax::parser::item::begins_item;
@@ -10,18 +11,19 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 
-/// How far the state is looked for behind a quantifier.
+/// The maximum number of tokens after a quantifier to search for the state.
 const MAX_AHEAD: usize = 24;
 
-/// What a quantifier says, and how many components of a state it takes.
+/// The meaning of a quantifier word, in terms of the number of components in a state.
 enum Quantifier {
-    /// At least so many.
+    /// At least this many components.
     Some(&'static str),
     None,
     All,
 }
 
-/// Words that quantify elsewhere. None is a keyword: each may be the name of an error.
+/// Recognizes the quantifiers of other notations. None of them is a keyword, so each can also name an error
+/// condition.
 fn quantifier(word: &str) -> Option<Quantifier> {
     Some(match word {
         "exists" | "exist" | "some" | "any" | "ex" | "ex1" | "ex2" | "there" | "one" => Quantifier::Some("1"),
@@ -33,11 +35,11 @@ fn quantifier(word: &str) -> Option<Quantifier> {
     })
 }
 
-/// The diagnostic about a formula in another notation that begins with the next word.
+/// Diagnoses a formula in another notation that starts at the next word.
 pub(super) fn formula(input: Input<'_>) -> Option<Diagnostic> {
     let ahead = input.peek_at(1);
     match ahead.kind {
-        // A `;` may be missing before an item.
+        // The `;` before the next item may simply be missing.
         TokenKind::Name if begins_item(input.advance()) => None,
         TokenKind::Name => quantified(input, quantifier(input.word())?),
         TokenKind::Symbol(Symbol::LeftParen) if !begins_item(input) => Some(predicate(input)),
@@ -52,7 +54,7 @@ pub(super) fn formula(input: Input<'_>) -> Option<Diagnostic> {
     }
 }
 
-/// The diagnostic about a single component behind `#`: `#Node#1.busy`.
+/// Diagnoses a count of an individual component, such as `#Node#1.busy`.
 pub(super) fn count(input: Input<'_>) -> Option<Diagnostic> {
     if !input.at(Symbol::Hash) {
         return None;
@@ -63,7 +65,7 @@ pub(super) fn count(input: Input<'_>) -> Option<Diagnostic> {
     if is_indexed { single_component(input, 1) } else { None }
 }
 
-/// The diagnostic about a state in brackets, `#(busy)`, and how many tokens the state has.
+/// Diagnoses a state in brackets, such as `#(busy)`. Also returns the number of tokens in the state.
 pub(super) fn bracketed(input: Input<'_>) -> Option<(Diagnostic, usize)> {
     if !input.at(Symbol::Hash) {
         return None;
@@ -89,7 +91,7 @@ pub(super) fn bracketed(input: Input<'_>) -> Option<(Diagnostic, usize)> {
     Some((diagnostic.help(help), length))
 }
 
-/// The state, with its component type where there is one, that stands `ahead`.
+/// Returns the text of the state that starts `ahead` tokens from here, including any qualifier.
 fn state<'a>(input: Input<'a>, ahead: usize) -> &'a str {
     let is_qualified = input.is_ahead(ahead + 1, Symbol::Dot)
         && input.peek_at(ahead + 2).kind == TokenKind::Name
@@ -98,9 +100,9 @@ fn state<'a>(input: Input<'a>, ahead: usize) -> &'a str {
     input.slice(input.peek_at(ahead).span.to(input.peek_at(last).span))
 }
 
-/// `exists x . busy(x)`, `all busy`, …
+/// Diagnoses a quantifier, such as `exists x . busy(x)` or `all busy`.
 fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
-    // `all and e`: an error that is called `all`.
+    // In `all and e`, `all` is the name of an error condition.
     if ["and", "or"].iter().any(|word| input.advance().word().eq_ignore_ascii_case(word)) {
         return None;
     }
@@ -124,7 +126,8 @@ fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
     )
 }
 
-/// The state that a quantifier at the next word speaks of: the first name with an argument, else the last name.
+/// Guesses the state that the quantifier at the next word refers to: the first name with an argument, or else
+/// the last name.
 fn quantified_state(input: Input<'_>) -> &str {
     let mut last = 1;
     for ahead in 1..MAX_AHEAD {
@@ -141,10 +144,10 @@ fn quantified_state(input: Input<'_>) -> &str {
     input.text_of(input.peek_at(last))
 }
 
-/// Functions of other languages that count.
+/// The names of counting functions in other languages.
 const COUNTING: [&str; 7] = ["count", "card", "size", "number", "len", "sum", "num"];
 
-/// `busy(x)`, `count(busy) >= 2`.
+/// Diagnoses function syntax, such as `busy(x)` or `count(busy) >= 2`.
 fn predicate(input: Input<'_>) -> Diagnostic {
     let word = input.word();
     let inner = input.peek_at(2);
@@ -159,15 +162,15 @@ fn predicate(input: Input<'_>) -> Diagnostic {
     Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a count such as `#busy`").help(help)
 }
 
-/// `Node.busy`, `Node.busy(x)`: a state without `#` and without a number. What is compared with one is reported
-/// as a count without `#`.
+/// Diagnoses a qualified state without `#` and without a comparison, such as `Node.busy` or `Node.busy(x)`. A
+/// state with a comparison is reported elsewhere, as a count without `#`.
 fn qualified(input: Input<'_>) -> Option<Diagnostic> {
     if input.peek_at(2).kind != TokenKind::Name {
         return None;
     }
-    let behind = input.peek_at(3).kind;
+    let after = input.peek_at(3).kind;
     let is_end = matches!(
-        behind,
+        after,
         TokenKind::End
             | TokenKind::Symbol(
                 Symbol::Semicolon
@@ -189,7 +192,8 @@ fn qualified(input: Input<'_>) -> Option<Diagnostic> {
     Some(Diagnostic::new(&codes::UNCOUNTED_STATE, message, span, "expected a count").help(help))
 }
 
-/// A component as it is called in answers, `Node#1`, or elsewhere, `Node[1]`, from the word that stands `ahead`.
+/// Diagnoses a reference to an individual component that starts `ahead` tokens from here. It may be written
+/// `Node#1`, as in counterexamples, or `Node[1]`, as in other languages.
 fn single_component(input: Input<'_>, ahead: usize) -> Option<Diagnostic> {
     let is_bracket = input.is_ahead(ahead + 1, Symbol::LeftBracket);
     if is_bracket && !input.is_ahead(ahead + 3, Symbol::RightBracket) {

@@ -1,4 +1,4 @@
-//! What formulas over components are made of: `x in busy`, `x = y`, `X sub Y`, `true`, `false`.
+//! Parses the atoms of formulas over components: `x in busy`, `x = y`, `X sub Y`, `true` and `false`.
 
 use nom::Parser;
 
@@ -13,7 +13,7 @@ use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-/// What formulas are made of: `true`, `false`, `x in busy` and the like.
+/// Parses `true`, `false`, or an atom such as `x in busy`.
 pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
     let token = input.peek();
     let text = input.text_of(token);
@@ -31,7 +31,7 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
     }
 }
 
-/// `x in busy`, `x = y`, `X sub Y`
+/// Parses an atom such as `x in busy`, `x = y` or `X sub Y`.
 fn atom(start: Input<'_>) -> ParseResult<'_, WsksFormula> {
     let (input, left) = operand_name(start, "a variable")?;
     if structure::at_word(input) {
@@ -60,7 +60,7 @@ fn malformed(message: impl Into<String>, span: Span) -> Diagnostic {
     Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "expected such as `x in busy`")
 }
 
-/// The relation of `left` to what follows. Small slips are reported and repaired.
+/// Parses the relation after the operand `left`. Common misspellings are reported and accepted.
 fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelation> {
     let token = input.peek();
     let text = input.text_of(token);
@@ -78,7 +78,7 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
     if let Some(relation) = found {
         return Ok((input.advance(), relation));
     }
-    let slip = |span: Span, right: WsksRelation| {
+    let typo = |span: Span, right: WsksRelation| {
         let message = format!("`{}` is written `{}`", shortened(input.slice(span)), right.spelling());
         input.report(
             Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "")
@@ -88,14 +88,14 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
     };
     match token.kind {
         TokenKind::Symbol(Symbol::DoubleEqual) => {
-            Ok((input.advance(), slip(token.span, WsksRelation::Equal)))
+            Ok((input.advance(), typo(token.span, WsksRelation::Equal)))
         }
         TokenKind::Name if matches!(text, "subset" | "subseteq") => {
-            Ok((input.advance(), slip(token.span, WsksRelation::Sub)))
+            Ok((input.advance(), typo(token.span, WsksRelation::Sub)))
         }
         TokenKind::Name if text == "not" && input.advance().at_word("in") => {
             let both = token.span.to(input.peek_at(1).span);
-            Ok((input.advance().advance(), slip(both, WsksRelation::NotIn)))
+            Ok((input.advance().advance(), typo(both, WsksRelation::NotIn)))
         }
         TokenKind::Symbol(Symbol::LeftParen) => {
             let state = shortened(input.slice(left.span()));

@@ -1,4 +1,4 @@
-//! Quantifiers of formulas over components: `ex1 x, y:`.
+//! Parses the quantifiers of formulas over components, such as `ex1 x, y:`.
 
 use nom::Parser;
 
@@ -10,7 +10,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::Ident;
 
-/// The quantifier whose word comes next. Another word for one is reported.
+/// Returns the quantifier whose keyword comes next. Other spellings are reported and accepted.
 pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
     let token = input.peek();
     if token.kind != TokenKind::Name {
@@ -26,27 +26,27 @@ pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
         "all" | "all0" | "forall" | "every" => true,
         _ => return None,
     };
-    // Such a word may also be the name of a variable.
+    // The word may also be the name of a variable.
     let variable = input.peek_at(1);
     let first = input.text_of(variable);
     if variable.kind != TokenKind::Name || WORDS.contains(&first) || is_relation(input.advance()) {
         return None;
     }
     let order = if first.starts_with(char::is_uppercase) { Order::Second } else { Order::First };
-    let (one, many) = if is_universal { ("all1", "all2") } else { ("ex1", "ex2") };
+    let (first_order, second_order) = if is_universal { ("all1", "all2") } else { ("ex1", "ex2") };
     input.report(
         Diagnostic::new(
             &codes::WRONG_QUANTIFIER,
             format!("`{text}` is no quantifier"),
             token.span,
-            format!("expected `{one}` or `{many}`"),
+            format!("expected `{first_order}` or `{second_order}`"),
         )
-        .help(format!("`{one}` speaks of components, `{many}` of sets of components")),
+        .help(format!("`{first_order}` speaks of components, `{second_order}` of sets of components")),
     );
     Some(Quantifier { is_universal, order })
 }
 
-/// The variables of a quantifier. A missing comma is reported.
+/// Parses the variables of a quantifier. A missing comma is reported.
 pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     let mut variables = Vec::new();
     loop {
@@ -71,16 +71,16 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             continue;
         }
         let next = input.peek();
-        let goes_on = matches!(input.peek_at(1).kind, TokenKind::Symbol(Symbol::Comma | Symbol::Colon));
+        let continues = matches!(input.peek_at(1).kind, TokenKind::Symbol(Symbol::Comma | Symbol::Colon));
         let is_variable = next.kind == TokenKind::Name && !WORDS.contains(&input.text_of(next));
-        if !(is_variable && goes_on) {
+        if !(is_variable && continues) {
             return Ok((input, variables));
         }
         input.report_missing_comma("the variables of a quantifier are separated by commas");
     }
 }
 
-/// The `:` behind a quantifier's variables. A missing one is reported and taken as written.
+/// Skips the `:` after a quantifier's variables. If it is missing, reports an error and continues.
 pub(super) fn colon(input: Input<'_>, quantifier: Quantifier) -> Input<'_> {
     if input.at(Symbol::Colon) {
         return input.advance();

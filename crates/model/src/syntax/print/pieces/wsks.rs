@@ -1,18 +1,19 @@
-//! Formulas over components: one piece per quantifier with its variables, and per atom.
+//! Splits formulas over components into pieces: one for each atom, and one for each quantifier with its
+//! variables.
 
 use super::{Formula, names};
 use crate::syntax::ast::structure::Arrangement;
 use crate::syntax::ast::{Wsks, WsksAtom, WsksFormula};
 
 impl Formula<'_> {
-    /// `wsks { … }`
+    /// Adds the pieces of `wsks { … }`.
     pub(super) fn wsks(&mut self, wsks: &Wsks) {
         self.operand(wsks.span.start, "wsks {");
         self.wsks_formula(&wsks.formula, true);
         self.append(" }");
     }
 
-    /// `some a left of some b`
+    /// Adds the pieces of an arrangement such as `some a left of some b`.
     pub(super) fn arrangement(&mut self, arrangement: &Arrangement) {
         self.operand(arrangement.span.start, &format!("some {}", arrangement.first));
         for (relation, set) in &arrangement.rest {
@@ -20,8 +21,9 @@ impl Formula<'_> {
         }
     }
 
-    /// A formula; `is_last` where it goes on to the next closing parenthesis or brace: there, a quantifier
-    /// needs no parentheses. Recursion is bounded by the parser's limit on nesting.
+    /// Adds the pieces of a formula. `is_last` is true if the formula extends to the next closing parenthesis
+    /// or brace, in which case a quantifier needs no parentheses. The recursion depth is bounded by the
+    /// parser's nesting limit.
     fn wsks_formula(&mut self, formula: &WsksFormula, is_last: bool) {
         use WsksFormula::{And, Atom, Constant, Iff, Implies, Not, Or, Quantified, Structural};
         match formula {
