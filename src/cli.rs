@@ -1,8 +1,9 @@
 //! The command line: arguments, files, streams, signals and exit codes, for any set of languages.
 //!
-//! A command is one file with its arguments in it, and one line in `COMMANDS`. Its options come from the groups in
-//! `options`. It loads models through `model` and reports through a `Session`, which prints text or one JSON
-//! [`Document`](document::Document). The `supervisor` enforces limits and signals for every command.
+//! Each command has one module, which defines its arguments, and one entry in `COMMANDS`. Shared options come
+//! from the groups in `options`. A command loads models through `model` and reports through a `Session`,
+//! which prints either text or one JSON [`Document`](document::Document). The `supervisor` enforces limits
+//! and handles signals for every command.
 
 mod api;
 mod bug;
@@ -51,7 +52,7 @@ use clap::FromArgMatches;
 use clap::error::ErrorKind;
 use paramcheck_interface::Language;
 
-use self::command::{Call, Command};
+use self::command::{Command, Invocation};
 use self::console::Console;
 use self::error::Error;
 use self::options::GlobalOptions;
@@ -60,7 +61,7 @@ use self::session::Session;
 pub use self::command::definition;
 pub use self::exit::Exit;
 
-/// The languages of a program. The first is the default for a file whose extension no language claims.
+/// The languages that the program supports. The first is the default for files with an unknown extension.
 pub type Languages = &'static [&'static dyn Language];
 
 /// All commands, in the order of `--help`.
@@ -89,27 +90,28 @@ const COMMANDS: &[Command] = &[
 
 /// Runs the command line. `arguments` starts with the program's name.
 ///
-/// Call this once, from `main`: it installs signal handlers, and ends the process if a limit is overrun.
+/// Call this once, from `main`: it installs signal handlers, and terminates the process if a limit is
+/// exceeded.
 pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
     let color = options::color_of(&arguments);
-    let call = Call::new(languages, arguments);
-    let result = match call.parse(color).and_then(|matches| execute(&call, &matches)) {
+    let invocation = Invocation::new(languages, arguments);
+    let result = match invocation.parse(color).and_then(|matches| execute(&invocation, &matches)) {
         Err(Error::Parser(error)) => print_parser_message(&error),
         Err(Error::Usage(message)) => {
-            print_parser_message(&call.definition(color).error(ErrorKind::ValueValidation, message))
+            print_parser_message(&invocation.definition(color).error(ErrorKind::ValueValidation, message))
         }
         other => other,
     };
     let exit = match result {
         Ok(exit) => exit,
-        // The reader of the help has seen enough.
+        // The reader closed the pipe before the end of the help text, which is not an error.
         Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Exit::Success,
         Err(Error::Output(error)) => {
             Console::new(color)
                 .problem(&format!("cannot write to standard output: {}", files::reason(&error)));
             Exit::InputError
         }
-        // The session has reported it.
+        // The session has already reported the error.
         Err(_) => Exit::InputError,
     };
     supervisor::finished(exit);
@@ -117,22 +119,23 @@ pub fn run(languages: Languages, arguments: Vec<OsString>) -> Exit {
 }
 
 /// Runs a command under the supervisor.
-fn execute(call: &Call, matches: &clap::ArgMatches) -> Result<Exit, Error> {
+fn execute(invocation: &Invocation, matches: &clap::ArgMatches) -> Result<Exit, Error> {
     let GlobalOptions { deny, color } = GlobalOptions::from_arg_matches(matches)?;
     supervisor::start()?;
-    let mut session = Session::new(call.languages, call.command.name, Console::new(color), deny);
+    let mut session = Session::new(invocation.languages, invocation.command.name, Console::new(color), deny);
     session.arguments = matches.clone();
-    let result = (call.command.run)(matches, &mut session);
+    let result = (invocation.command.run)(matches, &mut session);
     let result = session.recover(result);
     let so_far = session.exit();
     match result.and_then(|()| session.finish()) {
-        // The reader has seen enough, as `head` does. A violation that was found must still fail the call.
+        // The reader closed the pipe early, as `head` does. The exit code must still reflect any violation
+        // found so far.
         Err(Error::Output(error)) if error.kind() == io::ErrorKind::BrokenPipe => Ok(so_far),
         other => other,
     }
 }
 
-/// Prints a usage error, or the help or version, which the argument parser also delivers as errors.
+/// Prints a usage error, the help or the version. The argument parser returns all three as errors.
 fn print_parser_message(message: &clap::Error) -> Result<Exit, Error> {
     let printed = message.print().and_then(|()| io::stdout().flush());
     if message.use_stderr() {

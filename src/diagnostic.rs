@@ -5,7 +5,7 @@ use paramcheck_text::source::{SourceFile, Span};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// The word for a severity, in text and JSON.
+/// Returns the name of a severity, as used in text and JSON.
 pub(crate) fn severity_name(severity: Severity) -> &'static str {
     if severity == Severity::Error { "error" } else { "warning" }
 }
@@ -13,15 +13,15 @@ pub(crate) fn severity_name(severity: Severity) -> &'static str {
 /// An error or a warning.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct DiagnosticReport {
-    /// The code, which `paramcheck explain` explains.
+    /// The diagnostic code. `paramcheck explain CODE` describes it.
     pub code: &'static str,
-    /// `error` or `warning`. A warning that the call denies is an error.
+    /// `error` or `warning`. A warning denied by `--deny` is an error.
     pub severity: &'static str,
     /// The message, in one sentence.
     pub message: String,
     /// A hint.
     pub help: Option<String>,
-    /// The name of the text that positions refer to: a file, or an option such as `--error`.
+    /// The source to which positions refer: a file name, or an option such as `--error`.
     pub source: Option<String>,
     /// The primary position, if there is one.
     #[serde(flatten)]
@@ -31,7 +31,7 @@ pub struct DiagnosticReport {
 }
 
 impl DiagnosticReport {
-    /// The report of a diagnostic whose labels refer to `source`.
+    /// Converts a diagnostic whose labels refer to `source`.
     pub fn new(diagnostic: &Diagnostic, severity: Severity, source: Option<&SourceFile>) -> Self {
         let source = source.filter(|_| !diagnostic.labels.is_empty());
         let labels = diagnostic.labels.iter().filter_map(|label| {
@@ -50,18 +50,18 @@ impl DiagnosticReport {
     }
 }
 
-/// A position with a remark.
+/// A position with a label.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct LabelReport {
     /// The position.
     #[serde(flatten)]
     pub position: Position,
-    /// The remark; may be empty.
+    /// The label; may be empty.
     pub text: String,
 }
 
-/// A range in a text. Lines and columns count from 1, columns in characters.
+/// A range in a source text. Lines and columns start at 1, and columns count characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Position {
@@ -71,12 +71,12 @@ pub struct Position {
     pub column: usize,
     /// The last line.
     pub end_line: usize,
-    /// The column after the last one.
+    /// The column after the last character.
     pub end_column: usize,
 }
 
 impl Position {
-    /// The position of `span` in `source`.
+    /// Computes the position of `span` in `source`.
     pub fn new(source: &SourceFile, span: Span) -> Self {
         let (line, column) = source.line_column(span.start);
         let (end_line, end_column) = source.line_column(span.end.max(span.start));

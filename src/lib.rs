@@ -1,9 +1,9 @@
-//! paramcheck proves safety and liveness properties of distributed systems, for all sizes at once.
+//! A parameterized model checker: proves safety and liveness properties of distributed systems for all sizes.
 //!
-//! [`load`] turns a text into a [`Model`], [`select`] finds its properties, and [`check`] decides them. All of this
-//! works for any [`Language`]; the built-in ones are `ALL` of the crate *paramcheck-languages*. [`cli::run`] is the
-//! whole command line, for a program that adds a language of its own. For typed access to one language's engines,
-//! use the crate *paramcheck-verdict*.
+//! [`load`] parses a source text into a [`Model`], [`select`] finds its properties, and [`check`] checks them.
+//! These functions work for any [`Language`]; the built-in languages are `ALL` in the crate
+//! *paramcheck-languages*. [`cli::run`] runs the whole command line, for a program that adds its own language.
+//! For typed access to the engines of one language, use the crate *paramcheck-verdict*.
 //!
 //! # Example
 //!
@@ -12,7 +12,7 @@
 //!
 //! use paramcheck::{Budget, Failure, Language, Options, Plan, Settings, SourceFile};
 //!
-//! /// Prints the verdict on each default property of a model.
+//! /// Prints the verdict for each default property of a model.
 //! fn print_verdicts(languages: &[&dyn Language], source: SourceFile) -> Result<(), Failure> {
 //!     let budget = Budget::for_duration(std::time::Duration::from_secs(10));
 //!     let language = paramcheck::language_of(languages, &source.name, None)?;
@@ -22,8 +22,8 @@
 //!
 //!     let properties = paramcheck::select(&mut *model, &[]).properties;
 //!     for result in paramcheck::check_all(&*model, &properties, &Plan::default(), &Options::default(), &budget)? {
-//!         let answer = result?;
-//!         println!("{}: {}", answer.property.name, answer.verdict().name());
+//!         let result = result?;
+//!         println!("{}: {}", result.property.name, result.verdict().name());
 //!     }
 //!     Ok(())
 //! }

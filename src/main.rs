@@ -1,4 +1,4 @@
-//! The program: the command line with all built-in languages.
+//! The executable: the command line with all built-in languages.
 
 use std::process::ExitCode;
 

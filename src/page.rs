@@ -1,10 +1,10 @@
-//! The API of the web page, and the content of reports, for every language.
+//! The web API and the content of reports, for every language.
 //!
-//! A call is a function from a request to an answer. Each request contains its [`ModelText`], and nothing is kept
-//! between calls. `docs/json.schema.json` and `web/src/api.ts` are generated from these types. HTTP is in
-//! `paramcheck-web-server`.
+//! Each call is a function from a request to a response. Calls are stateless: each request contains its
+//! [`ModelText`]. `docs/json.schema.json` and `web/src/api.ts` are generated from these types. The HTTP
+//! server is in `paramcheck-web-server`.
 
-mod ask;
+mod check;
 mod crosscheck;
 mod family;
 mod gallery;
@@ -18,7 +18,7 @@ use serde::Serialize;
 
 use paramcheck_interface::{Failure, Language};
 
-pub use ask::{AskEvent, AskRequest, Evidence, Outcome, Suggestion, ask};
+pub use check::{CheckRequest, Evidence, Outcome, StreamEvent, Suggestion, check};
 pub use crosscheck::{CrosscheckRequest, crosscheck};
 pub use family::{
     Certification, CertifyRequest, ExplainRequest, GrowRequest, GrowResponse, certify, explain, grow,
@@ -34,15 +34,16 @@ pub use subject::{
 /// The languages in which models may be written.
 pub type Languages<'a> = &'a [&'a dyn Language];
 
-/// The reason why a call has no answer. It comes with a status of 400 or more, or as the last event of a stream.
+/// The reason why a call failed. It is sent with an HTTP status of 400 or more, or as the last event of a
+/// stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub enum Rejection {
-    /// The only kind.
+    /// The only variant.
     Rejection {
-        /// The problem.
+        /// The error message.
         message: String,
-        /// A possible remedy.
+        /// A suggested fix.
         help: Option<String>,
     },
 }
@@ -61,7 +62,7 @@ impl From<Failure> for Rejection {
     }
 }
 
-/// Rejects a request for more than `limit` things.
+/// Rejects a request if `count` exceeds `limit`. `things` names the counted items in the message.
 fn at_most(limit: usize, count: usize, things: &str) -> Result<(), Failure> {
     if count > limit {
         let message = format!("the page shows at most {limit} {things}");

@@ -1,11 +1,16 @@
-//! Commands that are suggested to the user, spelled for a POSIX shell.
+//! Formats suggested commands for a POSIX shell.
 
 use itertools::Itertools;
 use paramcheck_interface::{Schedule, Settings};
 
-/// The call of a command about the model in `path`. `command` is its name, followed by its options. `language` is
-/// given if the extension does not imply it.
-pub(crate) fn spell(path: &str, language: Option<&str>, settings: &Settings, command: &[String]) -> String {
+/// Formats a command about the model in `path`. `command` is the command's name, followed by its options.
+/// `language` is given only if the extension does not imply it.
+pub(crate) fn format_command(
+    path: &str,
+    language: Option<&str>,
+    settings: &Settings,
+    command: &[String],
+) -> String {
     let (name, options) = command.split_first().map_or(("", command), |(name, options)| (name, options));
     let may_be_command = path != "-" && !path.contains(['.', '/']);
     let mut words =
@@ -29,12 +34,12 @@ pub(crate) fn spell(path: &str, language: Option<&str>, settings: &Settings, com
     words.iter().chain(options).map(|word| quoted(word)).join(" ")
 }
 
-/// A path, spelled so that it cannot be taken for an option.
+/// Formats a path so that it cannot be mistaken for an option.
 pub(crate) fn argument(path: &str) -> String {
     if path != "-" && path.starts_with('-') { format!("./{path}") } else { path.to_owned() }
 }
 
-/// A text as one word for a POSIX shell.
+/// Quotes `text` as one word for a POSIX shell.
 pub(crate) fn quoted(text: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=,+@%".contains(c);
     if !text.is_empty() && text.chars().all(is_plain) {

@@ -1,4 +1,4 @@
--- The server for Neovim 0.11 or newer: put these lines into init.lua, or `dofile` them.
+-- Language server setup for Neovim 0.11 or later. Copy these lines into init.lua, or load them with `dofile`.
 vim.lsp.config("paramcheck", {
   cmd = { "paramcheck", "lsp" },
   filetypes = { "rws", "ccs", "chor", "labs", "rcheck" },
@@ -6,7 +6,7 @@ vim.lsp.config("paramcheck", {
 })
 vim.lsp.enable("paramcheck")
 
--- `vim.lsp.codelens.run()` on the line of a verdict shows the answer, and the trace's steps in the quickfix list.
+-- `vim.lsp.codelens.run()` on a verdict shows the result and puts the trace's steps in the quickfix list.
 vim.lsp.commands["paramcheck.showTrace"] = function(command, context)
   local trace = command.arguments[1]
   vim.lsp.util.open_floating_preview(vim.split(trace.text, "\n"), "text", { border = "rounded" })
@@ -31,7 +31,7 @@ vim.lsp.commands["paramcheck.explain"] = function(command, context)
   end)
 end
 
--- Verdicts over errors and checks, as one types.
+-- Refreshes the verdicts above the properties while you type.
 vim.api.nvim_create_autocmd({ "BufEnter", "InsertLeave", "TextChanged" }, {
   pattern = { "*.rws", "*.ccs", "*.chor", "*.labs", "*.rcp" },
   callback = function(event)

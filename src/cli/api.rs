@@ -1,7 +1,7 @@
-//! `paramcheck api`: one call of the web page's API. It reads one line of JSON, and prints lines of JSON.
+//! `paramcheck api`: handles one call of the web API. It reads one line of JSON and prints lines of JSON.
 //!
-//! The answers come from [`page`]; this module has the streams and the limits. The jobs of the language server use
-//! the same streams.
+//! [`page`] computes the responses; this module handles the streams and the limits. The language server's
+//! jobs use the same stream functions.
 
 use std::io::{self, BufRead, Read, Write};
 use std::path::PathBuf;
@@ -24,13 +24,14 @@ use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{Languages, files, gallery};
 use crate::page::{
-    self, AskEvent, AskRequest, Example, ModelRequest, Outcome, Rejection, Report, ReportFile, Reported,
+    self, CheckRequest, Example, ModelRequest, Outcome, Rejection, Report, ReportFile, Reported, StreamEvent,
 };
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("api", "Answer one call of the web page's API").hidden();
 
-/// If this environment variable is set, the process ends with its standard input: the server has gone.
+/// The environment variable that makes the process exit when its standard input closes, that is, when the
+/// server is gone.
 pub(super) const ATTACHED: &str = "PARAMCHECK_ATTACHED";
 
 const DEFAULT_TIME_LIMIT: Duration = Duration::from_secs(20);
@@ -54,7 +55,7 @@ struct Arguments {
 pub(super) enum Call {
     Gallery,
     Model,
-    Ask,
+    Check,
     Explain,
     Certify,
     Draw,
@@ -75,7 +76,7 @@ impl Run for Arguments {
             if std::env::var_os(ATTACHED).is_some() {
                 end_with_input();
             }
-            self.response(session.languages, &request)
+            self.respond(session.languages, &request)
         });
         let _atomically = io::stdout().lock();
         let exit = result.map_or_else(reject, |()| Exit::Success);
@@ -86,7 +87,7 @@ impl Run for Arguments {
 }
 
 impl Arguments {
-    fn response(&self, languages: Languages, request: &str) -> Result<(), Failure> {
+    fn respond(&self, languages: Languages, request: &str) -> Result<(), Failure> {
         match self.call {
             Call::Model => once(page::model, languages, request),
             Call::Explain => once(page::explain, languages, request),
@@ -96,16 +97,19 @@ impl Arguments {
             Call::Grow => once(page::grow, languages, request),
             Call::Crosscheck => once(page::crosscheck, languages, request),
             Call::Report => once(report, languages, request),
-            Call::Ask => ask(languages, parse(request)?),
+            Call::Check => check(languages, parse(request)?),
             Call::Gallery => {
-                print_last(&gallery::of(languages, self.root.as_deref()).map_err(|it| it.diagnostic)?);
+                print_last(
+                    &gallery::load(languages, self.root.as_deref())
+                        .map_err(|rejected| rejected.diagnostic)?,
+                );
                 Ok(())
             }
         }
     }
 }
 
-/// Reads the line of the request.
+/// Reads the request, which is one line of standard input.
 pub(super) fn read() -> Result<String, Failure> {
     let mut request = String::new();
     let read = io::stdin().lock().take(files::MODEL_BYTES).read_line(&mut request);
@@ -115,7 +119,8 @@ pub(super) fn read() -> Result<String, Failure> {
     Ok(request)
 }
 
-/// Ends the process when its input is closed. That happens when the parent ends, even if it is killed.
+/// Exits the process when its standard input closes. This happens when the parent exits, even if it is
+/// killed.
 pub(super) fn end_with_input() {
     std::thread::spawn(|| {
         let _ = io::copy(&mut io::stdin(), &mut io::sink());
@@ -124,12 +129,13 @@ pub(super) fn end_with_input() {
 }
 
 fn parse<R: DeserializeOwned>(request: &str) -> Result<R, Failure> {
-    let invalid =
-        |error| Failure::invalid(format!("invalid request: {error}"), "docs/guides/web.md describes the calls");
+    let invalid = |error| {
+        Failure::invalid(format!("invalid request: {error}"), "docs/guides/web.md describes the calls")
+    };
     serde_json::from_str(request).map_err(invalid)
 }
 
-/// Runs a call that has one answer.
+/// Runs a call that has a single response.
 fn once<R: DeserializeOwned, A: Serialize>(
     call: fn(page::Languages<'_>, &R, &Budget) -> Result<A, Failure>,
     languages: Languages,
@@ -145,52 +151,54 @@ fn report(
 ) -> Result<ReportFile, Failure> {
     let example = Example::of(request.model.clone());
     let reported = Reported::new(languages, example, true, Duration::MAX, budget, &|_| ())?;
-    let html = html::of(&Report::new(request.model.name.clone(), vec![reported])).map_err(Bug::new)?;
+    let html = html::render(&Report::new(request.model.name.clone(), vec![reported])).map_err(Bug::new)?;
     Ok(ReportFile { html })
 }
 
-/// The properties of an `ask` call that have no verdict yet.
+/// The properties of a `check` call that have no verdict yet.
 #[derive(Default)]
-struct Open {
+struct Pending {
     properties: Vec<Property>,
     is_parameterized: bool,
 }
 
-/// Streams the events. If the supervisor ends the process, the open properties are reported as unknown.
-fn ask(languages: Languages, request: AskRequest) -> Result<(), Failure> {
-    let open = Arc::new(Mutex::new(Open::default()));
+/// Streams the events of a `check` call. If the supervisor terminates the process, pending properties are
+/// reported as unknown.
+fn check(languages: Languages, request: CheckRequest) -> Result<(), Failure> {
+    let pending = Arc::new(Mutex::new(Pending::default()));
     let (shared, name, settings) =
-        (Arc::clone(&open), request.model.name.clone(), request.model.settings.clone());
+        (Arc::clone(&pending), request.model.name.clone(), request.model.settings.clone());
     supervisor::on_overrun(move |stop| {
-        let open = lock(&shared);
+        let pending = lock(&shared);
         let scope =
-            Scope::new(if open.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
-        for property in supervisor::while_printable(&open.properties) {
-            let response = CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into());
-            print(&AskEvent::Verdict { outcome: Outcome::new(response, &name, &settings) });
+            Scope::new(if pending.is_parameterized { Extent::AllSizes } else { Extent::System }, &settings);
+        for property in supervisor::while_printable(&pending.properties) {
+            let result = CheckResult::new(property.clone(), scope.clone(), Unknown::from(stop).into());
+            print(&StreamEvent::Verdict { outcome: Outcome::new(result, &name, &settings) });
         }
         Ok(reject(stop.into()))
     });
-    page::ask(languages, &request, &supervisor::budget(), &|event| {
+    page::check(languages, &request, &supervisor::budget(), &|event| {
         let _atomically = io::stdout().lock();
         print(&event);
-        let mut open = lock(&open);
+        let mut pending = lock(&pending);
         match event {
-            AskEvent::Model { model: page::Overview { mut properties, is_parameterized, .. } } => {
-                properties
-                    .retain(|it| request.properties.as_ref().is_none_or(|names| names.contains(&it.name)));
-                *open = Open { properties, is_parameterized };
+            StreamEvent::Model { model: page::Overview { mut properties, is_parameterized, .. } } => {
+                properties.retain(|property| {
+                    request.properties.as_ref().is_none_or(|names| names.contains(&property.name))
+                });
+                *pending = Pending { properties, is_parameterized };
             }
-            AskEvent::Verdict { outcome } => {
-                open.properties.retain(|it| it.name != outcome.response.property.name)
+            StreamEvent::Verdict { outcome } => {
+                pending.properties.retain(|property| property.name != outcome.result.property.name)
             }
-            AskEvent::Done => supervisor::finished(Exit::Success),
+            StreamEvent::Done => supervisor::finished(Exit::Success),
             _ => {}
         }
     })
 }
 
-/// Prints a refusal, and returns its exit code.
+/// Prints a rejection and returns the corresponding exit code.
 fn reject(failure: Failure) -> Exit {
     let exit =
         if failure == Failure::Stopped(Stop::Interrupted) { Exit::Interrupted } else { Exit::InputError };
@@ -198,14 +206,14 @@ fn reject(failure: Failure) -> Exit {
     exit
 }
 
-/// Prints the only line of an answer, so that no refusal can follow it.
+/// Prints a single-line response and marks the output as complete, so that no rejection can follow.
 pub(super) fn print_last(value: &impl Serialize) {
     let _atomically = io::stdout().lock();
     print(value);
     supervisor::finished(Exit::Success);
 }
 
-/// Prints a line. If nobody reads it, the process ends.
+/// Prints one line of JSON. Exits the process if standard output is closed.
 pub(super) fn print(value: &impl Serialize) {
     let Ok(line) = serde_json::to_string(value) else { end(Exit::Bug) };
     let mut output = io::stdout().lock();

@@ -1,4 +1,5 @@
-//! Bug reports: when the program contradicts itself, everything needed to reproduce that goes into a file.
+//! Bug reports. When an internal check fails, everything needed to reproduce the failure is written to a
+//! file.
 
 use std::env::consts::{ARCH, OS};
 
@@ -12,14 +13,15 @@ use paramcheck_text::source::SourceFile;
 use super::files;
 use crate::shell::quoted;
 
-/// Writes a report, and returns the diagnostic that names its file. `number` distinguishes the bugs of one call.
+/// Writes a bug report and returns a diagnostic that names its file. `number` distinguishes the reports of
+/// one invocation.
 pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> Diagnostic {
     let Bug { message, transcript } = bug;
     let mona = if cfg!(feature = "mona") { "with" } else { "without" };
-    let call = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy())).join(" ");
+    let command_line = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy())).join(" ");
     let model = source.map(|source| format!("model `{}`, as it was read:\n\n{}", source.name, source.text));
     let text = format!(
-        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\ncall: paramcheck {call}\n{transcript}\n{}",
+        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\ncall: paramcheck {command_line}\n{transcript}\n{}",
         env!("PARAMCHECK_BUILD"),
         model.unwrap_or_default()
     );

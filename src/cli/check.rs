@@ -1,4 +1,4 @@
-//! `paramcheck FILE...`, also `paramcheck check`: decides the properties of models.
+//! `paramcheck FILE...`, also `paramcheck check`: checks the properties of models.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -75,7 +75,7 @@ impl Run for Arguments {
         self.cluster.exclude("--watch", self.watch)?;
         self.cluster.exclude("--list", self.list)?;
         self.cluster.exclude("--simulate", self.random.is_given())?;
-        // Only the default engine is distributed, and two engines would mix up their rounds.
+        // Only the default engine is distributed, and the message rounds of two engines would interfere.
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
         if self.why && self.scope.is_given() {
             return Err(Error::usage(
@@ -118,7 +118,7 @@ impl Arguments {
         Ok(())
     }
 
-    /// Checks one model. `trace_path` is taken by the first violation.
+    /// Checks one model. The first violation consumes `trace_path`.
     fn check(
         &self,
         session: &mut Session,
@@ -152,7 +152,8 @@ impl Arguments {
                 .note("the model declares no property; select one with --property, or try --error deadlock");
         }
         let options = Options { cluster, ..self.random.added_to(self.search.options(Some(&self.engines))) };
-        // The processes of a cluster get no time slices, which their clocks would end at different points.
+        // A cluster uses no time slices, because each process would end a slice at a different point of the
+        // search.
         let later_inputs = if cluster.is_some() { 0 } else { session.later_inputs() };
         let task = Task {
             subject: &subject,
@@ -160,7 +161,7 @@ impl Arguments {
             engines: &self.engines.engine,
             options,
             with_advice: !self.presentation.quiet || self.presentation.json,
-            // Each later model counts as one property.
+            // Each remaining model gets the time share of one property.
             share: properties.len() as f64 / (properties.len() + later_inputs).max(1) as f64,
         };
         task.run(session, &mut |session, mut result, budget| {
@@ -175,8 +176,9 @@ impl Arguments {
                 session.recover(written)?;
             }
             let explanation = self.explain(session, &subject, &result, budget)?;
-            let mut lines =
-                text::result(&result, &session.style(self.full.full), &|command| input.spell(command));
+            let mut lines = text::result(&result, &session.style(self.full.full), &|command| {
+                input.format_command(command)
+            });
             lines
                 .extend(explanation.iter().map(|explanation| text::explanation(explanation, self.full.full)));
             session.report(&lines, result, explanation)
@@ -195,7 +197,7 @@ impl Arguments {
         }
         match subject.family("--why")?.explain(result, &Selection::Typical, false, budget) {
             Ok(explanation) => Ok(Some(explanation)),
-            // The verdict stands without its explanation.
+            // The verdict is valid even without an explanation.
             Err(Failure::Stopped(stop)) => Ok(Some(Explanation {
                 remarks: vec![format!("no explanation: {stop}")],
                 ..Explanation::default()
@@ -224,7 +226,7 @@ impl Arguments {
     }
 }
 
-/// Writes the counterexample, and makes stepping through it the first suggestion.
+/// Writes the counterexample to `path`, and suggests stepping through it as the first piece of advice.
 fn write_trace(path: &Path, result: &mut Arc<CheckResult>) -> Result<(), Error> {
     result.trace().map(|found| trace::write(path, found)).transpose()?;
     let option = shell::argument(&path.to_string_lossy());

@@ -1,7 +1,8 @@
-//! `check` and `explore` on a cluster, which is joined before the first model and left after the last.
+//! Runs `check` and `explore` on a cluster. The process joins before the first model and leaves after the
+//! last.
 //!
-//! Languages see only a [`Cluster`] in their options. A build without the feature `distributed` has the options too,
-//! and explains how to get one that supports them.
+//! Languages see only a [`Cluster`] in their options. A build without the feature `distributed` accepts the
+//! same command-line options, and explains how to get a build that supports them.
 
 #[cfg(feature = "distributed")]
 mod joined;
@@ -22,15 +23,16 @@ use super::session::Session;
 use super::supervisor;
 
 const HEADING: &str = "Cluster (see docs/guides/distributed.md)";
-/// The options, as messages name them.
+/// The cluster options, as listed in messages.
 const OPTIONS: &str = "--workers, --hosts and --checkpoint";
-/// The maximum number of workers. Each pair has a channel, so many more would take gigabytes before any limit applies.
+/// The maximum number of workers. Each pair of workers has a channel, so many more would allocate gigabytes
+/// before any limit applies.
 const MAX_WORKERS: usize = 128;
 
 /// The work of a command on one model, with the cluster if there is one.
 pub(super) type Work<'a> = dyn FnMut(&mut Session, &Input, Option<&dyn Cluster>) -> Result<(), Error> + 'a;
 
-/// The processes that explore together, and their checkpoints.
+/// The options for distributed exploration and checkpoints.
 #[derive(Args)]
 pub(super) struct ClusterOptions {
     /// Divide the states among N workers in each process
@@ -58,12 +60,12 @@ pub(super) struct ClusterOptions {
 }
 
 impl ClusterOptions {
-    /// Whether the call asks for a cluster.
+    /// Whether the command line requests a cluster.
     fn is_given(&self) -> bool {
         self.workers.is_some() || self.hosts.is_some() || self.checkpoint.is_some()
     }
 
-    /// Rejects a call that asks for a cluster and also has `option`.
+    /// Rejects a command line that combines a cluster with `option`.
     pub(super) fn exclude(&self, option: &str, is_present: bool) -> Result<(), Error> {
         match self.is_given() && is_present {
             true => Err(Error::usage(format!("{OPTIONS} cannot be used with {option}"))),
@@ -71,7 +73,8 @@ impl ClusterOptions {
         }
     }
 
-    /// Runs `work` on each input, within `limits`. On a cluster, the time limit starts when all processes have met.
+    /// Runs `work` on each input, within `limits`. On a cluster, the time limit starts once all processes are
+    /// connected.
     pub(super) fn each_input(
         &self,
         session: &mut Session,
@@ -103,32 +106,32 @@ fn parse_workers(text: &str) -> Result<usize, String> {
     workers.ok_or_else(|| format!("give a number of workers from 1 to {MAX_WORKERS}"))
 }
 
-/// A run on a cluster, as one of its processes has seen it.
+/// Statistics of a distributed search, as seen by one process.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct ClusterReport {
-    /// The number of this process, from 0.
+    /// The index of this process, from 0.
     pub process: usize,
     /// The number of processes.
     pub processes: usize,
     /// The number of workers in each process.
     pub workers: usize,
-    /// The number of rounds in which the workers have exchanged states.
+    /// The number of rounds in which the workers exchanged states.
     pub rounds: u64,
-    /// The number of bytes that this process has sent.
+    /// The number of bytes that this process sent.
     pub bytes_sent: u64,
-    /// The level that the last search has reached.
+    /// The breadth-first level that the last search reached.
     pub level: u64,
-    /// The reason why the processes could not start or continue together.
-    pub broke_off: Option<String>,
+    /// The reason why the cluster could not start or was aborted, if any.
+    pub abort_reason: Option<String>,
 }
 
 impl fmt::Display for ClusterReport {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ClusterReport { process, processes, workers, rounds, bytes_sent, level, broke_off } = self;
+        let ClusterReport { process, processes, workers, rounds, bytes_sent, level, abort_reason } = self;
         write!(formatter, "cluster: process {process} of {processes}, workers {workers}, ")?;
         write!(formatter, "rounds {rounds}, bytes sent {bytes_sent}, ")?;
-        match broke_off {
+        match abort_reason {
             Some(reason) => write!(formatter, "broke off at level {level}: {reason}"),
             None => write!(formatter, "level {level}"),
         }

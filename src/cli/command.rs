@@ -1,7 +1,7 @@
-//! The definition of a command, and the parsing of a call.
+//! The definition of commands, and the parsing of the command line.
 //!
-//! A call is parsed with the definition of its own command only, because building all of them takes longer than a
-//! small proof. The full definition is built for help and error messages.
+//! An invocation is parsed with the definition of its own command only, because building all definitions
+//! takes longer than a small proof. The full definition is built only for help and error messages.
 
 use std::ffi::OsString;
 
@@ -17,15 +17,15 @@ use super::{COMMANDS, Languages, check};
 
 /// The arguments of a command.
 pub(super) trait Run: Args {
-    /// Runs the command. The exit code is the greatest that was passed to [`Session::raise`].
+    /// Runs the command. The exit code is the most severe one passed to [`Session::raise`].
     fn run(&self, session: &mut Session) -> Result<(), Error>;
 }
 
 /// An entry of [`COMMANDS`].
 pub(super) struct Command {
-    /// The word that selects it.
+    /// The name on the command line.
     pub name: &'static str,
-    /// Runs it on parsed arguments.
+    /// Runs the command on its parsed arguments.
     pub run: fn(&ArgMatches, &mut Session) -> Result<(), Error>,
     about: &'static str,
     is_hidden: bool,
@@ -33,13 +33,13 @@ pub(super) struct Command {
 }
 
 impl Command {
-    /// The command whose arguments are `A`. `about` is its line in `--help`.
+    /// Creates the command with the arguments `A`. `about` is its summary in `--help`.
     pub(super) const fn new<A: Run>(name: &'static str, about: &'static str) -> Self {
         let run = |matches: &ArgMatches, session: &mut Session| A::from_arg_matches(matches)?.run(session);
         Command { name, run, about, is_hidden: false, add_arguments: A::augment_args }
     }
 
-    /// Leaves the command out of the list in `--help`.
+    /// Hides the command from the list in `--help`.
     pub(super) const fn hidden(self) -> Self {
         Command { is_hidden: true, ..self }
     }
@@ -50,7 +50,8 @@ impl Command {
     }
 }
 
-/// The definition of the whole command line, from which help, completions and the manual page are generated.
+/// Builds the definition of the whole command line, from which help, completions and the manual page are
+/// generated.
 pub fn definition(languages: Languages) -> clap::Command {
     let examples = languages.iter().flat_map(|language| language.info().examples);
     let examples: String =
@@ -89,26 +90,26 @@ static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
     )
 });
 
-/// The words of a call, split into the command and the rest.
-pub(super) struct Call {
-    /// The languages of the program.
+/// The command line, split into the command and its arguments.
+pub(super) struct Invocation {
+    /// The supported languages.
     pub languages: Languages,
-    /// The command; `check` if the call names none.
+    /// The command; `check` if none is named.
     pub command: &'static Command,
-    /// The word that names the command. It may also be `help`, or a command that no longer exists.
+    /// The command name as typed. It may also be `help`, or a command that has been removed.
     word: Option<String>,
     /// The other arguments, without the program's name.
     rest: Vec<OsString>,
 }
 
-impl Call {
+impl Invocation {
     /// Finds the command among `arguments`, which start with the program's name.
     pub(super) fn new(languages: Languages, arguments: Vec<OsString>) -> Self {
         let mut rest: Vec<OsString> = arguments.into_iter().skip(1).collect();
         let word =
             command_position(&rest, languages).map(|at| rest.remove(at).to_string_lossy().into_owned());
         let command = word.as_deref().and_then(find).unwrap_or(&check::COMMAND);
-        Call { languages, command, word, rest }
+        Invocation { languages, command, word, rest }
     }
 
     /// Parses the arguments of the command.
@@ -142,7 +143,7 @@ impl Call {
         Err(replaced.map_or(Error::Parser(error), Error::Usage))
     }
 
-    /// The definition whose usage is printed with an error in this call.
+    /// Returns the definition whose usage line accompanies errors in this invocation.
     pub(super) fn definition(&self, color: ColorChoice) -> clap::Command {
         let mut program = definition(self.languages).color(color);
         program.build();
@@ -154,7 +155,8 @@ fn find(word: &str) -> Option<&'static Command> {
     COMMANDS.iter().find(|command| command.name == word)
 }
 
-/// The position of the first word that is neither an option nor its value, if that word is a command.
+/// Returns the position of the first word that is neither an option nor an option's value, if that word is a
+/// command.
 fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
     let is_command = |word: &str| {
         word == "help" || find(word).is_some() || !word.contains(['-', ' ']) && renamed(word).is_some()
@@ -181,14 +183,14 @@ fn command_position(words: &[OsString], languages: Languages) -> Option<usize> {
     None
 }
 
-/// The error message for a spelling that no longer exists.
+/// Returns the error message for a removed command or option.
 pub(super) fn renamed(old: &str) -> Option<String> {
     let replacement = |row: &'static str| row.strip_prefix("| `")?.strip_prefix(old)?.strip_prefix("` | ");
     let new = include_str!("renamed.md").lines().find_map(replacement)?.trim_end_matches(" |");
     Some(format!("`{old}` no longer exists: {new}"))
 }
 
-/// The command of which `word` is probably a misspelling or a synonym.
+/// Returns the command of which `word` is probably a misspelling or a synonym.
 pub(super) fn nearest_command(word: &str) -> Option<&'static str> {
     const CHECKING: [&str; 6] = ["analyze", "decide", "prove", "run", "solve", "verify"];
     let commands = COMMANDS.iter().filter(|command| !command.is_hidden).map(|command| command.name);

@@ -1,4 +1,4 @@
-//! `paramcheck completions`: a completion script for a shell.
+//! `paramcheck completions`: prints a completion script for a shell.
 
 use clap::Args;
 
@@ -18,7 +18,7 @@ struct Arguments {
 
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
-        // The generator panics if its stream is closed, so it writes to memory.
+        // The generator panics on a closed stream, so let it write to memory.
         let mut script = Vec::new();
         clap_complete::generate(
             self.shell,

@@ -1,10 +1,10 @@
 //! Standard output and standard error.
 //!
-//! Results go to standard output, where a failed write is reported to the caller. Diagnostics and progress go to
-//! standard error; if that is closed, nothing can be reported, so failures there are ignored.
+//! Results go to standard output, and write errors there are returned to the caller. Diagnostics and progress
+//! go to standard error. Write errors there are ignored, because there is nowhere left to report them.
 //!
-//! No control character reaches either stream, except line feeds, tabs and our own colors. Messages and notes
-//! are single lines, whatever they quote.
+//! No control character reaches either stream, except line feeds, tabs and the program's own color codes.
+//! Messages and notes are always single lines, even if they quote text with line breaks.
 
 use std::io::{self, IsTerminal, Write};
 
@@ -18,7 +18,7 @@ use paramcheck_text::{line, printable};
 use super::supervisor::progress;
 use crate::diagnostic::severity_name;
 
-/// The two streams.
+/// Standard output and standard error, each with its color setting.
 #[derive(Clone, Copy)]
 pub(super) struct Console {
     output_color: Color,
@@ -26,7 +26,7 @@ pub(super) struct Console {
 }
 
 impl Console {
-    /// The streams of this process.
+    /// Creates the console of this process.
     pub(super) fn new(color: ColorChoice) -> Self {
         let color_of = |automatic| {
             let is_on = color == ColorChoice::Always
@@ -39,12 +39,12 @@ impl Console {
         }
     }
 
-    /// Whether text on standard output has colors.
+    /// Whether standard output is colored.
     pub(super) fn has_color(&self) -> bool {
         self.output_color == Color::On
     }
 
-    /// Prints `text` to standard output at once, with control characters escaped.
+    /// Prints `text` to standard output with control characters escaped, and flushes.
     pub(super) fn print(&self, text: &str) -> io::Result<()> {
         print_unchanged(&printable::filter(text, self.output_color))
     }

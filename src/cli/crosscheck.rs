@@ -1,4 +1,5 @@
-//! `paramcheck crosscheck`: compares the verdicts for all sizes with the exploration of small instances.
+//! `paramcheck crosscheck`: compares the verdicts for all sizes with exhaustive exploration of small
+//! instances.
 
 use std::sync::Arc;
 
@@ -114,13 +115,13 @@ impl Arguments {
     }
 }
 
-/// Whether a limit or a failure has left nothing to compare.
+/// Whether a limit or an engine failure left no verdict to compare.
 fn is_cut_short(result: &CheckResult) -> bool {
     result.stop().is_some()
         || matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
 }
 
-/// The table of the explored sizes, with a column for each property.
+/// Formats the explored sizes as a table with one column per property.
 fn sizes(found: &Crosscheck) -> String {
     let names = found.comparisons.iter().map(|comparison| comparison.property.as_str());
     let mut rows =

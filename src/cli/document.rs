@@ -1,7 +1,7 @@
-//! The document that `--json` prints. It has one shape for all commands and languages.
+//! The document that `--json` prints. It has the same shape for all commands and languages.
 //!
-//! Results are printed as they are found, so they take no memory and no time once a limit is reached. The other
-//! lists follow at the end of the call.
+//! Results are printed as soon as they are found, so they use no memory and need no printing time after a
+//! limit is reached. The other lists follow when the command finishes.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufWriter, Write};
@@ -15,67 +15,67 @@ pub use super::cluster::ClusterReport;
 use super::supervisor;
 use crate::diagnostic::DiagnosticReport;
 
-/// The version of the document. It changes when a key is renamed, removed or redefined; new keys may appear
-/// without that.
-pub const SCHEMA_VERSION: u32 = 3;
+/// The version of the JSON format. It changes when a key is renamed, removed or redefined, but not when a key
+/// is added.
+pub const SCHEMA_VERSION: u32 = 4;
 
-/// The length to which strings are shortened after an overrun, in bytes.
+/// The length in bytes to which strings are truncated after an overrun.
 const MAX_LATE_BYTES: usize = 300;
 
-/// The output of a command. Lists other than `files` and `results` are absent if they are empty.
+/// The output of a command. Empty lists are omitted, except for `files` and `results`.
 #[derive(Debug, Default, Serialize, JsonSchema)]
 pub struct Document {
     /// The version of this format.
     pub schema_version: u32,
     /// The program that wrote the document.
     pub tool: Tool,
-    /// The command that was called.
+    /// The command that was run.
     pub command: &'static str,
     /// The results, in the order of the files and their properties.
-    // Always empty: it marks the place of what `print_result` prints.
+    // Always empty: this field marks the position of the entries that `print_result` streams.
     results: Vec<InFile<Checked>>,
-    /// The models, in the order of the call. A range of parameter values gives one entry per value.
+    /// The models, in command-line order. A range of parameter values gives one entry per value.
     #[serde(serialize_with = "while_printable")]
     pub files: Vec<FileReport>,
-    /// The state counts of `explore`.
+    /// The state counts computed by `explore`.
     #[serde(default, serialize_with = "while_printable", skip_serializing_if = "Vec::is_empty")]
     pub state_spaces: Vec<InFile<StateSpace>>,
-    /// The comparisons of `crosscheck`.
+    /// The comparisons made by `crosscheck`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub crosschecks: Vec<InFile<Crosscheck>>,
-    /// The lists of `instances`.
+    /// The instances listed by `instances`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub instances: Vec<InFile<Instances>>,
     /// The judgments of `certify` and `replay`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub judgments: Vec<InFile<Judgment>>,
-    /// The results of `test` that are not as expected.
+    /// The unexpected results found by `test`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<InFile<Difference>>,
-    /// The cluster, if the call has one.
+    /// The cluster's statistics, if the search was distributed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<ClusterReport>,
-    /// The limit because of which the process was ended abruptly. Details may then be missing, and long lists
-    /// may be cut short.
+    /// The limit that forced the process to terminate abruptly, if any. In that case, details may be missing
+    /// and long lists may be truncated.
     #[serde(serialize_with = "or_overrun")]
     pub stopped: Option<Unknown>,
-    /// The number of properties of the last model that there was no time to list in `results`. They are unknown,
-    /// because of the limit in `stopped`.
+    /// The number of properties of the last model that are missing from `results` for lack of time. Their
+    /// verdict is unknown, because of the limit in `stopped`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unlisted_results: Option<usize>,
-    /// Whether some results have been printed, and the rest of the document has not.
+    /// Whether some results have been printed but the rest of the document has not.
     #[serde(skip)]
     pub(super) is_open: bool,
 }
 
 impl Document {
-    /// The document of a call of `command` that has no results yet.
+    /// Creates an empty document for `command`.
     pub fn new(command: &'static str) -> Self {
         let tool = Tool { name: "paramcheck", version: env!("CARGO_PKG_VERSION") };
         Document { schema_version: SCHEMA_VERSION, tool, command, ..Document::default() }
     }
 
-    /// The text before the first result.
+    /// Returns the JSON text that precedes the first result.
     fn head(&self) -> io::Result<String> {
         let empty = serde_json::to_string_pretty(&Document::new(self.command))?;
         Ok(empty.split_inclusive('[').take(1).collect())
@@ -103,7 +103,8 @@ impl Document {
 }
 
 impl InFile<Checked> {
-    /// The entry of `results`. After an overrun it is a single line, which is faster to print.
+    /// Serializes an entry of `results`. After an overrun, the entry is a single line, which is faster to
+    /// print.
     pub(super) fn to_json(&self) -> io::Result<String> {
         let result = &self.entry.result;
         let is_short = result.trace().is_none()
@@ -111,7 +112,8 @@ impl InFile<Checked> {
         let mut text = Escaping { output: Vec::new(), skip: 0 };
         match supervisor::overrun() {
             None => serde_json::to_writer_pretty(&mut text, self)?,
-            // There may be very many of these, and escaping the whole text is much faster than token by token.
+            // There may be very many such results, and escaping the whole text is much faster than escaping
+            // each token.
             Some(_) if is_short => {
                 text.output =
                     printable::filter(&serde_json::to_string(self)?, printable::Color::Off).as_bytes().into()
@@ -122,11 +124,12 @@ impl InFile<Checked> {
     }
 }
 
-/// The output of the serializer, which writes a token or a part of a string at a time. It escapes the control
-/// characters that JSON allows in strings. After an overrun it also shortens long strings, to finish in time.
+/// A writer that escapes the control characters that JSON allows in strings. The serializer writes one token
+/// or string fragment at a time. After an overrun, long strings are also truncated so that printing finishes
+/// in time.
 struct Escaping<W> {
     output: W,
-    /// The number of bytes to leave out, because they have already been printed.
+    /// The number of leading bytes to skip because they have already been printed.
     skip: usize,
 }
 
@@ -138,7 +141,7 @@ impl<W: Write> Write for Escaping<W> {
             return Ok(skipped);
         }
         if bytes.len() > MAX_LATE_BYTES && supervisor::overrun().is_some() {
-            // A character that is cut in two becomes U+FFFD.
+            // A character that is split in two becomes U+FFFD.
             self.write_all(&bytes[..MAX_LATE_BYTES])?;
             self.output.write_all("…".as_bytes())?;
         } else if bytes.iter().all(|byte| matches!(byte, b' '..=b'~' | b'\n')) {
@@ -160,7 +163,7 @@ fn while_printable<T: Serialize, S: Serializer>(items: &[T], serializer: S) -> R
     serializer.collect_seq(supervisor::while_printable(items))
 }
 
-/// An overrun can begin while the document is being printed.
+/// Serializes `stopped`, or else the current overrun, which can begin while the document is being printed.
 fn or_overrun<S: Serializer>(stopped: &Option<Unknown>, serializer: S) -> Result<S::Ok, S::Error> {
     stopped.clone().or(supervisor::overrun().map(Unknown::from)).serialize(serializer)
 }
@@ -171,17 +174,17 @@ fn or_overrun<S: Serializer>(stopped: &Option<Unknown>, serializer: S) -> Result
 pub struct Tool {
     /// Always `paramcheck`.
     pub name: &'static str,
-    /// Its version.
+    /// The program's version.
     pub version: &'static str,
 }
 
-/// One model of a call.
+/// One model named on the command line.
 #[derive(Debug, Default, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct FileReport {
-    /// The file as named in the call; `<stdin>` for `-`.
+    /// The file name as given on the command line; `<stdin>` for `-`.
     pub file: String,
-    /// The values of its parameters.
+    /// The values of the model's parameters.
     pub parameters: BTreeMap<String, i64>,
     /// The language, if the model was loaded.
     pub language: Option<&'static str>,
@@ -192,7 +195,7 @@ pub struct FileReport {
     /// The properties, with `--list`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub properties: Option<Vec<Property>>,
-    /// The number of state spaces that `--limit` has left out.
+    /// The number of state spaces omitted because of `--limit`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unlisted: Option<usize>,
 }
@@ -215,22 +218,22 @@ pub struct Checked {
     /// The result.
     #[serde(flatten)]
     pub result: CheckResult,
-    /// Its explanation, with `--why`.
+    /// The explanation of the result, with `--why`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Explanation>,
 }
 
-/// The judgment on a certificate or a trace.
+/// The outcome of checking a certificate or a trace against a model.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Judgment {
-    /// The file of the certificate or trace.
+    /// The name of the certificate or trace file.
     pub evidence: String,
     /// The outcome.
     pub outcome: Acceptance,
-    /// The statement that the evidence supports, or the reason why it does not.
+    /// The claim that the evidence establishes, or the reason why it is not accepted.
     pub text: String,
-    /// The number of steps of a trace that were replayed.
+    /// The number of replayed steps, for a trace.
     pub steps: Option<usize>,
 }
 
@@ -242,7 +245,7 @@ pub struct Difference {
     pub property: String,
     /// The expected result, if the property is listed.
     pub expected: Option<String>,
-    /// Its line in `expected.toml`.
+    /// The line of the expectation in `expected.toml`.
     pub line: Option<usize>,
     /// The actual result, if the property exists.
     pub found: Option<String>,
@@ -255,8 +258,8 @@ pub struct Difference {
 pub enum Acceptance {
     /// The evidence is valid.
     Accepted,
-    /// It is not.
+    /// The evidence is invalid.
     Rejected,
-    /// The trace is a run of the model, but whether it violates its property could not be decided.
+    /// The trace is a run of the model, but its property could not be evaluated.
     Undecided,
 }

@@ -1,4 +1,4 @@
-//! `paramcheck draw`: a picture of a model, an instance, a proof or a trace.
+//! `paramcheck draw`: draws a model, an instance, a proof or a trace.
 
 use clap::Args;
 use itertools::Itertools;
@@ -21,7 +21,7 @@ use super::trace::Traced;
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("draw", "Draw a model, an instance, a proof or a trace");
 
-/// The picture that every language has.
+/// The sequence chart, which is available for every language.
 pub(super) const TRACE: Output =
     Output::new("trace", Needs::Trace, "the steps of a trace, as a sequence chart");
 
@@ -38,7 +38,7 @@ Examples:
   paramcheck draw ring.rs --size 6 --marking 'Node#1=busy'
   paramcheck draw ring.rs --trace trace.json
   paramcheck draw ring.rs --trace trace.json --step 2
-  paramcheck draw ring.rs --what proof -p exclusion
+  paramcheck draw ring.rs --what proof -p two_tokens
   paramcheck draw ring.rs --size 6 --what tree --as dot"
 )]
 struct Arguments {
@@ -99,7 +99,8 @@ impl Run for Arguments {
 }
 
 impl Arguments {
-    /// The picture that `--what` names, or else the first one that shows what the call gives.
+    /// Returns the picture that `--what` names. The default is the first picture that shows the given trace
+    /// or instance.
     fn picture(&self, info: &'static Info) -> Result<&'static Output, Error> {
         let needs = match (&self.trace.trace, self.step) {
             (Some(_), None) => Needs::Trace,
@@ -192,8 +193,8 @@ impl Arguments {
         }
         let mut result = None;
         if let (Needs::CheckResult, &[id]) = (picture.needs, &properties[..]) {
-            // The result is about all sizes. The selected instance only illustrates it.
-            result = Some(driver::result(&*subject.model, id, &Options::default(), &budget)?);
+            // The result holds for all sizes. The selected instance only illustrates it.
+            result = Some(driver::check_one(&*subject.model, id, &Options::default(), &budget)?);
             budget.check()?;
             subject = subject.narrow(&self.scope)?;
         }

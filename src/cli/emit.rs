@@ -1,4 +1,4 @@
-//! `paramcheck emit`: writes a model, a property or a trace for another program.
+//! `paramcheck emit`: exports a model, a property or a trace for another tool.
 
 use clap::Args;
 use itertools::Itertools;
@@ -102,7 +102,7 @@ impl Run for Arguments {
         driver::validate(session.languages, subject.info, &options)?;
         let budget = supervisor::budget();
         let result = match (needs, &properties[..]) {
-            (Needs::CheckResult, &[id]) => Some(driver::result(&*subject.model, id, &options, &budget)?),
+            (Needs::CheckResult, &[id]) => Some(driver::check_one(&*subject.model, id, &options, &budget)?),
             (Needs::CheckResult, _) => {
                 return Err(Error::usage(format!("`--as {name}` needs one --property")));
             }

@@ -1,4 +1,4 @@
-//! The reasons why a command, or its work on one file, ends early.
+//! Errors that abort a command, or its work on one file.
 
 use std::io;
 
@@ -7,34 +7,35 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Stop;
 use paramcheck_text::source::SourceFile;
 
-/// An early end. The first three kinds end the call; after the others, the session goes on with the next file.
+/// An error. The first three variants abort the command; after the others, the session continues with the
+/// next file.
 #[derive(Debug)]
 pub(super) enum Error {
-    /// Standard output is closed, or its disk is full.
+    /// Standard output is closed, or the disk is full.
     Output(io::Error),
-    /// The argument parser has a message: an error, the help or the version.
+    /// A message from the argument parser: an error, the help or the version.
     Parser(clap::Error),
-    /// The call is wrong in a way that the argument parser cannot see.
+    /// A usage error that the argument parser cannot detect.
     Usage(String),
-    /// An operation on the current model has failed.
+    /// An operation on the current model failed.
     Failure(Failure),
     /// A file was rejected.
     Rejected(Box<Rejected>),
-    /// The input has errors, which have been reported.
+    /// The input has errors, which have already been reported.
     Reported,
 }
 
 /// The reason why a file was rejected.
 #[derive(Debug)]
 pub(super) struct Rejected {
-    /// The message.
+    /// The diagnostic.
     pub diagnostic: Diagnostic,
-    /// The text that its labels refer to.
+    /// The text to which the diagnostic's labels refer.
     pub source: Option<SourceFile>,
 }
 
 impl Error {
-    /// A wrong call. It is reported with the usage of the command.
+    /// Creates a usage error, which is printed with the command's usage line.
     pub(super) fn usage(message: impl Into<String>) -> Self {
         Error::Usage(message.into())
     }

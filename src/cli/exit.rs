@@ -5,26 +5,27 @@ use std::process::ExitCode;
 use paramcheck_interface::Verdict;
 use paramcheck_text::limits::Stop;
 
-/// The outcome of a call. If several apply, the greatest is reported. The numbers never change.
+/// The exit status, in order of increasing severity. If several apply, the most severe wins. The codes are
+/// stable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Exit {
-    /// 0: every property is proved, or the command did its work.
+    /// 0: every property is proved, or the command succeeded.
     #[default]
     Success,
-    /// 3: nothing is violated, but some result is unknown.
+    /// 3: no property is violated, but some result is unknown.
     Unknown,
-    /// 1: a property is violated, evidence is rejected, or a comparison has failed.
+    /// 1: a property is violated, evidence is rejected, or a comparison failed.
     Violated,
-    /// 2: the call or an input file is wrong.
+    /// 2: the command line or an input file is invalid.
     InputError,
     /// 130: SIGINT, SIGTERM or SIGHUP was received.
     Interrupted,
-    /// 101: the program contradicts itself. This is also the code of a panic.
+    /// 101: an internal check failed. A panic has the same code.
     Bug,
 }
 
 impl Exit {
-    /// The number that the operating system sees.
+    /// Returns the numeric exit code.
     pub fn code(self) -> u8 {
         match self {
             Exit::Success => 0,

@@ -1,4 +1,4 @@
-//! The format of `expected.toml`, which `paramcheck test` reads. It is described in `docs/guides/ci.md`.
+//! The parser for `expected.toml`, which `paramcheck test` reads. `docs/guides/ci.md` describes the format.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,12 +17,12 @@ use toml_edit::{Array, Document, Item, Key, TableLike};
 
 /// The name of the file.
 pub const FILE_NAME: &str = "expected.toml";
-/// The key of a [`Configuration`].
+/// The TOML key that holds a [`Configuration`].
 const STAR: &str = "*";
 /// The key of the expected diagnostic codes.
 pub const DIAGNOSTICS: &str = "diagnostics";
 
-/// The keys of a [`Configuration`], for hints.
+/// The valid keys of a [`Configuration`], for suggestions.
 const SETTINGS: &str = "parameters schedule fairness options time-limit max-states invariants \
                         partial properties counts diagnostics notes";
 const VERDICTS: [Verdict; 3] = [Verdict::Proved, Verdict::Violated, Verdict::Unknown];
@@ -30,9 +30,9 @@ const VERDICTS: [Verdict; 3] = [Verdict::Proved, Verdict::Violated, Verdict::Unk
 /// The contents of an `expected.toml`.
 #[derive(Clone, Debug, Default)]
 pub struct Expectations {
-    /// The configuration that all cases start from.
+    /// The default configuration of all cases.
     pub defaults: Configuration,
-    /// The cases. Those of one file are adjacent.
+    /// The cases. Cases of the same file are adjacent.
     pub cases: Vec<Case>,
 }
 
@@ -41,11 +41,11 @@ pub struct Expectations {
 pub struct Case {
     /// The path of the model, relative to the folder.
     pub file: String,
-    /// The position among the cases of its file. The first must list all default properties.
+    /// The index among the cases of the same file. The first case must list all default properties.
     pub position: usize,
     /// The settings and limits.
     pub configuration: Configuration,
-    /// The results, in text order.
+    /// The expected results, in source order.
     pub results: Vec<Expectation>,
 }
 
@@ -60,11 +60,12 @@ pub struct Configuration {
     pub max_states: Option<usize>,
     /// The value of `--invariants`.
     pub invariants: Option<String>,
-    /// Whether models and properties that are not listed are skipped.
+    /// Whether unlisted models and properties are skipped.
     pub is_partial: bool,
-    /// Declarations of further properties, as for `--property`.
+    /// Declarations of additional properties, as for `--property`.
     pub properties: Vec<String>,
-    /// The expected counts of the state space, and under [`DIAGNOSTICS`] the expected codes, as they are printed.
+    /// The expected state-space counts and, under [`DIAGNOSTICS`], the expected diagnostic codes, in printed
+    /// form.
     pub facts: BTreeMap<String, String>,
     /// Free-form data about the model. It is not compared.
     pub notes: Json,
@@ -77,18 +78,18 @@ pub struct Expectation {
     pub property: String,
     /// The position of the name in `expected.toml`.
     pub span: Span,
-    /// The result.
+    /// The expected result.
     pub outcome: Outcome,
     /// Free-form data about the result. It is not compared.
     pub notes: Json,
 }
 
-/// The parts of a result that can be compared. In an expectation, those that are absent are not compared.
+/// The comparable parts of a result. Parts that an expectation omits are not compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outcome {
     /// The verdict.
     pub verdict: Verdict,
-    /// In an expectation, another verdict that is acceptable.
+    /// An alternative verdict that the expectation also accepts.
     pub or: Option<Verdict>,
     /// The number of components in the counterexample.
     pub size: Option<usize>,
@@ -105,7 +106,7 @@ impl Outcome {
         Outcome { verdict, or: None, size: None, steps: None, kinds: None, fairness: None }
     }
 
-    /// All parts of a result.
+    /// Extracts all comparable parts of `result`.
     pub fn of(result: &CheckResult) -> Self {
         let mut outcome = Outcome::new(result.verdict());
         match &result.status {
@@ -129,7 +130,7 @@ impl Outcome {
         self.or == Some(found.verdict) || *self == Outcome { or: self.or, ..found.restricted_to(self) }
     }
 
-    /// The parts of this outcome that `pattern` has.
+    /// Keeps only the parts of this outcome that are present in `pattern`.
     fn restricted_to(&self, pattern: &Outcome) -> Self {
         Outcome {
             verdict: self.verdict,
@@ -141,7 +142,8 @@ impl Outcome {
         }
     }
 
-    /// The outcome to record in place of `previous`: as detailed as that, and with the size of a counterexample.
+    /// Returns the outcome to record in place of `previous`. It has the same parts as `previous`, plus the
+    /// size of a counterexample.
     pub(super) fn replacing(&self, previous: Option<&Outcome>) -> Self {
         Outcome { size: self.size, ..self.restricted_to(previous.unwrap_or(&Outcome::new(self.verdict))) }
     }
@@ -168,14 +170,15 @@ impl fmt::Display for Outcome {
 /// Parses an `expected.toml`.
 ///
 /// # Errors
-/// The errors in the text.
+/// The text is not valid TOML, or has invalid keys or values.
 pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
     let document = Document::parse(source.text.as_str()).map_err(|error| {
         let message = format!("invalid TOML: {}", error.message().replace('\n', ", "));
         vec![problem(span(error.span()), message, "docs/guides/ci.md describes the format")]
     })?;
     let (mut expectations, mut errors) = (Expectations::default(), Vec::new());
-    let (defaults, files): (Vec<_>, Vec<_>) = entries(document.as_table()).partition(|it| it.key == STAR);
+    let (defaults, files): (Vec<_>, Vec<_>) =
+        entries(document.as_table()).partition(|entry| entry.key == STAR);
     errors.extend(defaults.iter().flat_map(|entry| expectations.defaults.read(entry)));
     for entry in files {
         let tables: Vec<&dyn TableLike> = match entry.item.as_array_of_tables() {
@@ -192,7 +195,7 @@ pub fn read(source: &SourceFile) -> Result<Expectations, Vec<Diagnostic>> {
 }
 
 impl Case {
-    /// The first case of a file, without results.
+    /// Creates the first case of a file, with no expected results.
     pub(super) fn new(file: &str, configuration: &Configuration) -> Self {
         Case { file: file.to_owned(), position: 0, configuration: configuration.clone(), results: Vec::new() }
     }
@@ -230,7 +233,7 @@ fn entries(table: &dyn TableLike) -> impl Iterator<Item = Entry<'_>> {
 }
 
 impl<'a> Entry<'a> {
-    /// Returns `value`, or else the error that the entry must be `what`.
+    /// Returns `value`, or else an error saying that the entry must be `what`.
     fn require<T>(&self, value: Option<T>, what: &str, example: &str) -> Result<T, Diagnostic> {
         let message = || format!("`{}` must be {what}", self.key);
         value.ok_or_else(|| problem(self.span, message(), format!("for example: {example}")))
@@ -254,7 +257,7 @@ impl<'a> Entry<'a> {
         self.require(self.item.as_array().and_then(strings), "a list of strings", example)
     }
 
-    /// The one of `choices` whose name is the value.
+    /// Returns the element of `choices` that the value names.
     fn choice<T: Copy>(&self, choices: [T; 3], name: fn(T) -> &'static str) -> Result<T, Diagnostic> {
         choices.into_iter().find(|&choice| self.item.as_str() == Some(name(choice))).ok_or_else(|| {
             let help = one_of(self.item.as_str().unwrap_or_default(), &choices.map(name));
@@ -262,7 +265,7 @@ impl<'a> Entry<'a> {
         })
     }
 
-    /// The error that the key is none of `keys`, which are separated by spaces.
+    /// Returns the error for an unknown key. `keys` lists the valid keys, separated by spaces.
     fn unknown(&self, keys: &str) -> Diagnostic {
         let help = one_of(self.key, &keys.split(' ').collect_vec());
         problem(self.span, format!("unknown key `{}`", self.key), help)
@@ -330,7 +333,7 @@ impl Configuration {
     }
 }
 
-/// Converts notes. The TOML parser bounds their depth.
+/// Converts notes to JSON. The TOML parser bounds the recursion depth.
 fn json(item: &Item) -> Json {
     if let Some(table) = item.as_table_like() {
         return table.iter().map(|(key, item)| (key, json(item))).collect();

@@ -1,4 +1,4 @@
-//! `paramcheck explain`: the meaning of a diagnostic code or of a technical term.
+//! `paramcheck explain`: explains a diagnostic code or a technical term.
 
 pub(super) mod glossary;
 

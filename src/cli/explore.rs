@@ -1,4 +1,4 @@
-//! `paramcheck explore`: counts the states of systems, and decides no property.
+//! `paramcheck explore`: counts reachable states without checking any property.
 
 use clap::Args;
 use paramcheck_driver::{self as driver, text};

@@ -1,4 +1,4 @@
-//! Reading and writing texts through the crate *files*, with diagnostics.
+//! Reads and writes text files through the crate *files*, and turns I/O errors into diagnostics.
 
 use std::fs;
 use std::io::{self, Read};
@@ -17,22 +17,22 @@ use super::error::{Error, Rejected};
 #[cfg(test)]
 mod tests;
 
-/// The size limit for models. It also ends the reading of a device.
+/// The size limit for models, in bytes. It also stops an endless read from a device.
 pub(super) const MODEL_BYTES: u64 = 16 << 20;
-/// The size limit for certificates.
+/// The size limit for certificates, in bytes.
 pub(super) const CERTIFICATE_BYTES: u64 = 1 << 30;
-/// The size limit for traces.
+/// The size limit for traces, in bytes.
 pub(super) const TRACE_BYTES: u64 = 1 << 28;
 
 /// The byte order mark.
-pub(super) const MARK: char = '\u{feff}';
+pub(super) const BOM: char = '\u{feff}';
 
-/// A diagnostic without a position.
+/// Creates a diagnostic without a source position.
 pub(super) fn plain(code: Code, message: String) -> Diagnostic {
     Diagnostic { code, message, labels: Vec::new(), help: None }
 }
 
-/// Whether `path` means standard input.
+/// Whether `path` denotes standard input.
 pub(super) fn is_stdin(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
@@ -42,22 +42,22 @@ pub(super) fn is_stream(path: &Path) -> bool {
     is_stdin(path) || path.exists() && !path.is_file() && !path.is_dir()
 }
 
-/// The name of `path` in messages.
+/// Returns the name of `path` for use in messages.
 pub(super) fn name(path: &Path) -> String {
     if is_stdin(path) { "<stdin>".to_owned() } else { printable::escape(&path.display().to_string()) }
 }
 
 /// Reads a text of at most `limit` bytes; `-` is standard input.
 pub(super) fn read(path: &Path, limit: u64) -> Result<SourceFile, Box<Rejected>> {
-    read_marked(path, limit).map(|(source, _)| source)
+    read_with_bom(path, limit).map(|(source, _)| source)
 }
 
 /// Like [`read`], but also returns whether a byte order mark was removed from the text.
-pub(super) fn read_marked(path: &Path, limit: u64) -> Result<(SourceFile, bool), Box<Rejected>> {
+pub(super) fn read_with_bom(path: &Path, limit: u64) -> Result<(SourceFile, bool), Box<Rejected>> {
     text(path, limit, bytes(path, limit))
 }
 
-/// Like [`read`], but follows no symbolic link out of `folder`, and reads only regular files.
+/// Like [`read`], but reads only regular files and does not follow symbolic links out of `folder`.
 pub(super) fn read_within(folder: &Path, path: &Path, limit: u64) -> Result<SourceFile, Box<Rejected>> {
     let bytes = paramcheck_files::open_within(folder, path).and_then(|file| take(file, limit));
     text(path, limit, bytes).map(|(source, _)| source)
@@ -77,7 +77,7 @@ fn text(path: &Path, limit: u64, bytes: io::Result<Vec<u8>>) -> Result<(SourceFi
     }
 }
 
-/// Reads at most one byte more than `limit`.
+/// Reads at most `limit + 1` bytes.
 fn bytes(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     if is_stdin(path) {
         paramcheck_files::protect_stdin();
@@ -92,7 +92,7 @@ fn take(reader: impl Read, limit: u64) -> io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-/// Rejects a call that reads standard input more than once.
+/// Rejects a command line that names standard input more than once.
 pub(super) fn reject_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) -> Result<(), Error> {
     if paths.into_iter().filter(|path| is_stdin(path)).count() <= 1 {
         return Ok(());
@@ -111,7 +111,7 @@ fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
     plain(&codes::UNREADABLE, format!("cannot read `{name}`: {}", reason(error))).help(help)
 }
 
-/// The help for a file that does not exist: a command or a file with a similar name.
+/// Returns the hint for a missing file, which suggests a command or a file with a similar name.
 fn missing(path: &Path, name: &str) -> String {
     match path.to_str().filter(|_| path.extension().is_none()).and_then(nearest_command) {
         Some(command) if name == command => {
@@ -124,14 +124,15 @@ fn missing(path: &Path, name: &str) -> String {
     if !folder.is_dir() {
         return format!("there is no folder `{}` either", self::name(folder));
     }
-    match neighbor(path, folder) {
+    match similar_file(path, folder) {
         Some(near) => format!("did you mean `{}`?", self::name(&path.with_file_name(near))),
         None => "check the name; it is relative to the current folder".to_owned(),
     }
 }
 
-/// The name of a file in `folder` that `path` is probably a misspelling of, with the same extension.
-fn neighbor(path: &Path, folder: &Path) -> Option<String> {
+/// Returns the file in `folder` that has the same extension as `path` and the most similar name, if one is
+/// close.
+fn similar_file(path: &Path, folder: &Path) -> Option<String> {
     /// The maximum number of files that are compared.
     const MAX_ATTEMPTS: usize = 10_000;
     let mut names: Vec<String> = fs::read_dir(folder)
@@ -149,7 +150,7 @@ fn neighbor(path: &Path, folder: &Path) -> Option<String> {
     names.into_iter().find(|name| stem(name).as_deref() == Some(near))
 }
 
-/// The diagnostic for a failed write. `what` comes before the file's name, as in `the trace to `.
+/// Returns the diagnostic for a failed write. `what` precedes the file name, as in `the trace to `.
 pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
@@ -164,9 +165,9 @@ pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnost
 fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Rejected>> {
     match String::from_utf8(bytes) {
         Ok(text) => {
-            let rest = text.strip_prefix(MARK).map(str::to_owned);
-            let has_mark = rest.is_some();
-            Ok((SourceFile { name, text: rest.unwrap_or(text) }, has_mark))
+            let rest = text.strip_prefix(BOM).map(str::to_owned);
+            let has_bom = rest.is_some();
+            Ok((SourceFile { name, text: rest.unwrap_or(text) }, has_bom))
         }
         Err(error) => {
             let valid = error.utf8_error().valid_up_to();
@@ -177,7 +178,7 @@ fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Reject
             };
             let message = format!("`{name}` is not UTF-8: invalid byte at offset {valid}");
             let text = String::from_utf8_lossy(bytes).into_owned();
-            // Up to here both texts agree; the byte became a U+FFFD.
+            // The lossy text equals the bytes up to this offset, where the invalid byte became U+FFFD.
             let span = Span::new(valid, valid + '\u{fffd}'.len_utf8());
             let diagnostic = Diagnostic {
                 labels: vec![Label { span, text: "here".to_owned() }],
@@ -191,7 +192,7 @@ fn decode(name: String, bytes: Vec<u8>) -> Result<(SourceFile, bool), Box<Reject
     }
 }
 
-/// The message of an error, without the system's error number.
+/// Returns the message of `error` without the operating system's error number.
 pub(super) fn reason(error: &io::Error) -> String {
     let text = error.to_string();
     text.split(" (os error").next().unwrap_or_default().to_owned()

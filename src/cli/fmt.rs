@@ -1,4 +1,4 @@
-//! `paramcheck fmt`: rewrites models in canonical form.
+//! `paramcheck fmt`: formats models.
 
 use std::path::PathBuf;
 
@@ -55,7 +55,7 @@ impl Arguments {
     fn format(&self, session: &mut Session, input: &Input) -> Result<(), Error> {
         let Input { path, language, settings, .. } = input;
         paramcheck_driver::validate_settings(session.languages, language.info(), settings)?;
-        let (source, has_mark) = files::read_marked(path, files::MODEL_BYTES)?;
+        let (source, has_bom) = files::read_with_bom(path, files::MODEL_BYTES)?;
         let formatted = language.format(&source, settings).map_err(|diagnostics| {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
             if !input.is_language_known {
@@ -69,10 +69,11 @@ impl Arguments {
             let warnings = language.format_warnings(&source, settings);
             warnings.iter().for_each(|warning| session.diagnostic(warning, Some(&source)));
         }
-        // The canonical form has no byte order mark, and a diff must apply to the whole file.
+        // Formatting removes the byte order mark, so restore it here: the diff must apply to the original
+        // file.
         let SourceFile { name, mut text } = source;
-        if has_mark {
-            text.insert(0, files::MARK);
+        if has_bom {
+            text.insert(0, files::BOM);
         }
         if !self.check && !self.diff && (!self.write || files::is_stdin(path)) {
             return Ok(session.console.print_source(&formatted)?);
@@ -91,7 +92,8 @@ impl Arguments {
     }
 }
 
-/// The changes, as `diff -u` prints them. Line endings are kept and other control characters are escaped.
+/// Returns a unified diff, as `diff -u` prints it. Line endings are kept, and other control characters are
+/// escaped.
 fn diff(name: &str, old: &str, new: &str) -> String {
     let diff = TextDiff::from_lines(old, new);
     let diff = diff.unified_diff().header(name, &format!("{name} (canonical)")).to_string();

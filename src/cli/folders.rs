@@ -1,4 +1,4 @@
-//! Finding the models in a folder and below it.
+//! Finds the models in a folder and its subfolders.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,14 +8,14 @@ use paramcheck_text::diagnostic::codes::input as codes;
 
 use super::{Languages, files};
 
-/// The maximum number of folders that are searched.
+/// The maximum number of folders to search.
 const MAX_FOLDERS: usize = 10_000;
 
-/// `top` and the folders below it that are not hidden, in order.
+/// Returns `top` and all its subfolders that are not hidden, in sorted preorder.
 ///
 /// # Errors
 /// `top` cannot be read, or there are too many folders.
-pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
+pub(super) fn descendants(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     let mut found = Vec::new();
     let mut open = vec![top.to_owned()];
     let mut seen = 0;
@@ -39,7 +39,7 @@ pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
         let mut below = Vec::new();
         for entry in entries.filter_map(Result::ok) {
             let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
-            // Links are not followed: they may lead back.
+            // Symbolic links are not followed, because they may form a cycle.
             if !is_hidden && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                 below.push(entry.path());
             }
@@ -51,7 +51,7 @@ pub(super) fn below(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     Ok(found)
 }
 
-/// The names of the models in a folder, in order.
+/// Returns the sorted file names of the models in `folder`.
 pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
     let files = entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
@@ -61,7 +61,7 @@ pub(super) fn models(languages: Languages, folder: &Path) -> Vec<String> {
     models
 }
 
-/// Whether a file has the extension of a language.
+/// Whether `path` has the extension of a supported language.
 pub(super) fn is_model(languages: Languages, path: &Path) -> bool {
-    languages.iter().any(|language| paramcheck_driver::claims(language.info(), path))
+    languages.iter().any(|language| paramcheck_driver::matches_extension(language.info(), path))
 }

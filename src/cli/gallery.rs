@@ -1,4 +1,4 @@
-//! The models of `serve` and `report`: a file, a folder, or the built-in examples.
+//! Collects the models for `serve` and `report` from a file, a folder or the built-in examples.
 
 use std::path::Path;
 
@@ -15,19 +15,19 @@ use crate::page::{Example, Gallery, ModelText};
 
 static EXAMPLES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/examples");
 
-/// The page that sorts the models of a folder by topic.
+/// The index file that groups the models of a folder by topic.
 const INDEX: &str = "README.md";
-/// The maximum total size of the models of a folder.
+/// The maximum total size of the models in a folder, in bytes.
 const MAX_BYTES: usize = 64 << 20;
 
-/// The models at `root`; without it, the examples.
+/// Returns the models at `root`, or the built-in examples if `root` is `None`.
 ///
 /// # Errors
 /// `root` cannot be read, or is too large.
-pub(super) fn of(languages: Languages, root: Option<&Path>) -> Result<Gallery, Box<Rejected>> {
+pub(super) fn load(languages: Languages, root: Option<&Path>) -> Result<Gallery, Box<Rejected>> {
     let gallery = match root {
         None => examples(languages),
-        Some(folder) if folder.is_dir() => of_folder(languages, folder)?,
+        Some(folder) if folder.is_dir() => load_folder(languages, folder)?,
         Some(file) => {
             let text = files::read(file, files::MODEL_BYTES)?.text;
             let name = files::name(file.file_name().map_or(file, Path::new));
@@ -60,9 +60,11 @@ fn examples(languages: Languages) -> Gallery {
     Gallery::new("Examples", models, index.unwrap_or_default())
 }
 
-fn of_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>> {
+fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>> {
     let (mut models, mut skipped, mut bytes) = (Vec::new(), Vec::new(), 0);
-    for folder in folders::below(top).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: None }))? {
+    for folder in
+        folders::descendants(top).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: None }))?
+    {
         for path in folders::models(languages, &folder).iter().map(|name| folder.join(name)) {
             match files::read_within(top, &path, files::MODEL_BYTES) {
                 Ok(source) => {
@@ -85,7 +87,7 @@ fn of_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected>>
         }
     }
     let index = files::read_within(top, &top.join(INDEX), files::MODEL_BYTES).ok();
-    // A report is sent to others: it names the folder, not its path.
+    // Reports are shared with other people, so the title is the folder's name and not its full path.
     let whole = top.canonicalize().unwrap_or_default();
     let title = files::name(whole.file_name().map_or(top, Path::new));
     Ok(Gallery { skipped, ..Gallery::new(&title, models, index.as_ref().map_or("", |index| &index.text)) })

@@ -1,4 +1,5 @@
-//! This machine as the [`Host`] of other verifiers: their programs, scratch folders and processes.
+//! The local machine as a [`Host`] for external verifiers: finds their executables, creates scratch folders
+//! and runs them.
 
 mod child;
 
@@ -20,7 +21,8 @@ impl Host for Machine {
     /// Looks for each name in the folders of `PARAMCHECK_TOOLS`, then in those of `PATH`.
     fn find(&self, names: &[&str]) -> Option<PathBuf> {
         let lists: Vec<_> = ["PARAMCHECK_TOOLS", "PATH"].into_iter().filter_map(std::env::var_os).collect();
-        // An empty entry would mean the current folder, which is the scratch folder later.
+        // Skip empty entries: they denote the current folder, which will be the scratch folder when the
+        // verifier runs.
         let folders = || lists.iter().flat_map(std::env::split_paths).filter(|path| path != Path::new(""));
         let mut paths = names.iter().flat_map(|name| folders().map(move |folder| folder.join(name)));
         let found = paths.find(|path| is_program(path))?;

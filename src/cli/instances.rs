@@ -87,7 +87,7 @@ impl Arguments {
     }
 }
 
-/// An indented table. Its first `numeric` columns are aligned to the right.
+/// Formats an indented table. The first `numeric` columns are right-aligned.
 pub(super) fn table(rows: &[Vec<String>], numeric: usize) -> String {
     let width = |column| {
         columns::width(rows.iter().filter_map(|row| row.get(column)).map(String::as_str), columns::NAMES)

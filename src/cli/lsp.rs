@@ -1,6 +1,6 @@
-//! `paramcheck lsp`: the language server, on standard input and output.
+//! `paramcheck lsp`: runs the language server on standard input and output.
 //!
-//! For each property, the server starts this program again as the hidden command `lsp-job`, which checks the
+//! For each property, the server spawns this program with the hidden command `lsp-job`, which checks the
 //! property under the supervisor and prints the result.
 
 use std::io::{self, BufReader};
@@ -25,7 +25,7 @@ pub(super) const JOB: Command =
 /// The memory limit of the server's own process, in bytes.
 static MEMORY_LIMIT: OnceLock<Option<u64>> = OnceLock::new();
 
-/// The number of bytes that the server may still use for documents and results.
+/// Returns the number of bytes that the server may still use for documents and results.
 fn memory_left() -> Option<u64> {
     let Resident { total, mapped } = Resident::now()?;
     Some((*MEMORY_LIMIT.get()?)?.saturating_sub(total.saturating_sub(mapped)))
@@ -47,8 +47,8 @@ impl Run for Server {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         let limits = self.limits;
         let program = std::env::current_exe().unwrap_or_else(|_| "paramcheck".into());
-        // The server outlives any time limit, and avoids its memory limit by declining work.
-        MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::affordable));
+        // The server itself has no time limit, and stays below its memory limit by declining work.
+        MEMORY_LIMIT.get_or_init(|| limits.memory_bytes().or_else(memory::default_limit));
         let job_command = move |kind: JobKind, time_limit: Duration| {
             let left = memory_left().filter(|_| kind == JobKind::Trial).map(|bytes| (bytes >> 20).max(1));
             let limits = Limits { time_limit: Some(time_limit), memory_limit: left.or(limits.memory_limit) };

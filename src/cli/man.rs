@@ -1,4 +1,4 @@
-//! `paramcheck man`: the manual page of the program, followed by that of each command.
+//! `paramcheck man`: prints the manual page of the program, followed by a page for each command.
 
 use clap::Args;
 use clap_mangen::Man;
@@ -16,7 +16,7 @@ struct Arguments {}
 impl Run for Arguments {
     fn run(&self, session: &mut Session) -> Result<(), Error> {
         let mut program = command::definition(session.languages);
-        // Building gives each command its full name.
+        // `build` gives each subcommand its full name.
         program.build();
         let commands = program
             .get_subcommands()

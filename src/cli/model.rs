@@ -1,4 +1,4 @@
-//! From the arguments of a call to a loaded model, its instances and its properties.
+//! Turns command-line arguments into loaded models, with the selected instances and properties.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -18,33 +18,34 @@ use crate::shell;
 /// The maximum number of combinations of parameter values.
 const MAX_COMBINATIONS: usize = 10_000;
 
-/// A model's file, with one value for each of its parameters.
+/// A model file, with one value for each of its parameters.
 #[derive(Clone)]
 pub(super) struct Input {
     /// The file.
     pub path: PathBuf,
-    /// Its language.
+    /// The file's language.
     pub language: &'static dyn Language,
-    /// Whether `--language` or the extension determines the language. If not, it is the default one.
+    /// Whether `--language` or the extension determines the language. If not, the default language is used.
     pub is_language_known: bool,
     /// The settings.
     pub settings: Settings,
 }
 
 impl ModelOptions {
-    /// Each file with each combination of parameter values. The files are protected from being overwritten.
+    /// Returns one input for each file and combination of parameter values, and protects the files from being
+    /// overwritten.
     pub(super) fn inputs(&self, languages: Languages) -> Result<Vec<Input>, Error> {
         self.settings.inputs(&self.words, languages)
     }
 
-    /// The only input. The session's report about it is begun.
+    /// Returns the only input, and starts its file report in `session`.
     pub(super) fn single(&self, session: &mut Session) -> Result<Input, Error> {
         self.settings.single(&self.words, session)
     }
 }
 
 impl SettingOptions {
-    /// Like [`ModelOptions::inputs`], for a command with positional arguments of its own.
+    /// Like [`ModelOptions::inputs`], for a command that defines its own positional arguments.
     pub(super) fn inputs(&self, words: &[PathBuf], languages: Languages) -> Result<Vec<Input>, Error> {
         let (assignments, paths): (Vec<_>, Vec<_>) =
             words.iter().map(PathBuf::as_path).partition(|word| is_assignment(word));
@@ -64,7 +65,8 @@ impl SettingOptions {
         let mut inputs = Vec::new();
         for (path, &language) in paths.into_iter().zip(&used) {
             outputs::protect(path);
-            // A setting is meant for the files that support it. If there is none, the driver rejects it.
+            // A setting applies to the files whose language supports it. If no file does, the driver rejects
+            // the setting.
             let applies =
                 |has: &dyn Fn(&Info) -> bool| has(language.info()) || !infos.iter().any(|info| has(info));
             let mut options = self.options.0.clone();
@@ -80,7 +82,7 @@ impl SettingOptions {
                 inputs.push(input);
                 continue;
             }
-            // A language without parameters rejects them once, not for each value.
+            // A language without parameters should reject them once, not once per value.
             for values in
                 combinations.iter().take(if language.info().has_parameters { usize::MAX } else { 1 })
             {
@@ -92,7 +94,7 @@ impl SettingOptions {
         Ok(inputs)
     }
 
-    /// Like [`ModelOptions::single`], for a command with positional arguments of its own.
+    /// Like [`ModelOptions::single`], for a command that defines its own positional arguments.
     pub(super) fn single(&self, words: &[PathBuf], session: &mut Session) -> Result<Input, Error> {
         let input = self.inputs(words, session.languages)?.into_iter().exactly_one();
         let input =
@@ -102,7 +104,8 @@ impl SettingOptions {
     }
 }
 
-/// Whether a word has the form `name=…`, and is not the name of a file that is meant instead.
+/// Whether `word` is a parameter assignment `name=…`. A malformed assignment that names an existing file is
+/// not.
 pub(super) fn is_assignment(word: &Path) -> bool {
     let Some(text) = word.to_str() else { return false };
     let is_name = |name: &str| !name.is_empty() && name.chars().all(|c| c.is_alphanumeric() || c == '_');
@@ -110,7 +113,7 @@ pub(super) fn is_assignment(word: &Path) -> bool {
         && (driver::parse_parameter(text).is_some() || !word.exists())
 }
 
-/// All combinations of values, in lexicographic order.
+/// Returns all combinations of parameter values, in lexicographic order.
 fn combinations(assignments: &[&Path]) -> Result<Vec<Vec<(String, i64)>>, Error> {
     let mut all = vec![Vec::new()];
     for word in assignments {
@@ -139,18 +142,19 @@ fn combinations(assignments: &[&Path]) -> Result<Vec<Vec<(String, i64)>>, Error>
 
 /// A loaded model.
 pub(super) struct Subject {
-    /// The capabilities of its language.
+    /// The capabilities of the model's language.
     pub info: &'static Info,
-    /// Its text.
+    /// The source text.
     pub source: Arc<SourceFile>,
-    /// The model; after [`Subject::narrow`], that of the selected instances.
+    /// The model. [`Subject::narrow`] restricts it to the selected instances.
     pub model: Box<dyn Model>,
 }
 
 impl Subject {
     /// Reads and loads a model, and reports its diagnostics.
     pub(super) fn load(session: &mut Session, input: &Input) -> Result<Subject, Error> {
-        // The values of a range share one text, which may have come from a pipe.
+        // All values of a range share one source text, which may have come from a pipe and cannot be read
+        // again.
         let previous = session.source.take().filter(|source| source.name == files::name(&input.path));
         let is_repeated = previous.is_some() && !input.settings.parameters.is_empty();
         let source = match previous.filter(|_| is_repeated) {
@@ -179,7 +183,8 @@ impl Subject {
         Ok(Subject { info, source, model })
     }
 
-    /// The instances of a parameterized model. Fails for another model, naming the `feature` that needs them.
+    /// Returns the model as a family of instances. If the model is not parameterized, the error names the
+    /// `feature` that requires a family.
     pub(super) fn family(&self, feature: &str) -> Result<&dyn Family, Failure> {
         self.model.family().ok_or_else(|| {
             let message =
@@ -194,8 +199,8 @@ impl Subject {
         })
     }
 
-    /// Restricts the model to the instances that the call selects, if it selects any. Call this before
-    /// [`Subject::select`], because an instance may have properties of its own.
+    /// Restricts the model to the instances that `scope` selects, if any. Call this before
+    /// [`Subject::select`], because an instance may have additional properties.
     pub(super) fn narrow(self, scope: &ScopeOptions) -> Result<Subject, Error> {
         if !scope.is_given() {
             return Ok(self);
@@ -205,7 +210,7 @@ impl Subject {
         Ok(Subject { model, ..self })
     }
 
-    /// The properties that the call names or declares, or else the default ones.
+    /// Returns the properties that the command line names or declares, or else the default properties.
     pub(super) fn select(
         &mut self,
         session: &mut Session,
@@ -215,7 +220,7 @@ impl Subject {
         if selected.has_errors() { Err(Error::Reported) } else { Ok(selected.properties) }
     }
 
-    /// Like [`Subject::select`], but keeps the valid properties after it has reported the others.
+    /// Like [`Subject::select`], but returns the valid properties after reporting the invalid ones.
     pub(super) fn select_valid(&mut self, session: &mut Session, options: &PropertyOptions) -> Selected {
         let errors =
             options.errors.iter().map(|text| Request { text: text.clone(), kind: Some(Kind::Error) });
@@ -233,11 +238,12 @@ fn is_json(text: &str) -> bool {
 }
 
 impl Input {
-    /// The call of a command about this model, for a POSIX shell. `command` is its name, followed by its options.
-    pub(super) fn spell(&self, command: &[String]) -> String {
+    /// Formats a command about this model for a POSIX shell. `command` is the command's name, followed by its
+    /// options.
+    pub(super) fn format_command(&self, command: &[String]) -> String {
         let info = self.language.info();
-        let is_implied = !self.is_language_known || driver::claims(info, &self.path);
-        shell::spell(
+        let is_implied = !self.is_language_known || driver::matches_extension(info, &self.path);
+        shell::format_command(
             &self.path.to_string_lossy(),
             (!is_implied).then_some(info.name),
             &self.settings,

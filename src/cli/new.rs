@@ -1,11 +1,11 @@
-//! `paramcheck new`: writes a commented model to start from.
+//! `paramcheck new`: creates a commented model from a template.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueHint};
 use itertools::Itertools;
-use paramcheck_driver::{claims, language_of};
+use paramcheck_driver::{language_of, matches_extension};
 use paramcheck_files::Mode;
 use paramcheck_interface::{Failure, Info, Template};
 
@@ -51,8 +51,8 @@ impl Run for Arguments {
             }
         })?;
         let word = quoted(&argument(&file));
-        let call = ["paramcheck", &word].iter().chain(template.parameters).join(" ");
-        session.print(&format!("{file}: written; `{call}` checks it\n"))
+        let command_line = ["paramcheck", &word].iter().chain(template.parameters).join(" ");
+        session.print(&format!("{file}: written; `{command_line}` checks it\n"))
     }
 }
 
@@ -70,7 +70,7 @@ impl Arguments {
         })
     }
 
-    /// The file to write: the given name, with the language's extension.
+    /// Returns the path to write: the given name, with the language's extension added if necessary.
     fn path(&self, languages: Languages, info: &Info) -> Result<PathBuf, Error> {
         let (path, text) = (&self.name, self.name.to_string_lossy());
         let problem = match path.file_name().map(|name| name.to_string_lossy()) {
@@ -78,7 +78,7 @@ impl Arguments {
             Some(name) if name.trim().is_empty() => "is blank",
             // `file_name` ignores a trailing separator or dot.
             Some(name) if text.ends_with(&*name) => {
-                if claims(info, path) {
+                if matches_extension(info, path) {
                     return Ok(path.clone());
                 }
                 if !folders::is_model(languages, path) {
@@ -92,7 +92,8 @@ impl Arguments {
     }
 }
 
-/// Fills in the placeholders of a template. `NAME` precedes every `FILE`, so the values may contain these words.
+/// Fills in the placeholders of a template. `NAME` precedes every `FILE` in a template, so the values may
+/// safely contain either word.
 pub(super) fn instantiate(template: &Template, name: &str, file: &str) -> String {
     template.text.replace("FILE", file).replacen("NAME", name, 1)
 }

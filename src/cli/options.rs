@@ -1,7 +1,7 @@
-//! The options that several commands share, in groups that the commands flatten.
+//! Options shared by several commands, in groups that each command flattens into its arguments.
 //!
-//! Each option is defined once, so it has one help text and one default. The options of a language come from its
-//! [`Info`](paramcheck_interface::Info).
+//! Each option is defined once, so it has one help text and one default. Language-specific options come from
+//! the language's [`Info`](paramcheck_interface::Info).
 
 mod values;
 
@@ -28,7 +28,7 @@ const SCOPE: &str = "Scope";
 /// The heading of the options that control a search.
 pub(super) const ENGINE: &str = "Engine";
 const LIMITS: &str = "Limits";
-/// The heading of the options that control what is printed and written.
+/// The heading of the options that control output.
 pub(super) const OUTPUT: &str = "Output";
 
 /// The options of every command.
@@ -44,7 +44,7 @@ pub(super) struct GlobalOptions {
     pub deny: Vec<Denied>,
 }
 
-/// The value of `--color`, found before parsing so that the parser's messages obey it.
+/// Finds the value of `--color` before parsing, so that it also applies to the parser's own messages.
 pub(super) fn color_of(arguments: &[OsString]) -> ColorChoice {
     let words =
         arguments.iter().filter_map(|word| word.to_str()).take_while(|&word| word != "--").chain([""]);
@@ -64,7 +64,7 @@ pub(super) struct ModelOptions {
     pub settings: SettingOptions,
 }
 
-/// The options that determine the meaning of a model.
+/// The options that determine the semantics of a model.
 #[derive(Args)]
 pub(super) struct SettingOptions {
     #[command(flatten)]
@@ -79,7 +79,7 @@ pub(super) struct SettingOptions {
     pub options: LanguageOptions,
 }
 
-/// The value of `--fairness`; empty for `as-written`.
+/// The value of `--fairness`; `None` for `as-written`.
 #[derive(Clone, Copy)]
 pub(super) struct AssumedFairness(pub Option<Fairness>);
 
@@ -185,13 +185,13 @@ pub(super) struct PropertyOptions {
 }
 
 impl PropertyOptions {
-    /// Whether the call selects any property.
+    /// Whether the command line selects any property.
     pub(super) fn is_given(&self) -> bool {
         !self.properties.is_empty() || !self.errors.is_empty()
     }
 }
 
-/// The instances of a parameterized model.
+/// The options that select instances of a parameterized model.
 #[derive(Args)]
 pub(super) struct ScopeOptions {
     /// The instances with N components, or with A to B. A command that needs one takes the most balanced
@@ -213,12 +213,12 @@ pub(super) struct ScopeOptions {
 }
 
 impl ScopeOptions {
-    /// Whether the call selects instances or a state.
+    /// Whether the command line selects instances or a state.
     pub(super) fn is_given(&self) -> bool {
         self.size.is_some() || self.up_to.max_size.is_some() || self.tree.is_some() || self.marking.is_some()
     }
 
-    /// The selected instances, if the call selects any.
+    /// Returns the selected instances, if any.
     pub(super) fn selection(&self) -> Result<Option<Selection>, super::Error> {
         Ok(match (&self.size, self.instance) {
             (Some(sizes), Some(number)) if sizes.start() == sizes.end() => {
@@ -255,7 +255,7 @@ pub(super) struct EngineOptions {
     pub invariants: Option<String>,
 }
 
-/// The options of a search of the state space.
+/// The options for state-space exploration.
 #[derive(Args)]
 pub(super) struct SearchOptions {
     /// Examine only runs of at most N steps
@@ -276,10 +276,10 @@ pub(super) struct SearchOptions {
 }
 
 impl SearchOptions {
-    /// The options for a search that starts now.
+    /// Returns the options for a search that starts now, with the memory that is currently available.
     pub(super) fn options<'a>(&'a self, engines: Option<&'a EngineOptions>) -> Options<'a> {
         let processors = || std::thread::available_parallelism().map_or(1, usize::from);
-        // An engine in a child process does not share the memory that this process has used.
+        // An engine in a child process gets the full limit, regardless of the memory that this process uses.
         let names_engine = engines.is_some_and(|engines| !engines.engine.is_empty());
         Options {
             max_states: self.max_states,
@@ -338,13 +338,13 @@ pub(super) struct Limits {
 }
 
 impl Limits {
-    /// The options that give these limits to a child process.
+    /// Returns the command-line options that pass these limits to a child process.
     pub(super) fn arguments(&self) -> impl Iterator<Item = String> {
         let time = self.time_limit.map(|limit| format!("--time-limit={}", limit.as_secs_f64()));
         time.into_iter().chain(self.memory_limit.map(|limit| format!("--memory-limit={limit}")))
     }
 
-    /// The memory limit in bytes.
+    /// Returns the memory limit in bytes.
     pub(super) fn memory_bytes(&self) -> Option<u64> {
         self.memory_limit.map(|mebibytes| mebibytes.saturating_mul(1 << 20))
     }

@@ -1,7 +1,8 @@
-//! Output files. A command checks their paths before it starts its work.
+//! Output files. A command validates their paths before it starts its work.
 //!
-//! An output must not be an input, and its extension must not contradict its format. The crate *files* repeats
-//! the first check at every write, so a command that forgets it still cannot replace a file that it has read.
+//! An output must not be an input, and its extension must not contradict its format. The crate *files*
+//! repeats the first check on every write, so even a command that omits the validation cannot overwrite a
+//! file that it has read.
 
 use std::path::Path;
 
@@ -11,7 +12,7 @@ use super::error::Error;
 use super::session::Session;
 use super::{Languages, files};
 
-/// Well-known extensions, besides those of the languages and their formats.
+/// Well-known extensions, in addition to those of the languages and their output formats.
 const KNOWN: [&str; 39] = [
     "avif", "bcg", "bmp", "css", "csv", "doc", "docx", "dot", "eps", "gif", "gv", "gz", "htm", "html", "ico",
     "jpeg", "jpg", "js", "json", "markdown", "md", "odt", "pdf", "png", "pptx", "ps", "py", "svg", "svgz",
@@ -31,7 +32,7 @@ impl Format {
     /// The format of traces and certificates.
     pub(super) const JSON: Format = Format { name: "json", extensions: &["json"] };
 
-    /// Whether `path` has one of the extensions.
+    /// Whether `path` has an extension of this format.
     pub(super) fn matches(self, path: &Path) -> bool {
         extension(path).is_some_and(|extension| self.extensions.contains(&&*extension))
     }
@@ -67,7 +68,7 @@ impl Format {
         ))
     }
 
-    /// Like [`Format::check`], for the value of `option` if the call has one.
+    /// Like [`Format::check`], for the value of `option` if it is given.
     pub(super) fn check_option(
         self,
         option: &str,
@@ -79,7 +80,7 @@ impl Format {
     }
 }
 
-/// Declares that `input` will be read, so that [`Format::check`] rejects it from now on.
+/// Registers `input` as an input file, so that [`Format::check`] rejects it as an output.
 pub(super) fn protect(input: &Path) {
     match files::is_stdin(input) {
         true => paramcheck_files::protect_stdin(),
@@ -87,7 +88,7 @@ pub(super) fn protect(input: &Path) {
     }
 }
 
-/// Writes `text` to `output`, or prints it if that is absent or `-`.
+/// Writes `text` to the file `output`, or to standard output if `output` is `None` or `-`.
 pub(super) fn deliver(session: &Session, output: Option<&Path>, text: &str) -> Result<(), Error> {
     match output.filter(|path| !files::is_stdin(path)) {
         Some(path) => Ok(files::save(path, Mode::Replace, "", text)?),

@@ -1,4 +1,5 @@
-//! `paramcheck replay`: checks that a trace is a run of a model, and that it violates its property.
+//! `paramcheck replay`: checks that a trace is a run of a model and violates the property recorded in the
+//! trace.
 
 use std::path::PathBuf;
 
@@ -64,7 +65,7 @@ impl Run for Arguments {
                 (Acceptance::Rejected, format!("after {}: {message}", text::plural(replayed, "step")))
             }
         };
-        // If not even the first step fits, the initial state may not either.
+        // If even the first step is invalid, the initial state may be invalid too, so print nothing.
         if !self.presentation.quiet && (outcome != Acceptance::Rejected || !trace.steps.is_empty()) {
             session.print(&text::trace(&trace, self.full.full, 2))?;
         }

@@ -1,6 +1,6 @@
-//! `paramcheck report`: the results of models with their evidence, as one HTML file, as a site, or in Markdown.
+//! `paramcheck report`: writes results and their evidence as one HTML file, as a static site, or as Markdown.
 //!
-//! Nothing is written until all of it is ready, so a limit or a signal leaves no partial report.
+//! Nothing is written until the whole report is ready, so a limit or a signal leaves no partial report.
 
 pub(super) mod html;
 
@@ -28,7 +28,7 @@ use super::outputs::Format;
 use super::session::Session;
 use super::supervisor::{self, lock};
 use super::{files, gallery};
-use crate::page::{self, AskEvent, Example, Report, Reported};
+use crate::page::{self, Example, Report, Reported, StreamEvent};
 
 pub(super) const COMMAND: Command =
     Command::new::<Arguments>("report", "Write results and their evidence as HTML or Markdown");
@@ -39,7 +39,7 @@ const MARKDOWN: Format = Format { name: "markdown", extensions: &["md", "markdow
 /// The index page of a site.
 const HOME: &str = "index.html";
 
-/// The time per property if the call has no `--time-limit`.
+/// The time per property if `--time-limit` is not given.
 const TIME_PER_PROPERTY: Duration = Duration::from_secs(20);
 
 #[derive(Args)]
@@ -66,7 +66,7 @@ struct Arguments {
 
 /// A model to report on.
 struct Entry {
-    /// The name of its file in messages.
+    /// The file name for use in messages.
     file: String,
     example: Example,
 }
@@ -104,7 +104,7 @@ impl Arguments {
                 )));
             }
         };
-        // Only after this are the inputs inside folders known.
+        // Read first: the output can be checked only once the input files inside folders are known.
         let (title, entries) = self.read(session)?;
         let count = plural(entries.len(), "model");
         let site =
@@ -128,7 +128,7 @@ impl Arguments {
             if is_html { HTML } else { MARKDOWN }.check_option("--output", output, session.languages)?;
             let models = check(session, entries, is_html, verdicts)?;
             let text = match is_html {
-                true => html::of(&Report::new(title, models)).map_err(Bug::new)?,
+                true => html::render(&Report::new(title, models)).map_err(Bug::new)?,
                 false => page::markdown(&models),
             };
             let Some(path) = output else { return session.print(&text) };
@@ -139,14 +139,14 @@ impl Arguments {
         session.print(&format!("{}: written, {count}\n", files::name(&path)))
     }
 
-    /// The title of the report, and its models.
+    /// Returns the title of the report and its models.
     fn read(&self, session: &mut Session) -> Result<(String, Vec<Entry>), Error> {
         let (mut words, roots): (Vec<_>, Vec<_>) =
             self.words.iter().cloned().partition(|word| is_assignment(word));
         files::reject_stdin_twice(roots.iter().map(PathBuf::as_path))?;
         let (mut titles, mut examples) = (Vec::new(), BTreeMap::new());
         for root in &roots {
-            let gallery = gallery::of(session.languages, Some(root))?;
+            let gallery = gallery::load(session.languages, Some(root))?;
             for reason in &gallery.skipped {
                 session.console.problem(reason);
                 session.raise(Exit::InputError);
@@ -168,7 +168,7 @@ impl Arguments {
             let mut example =
                 examples.get(&input.path).ok_or_else(|| Bug::new("an input was not read"))?.clone();
             let file = files::name(&input.path);
-            // Files of different folders may have the same name.
+            // Files in different folders may have the same name.
             if roots.len() > 1 {
                 example.path.clone_from(&file);
             }
@@ -180,7 +180,7 @@ impl Arguments {
     }
 }
 
-/// Checks the models, which share the time, and reports their diagnostics.
+/// Checks the models and reports their diagnostics. The models share the remaining time.
 fn check(
     session: &mut Session,
     entries: Vec<Entry>,
@@ -211,7 +211,7 @@ fn check(
     Ok(models)
 }
 
-/// The files of a site, given the name of each model's page.
+/// Returns the files of a site, given the name of each model's page.
 fn pages(
     title: String,
     models: impl Iterator<Item = (String, Reported)>,
@@ -221,9 +221,9 @@ fn pages(
     for (name, reported) in models {
         home.cards.push(reported.card(name.clone()));
         let report = Report::new(reported.example.path.clone(), vec![reported]);
-        pages.push((folder.join(name), html::of(&Report { home: Some(HOME.to_owned()), ..report })?));
+        pages.push((folder.join(name), html::render(&Report { home: Some(HOME.to_owned()), ..report })?));
     }
-    pages.push((folder.join(HOME), html::of(&home)?));
+    pages.push((folder.join(HOME), html::render(&home)?));
     Ok(pages)
 }
 
@@ -232,20 +232,20 @@ fn pages(
 struct Verdicts(Arc<Mutex<BTreeMap<(String, String), Verdict>>>);
 
 impl Verdicts {
-    fn observe(&self, file: &str, event: &AskEvent) {
+    fn observe(&self, file: &str, event: &StreamEvent) {
         let mut verdicts = lock(&self.0);
         let mut set = |name: &str, verdict| _ = verdicts.insert((file.to_owned(), name.to_owned()), verdict);
         match event {
-            AskEvent::Model { model } => {
-                model.properties.iter().for_each(|it| set(&it.name, Verdict::Unknown))
+            StreamEvent::Model { model } => {
+                model.properties.iter().for_each(|property| set(&property.name, Verdict::Unknown))
             }
-            AskEvent::Verdict { outcome } => set(&outcome.result.property.name, outcome.result.verdict()),
+            StreamEvent::Verdict { outcome } => set(&outcome.result.property.name, outcome.result.verdict()),
             _ => {}
         }
     }
 
-    /// Prints the verdicts of a report that cannot be finished. Standard output may be meant for the report, so they
-    /// go to standard error.
+    /// Prints the verdicts of a report that cannot be finished. They go to standard error, because standard
+    /// output may be reserved for the report.
     fn abandon(&self, stop: Stop) -> io::Result<Exit> {
         for ((file, name), verdict) in supervisor::while_printable(&*lock(&self.0)) {
             let line = format!("{file}: {}  {name}", text::verdict(*verdict, false));
@@ -261,7 +261,8 @@ impl Verdicts {
     }
 }
 
-/// A name for the page of the model at `path` that is safe in a folder and in a link, and is not `taken` yet.
+/// Returns a page name for the model at `path` that is safe as a file name and in a link, and adds it to
+/// `taken`.
 fn page_name(path: &str, taken: &mut BTreeSet<String>) -> String {
     let words = path.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let mut stem = words.map(str::to_ascii_lowercase).join("-");
@@ -278,7 +279,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pages_stay_in_their_folder_and_apart() {
+    fn page_names_are_safe_and_distinct() {
         let mut taken = BTreeSet::from([HOME.to_owned()]);
         let names = ["../a/B.rs", "a-b.rs", "index", "javascript:x"].map(|path| page_name(path, &mut taken));
         assert_eq!(names, ["a-b-rs.html", "a-b-rs-2.html", "index-2.html", "javascript-x.html"]);

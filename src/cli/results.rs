@@ -1,4 +1,5 @@
-//! Deciding properties for a command: the driver's results in the order of the call, none lost to an overrun.
+//! Checks properties for a command. The driver's results are delivered in the requested order, and none is
+//! lost if the supervisor terminates the process.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -13,10 +14,10 @@ use super::model::Subject;
 use super::session::Session;
 use super::supervisor;
 
-/// The receiver of results. The budget is that of the search, for further work on a result.
+/// The callback that receives results. It gets the search's budget for further work on a result.
 pub(super) type Receiver<'a> = dyn FnMut(&mut Session, Arc<CheckResult>, &Budget) -> Result<(), Error> + 'a;
 
-/// The properties to decide, and how.
+/// The properties to check, with the engines and options to use.
 pub(super) struct Task<'a> {
     /// The model.
     pub subject: &'a Subject,
@@ -26,15 +27,16 @@ pub(super) struct Task<'a> {
     pub engines: &'a [String],
     /// The options of the search.
     pub options: Options<'a>,
-    /// Whether results get advice.
+    /// Whether to compute advice for the results.
     pub with_advice: bool,
     /// The fraction of the remaining time that may be used.
     pub share: f64,
 }
 
 impl Task<'_> {
-    /// Announces and decides the properties, and passes each result to `receive` as soon as those before it are
-    /// there. A result is pending until it is passed to [`Session::report`]. Bugs are reported here.
+    /// Announces and checks the properties, and passes each result to `receive` as soon as all earlier
+    /// results are available. A result stays pending until it is passed to [`Session::report`]. Internal
+    /// errors are reported here.
     pub(super) fn run(&self, session: &mut Session, receive: &mut Receiver<'_>) -> Result<(), Error> {
         driver::validate(session.languages, self.subject.info, &self.options)?;
         session.announce(self.subject, self.properties)?;
@@ -43,13 +45,13 @@ impl Task<'_> {
             supervisor::deadline().map(|end| now + end.saturating_duration_since(now).mul_f64(self.share));
         let mut queue =
             Queue { order: self.properties.iter().copied().collect(), complete: BTreeMap::new(), receive };
-        let mut open = self.properties.to_vec();
-        while !open.is_empty() {
-            open = session.search(|session, budget| {
-                let most_evidence = self.subject.model.family().map(|_| supervisor::EVIDENCE);
+        let mut pending = self.properties.to_vec();
+        while !pending.is_empty() {
+            pending = session.search(|session, budget| {
+                let max_grace_period = self.subject.model.family().map(|_| supervisor::EVIDENCE);
                 self.attempt(
-                    &open,
-                    &Budget { deadline, most_evidence, ..budget.clone() },
+                    &pending,
+                    &Budget { deadline, max_grace_period, ..budget.clone() },
                     &mut queue,
                     session,
                 )
@@ -58,8 +60,8 @@ impl Task<'_> {
         Ok(())
     }
 
-    /// Decides properties under one budget. Returns those whose turn came only after another one had exhausted the
-    /// memory: it is free again, so they get a new budget.
+    /// Checks properties under one budget. Returns the properties that started only after another property
+    /// had exhausted the memory. That memory is free again, so the caller retries them with a new budget.
     fn attempt(
         &self,
         properties: &[PropertyId],
@@ -80,7 +82,7 @@ impl Task<'_> {
                     }
                     session.show_progress(driver::property(model, id).ok().map(|property| &*property.name));
                 }
-                // Only the results of a family wait for advice.
+                // Only results for parameterized models have to wait for advice.
                 CheckEvent::Verdict(_, result) if model.family().is_some() => {
                     session.hold(&Arc::new(result.clone()))
                 }
@@ -108,11 +110,11 @@ impl Task<'_> {
     }
 }
 
-/// Results that wait for those before them.
+/// A queue that delivers results in the requested order.
 struct Queue<'a, 'b> {
-    /// The requested properties that have not been passed on.
+    /// The requested properties whose results have not been delivered yet.
     order: VecDeque<PropertyId>,
-    /// The results; `None` for a bug, which has been reported.
+    /// The finished results; `None` for an internal error, which has already been reported.
     complete: BTreeMap<PropertyId, Option<Arc<CheckResult>>>,
     receive: &'a mut Receiver<'b>,
 }
@@ -143,7 +145,8 @@ impl Queue<'_, '_> {
         Ok(())
     }
 
-    /// Passes on the rest: runtime errors, which were not requested, and what was decided before a failure.
+    /// Delivers the remaining results: runtime errors, which are never requested, and results obtained before
+    /// a failure.
     fn flush(&mut self, session: &mut Session, budget: &Budget) -> Result<(), Error> {
         let mut rest = std::mem::take(&mut self.complete).into_values().flatten();
         rest.try_for_each(|result| (self.receive)(session, result, budget))

@@ -1,13 +1,13 @@
-//! `paramcheck serve`: the web page.
+//! `paramcheck serve`: serves the web page.
 //!
-//! HTTP is in `paramcheck-web-server`. This module has the files of the page, and starts `paramcheck api` for each
-//! call.
+//! The HTTP server is in `paramcheck-web-server`. This module embeds the page's files, and spawns
+//! `paramcheck api` for each API call.
 
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum, ValueHint};
 use paramcheck_interface::Failure;
-use paramcheck_web_server::{Answerer, Asset, Server};
+use paramcheck_web_server::{Asset, Handler, Server};
 
 use super::api::{ATTACHED, Call};
 use super::command::{Command, Run};
@@ -61,13 +61,13 @@ struct Arguments {
 }
 
 impl Arguments {
-    /// The child process that answers a call of the page.
-    fn answerer(&self, program: &Path, call: &str) -> Option<Answerer> {
-        let streams = Call::from_str(call, false).ok()? == Call::Ask;
+    /// Returns the child process that handles the API call named `call`, if there is such a call.
+    fn handler(&self, program: &Path, call: &str) -> Option<Handler> {
+        let streams = Call::from_str(call, false).ok()? == Call::Check;
         let mut command = std::process::Command::new(program);
         command.env(ATTACHED, "1").args(["api", call]);
         command.args(self.limits.arguments()).arg("--").args(&self.root);
-        Some(Answerer { command, streams })
+        Some(Handler { command, streams })
     }
 }
 
@@ -76,7 +76,7 @@ impl Run for Arguments {
         if self.root.as_deref().is_some_and(files::is_stream) {
             return Err(Error::usage("a pipe or a device cannot be served: name a file or a folder"));
         }
-        gallery::of(session.languages, self.root.as_deref())?;
+        gallery::load(session.languages, self.root.as_deref())?;
         let server = Server::bind(self.port).map_err(|error| {
             let message = format!("cannot listen on port {}: {}", self.port, files::reason(&error));
             Failure::invalid(message, "without --port, a free port is selected")
@@ -84,9 +84,8 @@ impl Run for Arguments {
         session.print(&format!("{}\n", server.address()))?;
         session.note("Open this address in a browser. Ctrl-C ends the server.");
         let arguments = self.clone();
-        let served = std::env::current_exe().and_then(|program| {
-            server.run(&ASSETS, Box::new(move |call| arguments.answerer(&program, call)))
-        });
+        let served = std::env::current_exe()
+            .and_then(|program| server.run(&ASSETS, Box::new(move |call| arguments.handler(&program, call))));
         served.map_err(|error| {
             Failure::invalid(format!("cannot serve: {}", files::reason(&error)), "start the server again")
                 .into()

@@ -1,5 +1,5 @@
-//! A call in progress. Everything that a command reports goes through its [`Session`], which prints it at once
-//! or, with `--json`, as one document.
+//! The state of a running command. All of a command's output goes through its [`Session`], which prints it as
+//! text or, with `--json`, as one document.
 
 mod record;
 
@@ -24,11 +24,11 @@ use super::supervisor::{self, PROGRESS, lock, progress};
 use super::{Languages, bug, files};
 use crate::diagnostic::DiagnosticReport;
 
-/// The state of one call.
+/// The state of one invocation.
 pub(super) struct Session {
-    /// The languages of the program.
+    /// The supported languages.
     pub languages: Languages,
-    /// The streams. Text that is printed directly is printed with `--json`, too.
+    /// The output streams. Text printed directly to the console appears even with `--json`.
     pub console: Console,
     /// The text of the current model, to which the labels of a [`Failure`] refer.
     pub source: Option<Arc<SourceFile>>,
@@ -41,12 +41,12 @@ pub(super) struct Session {
     denied: Vec<Denied>,
     denied_count: usize,
     bug_count: usize,
-    /// The exit code of a call whose output is complete without [`Session::finish`].
+    /// The exit code of a command that completed its output without [`Session::finish`].
     final_exit: Option<Exit>,
 }
 
 impl Session {
-    /// A session that prints text, until [`Session::present`] is called.
+    /// Creates a session that prints text until [`Session::present`] selects another format.
     pub(super) fn new(
         languages: Languages,
         command: &'static str,
@@ -71,13 +71,13 @@ impl Session {
         session
     }
 
-    /// A new session for the same call.
+    /// Creates a new session for the same invocation.
     pub(super) fn fresh(&self) -> Self {
         let command = self.record().document.command;
         Session::new(self.languages, command, self.console, self.denied.clone())
     }
 
-    /// Sets the form of the output.
+    /// Sets the output format and verbosity.
     pub(super) fn present(&mut self, presentation: Presentation) {
         self.presentation = presentation;
         let (record, color) = (Arc::clone(&self.record), self.console.has_color());
@@ -88,13 +88,13 @@ impl Session {
         self.record().prefix = if presentation.quiet { "" } else { "  " }.to_owned();
     }
 
-    /// The style of text, with the value of `--full`.
+    /// Returns the text style. `full` is the value of `--full`.
     pub(super) fn style(&self, full: bool) -> Style {
         let Presentation { quiet, verbose, .. } = self.presentation;
         Style { color: self.console.has_color(), quiet, verbose, full }
     }
 
-    /// Whether a document is printed instead of text.
+    /// Whether a JSON document is printed instead of text.
     pub(super) fn is_json(&self) -> bool {
         self.presentation.json
     }
@@ -103,14 +103,15 @@ impl Session {
         lock(&self.record)
     }
 
-    /// Runs `work` on each input. After a failure, which is reported, it goes on with the next one.
+    /// Runs `work` on each input. A failure is reported, and processing continues with the next input.
     pub(super) fn each_input(
         &mut self,
         inputs: &[Input],
         work: &mut dyn FnMut(&mut Session, &Input) -> Result<(), Error>,
     ) -> Result<(), Error> {
         self.record().later_files = inputs.iter().map(|input| files::name(&input.path)).collect();
-        let has_several = inputs.iter().any(|input| Some(&input.path) != inputs.first().map(|it| &it.path));
+        let has_several =
+            inputs.iter().any(|input| Some(&input.path) != inputs.first().map(|first| &first.path));
         for input in inputs {
             self.begin(input);
             if self.presentation.quiet && has_several {
@@ -122,7 +123,7 @@ impl Session {
         Ok(())
     }
 
-    /// Begins the report about a model.
+    /// Starts the file report for a model.
     pub(super) fn begin(&mut self, input: &Input) {
         let mut record = self.record();
         record.withdraw_all();
@@ -133,22 +134,22 @@ impl Session {
         record.note_backlog();
     }
 
-    /// Begins the report about a file that is not a model.
+    /// Starts the file report for a file that is not a model.
     pub(super) fn begin_file(&self, path: &std::path::Path) {
         self.record().document.files.push(FileReport { file: files::name(path), ..FileReport::default() });
     }
 
-    /// The number of inputs after the current one.
+    /// Returns the number of inputs after the current one.
     pub(super) fn later_inputs(&self) -> usize {
         self.record().later_files.len()
     }
 
-    /// Edits the report about the current model.
+    /// Edits the file report of the current model.
     pub(super) fn describe(&self, edit: impl FnOnce(&mut FileReport)) {
         self.record().document.files.last_mut().map(edit);
     }
 
-    /// Adds an entry about the current model to a list of the document, if one is printed.
+    /// Adds an entry about the current model to a list in the JSON document. Does nothing without `--json`.
     pub(super) fn add<T>(&self, list: fn(&mut Document) -> &mut Vec<InFile<T>>, entry: T) {
         if self.is_json() {
             let mut record = self.record();
@@ -163,7 +164,7 @@ impl Session {
         edit(&mut self.record().document);
     }
 
-    /// Prints `text`, unless a document is printed instead.
+    /// Prints `text`, except with `--json`.
     pub(super) fn print(&self, text: &str) -> Result<(), Error> {
         if !self.is_json() {
             self.console.print(text)?;
@@ -171,7 +172,7 @@ impl Session {
         Ok(())
     }
 
-    /// Prints a line to standard error, unless a document is printed.
+    /// Prints a line to standard error, except with `--json`.
     pub(super) fn note(&self, line: &str) {
         if !self.is_json() {
             self.console.note(line);
@@ -190,15 +191,15 @@ impl Session {
         }
     }
 
-    /// Prints a result, which is indented below the header. With `--quiet`, the file's name replaces the
-    /// indentation if the call has several.
+    /// Prints a result, indented below the header. With `--quiet` and several files, the file name replaces
+    /// the indentation.
     pub(super) fn print_result(&self, text: &str) -> Result<(), Error> {
         let text = self.record().prefix.clone() + text.strip_prefix("  ").unwrap_or(text);
         self.print(&text)
     }
 
-    /// Announces the properties whose results will follow. If the supervisor ends the process first, it reports
-    /// them as unknown.
+    /// Announces the properties whose results will follow. If the supervisor terminates the process first, it
+    /// reports them as unknown.
     pub(super) fn announce(
         &self,
         subject: &Subject,
@@ -210,7 +211,7 @@ impl Session {
         self.record().unannounced = properties.len();
         for &id in properties {
             let property = paramcheck_driver::property(&*subject.model, id)?;
-            // The lock is released each time, because the supervisor cannot wait for a long list.
+            // Release the lock after each property, because the supervisor cannot wait for a long list.
             let mut record = self.record();
             record.announce(property);
             record.unannounced -= 1;
@@ -219,7 +220,7 @@ impl Session {
         Ok(())
     }
 
-    /// Keeps a result that cannot be reported yet, in case the supervisor ends the process.
+    /// Stores a result that cannot be reported yet, in case the supervisor terminates the process.
     pub(super) fn hold(&self, result: &Arc<CheckResult>) {
         self.record().announce(&result.property).result = Some(Arc::clone(result));
     }
@@ -229,7 +230,7 @@ impl Session {
         self.record().withdraw(property);
     }
 
-    /// Reports a result, as `text` or in the document. It does not affect the exit code.
+    /// Reports a result, as `text` or in the JSON document. Does not affect the exit code.
     pub(super) fn report(
         &self,
         text: &str,
@@ -244,12 +245,13 @@ impl Session {
         self.print_result(text)
     }
 
-    /// Prints a result as part of the document, if one is printed.
+    /// Prints a result as part of the JSON document. Does nothing without `--json`.
     pub(super) fn add_result(&self, entry: Checked) -> Result<(), Error> {
         if self.is_json() {
             let file = self.record().file();
             let result = InFile { file, entry };
-            // A long trace takes its time, during which the supervisor must be able to print.
+            // Serialize before locking: a long trace takes time, and the supervisor must be able to print
+            // meanwhile.
             let json = result.to_json()?;
             let mut output = BufWriter::new(io::stdout().lock());
             self.withdraw(&result.entry.result.property.name);
@@ -272,7 +274,7 @@ impl Session {
         self.print(&line)
     }
 
-    /// Runs `work` with a new budget and a progress line. From now on, the command gets time to end by itself
+    /// Runs `work` with a new budget and a progress line. From this point on, the command gets a grace period
     /// after a signal.
     pub(super) fn search<T>(&mut self, work: impl FnOnce(&mut Session, &Budget) -> T) -> T {
         supervisor::handle_signals();
@@ -286,7 +288,7 @@ impl Session {
 
     /// Names the current model, and the property if there is one, in the progress line.
     pub(super) fn show_progress(&self, property: Option<&str>) {
-        // The line must not mix with a document on the same terminal.
+        // The progress line must not mix with JSON output on the same terminal.
         if !self.presentation.quiet
             && io::stderr().is_terminal()
             && !(self.is_json() && io::stdout().is_terminal())
@@ -296,30 +298,30 @@ impl Session {
         }
     }
 
-    /// The exit code for the results so far.
+    /// Returns the exit code for the results so far.
     pub(super) fn exit(&self) -> Exit {
         self.record().exit
     }
 
-    /// Makes the exit code at least `exit`.
+    /// Raises the exit code to at least `exit`.
     pub(super) fn raise(&self, exit: Exit) {
         let mut record = self.record();
         record.exit = record.exit.max(exit);
     }
 
-    /// Declares that the output is complete, and sets the exit code, even if a signal was received.
+    /// Marks the output as complete and sets the exit code, even if a signal was received.
     pub(super) fn exit_with(&mut self, exit: Exit) {
         self.final_exit = Some(exit);
     }
 
-    /// Reports a problem that has no diagnostic code, and makes the exit code at least `exit`.
+    /// Reports a problem that has no diagnostic code, and raises the exit code to at least `exit`.
     pub(super) fn fail(&self, message: &str, help: &str, exit: Exit) {
         self.console.problem(message);
         self.console.note(&format!("  = help: {help}"));
         self.raise(exit);
     }
 
-    /// The severity of a diagnostic under `--deny`.
+    /// Returns the severity of `code`, taking `--deny` into account.
     pub(super) fn severity(&self, code: Code) -> Severity {
         if self.denied.iter().any(|denied| denied.includes(code)) { Severity::Error } else { code.severity }
     }
@@ -344,16 +346,16 @@ impl Session {
         }
     }
 
-    /// Reports an error that concerns only the current model.
+    /// Reports an error that affects only the current model, so that the command can continue.
     ///
     /// # Errors
-    /// Those that end the call.
+    /// Errors that abort the whole command are returned unchanged.
     pub(super) fn recover(&mut self, result: Result<(), Error>) -> Result<(), Error> {
         let source = self.source.clone();
         match result {
             Err(Error::Failure(Failure::Input(diagnostic))) => {
                 self.show(&diagnostic, source.as_deref());
-                // A model whose state space exceeds a limit is not wrong.
+                // A state space that exceeds a limit is not an input error.
                 self.raise(if diagnostic.code == &TOO_LARGE { Exit::Unknown } else { Exit::InputError });
             }
             Err(Error::Failure(Failure::Stopped(stop))) => {
@@ -361,7 +363,7 @@ impl Session {
                 if self.is_json() {
                     self.show(&supervisor::diagnostic(stop), None);
                 } else if stop != Stop::Interrupted || self.record().document.files.len() > 1 {
-                    // After a signal, only the inputs that it leaves unchecked need to be named.
+                    // After a signal, print a message only to name the inputs that were left unchecked.
                     let file = self.record().file();
                     supervisor::print_diagnostic(stop, Some(&*file).filter(|file| !file.is_empty()));
                 }
@@ -378,7 +380,7 @@ impl Session {
         Ok(())
     }
 
-    /// Prints the document, if there is one, and returns the exit code.
+    /// Prints the JSON document, if requested, and returns the exit code.
     pub(super) fn finish(self) -> Result<Exit, Error> {
         if let Some(exit) = self.final_exit {
             return Ok(exit);
@@ -401,12 +403,12 @@ impl Session {
 }
 
 impl Drop for Session {
-    /// Completes the document if an error has ended the call after its first result.
+    /// Completes the JSON document if an error aborted the command after its first result.
     fn drop(&mut self) {
         let _atomically = io::stdout().lock();
         let mut record = self.record();
         if record.document.is_open {
-            // The error that ended the call is the one to report.
+            // Ignore write errors: the error that aborted the command is the one to report.
             let _ = record.document.print();
             supervisor::finished(Exit::InputError);
         }

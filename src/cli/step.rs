@@ -1,7 +1,7 @@
-//! `paramcheck step`: the driver's interpreter, connected to standard input and to files.
+//! `paramcheck step`: connects the driver's interactive simulator to standard input and to files.
 //!
-//! On a terminal there is a prompt. In a pipe each command is echoed after one, so that the output can be read on
-//! its own.
+//! On a terminal, it shows a prompt. When reading from a pipe, it echoes each command after a prompt, so that
+//! the output is readable on its own.
 
 use std::io::{self, BufRead, IsTerminal, Read};
 use std::path::Path;
@@ -24,7 +24,7 @@ use super::session::Session;
 use super::trace::{self, Traced};
 use super::{files, supervisor};
 
-/// The maximum length of a command, in bytes. It also ends the reading of a device.
+/// The maximum length of a command, in bytes. It also bounds the memory used when reading from a device.
 const MAX_LINE_LENGTH: u64 = 1 << 16;
 /// The maximum number of characters of a command that are echoed.
 const MAX_ECHO_LENGTH: usize = 1000;
@@ -83,14 +83,14 @@ impl Run for Arguments {
                 Some(Err(Mismatch::Invalid { message, .. })) => return Err(Bug::new(message).into()),
                 None => {}
             }
-            session.print(&interpreter.situation())?;
-            obey(&mut interpreter, session, &input, budget)
+            session.print(&interpreter.describe())?;
+            execute_commands(&mut interpreter, session, &input, budget)
         })?
     }
 }
 
-/// Executes the commands on standard input.
-fn obey(
+/// Reads and executes commands from standard input.
+fn execute_commands(
     interpreter: &mut Interpreter<'_>,
     session: &mut Session,
     input: &Input,
@@ -111,7 +111,7 @@ fn obey(
         if !is_terminal && !echo.is_empty() {
             session.print(&format!("> {}\n", printable::replace(&echo, char::REPLACEMENT_CHARACTER)))?;
         }
-        let result = match interpreter.react(&line) {
+        let result = match interpreter.execute_line(&line) {
             Effect::Quit => return Ok(()),
             Effect::Show(text) => session.print(&text),
             Effect::Save { path, .. } | Effect::Load(path) if path == "-" => {
@@ -120,7 +120,7 @@ fn obey(
             Effect::Save { path, trace } => save(session, Path::new(&path), &trace),
             Effect::Load(path) => trace::read(Path::new(&path), input, None).and_then(|trace| {
                 session.print(&match interpreter.load(&trace) {
-                    Ok(line) => line + &interpreter.situation(),
+                    Ok(line) => line + &interpreter.describe(),
                     Err(Mismatch::Stopped(stop)) => format!("not loaded: {stop}\n"),
                     Err(Mismatch::Invalid { message, .. }) => {
                         format!("not loaded: {}\n", printable::escape(&message))
@@ -132,7 +132,7 @@ fn obey(
     }
 }
 
-/// The next line; `None` at the end of the input. The rest of a line that is too long is skipped.
+/// Reads the next line, or returns `None` at the end of the input. An overlong line is truncated.
 fn read_line(input: &mut impl BufRead) -> io::Result<Option<String>> {
     let mut bytes = Vec::new();
     input.by_ref().take(MAX_LINE_LENGTH).read_until(b'\n', &mut bytes)?;

@@ -1,14 +1,16 @@
-//! The supervisor: one thread that enforces the time limit, the memory limit and signals for every command.
+//! The supervisor: a thread that enforces the time and memory limits and handles signals for every command.
 //!
-//! Enforcement has two stages. When a limit is reached, the supervisor first stops the current [`Budget`]. Code
-//! that checks its budget then returns the best partial result, and the command ends normally. If the process is
-//! still running after a short grace period, or its memory keeps growing, the supervisor ends it: it removes what
-//! is registered in [`leftovers`], prints the results so far through the function given to [`on_overrun`], and
-//! exits. Code that forgets to check its budget therefore loses detail, but cannot overrun a limit.
+//! Enforcement has two stages. When a limit is reached, the supervisor first stops the current [`Budget`].
+//! Code that checks its budget then returns its best partial result, and the command finishes normally. If
+//! the process is still running after a short grace period, or its memory keeps growing, the supervisor
+//! terminates it. This is called an *overrun*: the supervisor removes everything registered in [`leftovers`],
+//! prints the results so far through the function given to [`on_overrun`], and exits. Code that fails to
+//! check its budget therefore loses detail, but cannot run past a limit.
 //!
-//! Memory is polled from the operating system ([`memory`]), because a counting allocator needs `unsafe`. For the
-//! same reason, an allocation that the system refuses aborts the process. Under `ulimit -v` or `ulimit -d` the
-//! supervisor therefore also watches virtual memory, and ends the process while it could still double.
+//! Memory use is polled from the operating system ([`memory`]), because a counting allocator needs `unsafe`.
+//! For the same reason, a failed allocation aborts the process. Under `ulimit -v` or `ulimit -d`, the
+//! supervisor therefore also monitors virtual memory, and terminates the process while there is still room
+//! for it to double.
 
 pub(super) mod leftovers;
 pub(super) mod memory;
@@ -34,40 +36,41 @@ use super::exit::Exit;
 use super::files;
 use super::options::Limits;
 
-/// The time that a command gets to end by itself after the time limit or a signal. Checking evidence may take the
-/// first three quarters of it.
+/// The grace period in which a command can finish on its own after the time limit or a signal. Checking
+/// evidence may use the first three quarters of it.
 const GRACE: Duration = Duration::from_millis(650);
-/// The time for checking the evidence of a property whose share of the time is up.
+/// The extra time for checking the evidence of a property that has used up its share of the time.
 pub(super) const EVIDENCE: Duration = Duration::from_millis(500);
-/// The time that printing may take after the grace period. Together they stay below one second.
+/// The time allowed for printing after the grace period. The two add up to less than one second.
 const PRINTING: Duration = Duration::from_millis(250);
-/// The time that is moved from the grace period to printing, for each result that is not printed yet.
+/// The time moved from the grace period to printing, per unprinted result.
 const PRINTING_PER_RESULT: Duration = Duration::from_micros(30);
 /// The time that the operating system takes to free one GiB when the process exits.
 const EXIT_PER_GIB: Duration = Duration::from_millis(60);
-/// Searches stop a twentieth of the time limit early, but at most this early, so that the counterexamples of a
-/// long search can still be checked and printed.
+/// The maximum time reserved before the time limit. Searches stop early by a twentieth of the limit, up to
+/// this maximum, so that the counterexamples of a long search can still be checked and printed.
 const MAX_RESERVE: Duration = Duration::from_secs(10);
-/// The shortest and the longest interval between two polls.
+/// The minimum and the maximum interval between two polls.
 const MIN_POLL: Duration = Duration::from_millis(1);
 const MAX_POLL: Duration = Duration::from_millis(20);
-/// An upper estimate of the growth of resident memory, in bytes per millisecond.
+/// An upper estimate of the growth rate of resident memory, in bytes per millisecond.
 const MAX_GROWTH: u64 = 8 << 20;
-/// The percentage of limited virtual memory at which searches are stopped.
+/// The percentage of the virtual memory limit at which searches are stopped.
 const STOP_PERCENT: u64 = 40;
-/// The percentage at which the process is ended: beyond it, a vector that doubles may not fit.
+/// The percentage at which the process is terminated. Beyond it, a vector that doubles its capacity may not
+/// fit.
 const END_PERCENT: u64 = 50;
 
-/// Prints the results of a command that the supervisor ends, and returns the exit code.
+/// A function that prints the results of a command terminated by the supervisor, and returns the exit code.
 type Epilogue = Box<dyn Fn(Stop) -> io::Result<Exit> + Send>;
 
 /// The state of the running command.
 struct Run {
     limits: Limits,
     begin: Instant,
-    /// The budget handed out last.
+    /// The most recently issued budget.
     budget: Budget,
-    /// Whether the command reacts to signals by itself. If not, a signal ends it without a grace period.
+    /// Whether the command handles signals itself. If not, a signal terminates it without a grace period.
     handles_signals: bool,
 }
 
@@ -75,7 +78,7 @@ struct Run {
 #[derive(Default)]
 struct Signals {
     any: Arc<AtomicBool>,
-    /// SIGINT. The supervisor clears the flag, to notice a second one.
+    /// SIGINT. The supervisor clears this flag so that it can detect a second one.
     ctrl_c: Arc<AtomicBool>,
     /// SIGTERM or SIGHUP.
     terminate: Arc<AtomicBool>,
@@ -95,18 +98,19 @@ pub(super) static PROGRESS: LazyLock<Progress> = LazyLock::new(Progress::default
 /// The first limit that stopped a search of this process. The other processes of a cluster are notified of it.
 pub(super) static REACHED: LazyLock<StopSwitch> = LazyLock::new(StopSwitch::default);
 
-/// Locks `mutex`, even after a panic in another thread: the process must still be able to end.
+/// Locks `mutex`, ignoring poisoning: the process must be able to exit even after a panic in another thread.
 pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Starts supervising this process: signals and the machine's memory, until [`enforce`] adds limits.
+/// Starts supervising this process. Until [`enforce`] sets limits, only signals and the machine's memory are
+/// monitored.
 pub(super) fn start() -> Result<(), Error> {
     let started = catch_signals().and_then(|()| thread::Builder::new().spawn(supervise));
     started.map(drop).map_err(|error| Error::usage(format!("cannot enforce limits: {error}")))
 }
 
-/// Replaces the limits, and counts the time limit from now.
+/// Replaces the limits and restarts the clock.
 ///
 /// # Errors
 /// The limits cannot be enforced on this system.
@@ -123,7 +127,8 @@ pub(super) fn enforce(limits: Limits) -> Result<(), Error> {
 
 fn catch_signals() -> io::Result<()> {
     let Signals { any, ctrl_c, terminate } = &*SIGNALS;
-    // With a handler, exceeding `ulimit -f` is an ordinary write error and leaves no temporary file.
+    // With a handler installed, exceeding `ulimit -f` is an ordinary write error and leaves no temporary
+    // file.
     signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default())?;
     for (signal, flag) in [(SIGINT, ctrl_c), (SIGHUP, terminate), (SIGTERM, terminate)] {
         if signal != SIGHUP || !is_ignored(SIGHUP) {
@@ -152,29 +157,30 @@ pub(super) fn is_terminated() -> bool {
     SIGNALS.terminate.load(Ordering::SeqCst)
 }
 
-/// Declares that the command ends by itself after a signal, and so gets the grace period.
+/// Declares that the command finishes on its own after a signal, which entitles it to the grace period.
 pub(super) fn handle_signals() {
     lock(&RUN).handles_signals = true;
 }
 
-/// The time at which searches must stop, slightly before the time limit.
+/// Returns the time at which searches must stop, slightly before the time limit.
 pub(super) fn deadline() -> Option<Instant> {
     let run = lock(&RUN);
     run.limits.time_limit.and_then(|limit| run.begin.checked_add(limit - (limit / 20).min(MAX_RESERVE)))
 }
 
-/// The memory limit in bytes: `--memory-limit`, or else what the machine can spare, if that is known.
+/// Returns the memory limit in bytes: `--memory-limit`, or else a default based on the available memory, if
+/// known.
 pub(super) fn memory_limit() -> Option<u64> {
     let given = lock(&RUN).limits.memory_bytes();
-    given.or_else(memory::affordable)
+    given.or_else(memory::default_limit)
 }
 
-/// The number of bytes that a search may still allocate.
+/// Returns the number of bytes that a search may still allocate.
 pub(super) fn memory_left() -> Option<u64> {
     Some(memory_limit()?.saturating_sub(memory::resident()?))
 }
 
-/// A budget with the limits of the command. It replaces the previous one, which is no longer stopped.
+/// Issues a budget with the command's limits. The supervisor stops only the most recently issued budget.
 pub(super) fn budget() -> Budget {
     let (deadline, interrupted) = (deadline(), Arc::clone(&SIGNALS.any));
     let mut run = lock(&RUN);
@@ -185,7 +191,7 @@ pub(super) fn budget() -> Budget {
         progress: PROGRESS.clone(),
         ..Budget::default()
     };
-    // Exhausted memory and a lost process of a cluster also stop the searches that follow.
+    // Exhausted memory and the loss of a cluster process also stop all later searches.
     if run.limits.memory_bytes().is_some_and(|limit| memory::resident() >= Some(limit)) {
         budget.switch.stop(Stop::Memory);
     }
@@ -204,25 +210,25 @@ pub(super) fn notice(budget: &Budget) {
     }
 }
 
-/// The reason why the supervisor is ending the process.
+/// The reason why the supervisor is terminating the process.
 struct Overrun {
     stop: Stop,
-    /// The time at which long lists are cut short, so that the output can still be completed.
+    /// The time after which long lists are truncated, so that the output can still be completed.
     print_until: Instant,
 }
 
-/// The limit because of which the supervisor is ending the process, if it is.
+/// Returns the limit that was overrun, if the supervisor is terminating the process.
 pub(super) fn overrun() -> Option<Stop> {
     OVERRUN.get().map(|overrun| overrun.stop)
 }
 
-/// All of `items`; or, once the supervisor is ending the process, as many as there is time to print.
+/// Yields all of `items` or, during an overrun, as many as can be printed in time.
 pub(super) fn while_printable<T>(items: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     until_late(items, || OVERRUN.get().is_some_and(|overrun| Instant::now() >= overrun.print_until))
 }
 
 fn until_late<T>(items: impl IntoIterator<Item = T>, is_late: impl Fn() -> bool) -> impl Iterator<Item = T> {
-    /// The number of items that are printed however late it is.
+    /// The number of items that are always printed, even after the deadline.
     const MIN_ITEMS: usize = 40;
     items
         .into_iter()
@@ -231,7 +237,8 @@ fn until_late<T>(items: impl IntoIterator<Item = T>, is_late: impl Fn() -> bool)
         .map(|(_, item)| item)
 }
 
-/// The diagnostic for work that a limit has ended, where there is no property to report as unknown.
+/// Returns the diagnostic for work stopped by a limit, for use when there is no property to report as
+/// unknown.
 pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     files::plain(&TOO_LARGE, format!("{stop}; the result is unknown")).help(match stop {
         Stop::Time => "allow more with --time-limit",
@@ -242,7 +249,7 @@ pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     })
 }
 
-/// Like [`print_diagnostic`], but a signal needs no explanation.
+/// Like [`print_diagnostic`], but prints nothing for a signal.
 pub(super) fn explain(stop: Stop, file: Option<&str>) {
     if stop != Stop::Interrupted {
         print_diagnostic(stop, file);
@@ -257,10 +264,10 @@ pub(super) fn print_diagnostic(stop: Stop, file: Option<&str>) {
     let _ = write!(progress::erase(), "error[{}]: {file}{message}\n{help}", code.id);
 }
 
-/// Sets the function that prints the results so far if the supervisor has to end the process.
+/// Sets the function that prints the results so far if the supervisor has to terminate the process.
 ///
-/// It runs on the supervisor's thread with standard output locked. A command that holds this lock while it prints
-/// and updates its results is therefore never ended between the two.
+/// The function runs on the supervisor's thread with standard output locked. A command that holds this lock
+/// while it prints and updates its results is therefore never terminated between the two.
 pub(super) fn on_overrun(epilogue: impl Fn(Stop) -> io::Result<Exit> + Send + 'static) {
     *lock(&EPILOGUE) = Some(Box::new(epilogue));
 }
@@ -270,7 +277,8 @@ pub(super) fn set_backlog(results: usize) {
     BACKLOG.store(results, Ordering::Relaxed);
 }
 
-/// Records that all output is printed. If freeing memory then overruns a limit, the process exits with `exit`.
+/// Records that all output has been printed. If a limit is then overrun during deallocation, the process
+/// exits with `exit`.
 pub(super) fn finished(exit: Exit) {
     on_overrun(move |_| Ok(exit));
 }
@@ -282,17 +290,17 @@ struct Usage {
     since_limit: Option<Duration>,
     /// The time since the first signal, if there was one.
     since_signal: Option<Duration>,
-    /// Whether a signal must end the process without a grace period.
+    /// Whether a signal must terminate the process without a grace period.
     is_urgent: bool,
     /// Resident memory, in bytes.
     resident: u64,
-    /// The part of `resident` that is mapped from files, above all the program's code.
+    /// The part of `resident` that is mapped from files, which is mostly the program's code.
     mapped: u64,
     /// The memory limit, in bytes.
     memory_limit: Option<u64>,
     /// Virtual memory, if the system limits it.
     virtual_memory: Option<Virtual>,
-    /// The number of results that are not printed yet.
+    /// The number of results that have not been printed yet.
     backlog: usize,
 }
 
@@ -302,25 +310,25 @@ enum Action {
     Continue,
     /// Stops the search. Its evidence may still be checked.
     StopSearch(Stop),
-    /// Stops the checking of evidence too.
+    /// Also stops the checking of evidence.
     StopEvidence(Stop),
-    /// Ends the process.
+    /// Terminates the process.
     End(Stop),
 }
 
-/// The resident memory at which the process is ended, in bytes. The rest of the promised 1.25 × `limit` + 30 MiB
-/// covers growth between two polls and while the results are printed.
+/// Returns the resident memory in bytes at which the process is terminated. The margin up to the documented
+/// peak of 1.25 × `limit` + 30 MiB covers growth between two polls and during printing.
 fn memory_ceiling(limit: u64) -> u64 {
     limit.saturating_add(limit / 5).saturating_add(18 << 20)
 }
 
 impl Usage {
-    /// The grace period that is left after the time to exit.
+    /// Returns the grace period minus the time that the process needs to exit.
     fn spare_time(&self) -> Duration {
         GRACE.saturating_sub(EXIT_PER_GIB.mul_f64(self.resident as f64 / f64::from(1 << 30)))
     }
 
-    /// The part of [`Usage::spare_time`] that printing needs.
+    /// Returns the part of [`Usage::spare_time`] that is needed for printing.
     fn backlog_time(&self) -> Duration {
         PRINTING_PER_RESULT.mul_f64(self.backlog as f64).min(self.spare_time())
     }
@@ -335,7 +343,7 @@ impl Usage {
         let above = |bound: fn(u64) -> u64| {
             self.memory_limit.filter(|limit| self.resident >= bound(*limit)).map(|_| Stop::Memory)
         };
-        // The program's code alone can exceed a tiny limit. That is no reason to end it abruptly.
+        // The program's code alone can exceed a tiny limit, which is no reason to terminate abruptly.
         let is_data = |_: &Stop| Some(self.resident.saturating_sub(self.mapped)) >= self.memory_limit;
         let allocated = |percent| {
             self.virtual_memory.filter(|memory| memory.room_below(percent) == 0).map(|_| Stop::Memory)
@@ -349,12 +357,12 @@ impl Usage {
         {
             Action::StopEvidence(stop)
         } else {
-            // Budgets notice the time limit and signals by themselves.
+            // Budgets detect the time limit and signals on their own.
             above(|limit| limit).or(allocated(STOP_PERCENT)).map_or(Action::Continue, Action::StopSearch)
         }
     }
 
-    /// The interval until the next poll: too short for memory to reach its limit unnoticed.
+    /// Returns the interval until the next poll, which is too short for memory to reach its limit unnoticed.
     fn poll_interval(&self) -> Duration {
         let room = self.memory_limit.map_or(u64::MAX, |limit| limit.saturating_sub(self.resident));
         let room = self.virtual_memory.map_or(room, |memory| room.min(memory.room_below(STOP_PERCENT)));
@@ -362,16 +370,16 @@ impl Usage {
     }
 }
 
-/// The supervisor's thread.
+/// Runs the supervisor's polling loop.
 fn supervise() {
     let (mut first_signal, mut ctrl_c_count) = (None, 0_u32);
-    // Most commands are over before the first poll.
+    // Most commands finish before the first poll.
     thread::sleep(MIN_POLL * 4);
     loop {
         let now = Instant::now();
         first_signal = first_signal.or(is_interrupted().then_some(now));
         ctrl_c_count += u32::from(SIGNALS.ctrl_c.swap(false, Ordering::SeqCst));
-        // An unknown amount of memory reaches no limit; `enforce` has rejected `--memory-limit` in that case.
+        // Unknown memory use counts as zero. In that case, `enforce` has already rejected `--memory-limit`.
         let (memory_limit, Resident { total: resident, mapped }) =
             (memory_limit(), Resident::now().unwrap_or_default());
         let virtual_memory = Virtual::now();
@@ -379,7 +387,8 @@ fn supervise() {
         let usage = Usage {
             since_limit: run.limits.time_limit.and_then(|limit| (now - run.begin).checked_sub(limit)),
             since_signal: first_signal.map(|first| now - first),
-            // Only Ctrl-C counts twice: session and service managers send the other signals in pairs.
+            // Only a repeated Ctrl-C is urgent: session and service managers routinely send the other signals
+            // in pairs.
             is_urgent: ctrl_c_count > 1 || !run.handles_signals,
             resident,
             mapped,
@@ -394,7 +403,7 @@ fn supervise() {
             Action::StopSearch(stop) => budget.switch.stop(stop),
             Action::StopEvidence(stop) => {
                 budget.switch.stop(stop);
-                budget.last_switch.stop(stop);
+                budget.grace_switch.stop(stop);
             }
             Action::End(stop) => end(stop, PRINTING + usage.backlog_time()),
         }
@@ -402,12 +411,12 @@ fn supervise() {
     }
 }
 
-/// Ends the process while its other threads are still running, after at most the time `printing`.
+/// Terminates the process while its other threads are still running. Printing may take at most `printing`.
 fn end(stop: Stop, printing: Duration) -> ! {
     let _ = OVERRUN.set(Overrun { stop, print_until: Instant::now() + printing - PRINTING / 2 });
     let exit = |exit: Exit| -> ! { signal_hook::low_level::exit(exit.code().into()) };
     let _nothing_new = (leftovers::remove_all(), paramcheck_files::abandon_writes());
-    // A reader that has stopped reading must not keep the process alive.
+    // A blocked pipe must not keep the process alive.
     let without_results = Exit::from(stop);
     let _ = thread::Builder::new().spawn(move || {
         thread::sleep(printing);

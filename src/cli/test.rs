@@ -1,4 +1,5 @@
-//! `paramcheck test`: compares the results for the models of a folder with the `expected.toml` next to them.
+//! `paramcheck test`: checks the models in a folder and compares the results with the folder's
+//! `expected.toml`.
 
 mod update;
 
@@ -55,7 +56,7 @@ impl Run for Arguments {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
         let (begin, has_file) = (Instant::now(), |folder: &PathBuf| exists(&folder.join(FILE_NAME)));
-        let mut all = folders::below(&self.folder)?;
+        let mut all = folders::descendants(&self.folder)?;
         all.retain(|folder| has_file(folder) || !folders::models(session.languages, folder).is_empty());
         if !self.update && !all.iter().any(has_file) {
             let name = files::name(&self.folder);
@@ -82,22 +83,22 @@ fn exists(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
 }
 
-/// The numbers of results in a call.
+/// The counts of matching and differing results.
 #[derive(Default)]
 struct Tally {
     matches: usize,
     differences: usize,
-    /// The differences that `--update` has resolved.
+    /// The number of differences that `--update` has resolved.
     written: usize,
 }
 
-/// The test of one folder.
+/// The state of testing one folder.
 struct Tester<'a> {
     is_update: bool,
     tally: &'a mut Tally,
     /// The folder's `expected.toml`.
     source: &'a SourceFile,
-    /// The same, with the changes of `--update`.
+    /// The parsed `expected.toml`, with the changes made by `--update`.
     document: DocumentMut,
     changes: usize,
 }
@@ -117,7 +118,8 @@ impl Arguments {
             Error::Reported
         })?;
         let (mut cases, mut unlisted) = (expectations.cases, folders::models(session.languages, folder));
-        unlisted.retain(|name| !expectations.defaults.is_partial && cases.iter().all(|it| it.file != *name));
+        unlisted
+            .retain(|name| !expectations.defaults.is_partial && cases.iter().all(|case| case.file != *name));
         cases.extend(unlisted.iter().map(|name| Case::new(name, &expectations.defaults)));
         let document = source.text.parse().map_err(Bug::new)?;
         let mut tester = Tester { is_update: self.update, tally, source, document, changes: 0 };
@@ -167,7 +169,7 @@ impl Tester<'_> {
                 )?;
             }
         }
-        // A model with an error has no results, and `--update` must not remove the expected ones.
+        // A model with errors has no results, and `--update` must not remove its expectations.
         if is_unexpected && diagnostics.iter().any(Diagnostic::is_error) {
             return Ok(());
         }
@@ -185,7 +187,8 @@ impl Tester<'_> {
         case: &Case,
         all: &[CheckResult],
     ) -> Result<(), Error> {
-        let listed: BTreeMap<_, &Expectation> = case.results.iter().map(|it| (&it.property, it)).collect();
+        let listed: BTreeMap<_, &Expectation> =
+            case.results.iter().map(|expected| (&expected.property, expected)).collect();
         let found: BTreeMap<_, &CheckResult> =
             all.iter().map(|result| (&result.property.name, result)).collect();
         for property in all.iter().map(|result| &result.property.name).chain(listed.keys().copied()).unique()
@@ -204,10 +207,15 @@ impl Tester<'_> {
                 found: outcome.as_ref().map(ToString::to_string),
             };
             let stop = result.and_then(CheckResult::stop).filter(|stop| *stop != Stop::Work);
-            self.report(session, name, difference, &stop.map(|it| format!(" ({it})")).unwrap_or_default())?;
+            self.report(
+                session,
+                name,
+                difference,
+                &stop.map(|stop| format!(" ({stop})")).unwrap_or_default(),
+            )?;
             match (self.is_update, stop) {
                 (false, _) => session.raise(Exit::Violated),
-                // The expectation may well be right.
+                // The search hit a limit, so the expectation may still be correct.
                 (true, Some(_)) => session.raise(Exit::Unknown),
                 (true, None) => {
                     update::set(&mut self.document, case, property, outcome.as_ref().map(update::value))?;
@@ -219,7 +227,13 @@ impl Tester<'_> {
     }
 
     /// Reports a difference for the model `name`, followed by the text `why`.
-    fn report(&mut self, session: &Session, name: &str, entry: Difference, why: &str) -> Result<(), Error> {
+    fn report(
+        &mut self,
+        session: &Session,
+        name: &str,
+        entry: Difference,
+        suffix: &str,
+    ) -> Result<(), Error> {
         self.tally.differences += 1;
         let (file, line) = (&self.source.name, entry.line.map(|line| format!(":{line}")).unwrap_or_default());
         let expected = match &entry.expected {
@@ -228,7 +242,7 @@ impl Tester<'_> {
         };
         let absent = if entry.line.is_some() { "no such property" } else { "no exact count" };
         let found = entry.found.as_deref().unwrap_or(absent);
-        let text = printable::escape(&format!("{}: {expected}, found {found}{why}", entry.property));
+        let text = printable::escape(&format!("{}: {expected}, found {found}{suffix}", entry.property));
         session.add(|document| &mut document.differences, entry);
         session.print(&format!("{name}: {text}\n"))
     }
@@ -239,17 +253,18 @@ impl Tester<'_> {
 pub struct Findings {
     /// The model's errors and warnings.
     pub diagnostics: Vec<Diagnostic>,
-    /// The results for the listed properties, and for those that should be listed.
+    /// The results for the listed properties, and for the default properties that ought to be listed.
     pub results: Vec<CheckResult>,
     /// The actual values for [`expected::Configuration::facts`].
     pub facts: BTreeMap<String, String>,
 }
 
-/// Loads the model of a case from `text`, checks its properties, and counts its states if counts are expected.
+/// Loads the model of a case from `text`, checks its properties, and counts its states if the case expects
+/// counts.
 ///
 /// # Errors
-/// The model was loaded but cannot be checked, and the case expects no diagnostics; or a limit was reached while
-/// loading; or there is a bug.
+/// The model loads but cannot be checked, and the case expects no diagnostics; a limit is reached during
+/// loading; or an internal check fails.
 pub fn run(all: Languages, case: &Case, text: Arc<SourceFile>, budget: &Budget) -> Result<Findings, Failure> {
     let language = driver::language_of(all, &case.file, None)?;
     let loaded = driver::load(all, language, text, &case.configuration.settings, budget);
@@ -277,8 +292,9 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
     }
     let listed: BTreeSet<_> = case.results.iter().map(|result| &result.property).collect();
     let needs_all = case.position == 0 && !configuration.is_partial;
-    let is_wanted =
-        |it: &Property| listed.contains(&it.name) || needs_all && it.inclusion == Inclusion::Default;
+    let is_wanted = |property: &Property| {
+        listed.contains(&property.name) || needs_all && property.inclusion == Inclusion::Default
+    };
     let properties = model.properties().iter().positions(is_wanted).map(PropertyId::new).collect_vec();
     let has_counts = configuration.facts.keys().any(|key| key != DIAGNOSTICS);
     let searches = properties.iter().unique_by(|id| model.properties()[id.index()].group).count();
@@ -287,13 +303,14 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
     let budget = limited.as_ref().unwrap_or(budget);
     let options = Options {
         max_states: configuration.max_states,
-        // The value may come from the settings for all models, whatever their language.
+        // The value may come from the defaults for all models, so ignore it for languages without invariants.
         invariants: configuration.invariants.as_deref().filter(|_| !info.invariants.is_empty()),
         threads: std::thread::available_parallelism().map_or(1, usize::from),
         memory: supervisor::memory_left(),
         ..Options::default()
     };
-    let (results, mut spaces) = (driver::results(model, &properties, &options, budget)?, Vec::new());
+    let (results, mut spaces) =
+        (driver::check_with_defaults(model, &properties, &options, budget)?, Vec::new());
     if has_counts {
         model.explore(&options, budget, &mut |space| spaces.push(space))?;
     }
@@ -302,7 +319,7 @@ fn check(model: &mut dyn Model, info: &Info, case: &Case, budget: &Budget) -> Re
     Ok(Findings { diagnostics: Vec::new(), results, facts })
 }
 
-/// The values that `paramcheck explore` prints, by name.
+/// Returns the values that `paramcheck explore` prints, by name.
 fn counts(space: &StateSpace) -> Vec<(String, String)> {
     let others = [("transitions", &space.transitions), ("deadlocks", &space.deadlocks)];
     let others = others.into_iter().filter_map(|(key, count)| Some((key.to_owned(), count.clone()?)));

@@ -1,4 +1,4 @@
-//! Trace files: writing one, and reading one together with the model that it is a run of.
+//! Writes trace files, and reads a trace file together with its model.
 
 use std::path::Path;
 
@@ -41,10 +41,10 @@ struct Entry {
     trace: Option<Trace>,
 }
 
-/// Reads a trace file. From the output of `--json`, it takes the trace that belongs to `input` and `property`.
+/// Reads a trace file. If the file is the output of `--json`, selects the trace for `input` and `property`.
 pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result<Trace, Error> {
     let source = files::read(path, files::TRACE_BYTES)?;
-    // Any string of the trace may then be quoted in a message.
+    // Blank out control characters, so that any string in the trace can safely be quoted in a message.
     let json = printable::blank_json(&source.text);
     let mut entries = match serde_json::from_str(&json).map_err(|error| malformed(&source, &error))? {
         Contents { steps: None, results: Some(entries) } => entries,
@@ -93,7 +93,7 @@ fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
     Box::new(Rejected { diagnostic, source: Some(source.clone()) }).into()
 }
 
-/// Whether every setting that the call gives has the same value in the trace.
+/// Whether every setting given on the command line has the same value in the trace.
 fn includes(trace: &Settings, given: &Settings) -> bool {
     given.parameters.iter().all(|(name, value)| trace.parameters.get(name) == Some(value))
         && given.options.iter().all(|(name, value)| trace.options.get(name) == Some(value))
@@ -101,18 +101,19 @@ fn includes(trace: &Settings, given: &Settings) -> bool {
         && [None, trace.fairness].contains(&given.fairness)
 }
 
-/// A trace with the model that it is about.
+/// A trace together with its model.
 pub(super) struct Traced {
     /// The model, with the trace's settings, instance and property.
     pub subject: Subject,
     /// The trace.
     pub trace: Trace,
-    /// The truth of the trace's property, once the trace has been replayed.
+    /// The truth value of the trace's property, once the trace has been replayed.
     pub truth: Option<Truth>,
 }
 
 impl Traced {
-    /// Reads a trace and loads its model. A property that the call selects replaces the trace's own.
+    /// Reads a trace and loads its model. A property selected on the command line replaces the trace's own
+    /// property.
     pub(super) fn open(
         session: &mut Session,
         input: &Input,
@@ -128,18 +129,18 @@ impl Traced {
             true => input.language,
             false => driver::language_of(session.languages, "", Some(&trace.language))?,
         };
-        let misfit = |problem: String, help| {
+        let mismatch = |problem: String, help| {
             Failure::input(&BAD_TRACE, format!("`{}` {problem}", files::name(path)), help)
         };
         if language.info().name != trace.language {
-            return Err(misfit(
+            return Err(mismatch(
                 format!("is a trace in another language, `{}`", trace.language),
                 "is it the right model?",
             )
             .into());
         }
         if !includes(&trace.settings, &input.settings) {
-            return Err(misfit(
+            return Err(mismatch(
                 "has other settings than the call".into(),
                 "leave them out: they come from the trace",
             )
@@ -159,8 +160,8 @@ impl Traced {
         Ok(Traced { subject, trace, truth: None })
     }
 
-    /// Like [`Traced::open`], for `--trace`: the trace must be a run of the model, and gets its positions and
-    /// picture keys. `scope` must be empty, because the trace determines the instance.
+    /// Like [`Traced::open`], but also replays the trace, which must be a run of the model. Replay adds
+    /// source positions and picture keys. `scope` must be empty, because the trace determines the instance.
     pub(super) fn replayed(
         session: &mut Session,
         input: &Input,

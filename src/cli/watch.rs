@@ -1,7 +1,7 @@
-//! `--watch`: running a command again whenever one of its files changes.
+//! `--watch`: reruns a command whenever one of its files changes.
 //!
-//! Files are polled for their time, length and inode, so a file that an editor has replaced counts as changed.
-//! Polling a few files costs nothing, and unlike notifications it works on network drives.
+//! Files are polled for their modification time, length and inode, so a file that an editor has replaced
+//! counts as changed. Polling a few files is cheap and, unlike notifications, works on network drives.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -16,13 +16,13 @@ use super::{files, supervisor};
 
 /// The interval between polls.
 const POLL: Duration = Duration::from_millis(100);
-/// The number of polls for which a missing file is awaited: an editor may be about to replace it.
+/// The number of polls to wait for a missing file, which an editor may be about to replace.
 const MAX_MISSING: u32 = 10;
 
 /// The modification time, length and inode of a file; `None` if it is missing.
 type Stamp = Option<(SystemTime, u64, u64)>;
 
-/// Runs `work` in a session of its own, and again after every change of `paths`, until a signal arrives.
+/// Runs `work` in a new session, and again after every change to `paths`, until a signal arrives.
 pub(super) fn run(
     paths: &[PathBuf],
     session: &mut Session,
@@ -34,7 +34,7 @@ pub(super) fn run(
     supervisor::handle_signals();
     let mut is_first = true;
     loop {
-        // A change while the work is running must be noticed afterwards.
+        // Take the stamps first, so that a change during the work is detected afterwards.
         let before = stamps(paths);
         let mut round = session.fresh();
         let result = work(&mut round);
@@ -57,7 +57,7 @@ pub(super) fn run(
     }
 }
 
-/// Waits for a change, and returns the name of a changed file; `None` after a signal.
+/// Waits for a change and returns the name of a changed file, or `None` after a signal.
 fn change(paths: &[PathBuf], mut before: Vec<Stamp>) -> Option<String> {
     let (mut changed, mut missing) = (None, 0);
     loop {
@@ -66,14 +66,14 @@ fn change(paths: &[PathBuf], mut before: Vec<Stamp>) -> Option<String> {
         }
         std::thread::sleep(POLL);
         let now = stamps(paths);
-        let is_still = now == before;
+        let is_stable = now == before;
         changed = changed.or_else(|| {
             let pairs = before.iter().zip(&now).position(|(before, now)| before != now);
             pairs.and_then(|position| paths.get(position)).map(|path| files::name(path))
         });
         missing = if now.contains(&None) { missing + 1 } else { 0 };
         // Wait until the file is no longer being written.
-        if is_still && changed.is_some() && (missing == 0 || missing > MAX_MISSING) {
+        if is_stable && changed.is_some() && (missing == 0 || missing > MAX_MISSING) {
             return changed;
         }
         before = now;
@@ -89,7 +89,7 @@ fn stamp(path: &Path) -> Stamp {
     Some((found.modified().unwrap_or(UNIX_EPOCH), found.len(), found.ino()))
 }
 
-/// The time of day in UTC.
+/// Returns the time of day in UTC.
 fn time() -> String {
     let seconds = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() % 86_400;
     format!("{:02}:{:02}:{:02} UTC", seconds / 3600, seconds / 60 % 60, seconds % 60)

@@ -1,7 +1,7 @@
-//! The call `crosscheck`: every verdict compared with an independent method.
+//! The call `crosscheck`: compares every verdict with an independent method.
 //!
-//! For a parameterized model, that is the exploration of its small instances. For a single system, it is the
-//! reference semantics of the language. A disagreement is a bug in this program.
+//! For a parameterized model, the method is exhaustive exploration of small instances. For a single system,
+//! it is the reference semantics of the language. A disagreement is a bug in paramcheck.
 
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -30,7 +30,7 @@ pub struct CrosscheckRequest {
 /// Checks the default properties, and compares the verdicts with an independent method.
 ///
 /// # Errors
-/// The model has errors, the size is too large, or evidence fails its check.
+/// The model has errors, the size is too large, or evidence fails its recheck.
 pub fn crosscheck(
     languages: Languages<'_>,
     request: &CrosscheckRequest,
@@ -40,7 +40,7 @@ pub fn crosscheck(
     let subject = Subject::read(languages, &request.model, budget)?;
     // A hard property must leave time for the comparison.
     let (model, half) = (&*subject.model, driver::share(budget, 2));
-    let results = driver::results(model, &driver::defaults(model), &Options::default(), &half)?;
+    let results = driver::check_with_defaults(model, &driver::defaults(model), &Options::default(), &half)?;
     subject.compare(&results, request.max_size, budget)
 }
 
@@ -74,7 +74,7 @@ impl Subject {
             Status::Proved { .. } => consistent("the proof was not repeated by a second method"),
             Status::Unknown { .. } => consistent("there is no verdict to compare"),
             Status::Violated { trace } => {
-                match driver::replay_on(&*self.model, trace, budget).map(|it| it.truth) {
+                match driver::replay_on(&*self.model, trace, budget).map(|replayed| replayed.truth) {
                     Ok(Some(Truth::Violated) | None) => {
                         consistent("the reference semantics confirms the counterexample")
                     }

@@ -1,4 +1,4 @@
-//! The calls about parameterized models: `explain`, `certify` and `grow`.
+//! The calls for parameterized models: `explain`, `certify` and `grow`.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -27,10 +27,10 @@ pub struct ExplainRequest {
     pub instance: InstanceChoice,
 }
 
-/// Checks a property, and explains the result.
+/// Checks a property and explains the result.
 ///
 /// # Errors
-/// The model has errors, or no such property or instance; or the result has no explanation.
+/// The model has errors, the property or instance does not exist, or the result has no explanation.
 pub fn explain(
     languages: Languages<'_>,
     request: &ExplainRequest,
@@ -42,8 +42,8 @@ pub fn explain(
     subject.with_system(&shown, budget, |system| {
         at_most(MAX_COMPONENTS, size_of(system).unwrap_or(0), "components of a proof")
     })?;
-    let result = driver::result(&*subject.model, id, &Options::default(), budget)?;
-    // An interrupted search may have found other invariants than those that the page shows.
+    let result = driver::check_one(&*subject.model, id, &Options::default(), budget)?;
+    // An interrupted search may have found different invariants from the ones already on the page.
     budget.check()?;
     family.explain(&result, &shown, true, budget)
 }
@@ -62,16 +62,16 @@ pub struct CertifyRequest {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Certification {
-    /// Whether the certificate is a proof.
+    /// Whether the certificate is valid.
     pub accepted: bool,
-    /// The statement that it proves, or the reason why it is rejected.
+    /// The claim that the certificate proves, or the reason why it is rejected.
     pub text: String,
 }
 
-/// Checks a certificate.
+/// Checks a certificate against a model.
 ///
 /// # Errors
-/// The model has errors or is a single system, or a limit is reached.
+/// The model has errors or is not parameterized, or a limit is reached.
 pub fn certify(
     languages: Languages<'_>,
     request: &CertifyRequest,
@@ -79,7 +79,8 @@ pub fn certify(
 ) -> Result<Certification, Failure> {
     let subject = Subject::read(languages, &request.model, budget)?;
     match subject.family()?.certify(&SourceFile::new("certificate", &request.certificate), budget) {
-        // The page shows only the model's own properties, so the formula of another would be hidden.
+        // Accept only properties that the model declares, because the page would not show the formula of any
+        // other.
         Ok(Certified::Accepted(result)) => match subject.find(&result.property.name) {
             Ok(_) => Ok(Certification { accepted: true, text: text::claim(&result) }),
             Err(failure) => Ok(Certification { accepted: false, text: failure.to_string() }),
@@ -96,7 +97,7 @@ pub fn certify(
 pub struct GrowRequest {
     /// The model.
     pub model: ModelText,
-    /// A rewriting tree, which may have open nodes.
+    /// A rewriting tree, which may have unexpanded nodes.
     pub tree: Growth,
 }
 
@@ -111,10 +112,10 @@ pub struct GrowResponse {
     pub pictures: Vec<Picture>,
 }
 
-/// Completes a rewriting tree, and draws its instance.
+/// Completes a rewriting tree and draws its instance.
 ///
 /// # Errors
-/// The tree does not fit the model or is too large, or a limit is reached.
+/// The tree does not match the model's rules or is too large, or a limit is reached.
 pub fn grow(
     languages: Languages<'_>,
     request: &GrowRequest,

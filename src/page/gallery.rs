@@ -1,4 +1,4 @@
-//! The gallery: models by topic, each with a description of one line.
+//! The gallery: models grouped by topic, each with a one-line description.
 //!
 //! Topics, order and descriptions come from an index in Markdown, such as `examples/README.md`. It has a table under
 //! each heading, whose rows begin with a link to a model and its description. A model that is not listed has its
@@ -18,13 +18,13 @@ const MAX_DESCRIPTION: usize = 200;
 /// A model in a gallery.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Example {
-    /// Its path below the folder, with `/` as separator.
+    /// The path relative to the folder, with `/` as separator.
     pub path: String,
-    /// The heading under which it appears.
+    /// The heading under which the model appears.
     pub topic: String,
-    /// Its description in one line; may be empty.
+    /// A one-line description; may be empty.
     pub description: String,
-    /// The model, whose name is that of its file without folders.
+    /// The model. Its name is the file name, without folders.
     pub model: ModelText,
 }
 
@@ -35,7 +35,7 @@ pub struct Gallery {
     pub title: String,
     /// The models, grouped by topic.
     pub models: Vec<Example>,
-    /// The path of the model to open at once.
+    /// The path of the model to open initially.
     pub open: Option<String>,
     /// The templates of `paramcheck new`.
     pub templates: Vec<Example>,
@@ -44,7 +44,7 @@ pub struct Gallery {
 }
 
 impl Example {
-    /// Describes a model, whose name is its path, by its opening comment.
+    /// Describes a model by its opening comment. The model's name must be its path.
     pub fn of(model: ModelText) -> Self {
         let path = model.name.clone();
         let (topic, name) = path.rsplit_once('/').unwrap_or(("Models", &path));
@@ -54,17 +54,17 @@ impl Example {
 }
 
 impl Gallery {
-    /// Sorts models, whose names are their paths, according to `index`.
+    /// Orders `models` according to `index`. Each model's name must be its path.
     pub fn new(title: &str, models: Vec<ModelText>, index: &str) -> Self {
         let mut others: Vec<Example> = models.into_iter().map(Example::of).collect();
-        others.sort_by(|one, other| (&one.topic, &one.path).cmp(&(&other.topic, &other.path)));
+        others.sort_by(|left, right| (&left.topic, &left.path).cmp(&(&right.topic, &right.path)));
         let (mut models, mut topic) = (Vec::new(), title);
         for line in line::split(index) {
             topic = line.strip_prefix("## ").unwrap_or(topic);
-            if let Some((path, shows)) = row(line)
+            if let Some((path, description)) = row(line)
                 && let Some(found) = others.iter().position(|example| example.path == path)
             {
-                let (topic, description) = (topic.to_owned(), shows.replace('`', ""));
+                let (topic, description) = (topic.to_owned(), description.replace('`', ""));
                 models.push(Example { topic, description, ..others.remove(found) });
             }
         }
@@ -73,13 +73,13 @@ impl Gallery {
     }
 }
 
-/// The path and the description in `| [name](path) | description | …`.
+/// Parses the path and the description in `| [name](path) | description | …`.
 fn row(line: &str) -> Option<(&str, &str)> {
-    let (link, shows) = line.strip_prefix('|')?.split(" |").next_tuple()?;
-    Some((link.split_once("](")?.1.trim().strip_suffix(')')?, shows.trim()))
+    let (link, description) = line.strip_prefix('|')?.split(" |").next_tuple()?;
+    Some((link.split_once("](")?.1.trim().strip_suffix(')')?, description.trim()))
 }
 
-/// The first sentence of the opening comment.
+/// Returns the first sentence of the opening comment.
 fn first_sentence(text: &str) -> String {
     let comment =
         line::split(text).map_while(|line| line.strip_prefix("//").or_else(|| line.strip_prefix('#')));
@@ -93,14 +93,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_index_comes_first_and_the_others_describe_themselves() {
+    fn indexed_models_come_first_and_others_use_their_opening_comment() {
         let models =
             [("a/x.rs", "// One ring,\n// twice. More.\n"), ("z.rs", ""), ("b.toy", "# Ants.\n#\n# No")];
         let index =
             "## First\n| model | shows |\n| [`z.rs`](z.rs) | a `trap` | none |\n| [y](gone.rs) | no |\n";
         let gallery =
             Gallery::new("All", models.map(|(name, text)| ModelText::new(name, text)).into(), index);
-        let found = gallery.models.iter().map(|one| [&*one.topic, &*one.model.name, &*one.description]);
+        let found = gallery
+            .models
+            .iter()
+            .map(|example| [&*example.topic, &*example.model.name, &*example.description]);
         let expected =
             [["First", "z.rs", "a trap"], ["Models", "b.toy", "Ants"], ["a", "x.rs", "One ring, twice"]];
         assert_eq!(found.collect_vec(), expected);

@@ -1,6 +1,7 @@
-//! A report in Markdown, for a code review: a table of verdicts for each model, and the evidence in words.
+//! Reports in Markdown, for code review: a table of verdicts for each model, followed by the evidence as
+//! text.
 //!
-//! It contains no times, so two reports differ only where results do.
+//! A report contains no timings, so two reports differ only if the results do.
 
 use itertools::Itertools;
 
@@ -10,12 +11,12 @@ use paramcheck_text::printable::is_control;
 
 use super::{Reported, ReportedResult};
 
-/// The report about these models.
+/// Renders the report for `models`.
 pub fn markdown(models: &[Reported]) -> String {
     models.iter().flat_map(section).map(|block| block + "\n").join("\n")
 }
 
-/// The paragraphs about one model.
+/// Returns the paragraphs for one model.
 fn section(model: &Reported) -> Vec<String> {
     let mut blocks = vec![format!("## {}", plain(&model.example.path))];
     blocks.push(list(model.about.diagnostics.iter().map(|diagnostic| {
@@ -48,11 +49,13 @@ fn result(ReportedResult { outcome, evidence, .. }: &ReportedResult) -> Vec<Stri
         prose(&format!("{kind}: `{}`", property.formula)),
     ];
     blocks.extend(evidence.run.iter().flat_map(|run| counterexample(&run.trace)));
-    let invariants = evidence.explanation.iter().flat_map(|it| &it.invariants).map(|invariant| {
-        let statements = [&invariant.summary].into_iter().chain(&invariant.alike).join("; likewise, ");
-        format!("{}: {statements}", invariant.kind)
-    });
-    let remarks = evidence.explanation.iter().flat_map(|it| &it.remarks).chain(&result.remarks);
+    let invariants =
+        evidence.explanation.iter().flat_map(|explanation| &explanation.invariants).map(|invariant| {
+            let statements = [&invariant.summary].into_iter().chain(&invariant.similar).join("; likewise, ");
+            format!("{}: {statements}", invariant.kind)
+        });
+    let remarks =
+        evidence.explanation.iter().flat_map(|explanation| &explanation.remarks).chain(&result.remarks);
     let advice = result.advice.iter().filter(|advice| advice.command.is_empty()).map(|advice| &advice.text);
     blocks.push(list(invariants.chain(remarks.chain(&evidence.remarks).chain(advice).cloned())));
     blocks
@@ -80,7 +83,7 @@ fn list(items: impl Iterator<Item = String>) -> String {
     items.map(|item| format!("- {}", prose(&item))).join("\n")
 }
 
-/// Escapes a text, but keeps the names between backquotes as code.
+/// Escapes `text`, but keeps names in backquotes as code spans.
 fn prose(text: &str) -> String {
     let parts = text.split('`').collect_vec();
     let shown = parts.iter().enumerate().map(|(index, part)| {
@@ -93,7 +96,7 @@ fn prose(text: &str) -> String {
     shown.collect()
 }
 
-/// `text` in one line, with all Markdown syntax escaped.
+/// Returns `text` as one line, with all Markdown syntax escaped.
 fn plain(text: &str) -> String {
     let mut escaped = String::new();
     for c in text.chars() {
@@ -110,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_leaves_its_cell() {
+    fn text_cannot_break_out_of_a_table_cell() {
         assert_eq!(prose("`a_b` or `c|d`\n<img> `"), "`a_b` or c\\|d \\<img> ");
     }
 }

@@ -12,9 +12,9 @@ use paramcheck_interface::{Crosscheck, Explanation, Failure, Picture, Selection,
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::limits::Budget;
 
-use super::ask::Inquiry;
-use super::subject::{Reading, Subject};
-use super::{AskEvent, Evidence, Example, Languages, Outcome, Overview};
+use super::check::CheckJob;
+use super::subject::{LoadResult, Subject};
+use super::{Evidence, Example, Languages, Outcome, Overview, StreamEvent};
 use crate::diagnostic::DiagnosticReport;
 
 /// Proofs are drawn in every size up to this one.
@@ -22,22 +22,23 @@ const MAX_SIZE: usize = 12;
 /// The minimum number of larger sizes in which a proof is drawn.
 const MIN_LARGER: usize = 2;
 
-/// The data in an HTML report: its `<script id="data">` holds it in gzip and Base64.
+/// The data of an HTML report. It is stored in `<script id="data">`, compressed with gzip and encoded in
+/// Base64.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Report {
     /// The title.
     pub title: String,
     /// The version of paramcheck.
     pub version: &'static str,
-    /// The models that it shows in full.
+    /// The models that the report shows in full.
     pub models: Vec<Reported>,
-    /// On the index page of a site, the models that have pages of their own.
+    /// On the index page of a site, the models that have their own pages.
     pub cards: Vec<Card>,
     /// On the other pages of a site, the link to the index page.
     pub home: Option<String>,
 }
 
-/// The answer to the call `report`.
+/// The response to the call `report`.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct ReportFile {
@@ -50,11 +51,11 @@ pub struct ReportFile {
 pub struct Reported {
     /// The model.
     pub example: Example,
-    /// Its diagnostics, properties and pictures.
+    /// The model's diagnostics, properties and pictures.
     pub about: Overview,
     /// The results, in the order of the properties.
     pub results: Vec<ReportedResult>,
-    /// The verdicts compared with an independent method.
+    /// The comparison of the verdicts with an independent method.
     pub crosscheck: Option<Crosscheck>,
     /// The diagnostics, for the terminal.
     #[serde(skip)]
@@ -69,18 +70,18 @@ pub struct ReportedResult {
     pub outcome: Outcome,
     /// The evidence.
     pub evidence: Evidence,
-    /// The explanation of a proof in larger instances, in ascending order of size.
+    /// Explanations of the proof in larger instances, in ascending order of size.
     pub larger: Vec<Explanation>,
 }
 
 /// A model on the index page of a site.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Card {
-    /// The model's path below its folder.
+    /// The model's path relative to its folder.
     pub path: String,
     topic: String,
     description: String,
-    /// The link to its page.
+    /// The link to the model's page.
     pub href: String,
     picture: Option<Picture>,
     verdicts: Vec<NamedVerdict>,
@@ -94,32 +95,33 @@ struct NamedVerdict {
 }
 
 impl Report {
-    /// A report that is not part of a site.
+    /// Creates a standalone report.
     pub fn new(title: String, models: Vec<Reported>) -> Self {
         Report { title, version: env!("CARGO_PKG_VERSION"), models, cards: Vec::new(), home: None }
     }
 }
 
 impl Reported {
-    /// Checks a model, with `time` per property. A model with errors has only its diagnostics. An interactive report
-    /// also has pictures, proofs in larger instances and the cross-check. `observe` sees each event as it happens.
+    /// Checks a model, allowing `time` per property, and calls `observe` on each event. For a model with
+    /// errors, the report has only diagnostics. An interactive report also has pictures, proofs in larger
+    /// instances and the cross-check.
     ///
     /// # Errors
-    /// The model cannot be loaded within the limits, or evidence fails its check.
+    /// The model cannot be loaded within the limits, or evidence fails its recheck.
     pub fn new(
         languages: Languages<'_>,
         example: Example,
         is_interactive: bool,
         time: Duration,
         budget: &Budget,
-        observe: &(dyn Fn(&AskEvent) + Sync),
+        observe: &(dyn Fn(&StreamEvent) + Sync),
     ) -> Result<Self, Failure> {
-        let mut reading = Reading::new(languages, &example.model, budget)?;
-        observe(&AskEvent::Model { model: reading.overview.clone() });
+        let mut loaded = LoadResult::new(languages, &example.model, budget)?;
+        observe(&StreamEvent::Model { model: loaded.overview.clone() });
         if is_interactive {
-            reading.illustrate(&budget.within(time));
+            loaded.illustrate(&budget.within(time));
         }
-        let Reading { subject, overview: about, diagnostics } = reading;
+        let LoadResult { subject, overview: about, diagnostics } = loaded;
         let mut reported = Reported { example, about, results: Vec::new(), crosscheck: None, diagnostics };
         let Some(subject) = &subject else { return Ok(reported) };
         let (sender, events) = mpsc::channel();
@@ -127,8 +129,8 @@ impl Reported {
             observe(&event);
             _ = sender.send(event);
         };
-        let inquiry = Inquiry { subject, with_evidence: true, time, budget, emit };
-        match inquiry.run(&paramcheck_driver::defaults(&*subject.model)) {
+        let job = CheckJob { subject, with_evidence: true, time, budget, emit };
+        match job.run(&paramcheck_driver::defaults(&*subject.model)) {
             Err(Failure::Input(error)) => {
                 reported.about.diagnostics.push(DiagnosticReport::new(
                     &error,
@@ -143,10 +145,10 @@ impl Reported {
         let (mut outcomes, mut found) = (BTreeMap::new(), BTreeMap::new());
         for event in events.try_iter() {
             match event {
-                AskEvent::Verdict { outcome } | AskEvent::Advice { outcome } => {
+                StreamEvent::Verdict { outcome } | StreamEvent::Advice { outcome } => {
                     outcomes.insert(outcome.result.property.name.clone(), outcome);
                 }
-                AskEvent::Evidence { property, evidence } => _ = found.insert(property, evidence),
+                StreamEvent::Evidence { property, evidence } => _ = found.insert(property, evidence),
                 _ => {}
             }
         }
@@ -161,10 +163,11 @@ impl Reported {
         Ok(reported)
     }
 
-    /// Adds the larger instances of proofs, and the cross-check. Parts that reach a limit are left out.
+    /// Adds proofs in larger instances and the cross-check. Parts that reach a limit are omitted.
     fn illustrate(&mut self, subject: &Subject, budget: &dyn Fn() -> Budget) -> Result<(), Failure> {
         for ReportedResult { outcome, evidence, larger } in &mut self.results {
-            let Some(shown) = evidence.explanation.as_ref().filter(|it| !it.invariants.is_empty()) else {
+            let Some(shown) = evidence.explanation.as_ref().filter(|shown| !shown.invariants.is_empty())
+            else {
                 continue;
             };
             let (family, budget) = (subject.family()?, budget());
@@ -179,13 +182,13 @@ impl Reported {
         Ok(())
     }
 
-    /// The model's card, which links to `href`.
+    /// Returns the model's card, which links to `href`.
     pub fn card(&self, href: String) -> Card {
         let Example { path, topic, description, .. } = self.example.clone();
         let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
         let results = self.results.iter().map(|result| &result.outcome.result);
-        let verdicts =
-            results.map(|it| NamedVerdict { property: it.property.name.clone(), verdict: it.verdict() });
+        let verdicts = results
+            .map(|result| NamedVerdict { property: result.property.name.clone(), verdict: result.verdict() });
         Card { path, topic, description, href, picture, verdicts: verdicts.collect() }
     }
 }

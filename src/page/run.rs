@@ -1,5 +1,5 @@
-//! The call `step`, and runs for the page: a trace, pictures that are drawn once, and the parts of them that each
-//! step highlights.
+//! The call `step`, and the page's representation of a run: a trace, pictures that are drawn once, and the
+//! picture elements that each step highlights.
 
 use std::collections::BTreeMap;
 
@@ -19,34 +19,36 @@ use paramcheck_text::random::Random;
 use super::subject::Subject;
 use super::{InstanceChoice, Languages, ModelText, at_most};
 
-/// The maximum number of steps of a run. Every call takes all of them again.
+/// The maximum number of steps in a run. Every call replays all of them.
 const MAX_LENGTH: usize = 2_000;
-/// The maximum number of variables of a state.
+/// The maximum number of variables in a state.
 const MAX_VARIABLES: usize = 2_000;
 /// The maximum number of enabled steps that are listed.
 const MAX_LISTED: u64 = 200;
-/// The changes of enabled steps are computed if there are at most this many.
+/// The maximum number of enabled steps for which state changes are previewed.
 const MAX_PREVIEWED: u64 = 40;
-/// The largest integer up to which JavaScript represents all.
+/// The largest safe integer in JavaScript.
 const MAX_CHOICE: u64 = (1 << 53) - 1;
 /// The number of the model's pictures that are animated.
 const ANIMATED_PICTURES: usize = 2;
 
-/// The request of the call `step`: the steps of `trace`, then `choices`, then `random` steps.
+/// The request of the call `step`. The simulator replays `trace`, then takes `choices`, then takes `random`
+/// steps.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StepRequest {
     /// The model.
     pub model: ModelText,
-    /// The instance, unless a trace names it.
+    /// The instance, unless `trace` determines it.
     #[serde(default)]
     pub instance: InstanceChoice,
-    /// A trace. Its settings replace those of the model, but the parameters must be the same.
+    /// A trace to replay. Its settings replace the model's, but the parameters must match.
     pub trace: Option<Trace>,
-    /// The numbers of enabled steps, from 0. Open initial values are chosen first.
+    /// The steps to take, as indices into the enabled steps, from 0. Nondeterministic initial values are
+    /// chosen first.
     #[serde(default)]
     pub choices: Vec<u64>,
-    /// Random steps. They end early if no step is enabled, or if another property becomes violated.
+    /// Random steps. They stop early if no step is enabled or a property is newly violated.
     pub random: Option<RandomSteps>,
 }
 
@@ -55,7 +57,7 @@ pub struct StepRequest {
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct RandomSteps {
-    /// Their maximum number.
+    /// The maximum number of steps.
     pub steps: usize,
     /// The seed.
     pub seed: u64,
@@ -64,28 +66,28 @@ pub struct RandomSteps {
 /// A run and its possible continuations.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 pub struct StepResponse {
-    /// The run; absent while an initial value is open.
+    /// The run; absent while an initial value remains to be chosen.
     pub run: Option<Run>,
-    /// The choices that were taken after the request's trace, including the random ones.
+    /// The choices made after the request's trace, including the random ones.
     pub choices: Vec<u64>,
-    /// The labels of the choices of initial values.
+    /// The labels of the chosen initial values.
     pub chosen: Vec<String>,
-    /// The first of the steps that are enabled at the end.
+    /// The steps enabled in the last state. A long list is truncated.
     pub enabled: Vec<Move>,
-    /// The number of enabled steps, up to 2^53 - 1.
+    /// The number of enabled steps, capped at 2^53 - 1.
     pub enabled_count: u64,
 }
 
-/// An enabled step. If many are enabled, their changes are left out.
+/// An enabled step. If many steps are enabled, their changes are omitted.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Move {
     /// The step.
     #[serde(flatten)]
     pub step: Step,
-    /// The picture keys that it highlights.
+    /// The keys of the picture elements that the step highlights.
     pub keys: Vec<String>,
-    /// The picture keys on which a click selects it.
+    /// The keys of the picture elements that select the step when clicked.
     pub handles: Vec<String>,
 }
 
@@ -106,7 +108,7 @@ pub struct Run {
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct PaintedBox {
-    /// The position of the agent's control state in the trace's variables.
+    /// The index of the agent's control state in the trace's variables.
     pub variable: usize,
     /// The picture key.
     pub key: String,
@@ -118,17 +120,17 @@ pub struct PaintedBox {
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Frame {
-    /// The picture keys of the step that led here.
+    /// The picture keys of the step that led to this state.
     pub keys: Vec<String>,
-    /// The line of that step in the model, from 1.
+    /// The source line of that step, from 1.
     pub line: Option<usize>,
-    /// The picture keys of the nodes at which agents are.
+    /// The picture keys of the agents' current locations.
     pub locations: Vec<String>,
     /// The names of the properties that the state violates.
     pub violated: Vec<String>,
 }
 
-/// Takes the steps of a request.
+/// Simulates the steps of a request.
 ///
 /// # Errors
 /// The model has errors, a step is not enabled, the run is too large, or a limit is reached.
@@ -148,16 +150,16 @@ pub fn step(
         text.settings = settings.clone();
     }
     let subject = Subject::read(languages, &text, budget)?;
-    let which =
+    let selection =
         trace.as_ref().map_or_else(|| request.instance.selection(), |trace| Ok(instance_of(trace)))?;
-    subject.play(&which, budget, |player| {
+    subject.play(&selection, budget, |player| {
         if let Some(trace) = trace {
             player.load(trace, not_a_run)?;
         }
         for &choice in choices {
             player.take(choice)?;
         }
-        player.wander(random)?;
+        player.take_random_steps(random)?;
         player.finish(trace.as_ref())
     })
 }
@@ -171,7 +173,7 @@ fn not_a_run(reason: &str) -> Failure {
 }
 
 impl Subject {
-    /// The run of a counterexample that the driver has returned.
+    /// Converts a counterexample from the driver into a run.
     pub(super) fn counterexample(&self, trace: &Trace, budget: &Budget) -> Result<Option<Run>, Failure> {
         at_most(MAX_LENGTH, trace.steps.len(), "steps")?;
         at_most(MAX_VARIABLES, trace.variables.len(), "variables")?;
@@ -185,11 +187,11 @@ impl Subject {
 
     fn play<T: Send>(
         &self,
-        which: &Selection,
+        selection: &Selection,
         budget: &Budget,
         with: impl FnOnce(&mut Player<'_>) -> Result<T, Failure> + Send,
     ) -> Result<T, Failure> {
-        self.with_system(which, budget, |system| {
+        self.with_system(selection, budget, |system| {
             with_simulator(system, budget, |simulator| {
                 at_most(MAX_VARIABLES, simulator.variables().len(), "variables")?;
                 with(&mut Player { subject: self, system, simulator, budget, choices: Vec::new() })
@@ -203,11 +205,11 @@ struct Player<'a> {
     system: &'a dyn Model,
     simulator: &'a mut dyn Simulator,
     budget: &'a Budget,
-    /// The choices taken so far.
+    /// The choices made so far.
     choices: Vec<u64>,
 }
 
-/// Replaces a runtime error of the model by `value`. The end of the trace reports the error.
+/// Replaces a runtime error in the model with `value`. The end of the trace reports the error.
 fn on_fault<T>(result: Result<T, Halt>, value: T) -> Result<T, Failure> {
     match result {
         Err(Halt::Fault(_)) => Ok(value),
@@ -228,7 +230,7 @@ impl Player<'_> {
         Ok(Enabled { count: count.min(MAX_CHOICE), steps })
     }
 
-    /// Returns whether the step has a target, which it lacks if it causes a runtime error.
+    /// Takes a step. Returns false if the step causes a runtime error and so has no successor state.
     fn take(&mut self, choice: u64) -> Result<bool, Failure> {
         self.budget.check()?;
         let is_taken = on_fault(self.simulator.take(choice).map(|()| true), false)?;
@@ -242,7 +244,7 @@ impl Player<'_> {
         Ok(ids.into_iter().map(|id| properties[id.index()].name.clone()).collect())
     }
 
-    fn wander(&mut self, RandomSteps { steps, seed }: RandomSteps) -> Result<(), Failure> {
+    fn take_random_steps(&mut self, RandomSteps { steps, seed }: RandomSteps) -> Result<(), Failure> {
         let mut random = Random::new(seed);
         for _ in 0..steps {
             let (before, count @ 1..) = (self.violated()?, self.enabled(0)?.count) else { break };
@@ -279,7 +281,8 @@ impl Player<'_> {
         Ok(StepResponse { run, choices: self.choices.clone(), chosen, enabled, enabled_count: count })
     }
 
-    /// The whole run, at whose end the simulator must be. `loaded` is the trace that it repeats, if there is one.
+    /// Builds the whole run. The simulator must be in the last state. `loaded` is the replayed trace, if
+    /// there is one.
     fn run(&mut self, loaded: Option<&Trace>) -> Result<Option<Run>, Failure> {
         if self.simulator.values().is_none() {
             return Ok(None);
@@ -300,11 +303,14 @@ impl Player<'_> {
                 violated: self.violated()?,
             });
         }
-        let boxes = trace.variables.iter().enumerate().filter(|(_, it)| it.name.is_none());
-        let boxes = boxes.filter_map(|(variable, it)| {
-            let fills =
-                it.colors.iter().enumerate().map(|(index, value)| (value.clone(), palette::state(index)));
-            Some(PaintedBox { variable, key: it.key.clone()?, fills: fills.collect() })
+        let boxes = trace.variables.iter().enumerate().filter(|(_, declared)| declared.name.is_none());
+        let boxes = boxes.filter_map(|(variable, declared)| {
+            let fills = declared
+                .colors
+                .iter()
+                .enumerate()
+                .map(|(index, value)| (value.clone(), palette::state(index)));
+            Some(PaintedBox { variable, key: declared.key.clone()?, fills: fills.collect() })
         });
         let about = About { is_animated: true, ..About::default() };
         let pictures = self.subject.pictures(self.system, about, self.budget).take(ANIMATED_PICTURES);

@@ -1,4 +1,4 @@
-//! Loading the model of a request, and the calls `model` and `draw`, which decide nothing.
+//! Loads the model of a request, and implements the calls `model` and `draw`, which check no properties.
 
 use std::sync::Arc;
 
@@ -18,20 +18,20 @@ use paramcheck_text::source::SourceFile;
 use super::{Languages, at_most};
 use crate::diagnostic::DiagnosticReport;
 
-/// The maximum number of diagnostics. Locating each takes a pass through the text.
+/// The maximum number of diagnostics. Computing each position takes one pass over the text.
 const MAX_DIAGNOSTICS: usize = 200;
 /// The maximum number of components of a selected instance.
 const MAX_SIZE: usize = 1_000;
 
-/// The text of a model, with its settings.
+/// The source text of a model, with its settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ModelText {
-    /// The name of its file. No file is opened.
+    /// The file name. The server does not open this file.
     pub name: String,
     /// The text.
     pub text: String,
-    /// The language; by default, the extension of the name determines it.
+    /// The language; by default, it is inferred from the file extension.
     pub language: Option<String>,
     /// The parameters, schedule, fairness and language options.
     #[serde(default)]
@@ -39,17 +39,17 @@ pub struct ModelText {
 }
 
 impl ModelText {
-    /// A model with the default settings.
+    /// Creates a model text with the default settings.
     pub fn new(name: impl Into<String>, text: impl Into<String>) -> Self {
         ModelText { name: name.into(), text: text.into(), ..ModelText::default() }
     }
 }
 
-/// An instance of a parameterized model; by default a small one that shows its structure.
+/// An instance of a parameterized model. The default is a small instance that shows the model's structure.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct InstanceChoice {
-    /// The number of components. The most balanced instance of this size is taken.
+    /// The number of components. The most balanced instance of this size is used.
     pub size: Option<usize>,
     /// A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size.
     pub tree: Option<String>,
@@ -74,12 +74,12 @@ pub struct ModelRequest {
     pub model: ModelText,
 }
 
-/// The content of a model.
+/// An overview of a model.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Overview {
-    /// The name of its language.
+    /// The name of the model's language.
     pub language: &'static str,
-    /// Errors and warnings; of very many, the first ones.
+    /// Errors and warnings. A very long list is truncated.
     pub diagnostics: Vec<DiagnosticReport>,
     /// A short description; absent if the text has errors.
     pub title: Option<String>,
@@ -93,9 +93,9 @@ pub struct Overview {
     pub is_parameterized: bool,
     /// The properties that are checked by default.
     pub properties: Vec<Property>,
-    /// The sizes that have an instance and can be drawn, in ascending order. The call `ask` leaves this empty.
+    /// The sizes that have an instance and can be drawn, in ascending order. Empty in the call `check`.
     pub sizes: Vec<usize>,
-    /// The pictures, the most informative first. The call `ask` leaves this empty.
+    /// The pictures, the most informative first. Empty in the call `check`.
     pub pictures: Vec<Picture>,
 }
 
@@ -105,7 +105,7 @@ pub struct Overview {
 pub struct OfferedOption {
     /// The name.
     pub name: &'static str,
-    /// Its description.
+    /// The help text.
     pub help: &'static str,
     /// The possible values, the default first; empty for a flag.
     pub values: &'static [&'static str],
@@ -132,36 +132,37 @@ pub struct Drawing {
     pub pictures: Vec<Picture>,
 }
 
-/// Describes and draws a model. Errors in its text are part of the answer.
+/// Describes and draws a model. Errors in the source text are part of the response.
 ///
 /// # Errors
 /// The language does not exist, or a limit is reached.
 pub fn model(languages: Languages<'_>, request: &ModelRequest, budget: &Budget) -> Result<Overview, Failure> {
-    let mut reading = Reading::new(languages, &request.model, budget)?;
-    reading.illustrate(budget);
-    Ok(reading.overview)
+    let mut loaded = LoadResult::new(languages, &request.model, budget)?;
+    loaded.illustrate(budget);
+    Ok(loaded.overview)
 }
 
 /// Draws a model.
 ///
 /// # Errors
-/// The model has errors, or no such instance.
+/// The model has errors, or the instance does not exist.
 pub fn draw(languages: Languages<'_>, request: &DrawRequest, budget: &Budget) -> Result<Drawing, Failure> {
     Subject::read(languages, &request.model, budget)?.draw(&request.instance.selection()?, budget)
 }
 
 /// The result of loading a text, which may have errors.
-pub(super) struct Reading {
+pub(super) struct LoadResult {
     pub subject: Option<Subject>,
     pub overview: Overview,
     pub diagnostics: Vec<Diagnostic>,
 }
 
-impl Reading {
+impl LoadResult {
     pub(super) fn new(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
         let language = driver::language_of(languages, &text.name, text.language.as_deref())?;
         let (info, source) = (language.info(), Arc::new(SourceFile::new(&text.name, &text.text)));
-        // Without a model, no property could be reported as unknown. The supervisor still enforces the time limit.
+        // Load without a deadline: properties can be reported as unknown only once there is a model. The
+        // supervisor still enforces the time limit.
         let budget = &Budget { deadline: None, ..budget.clone() };
         let Loaded { model, mut diagnostics, parameters } =
             driver::load(languages, language, Arc::clone(&source), &text.settings, budget);
@@ -178,24 +179,27 @@ impl Reading {
             language: info.name,
             diagnostics: diagnostics
                 .iter()
-                .map(|it| DiagnosticReport::new(it, it.code.severity, Some(&source)))
+                .map(|diagnostic| DiagnosticReport::new(diagnostic, diagnostic.code.severity, Some(&source)))
                 .collect(),
             title: model.as_ref().map(|model| model.summary().title),
             parameters,
             schedules: info.schedules,
             options: options
-                .map(|it| OfferedOption { name: it.name, help: it.help, values: it.values })
+                .map(|option| OfferedOption { name: option.name, help: option.help, values: option.values })
                 .collect(),
             is_parameterized: model.as_ref().is_some_and(|model| model.family().is_some()),
-            properties: properties.filter(|it| it.inclusion == Inclusion::Default).cloned().collect(),
+            properties: properties
+                .filter(|property| property.inclusion == Inclusion::Default)
+                .cloned()
+                .collect(),
             sizes: Vec::new(),
             pictures: Vec::new(),
         };
         let subject = model.map(|model| Subject { info, source, settings: text.settings.clone(), model });
-        Ok(Reading { subject, overview, diagnostics })
+        Ok(LoadResult { subject, overview, diagnostics })
     }
 
-    /// Adds sizes and pictures to the overview. They are decoration, so a limit only leaves them out.
+    /// Adds sizes and pictures to the overview. They are optional, so they are omitted if a limit is reached.
     pub(super) fn illustrate(&mut self, budget: &Budget) {
         let Some(subject) = &self.subject else { return };
         self.overview.sizes = subject.sizes(budget).unwrap_or_default();
@@ -215,9 +219,9 @@ pub(super) struct Subject {
 }
 
 impl Subject {
-    /// Loads a text, and fails with its first error.
+    /// Loads a model, or fails with its first error.
     pub(super) fn read(languages: Languages<'_>, text: &ModelText, budget: &Budget) -> Result<Self, Failure> {
-        let Reading { subject, diagnostics, .. } = Reading::new(languages, text, budget)?;
+        let LoadResult { subject, diagnostics, .. } = LoadResult::new(languages, text, budget)?;
         subject.ok_or_else(|| match diagnostics.into_iter().find(Diagnostic::is_error) {
             Some(error) => {
                 Diagnostic { message: format!("the model has errors: {}", error.message), ..error }.into()
@@ -238,18 +242,18 @@ impl Subject {
     /// Calls `with` on the selected instance, or on the model itself if it is a single system.
     pub(super) fn with_system<T>(
         &self,
-        which: &Selection,
+        selection: &Selection,
         budget: &Budget,
         with: impl FnOnce(&dyn Model) -> Result<T, Failure>,
     ) -> Result<T, Failure> {
         let Some(family) = self.model.family() else { return with(&*self.model) };
-        let instance = family.select(which, None, budget)?;
+        let instance = family.select(selection, None, budget)?;
         at_most(MAX_SIZE, size_of(&*instance).unwrap_or(0), "components")?;
         with(&*instance)
     }
 
-    pub(super) fn draw(&self, which: &Selection, budget: &Budget) -> Result<Drawing, Failure> {
-        self.with_system(which, budget, |system| {
+    pub(super) fn draw(&self, selection: &Selection, budget: &Budget) -> Result<Drawing, Failure> {
+        self.with_system(selection, budget, |system| {
             Ok(Drawing {
                 size: size_of(system),
                 pictures: self.pictures(system, About::default(), budget).collect(),
@@ -257,7 +261,8 @@ impl Subject {
         })
     }
 
-    /// The pictures of `system` that need neither a trace nor a result; in full, if that fits.
+    /// Draws the pictures of `system` that need neither a trace nor a result. Each is drawn in full if it
+    /// fits.
     pub(super) fn pictures(
         &self,
         system: &dyn Model,
@@ -272,7 +277,7 @@ impl Subject {
     }
 }
 
-/// The number of components, if `system` is an instance.
+/// Returns the number of components, if `system` is an instance.
 pub(super) fn size_of(system: &dyn Model) -> Option<usize> {
     match system.summary().scope.extent {
         Extent::Instance { size, .. } => Some(size),

@@ -1,7 +1,7 @@
 //! The answers of the page's API, as the library gives them.
 
-mod ask;
 mod calls;
+mod check;
 mod grow;
 mod hostile;
 mod proofs;

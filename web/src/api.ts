@@ -9,7 +9,7 @@ export type Advice = {
 };
 
 /** The result for one property. */
-export type Answer = ({
+export type CheckResult = ({
   /** Suggestions for what to try next. */
   advice: Array<Advice>;
   /** Results that only one engine has. */
@@ -59,7 +59,7 @@ export type Answer = ({
 });
 
 /** A line of the answer to `ask`. */
-export type AskEvent = {
+export type StreamEvent = {
   event: "model";
   /** The content of the model. */
   model: Overview;
@@ -89,8 +89,8 @@ export type AskEvent = {
 
 /** The calls of the web API, by name. */
 export type Calls = {
-  ask: {
-    answer: AskEvent;
+  check: {
+    response: StreamEvent;
     /** The request of the call `ask`. */
     request: {
       /** Whether evidence and advice follow each verdict, as they do by default. */
@@ -105,7 +105,7 @@ export type Calls = {
   };
   certify: {
     /** The result of checking a certificate. */
-    answer: {
+    response: {
       /** Whether the certificate is a proof. */
       accepted: boolean;
       /** The statement that it proves, or the reason why it is rejected. */
@@ -120,7 +120,7 @@ export type Calls = {
     };
   };
   crosscheck: {
-    answer: Crosscheck;
+    response: Crosscheck;
     /** The request of the call `crosscheck`. */
     request: {
       /** The size of the largest instances to explore. The smallest instances are always explored. */
@@ -131,7 +131,7 @@ export type Calls = {
   };
   draw: {
     /** The pictures of a model in its initial state. */
-    answer: {
+    response: {
       /** The pictures, the most informative first. */
       pictures: Array<Picture>;
       /** The number of components, if an instance is drawn. */
@@ -146,7 +146,7 @@ export type Calls = {
     };
   };
   explain: {
-    answer: Explanation;
+    response: Explanation;
     /** The request of the call `explain`. */
     request: {
       /** The instance in which the invariants are shown. */
@@ -158,12 +158,12 @@ export type Calls = {
     };
   };
   gallery: {
-    answer: Gallery;
+    response: Gallery;
     request: Record<string, unknown>;
   };
   grow: {
     /** A partial rewriting tree, and pictures of its smallest completion. */
-    answer: {
+    response: {
       /** The completed tree. */
       instance: string;
       /** Whether no node is open. */
@@ -186,7 +186,7 @@ export type Calls = {
     };
   };
   model: {
-    answer: Overview;
+    response: Overview;
     /** A request that consists of a model. */
     request: {
       /** The model. */
@@ -195,7 +195,7 @@ export type Calls = {
   };
   report: {
     /** The answer to the call `report`. */
-    answer: {
+    response: {
       /** The report as an HTML document. */
       html: string;
     };
@@ -206,7 +206,7 @@ export type Calls = {
     };
   };
   step: {
-    answer: StepAnswer;
+    response: StepResponse;
     /** The request of the call `step`: the steps of `trace`, then `choices`, then `random` steps. */
     request: {
       /** The numbers of enabled steps, from 0. Open initial values are chosen first. */
@@ -323,7 +323,7 @@ export type Document = {
   /** The cluster, if the call has one. */
   cluster?: {
     /** The reason why the processes could not start or continue together. */
-    broke_off: string | null;
+    abort_reason: string | null;
     /** The number of bytes that this process has sent. */
     bytes_sent: number;
     /** The level that the last search has reached. */
@@ -560,7 +560,7 @@ export type Explanation = {
   /** The invariants of the proof. They have the same order and meaning in every instance. */
   invariants: Array<{
     /** The statements of similar families, whose members are included. */
-    alike: Array<string>;
+    similar: Array<string>;
     /** The reason why it is inductive. */
     because: string;
     /** The kind, as in `trap`. */
@@ -661,7 +661,7 @@ export type Outcome = {
     text: string;
   }>;
   /** The result, as in `--json`. */
-  answer: Answer;
+  result: CheckResult;
   /** The claim and the method, in one line. */
   summary: string;
   /** The output of the command line. */
@@ -722,8 +722,8 @@ export type Property = {
 };
 
 /** The reason why a call has no answer. It comes with a status of 400 or more, or as the last event of a stream. */
-export type Refusal = {
-  event: "refusal";
+export type Rejection = {
+  event: "rejection";
   /** A possible remedy. */
   help: string | null;
   /** The problem. */
@@ -859,7 +859,7 @@ export type Step = {
 };
 
 /** A run and its possible continuations. */
-export type StepAnswer = {
+export type StepResponse = {
   /** The choices that were taken after the request's trace, including the random ones. */
   choices: Array<number>;
   /** The labels of the choices of initial values. */

@@ -1,4 +1,4 @@
-/** The entry of the page that `paramcheck serve` shows. */
+/** The entry point of the page that `paramcheck serve` shows. */
 import { render } from "preact";
 import { App } from "./live/App";
 import { restoreTheme } from "./util/theme";

@@ -1,4 +1,4 @@
-/** The entry of a report: it unpacks the answers that are in the file and shows them. */
+/** The entry point of a report: unpacks the embedded results and shows them. */
 import { render } from "preact";
 import type { Report } from "./api";
 import { Failure } from "./parts/Loaded";

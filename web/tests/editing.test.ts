@@ -1,4 +1,4 @@
-/** Typing, stopping, reloading; large models; a server that goes. */
+/** Editing, stopping, reloading, large models, and losing the server. */
 import assert from "node:assert/strict";
 import {
   append,
@@ -21,7 +21,7 @@ import { scenario, server, visit } from "./support/session";
 scenario("a diagnostic is fixed by typing", async (page) => {
   await visit(page, "ring.rs");
   await settled(page);
-  // The letter in the comment is one character, but two units of UTF-16.
+  // The letter in the comment is one character, but two UTF-16 code units.
   await append(page, "/* 𝜈 */ error one = #usy >= 1;");
   await see(page, ".diagnostics .error", "usy");
   assert.equal(await page.locator(".cm-lintRange-error").innerText(), "usy");
@@ -40,22 +40,22 @@ scenario("a diagnostic is fixed by typing", async (page) => {
   assert.equal(await count(page, ".diagnostics, .cm-lintRange-error"), 0);
 });
 
-scenario("a verdict is stale from the key on, before any answer comes", async (page) => {
+scenario("a verdict becomes stale on the first keystroke, before any response", async (page) => {
   await visit(page, "ring.rs");
   await settled(page);
-  await page.route("**/ask", () => {});
+  await page.route("**/check", () => {});
   await append(page, " ");
   await see(page, ".badge.stale", "was proved");
   assert.equal(await count(page, ".proved"), 0);
   await press(page, "Stop");
   assert.equal(await count(page, ".proved"), 0);
-  await page.unroute("**/ask");
+  await page.unroute("**/check");
   await press(page, "Check again");
-  await property(page, "exclusion", "proved").waitFor();
+  await property(page, "two_tokens", "proved").waitFor();
 });
 
-scenario("stopping, and closing the page, end the search", async (page) => {
-  // Its own server, so that all children are of this page.
+scenario("stopping or closing the page ends the search", async (page) => {
+  // Use a separate server, so that all its child processes belong to this page.
   const patient = await serve("examples/ring.rs");
   try {
     await page.goto(`${patient.address}#gallery`);
@@ -75,7 +75,7 @@ scenario("stopping, and closing the page, end the search", async (page) => {
   }
 });
 
-scenario("two pages keep their own edits over a reload, until they revert", async (page) => {
+scenario("two pages keep their own edits across a reload, until they revert", async (page) => {
   const tabs = Object.entries({ mine: page, yours: await page.context().newPage() });
   await Promise.all(
     tabs.map(async ([name, tab]) => {
@@ -95,7 +95,7 @@ scenario("two pages keep their own edits over a reload, until they revert", asyn
   assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
 });
 
-scenario("the choice of light or dark outlasts a reload", async (page) => {
+scenario("the chosen theme survives a reload", async (page) => {
   const ground = () => page.evaluate("getComputedStyle(document.body).backgroundColor");
   await visit(page, "ring.rs");
   const light = await ground();
@@ -122,27 +122,27 @@ scenario("parameters and the schedule change verdicts", async (page) => {
   await property(page, "First", "proved").waitFor();
 });
 
-scenario("a model of 1 MB is answered, edited and kept", async (page) => {
+scenario("a model of 1 MB can be checked, edited and reloaded", async (page) => {
   const text = "// One of very many lines before the model.\n".repeat(24_000) + read("examples/ring.rs");
   assert.ok(text.length > 2 ** 20);
   await page.goto(server.address);
   await upload(page, "Open a file", "large.rws", text);
-  await property(page, "exclusion", "proved").waitFor();
+  await property(page, "two_tokens", "proved").waitFor();
   await append(page, "error one = #busy >= 1;");
   await property(page, "one", "violated").waitFor();
   await page.reload();
   await property(page, "one", "violated").waitFor();
 });
 
-scenario("a served file opens at once; a server that has gone is named", async (page) => {
+scenario("a served file opens at once; losing the server is reported", async (page) => {
   const single = await serve("examples/ring.rs");
   try {
     await page.goto(single.address);
-    await property(page, "exclusion", "proved").waitFor();
+    await property(page, "two_tokens", "proved").waitFor();
   } finally {
     await single.stop();
   }
   await append(page, " ");
-  await see(page, "[role=alert]", "The server does not answer");
+  await see(page, "[role=alert]", "The server is not responding");
   assert.equal(await count(page, ".proved"), 0);
 });

@@ -1,4 +1,4 @@
-/** Names, texts and pictures that try to run; other sites that try to call. */
+/** Script injection through names, sources and pictures, and requests from other sites. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
@@ -6,13 +6,13 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { count, property, saved, see, settled, shoot, show } from "./support/actions";
-import { read, run, SCRATCH, serve, UNHURRIED } from "./support/program";
+import { read, run, SCRATCH, serve, LONG_TIME_LIMIT } from "./support/program";
 import { scenario, server, visit } from "./support/session";
 
 const NAME = `"'><img class=evil src=x onerror=alert(1)>{{script}}#%&.rws`;
 const COMMENT = "// </title></noscript></script><script class=evil>alert(2)</script><!--";
 
-scenario("a hostile name and text stay text: on the page, in a report, in a site", async (page) => {
+scenario("a hostile name and source are escaped on the page, in a report and in a site", async (page) => {
   const folder = join(SCRATCH, "hostile");
   mkdirSync(folder);
   writeFileSync(join(folder, NAME), `${COMMENT}\n${read("examples/ring.rs")}`);
@@ -24,7 +24,7 @@ scenario("a hostile name and text stay text: on the page, in a report, in a site
     await page.goto(address);
     await isHarmless();
     await page.getByRole("link", { name: NAME }).click();
-    await property(page, "exclusion", "proved").waitFor();
+    await property(page, "two_tokens", "proved").waitFor();
     await isHarmless();
   }
   const hostile = await serve(folder);
@@ -39,13 +39,13 @@ scenario("a hostile name and text stay text: on the page, in a report, in a site
   await show(page, "Source");
   await see(page, ".listing", COMMENT);
   await isHarmless();
-  run("report", ...UNHURRIED, folder, "--output", join(SCRATCH, "site"));
+  run("report", ...LONG_TIME_LIMIT, folder, "--output", join(SCRATCH, "site"));
   await enter(pathToFileURL(join(SCRATCH, "site/index.html")).href);
 });
 
-// Without the content security policy, so that the page alone must keep it from running.
+// Bypass the content security policy, so that the page's own sanitizing is tested.
 scenario(
-  "of a hostile picture only shapes are left",
+  "a hostile picture is reduced to its shapes",
   async (page) => {
     const svg = `<svg viewBox="0 0 9 9" onload="alert(1)"><script>alert(2)</script><style>*{display:none}</style>
     <a href="javascript:alert(3)"><rect width="9" height="9" onclick="alert(4)"/></a>
@@ -61,12 +61,12 @@ scenario(
   { bypassCSP: true },
 );
 
-scenario("the browser is refused under a foreign name for this machine", async (page) => {
+scenario("the server rejects a foreign host name for this machine", async (page) => {
   const response = await page.goto(server.address.replace("127.0.0.1", "evil.localhost"));
   assert.equal(response?.status(), 403);
 });
 
-test("a foreign Origin, a foreign Host and a wrong token are refused", async () => {
+test("a foreign Origin, a foreign Host and a wrong token are rejected", async () => {
   const status = (headers: Record<string, string>, base = server.address) =>
     new Promise((resolve, reject) => {
       const options = {

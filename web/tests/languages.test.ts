@@ -1,4 +1,4 @@
-/** Each screen on a model of each language. */
+/** Tests every screen with a model in each language. */
 import assert from "node:assert/strict";
 import { count, open, press, saved, see, settled, shoot, show, slider, append } from "./support/actions";
 import { MODELS } from "./support/models";

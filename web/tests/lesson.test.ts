@@ -1,4 +1,4 @@
-/** What a teacher shows with token rings and philosophers. Each screen is audited on the way. */
+/** A classroom demonstration with token rings and philosophers. Each screen gets an accessibility audit. */
 import assert from "node:assert/strict";
 import {
   append,
@@ -20,7 +20,7 @@ import {
 import { read, run } from "./support/program";
 import { scenario, server, visit } from "./support/session";
 
-scenario("the gallery fills the cards in sight, and leads to a model", async (page) => {
+scenario("the gallery fills the visible cards and links to a model", async (page) => {
   await page.goto(server.address);
   await see(page, ".card:has(img):has(.proved, .violated, .unknown)");
   assert.ok((await count(page, ".card")) > 100);
@@ -38,9 +38,9 @@ scenario("the gallery fills the cards in sight, and leads to a model", async (pa
   await property(page, "deadlock", "proved").waitFor();
 });
 
-scenario("a proof grows to 12 components, and is certified", async (page) => {
+scenario("a proof can be shown with 12 components and certified", async (page) => {
   await visit(page, "ring.rs");
-  await open(page, "exclusion", "proved");
+  await open(page, "two_tokens", "proved");
   while ((await slider(page, "Size").getAttribute("aria-valuetext")) !== "size 12")
     await button(page, "Larger").click();
   await settled(page);
@@ -49,10 +49,10 @@ scenario("a proof grows to 12 components, and is certified", async (page) => {
   await audit(page, "proof");
   await press(page, "Certify");
   await see(page, ".success", "The certificate is accepted.");
-  assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /exclusion/);
+  assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /two_tokens/);
 });
 
-scenario("the edits of the lesson in docs/guides/web.md break the ring and mend the table", async (page) => {
+scenario("the edits of the lesson in docs/guides/web.md break the ring and fix the philosophers", async (page) => {
   async function edit(path: string, from: string, to: string) {
     await editor(page).press("Control+a");
     await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));
@@ -60,23 +60,23 @@ scenario("the edits of the lesson in docs/guides/web.md break the ring and mend 
   await visit(page, "ring.rs");
   await see(page, "[data-verdict=proved] .claim", "never #Node.busy >= 2");
   await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
-  await property(page, "exclusion", "violated").waitFor();
+  await property(page, "two_tokens", "violated").waitFor();
 
   const table = "philosophers/alt-philo-sym.rws";
   await visit(page, table);
   await property(page, "forbidden", "proved").waitFor();
   await open(page, "deadlock", "violated");
   await slider(page, "Step").press("End");
-  await see(page, ".wrong", "deadlock");
+  await see(page, ".violation", "deadlock");
   await page.setViewportSize({ width: 1680, height: 940 });
-  await page.evaluate("document.activeElement.blur(); document.querySelector('.answers').scrollTo(0, 0)");
+  await page.evaluate("document.activeElement.blur(); document.querySelector('.results').scrollTo(0, 0)");
   // This is docs/pictures/page.png.
   await shoot(page, "page");
   await edit(table, "seat(r, z, l)", "seat(l, z, r)");
   await property(page, "deadlock", "proved").waitFor();
 });
 
-scenario("a lasso names and marks who starves", async (page) => {
+scenario("a lasso names and highlights the starving component", async (page) => {
   const text = read("examples/philosophers/everybody-eats.rws").replaceAll("fair strong", "fair weak");
   await page.goto(server.address);
   await upload(page, "Open a file", "weak.rs", text);
@@ -84,17 +84,17 @@ scenario("a lasso names and marks who starves", async (page) => {
   await see(page, ".looping", /Phil#\d starves/);
   await slider(page, "Step").press("End");
   await press(page, "Previous step");
-  assert.equal(await count(page, ".of-architecture .is-culprit"), 1);
+  assert.equal(await count(page, ".of-architecture .is-witness"), 1);
 });
 
-scenario("a lasso goes round, and can be printed", async (page) => {
+scenario("a lasso repeats its cycle and can be printed", async (page) => {
   await visit(page, "philosophers/polite.rws");
   await open(page, "meal", "violated");
   const first = /Steps (\d+) to \d+ repeat/.exec(await page.locator(".looping").innerText())?.[1];
   await slider(page, "Step").press("End");
   await press(page, "Next step");
   assert.equal(await slider(page, "Step").inputValue(), first);
-  await see(page, ".happening", "→");
+  await see(page, ".last-step", "→");
   assert.ok(await count(page, ".interaction.is-lit"));
   await press(page, "Hide text");
   await audit(page, "lasso");
@@ -104,7 +104,7 @@ scenario("a lasso goes round, and can be printed", async (page) => {
   await shoot(page, "lasso-print");
 });
 
-scenario("an unknown shows its potential counterexample next to a reachable state", async (page) => {
+scenario("an unknown result shows its potential counterexample next to a reachable state", async (page) => {
   await visit(page, "unknown/votes.rws");
   await open(page, "mixed", "unknown");
   assert.equal(await count(page, ".pair .paper svg"), 2);
@@ -112,7 +112,7 @@ scenario("an unknown shows its potential counterexample next to a reachable stat
   await audit(page, "unknown");
 });
 
-scenario("a ring is grown by its rules, and its token moved on the picture", async (page) => {
+scenario("a ring can be built rule by rule, and its token moved in the picture", async (page) => {
   await visit(page, "ring.rs");
   await show(page, "Grow");
   async function apply(rule: string) {
@@ -136,7 +136,7 @@ scenario("a ring is grown by its rules, and its token moved on the picture", asy
   await audit(page, "simulator");
   const trace = read(await saved(page, "Download trace"));
 
-  // After a jump, a step replaces those that followed.
+  // After jumping back, a new step replaces the rest of the run.
   await page.locator(".steps button").nth(5).click();
   assert.equal(await holder(), first);
   await press(page, "Random step");
@@ -153,7 +153,7 @@ scenario("a comparison names the verdict that changed", async (page) => {
   await show(page, "Compare");
   assert.match(
     await page.locator("tr.changed").innerText(),
-    /exclusion.*differs.*proved.*>= 2.*violated.*>= 1/s,
+    /two_tokens.*differs.*proved.*>= 2.*violated.*>= 1/s,
   );
   await audit(page, "compare");
   await press(page, "Keep this version");

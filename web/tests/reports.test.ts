@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { audit, count, open, property, saved, see, settled, shoot, show, slider } from "./support/actions";
 import { MODELS } from "./support/models";
-import { read, run, SCRATCH, UNHURRIED } from "./support/program";
+import { read, run, SCRATCH, LONG_TIME_LIMIT } from "./support/program";
 import { scenario } from "./support/session";
 
 async function openReport(page: Page, paths: string[], output: string, first = "") {
-  run("report", ...UNHURRIED, ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
+  run("report", ...LONG_TIME_LIMIT, ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
   const file = join(SCRATCH, output, first);
   assert.ok(statSync(file).size < 1e6);
   await page.context().setOffline(true);
@@ -33,15 +33,15 @@ scenario("a report has all steps of a run in each language", async (page) => {
   }
 });
 
-scenario("a report grows a proof, has its source, and prints all evidence", async (page) => {
+scenario("a report shows larger proofs and the source, and prints all evidence", async (page) => {
   await openReport(page, ["ring.rs"], "ring.html");
-  await open(page, "exclusion", "proved");
+  await open(page, "two_tokens", "proved");
   await slider(page, "Size").press("End");
   await settled(page);
   assert.ok((await page.locator(".set").first().locator(".component").count()) >= 12);
   await audit(page, "report");
   await show(page, "Cross-check");
-  await see(page, "tr:has(.proved)", "exclusion");
+  await see(page, "tr:has(.proved)", "two_tokens");
   await show(page, "Source");
   await see(page, ".listing .tok-keyword", "component");
   assert.equal(read(await saved(page, "Download model")), read("examples/ring.rs"));
@@ -49,7 +49,7 @@ scenario("a report grows a proof, has its source, and prints all evidence", asyn
   assert.equal(await count(page, ".evidence:has(svg)"), 2);
 });
 
-scenario("a site leads from its cards to a model and back", async (page) => {
+scenario("a site links from its cards to a model and back", async (page) => {
   await openReport(page, ["chor"], "site", "index.html");
   await see(page, ".card:has(img):has(.violated)", "meeting.chor");
   await audit(page, "site");

@@ -1,4 +1,4 @@
-/** What `web/bench` does: spoils a model, mends it by one key, and times that within the page. */
+/** Implements `web/bench`: breaks a model, fixes it with one keystroke, and times the next verdict. */
 import { append, editor, see, settled } from "../tests/support/actions";
 import { launch } from "../tests/support/chromium";
 import { MODELS } from "../tests/support/models";
@@ -6,7 +6,7 @@ import { serve } from "../tests/support/program";
 
 const ROUNDS = 9;
 
-/** From the next key to the first frame with a current verdict. */
+/** Measures the time from the next keystroke to the first frame with a current verdict. */
 const STOPWATCH = `void (window.measured = new Promise((resolve) =>
   addEventListener("keydown", ({ timeStamp }) => requestAnimationFrame(function look() {
     if (document.querySelector("[data-verdict]")) resolve(performance.now() - timeStamp);

@@ -36,14 +36,14 @@ const { outputFiles, metafile } = await build({
 const files = new Map(outputFiles.map((file) => [relative(".", file.path), file.text]));
 files.set("dist/LICENSES.txt", licenses(metafile));
 
-// A report has its script within the HTML, where these would move the end of the element.
-if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js can't stand in HTML");
+// A report inlines its script, so these sequences would change where the script element ends.
+if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js cannot be inlined in HTML");
 
 for (const [path, text] of files) {
-  // Touching a file that is right would have cargo build the program again.
+  // Rewriting an unchanged file would make cargo rebuild the program.
   if (existsSync(path) && read(path) === text) continue;
   if (process.argv.includes("--check")) {
-    console.error(`${relative("..", path)} is not what its sources give: run web/build`);
+    console.error(`${relative("..", path)} is out of date: run web/build`);
     process.exitCode = 1;
   } else {
     writeFileSync(path, text);

@@ -1,3 +1,3 @@
-" What comments look like.
+" Comment syntax.
 setlocal commentstring=//\ %s
 setlocal comments=s1:/*,mb:*,ex:*/,://

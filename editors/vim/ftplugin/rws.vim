@@ -1,4 +1,4 @@
-" What comments look like, and what a name is.
+" Comment syntax, and the characters allowed in identifiers.
 setlocal commentstring=//\ %s
 setlocal comments=s1:/*,mb:*,ex:*/,://
 setlocal iskeyword+=39

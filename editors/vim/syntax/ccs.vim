@@ -1,4 +1,4 @@
-" Processes of paramcheck: CCS. Choreographies have the same words.
+" Syntax of paramcheck's CCS processes. Choreographies have the same keywords.
 if exists('b:current_syntax')
   finish
 endif

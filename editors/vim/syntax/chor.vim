@@ -1,3 +1,3 @@
-" Choreographies of paramcheck.
+" Syntax of paramcheck's choreographies.
 runtime! syntax/ccs.vim
 let b:current_syntax = 'chor'

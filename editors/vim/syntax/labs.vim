@@ -1,10 +1,10 @@
-" Agents of paramcheck: LAbS.
+" Syntax of LAbS.
 if exists('b:current_syntax')
   finish
 endif
 
 syntax keyword labsDeclaration system stigmergy agent assume check
-syntax keyword labsDeclaration extern environment spawn link interface stigmergies Behavior Behavior
+syntax keyword labsDeclaration extern environment spawn link interface stigmergies Behavior Behaviour
 syntax keyword labsControl always finally eventually fairly fairly_inf ltl between from until thereIs precedes
 syntax keyword labsWord and or if then else of forall exists count pick where abs min max
 syntax keyword labsConstant true false undef id Skip Nil

@@ -1,4 +1,4 @@
-" Reconfigurable agents of paramcheck: R-CHECK, in both syntaxes.
+" Syntax of R-CHECK, in both dialects.
 if exists('b:current_syntax')
   finish
 endif

@@ -1,4 +1,4 @@
-" Rewriting systems of paramcheck.
+" Syntax of paramcheck's rewriting systems.
 if exists('b:current_syntax')
   finish
 endif
@@ -11,7 +11,7 @@ syntax match rwsNumber /\<\d\+\>/
 syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/
 syntax match rwsCall /\<[A-Za-z_][A-Za-z0-9_']*\ze\s*(/
-" Words only before a name.
+" These are keywords only before a name.
 syntax match rwsControl /\<\%(all\|some\|within\|\%(left\|right\)\s\+of\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\<\%(left\|right\|next\|first\|last\|above\|below\|meets\)\ze\s\+\%(of\>\)\@![A-Za-z_]/
 syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/

@@ -1,7 +1,7 @@
-// The client: starts `paramcheck lsp`, and shows what only an editor can: an answer with its trace as a peek.
+// The language client. It starts `paramcheck lsp`, and shows results and counterexamples in the editor.
 //
-// Everything else is the server's. Models that end in `.rs` are Rust to the editor until a setting, a first
-// line with "paramcheck model" in a comment, or a command says otherwise.
+// The server does everything else. VS Code treats a `.rs` file as Rust unless a setting, a first-line
+// comment containing "paramcheck model", or a command marks it as a model.
 
 import * as vscode from "vscode";
 import {
@@ -13,9 +13,9 @@ import {
   TransportKind,
 } from "vscode-languageclient/node";
 
-import { numbered, rustModel } from "./text";
+import { numbered, isMarkedAsModel } from "./text";
 
-/** What the server hands to the command that shows an answer. */
+/** The argument that the server passes to the command `paramcheck.showTrace`. */
 interface Trace {
   uri: string;
   name: string;
@@ -25,13 +25,13 @@ interface Trace {
   steps: { text: string; location: Location | null }[];
 }
 
-const SCHEME = "paramcheck-answer";
+const SCHEME = "paramcheck-result";
 const LANGUAGES = ["rws", "ccs", "chor", "labs", "rcheck"];
 
 let client: LanguageClient | undefined;
 
-/** Texts that are shown, by their addresses. */
-class Answers implements vscode.TextDocumentContentProvider {
+/** Read-only documents with results, by URI. */
+class ResultDocuments implements vscode.TextDocumentContentProvider {
   private readonly texts = new Map<string, string>();
   private readonly changed = new vscode.EventEmitter<vscode.Uri>();
   readonly onDidChange = this.changed.event;
@@ -49,14 +49,14 @@ class Answers implements vscode.TextDocumentContentProvider {
   }
 }
 
-const answers = new Answers();
+const results = new ResultDocuments();
 
-/** Shows the steps of a trace as a peek, and the whole answer beside; without steps, the answer alone. */
+/** Shows the steps of a trace in a peek view. A result without steps opens as a document to the side. */
 async function showTrace(trace: Trace): Promise<void> {
   const converter = client?.protocol2CodeConverter;
   const steps = trace.steps.filter((step) => step.location !== null);
   if (!converter || steps.length === 0) {
-    return answers.show(trace.name, trace.text);
+    return results.show(trace.name, trace.text);
   }
   const uri = vscode.Uri.parse(trace.uri);
   const locations = steps.map((step) => converter.asLocation(step.location as Location));
@@ -73,7 +73,7 @@ async function showTrace(trace: Trace): Promise<void> {
 let channel: vscode.OutputChannel | undefined;
 
 function output(): vscode.OutputChannel {
-  channel ??= vscode.window.createOutputChannel("paramcheck answers");
+  channel ??= vscode.window.createOutputChannel("paramcheck results");
   return channel;
 }
 
@@ -81,7 +81,7 @@ const stepStyle = vscode.window.createTextEditorDecorationType({
   after: { margin: "0 0 0 2em", color: new vscode.ThemeColor("editorCodeLens.foreground") },
 });
 
-/** Writes the texts of the steps behind the lines that they come from, until the text changes. */
+/** Shows each step after its source line, until the document changes. */
 function decorate(editor: vscode.TextEditor, trace: Trace, lines: string[]): void {
   const byLine = new Map<number, string[]>();
   trace.steps.forEach((step, position) => {
@@ -112,14 +112,14 @@ async function start(): Promise<void> {
       { scheme: "untitled", language },
     ]),
     middleware: {
-      // The client registers the server's commands; what they answer is shown here.
+      // The language client registers the server's commands; this displays their results.
       executeCommand: async (command, parameters, next) => {
         if (command === "paramcheck.showTrace") {
           return showTrace(parameters[0] as Trace);
         }
         const text: unknown = await next(command, parameters);
         if (command === "paramcheck.explain" && typeof text === "string") {
-          await answers.show(String(parameters[0]), text);
+          await results.show(String(parameters[0]), text);
         }
         return text;
       },
@@ -134,19 +134,19 @@ async function start(): Promise<void> {
   }
 }
 
-/** Takes a `.rs` document for a model, if the settings say so. */
-async function adopt(document: vscode.TextDocument): Promise<void> {
+/** Treats a `.rs` document as a model if the settings or its first line mark it as one. */
+async function detectModel(document: vscode.TextDocument): Promise<void> {
   const patterns = vscode.workspace.getConfiguration("paramcheck").get<string[]>("modelsInRust", []);
   const isWanted = patterns.some((pattern) => vscode.languages.match({ pattern }, document) > 0);
-  if (document.languageId === "rust" && (isWanted || rustModel(document.lineAt(0).text))) {
+  if (document.languageId === "rust" && (isWanted || isMarkedAsModel(document.lineAt(0).text))) {
     await vscode.languages.setTextDocumentLanguage(document, "rws");
   }
 }
 
 export async function activate(context: vscode.ExtensionContext): Promise<void> {
   context.subscriptions.push(
-    vscode.workspace.registerTextDocumentContentProvider(SCHEME, answers),
-    vscode.workspace.onDidOpenTextDocument(adopt),
+    vscode.workspace.registerTextDocumentContentProvider(SCHEME, results),
+    vscode.workspace.onDidOpenTextDocument(detectModel),
     vscode.workspace.onDidChangeTextDocument((change) => {
       const editors = vscode.window.visibleTextEditors;
       editors.filter((editor) => editor.document === change.document).forEach((editor) => {
@@ -164,7 +164,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
       await start();
     }),
   );
-  await Promise.all(vscode.workspace.textDocuments.map(adopt));
+  await Promise.all(vscode.workspace.textDocuments.map(detectModel));
   await start();
 }
 

@@ -1,11 +1,11 @@
-// Words, without the editor.
+// Text helpers that do not depend on VS Code.
 
-/** Whether the first line of a `.rs` file says that it is a model. */
-export function rustModel(firstLine: string): boolean {
+/** Whether the first line of a `.rs` file marks it as a model. */
+export function isMarkedAsModel(firstLine: string): boolean {
   return /^\/\/.*\bparamcheck model\b/.test(firstLine);
 }
 
-/** The steps with their numbers. */
+/** Prefixes each step with its number. */
 export function numbered(steps: string[]): string[] {
   return steps.map((step, position) => `${position + 1}. ${step}`);
 }

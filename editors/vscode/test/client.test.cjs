@@ -1,32 +1,32 @@
-// The client without an editor: what it asks of VS Code, which is a mock here, and of the language client.
+// Tests the extension's calls to VS Code and to the language client, both of which are mocked.
 //
-// `npm run test:client` compiles it first. That VS Code does what it is asked is not tested.
+// `npm run test:client` compiles the extension first. The behavior of VS Code itself is not tested.
 
 const assert = require("node:assert/strict");
 const Module = require("node:module");
 const path = require("node:path");
 const { beforeEach, test } = require("node:test");
 
-/** What was asked of the editor, in order: a name and its arguments. */
+/** The recorded calls, in order: each is a name followed by its arguments. */
 let calls;
-/** The handlers that were registered, by name. */
+/** The registered handlers, by name. */
 let handlers;
-/** What the settings say. */
+/** The user's settings. */
 let settings;
-/** Why the server does not start, if it does not. */
-let refusal;
+/** The error with which the server fails to start, if any. */
+let startError;
 
-const note = (name, result) => (...given) => {
+const record = (name, result) => (...given) => {
   calls.push([name, ...given]);
   return result?.(...given);
 };
-const asked = (name) => calls.filter((call) => call[0] === name).map((call) => call.slice(1));
+const callsTo = (name) => calls.filter((call) => call[0] === name).map((call) => call.slice(1));
 const register = (kind) => (name, handler) => {
   handlers[typeof name === "string" ? name : kind] = handler ?? name;
   return { dispose() {} };
 };
 
-const editor = (document) => ({ document, setDecorations: note("setDecorations") });
+const editor = (document) => ({ document, setDecorations: record("setDecorations") });
 const text = (languageId, ...lines) => ({
   languageId,
   lineCount: lines.length,
@@ -37,29 +37,29 @@ const shown = text("rws", "a", "b", "c");
 const vscode = {
   EventEmitter: class {
     event = "event";
-    fire = note("changed");
+    fire = record("changed");
   },
   ThemeColor: class {},
   Uri: { from: ({ scheme, path }) => `${scheme}:${path}`, parse: (uri) => `parsed ${uri}` },
   ViewColumn: { Beside: -2 },
-  commands: { registerCommand: register(), executeCommand: note("executeCommand") },
+  commands: { registerCommand: register(), executeCommand: record("executeCommand") },
   languages: {
     match: ({ pattern }, document) => (document.path?.includes(pattern) ? 10 : 0),
-    setTextDocumentLanguage: note("setTextDocumentLanguage"),
+    setTextDocumentLanguage: record("setTextDocumentLanguage"),
   },
   window: {
-    createOutputChannel: () => ({ replace: note("replace") }),
+    createOutputChannel: () => ({ replace: record("replace") }),
     createTextEditorDecorationType: () => "style",
-    setStatusBarMessage: note("setStatusBarMessage"),
-    showErrorMessage: note("showErrorMessage"),
-    showTextDocument: note("showTextDocument", () => editor(shown)),
+    setStatusBarMessage: record("setStatusBarMessage"),
+    showErrorMessage: record("showErrorMessage"),
+    showTextDocument: record("showTextDocument", () => editor(shown)),
     visibleTextEditors: [],
   },
   workspace: {
-    getConfiguration: () => ({ get: (name, usual) => settings[name] ?? usual }),
+    getConfiguration: () => ({ get: (name, fallback) => settings[name] ?? fallback }),
     onDidChangeTextDocument: register("changed"),
     onDidOpenTextDocument: register("opened"),
-    openTextDocument: note("openTextDocument", (uri) => uri),
+    openTextDocument: record("openTextDocument", (uri) => uri),
     registerTextDocumentContentProvider: register("provider"),
     textDocuments: [],
   },
@@ -73,8 +73,8 @@ class LanguageClient {
       asPosition: (position) => `position ${position.line}`,
     };
   }
-  start = note("start", () => (refusal ? Promise.reject(refusal) : Promise.resolve()));
-  stop = note("stop");
+  start = record("start", () => (startError ? Promise.reject(startError) : Promise.resolve()));
+  stop = record("stop");
 }
 
 const load = Module._load;
@@ -84,7 +84,7 @@ Module._load = (name, ...rest) => {
   return load(name, ...rest);
 };
 
-/** The extension, loaded and activated anew. */
+/** Reloads and activates the extension. */
 async function activated() {
   const file = path.join(__dirname, "..", "out", "test", "extension.cjs");
   delete require.cache[file];
@@ -94,31 +94,31 @@ async function activated() {
   return { extension, context };
 }
 
-/** How the client answers a command of the server's. */
-const execute = (command, parameters, next = note("next")) =>
-  asked("LanguageClient")[0][3].middleware.executeCommand(command, parameters, next);
+/** Runs a server command through the client's middleware. */
+const execute = (command, parameters, next = record("next")) =>
+  callsTo("LanguageClient")[0][3].middleware.executeCommand(command, parameters, next);
 
 beforeEach(() => {
-  [calls, handlers, settings, refusal] = [[], {}, {}, undefined];
+  [calls, handlers, settings, startError] = [[], {}, {}, undefined];
 });
 
-test("it starts the server that the settings name, for its three languages", async () => {
+test("it starts the configured server for all languages", async () => {
   settings = { path: "/opt/paramcheck", timeLimit: 7 };
   const { context } = await activated();
-  const [[id, , server, options]] = asked("LanguageClient");
+  const [[id, , server, options]] = callsTo("LanguageClient");
   assert.equal(id, "paramcheck");
   assert.equal(server.command, "/opt/paramcheck");
   assert.deepEqual(server.args, ["lsp", "--time-limit", "7"]);
-  const languages = new Set(options.documentSelector.map((one) => one.language));
+  const languages = new Set(options.documentSelector.map((selector) => selector.language));
   assert.deepEqual([...languages], ["rws", "ccs", "chor", "labs", "rcheck"]);
-  assert.equal(asked("start").length, 1);
+  assert.equal(callsTo("start").length, 1);
   assert.equal(context.subscriptions.length, 5);
 });
 
-test("a server that does not start is reported, with the setting that helps", async () => {
-  refusal = new Error("no such program");
+test("a failure to start the server is reported with a hint", async () => {
+  startError = new Error("no such program");
   await activated();
-  const [[message]] = asked("showErrorMessage");
+  const [[message]] = callsTo("showErrorMessage");
   assert.match(message, /no such program/);
   assert.match(message, /paramcheck\.path/);
 });
@@ -126,9 +126,9 @@ test("a server that does not start is reported, with the setting that helps", as
 test("commands restart and stop the server", async () => {
   const { extension } = await activated();
   await handlers["paramcheck.restart"]();
-  assert.deepEqual([asked("stop").length, asked("start").length], [1, 2]);
+  assert.deepEqual([callsTo("stop").length, callsTo("start").length], [1, 2]);
   await extension.deactivate();
-  assert.equal(asked("stop").length, 2);
+  assert.equal(callsTo("stop").length, 2);
 });
 
 test("a .rs file is a model if its first line or a setting says so", async () => {
@@ -144,11 +144,11 @@ test("a .rs file is a model if its first line or a setting says so", async () =>
   for (const [document, expected] of cases) {
     calls = [];
     await handlers.opened(document);
-    assert.deepEqual(asked("setTextDocumentLanguage"), expected ? [[document, "rws"]] : []);
+    assert.deepEqual(callsTo("setTextDocumentLanguage"), expected ? [[document, "rws"]] : []);
   }
   vscode.window.activeTextEditor = editor(rust);
   await handlers["paramcheck.treatAsModel"]();
-  assert.deepEqual(asked("setTextDocumentLanguage"), [[rust, "rws"]]);
+  assert.deepEqual(callsTo("setTextDocumentLanguage"), [[rust, "rws"]]);
   vscode.window.activeTextEditor = undefined;
 });
 
@@ -162,7 +162,7 @@ const trace = (steps) => ({
   steps,
 });
 
-test("the steps of a trace are a peek, and stand behind their lines", async () => {
+test("the steps of a trace appear in a peek view and after their lines", async () => {
   await activated();
   const steps = [
     { text: "one", location: at(1) },
@@ -171,7 +171,7 @@ test("the steps of a trace are a peek, and stand behind their lines", async () =
     { text: "far", location: at(9) },
   ];
   await execute("paramcheck.showTrace", [trace(steps)]);
-  const peek = asked("executeCommand")[0];
+  const peek = callsTo("executeCommand")[0];
   assert.deepEqual(peek, [
     "editor.action.peekLocations",
     "parsed u",
@@ -179,32 +179,32 @@ test("the steps of a trace are a peek, and stand behind their lines", async () =
     ["at 1", "at 1", "at 9"],
     "peek",
   ]);
-  const [[style, decorations]] = asked("setDecorations");
+  const [[style, decorations]] = callsTo("setDecorations");
   assert.equal(style, "style");
   assert.deepEqual(
-    decorations.map((one) => [one.range, one.renderOptions.after.contentText]),
-    // A line that the text no longer has is its last.
+    decorations.map((decoration) => [decoration.range, decoration.renderOptions.after.contentText]),
+    // A step beyond the end of the document is shown on the last line.
     [["line 1", "1. one   3. three"], ["line 2", "4. far"]],
   );
-  // As the text changes they go.
+  // An edit removes the decorations.
   vscode.window.visibleTextEditors = [editor(shown), editor(text("rws"))];
   calls = [];
   handlers.changed({ document: shown });
-  assert.deepEqual(asked("setDecorations"), [["style", []]]);
+  assert.deepEqual(callsTo("setDecorations"), [["style", []]]);
   vscode.window.visibleTextEditors = [];
 });
 
-test("an answer without steps, and an explanation, are texts beside", async () => {
+test("results without steps and explanations open as documents", async () => {
   await activated();
   await execute("paramcheck.showTrace", [trace([])]);
-  assert.deepEqual(asked("openTextDocument"), [["paramcheck-answer:/exclusion.txt"]]);
-  const provider = handlers["paramcheck-answer"];
-  assert.equal(provider.provideTextDocumentContent("paramcheck-answer:/exclusion.txt"), "all of it");
-  const answer = await execute("paramcheck.explain", ["E0201"], () => "what it means");
-  assert.equal(answer, "what it means");
-  assert.equal(provider.provideTextDocumentContent("paramcheck-answer:/E0201.txt"), "what it means");
-  assert.equal(provider.provideTextDocumentContent("paramcheck-answer:/E0202.txt"), "");
-  // What is none of these goes through.
+  assert.deepEqual(callsTo("openTextDocument"), [["paramcheck-result:/exclusion.txt"]]);
+  const provider = handlers["paramcheck-result"];
+  assert.equal(provider.provideTextDocumentContent("paramcheck-result:/exclusion.txt"), "all of it");
+  const response = await execute("paramcheck.explain", ["E0201"], () => "what it means");
+  assert.equal(response, "what it means");
+  assert.equal(provider.provideTextDocumentContent("paramcheck-result:/E0201.txt"), "what it means");
+  assert.equal(provider.provideTextDocumentContent("paramcheck-result:/E0202.txt"), "");
+  // Other commands pass through unchanged.
   const before = calls.length;
   assert.equal(await execute("other", [1], () => 5), 5);
   assert.equal(calls.length, before);

@@ -1,4 +1,4 @@
-//! Joining a cluster, running a command on it, and reporting how that went.
+//! Joins a cluster, runs a command on it, and reports the cluster's statistics.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -23,8 +23,8 @@ use crate::cli::supervisor::{self, REACHED};
 /// The default of `--patience`.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// The arguments that may differ between processes, or that are compared in another way. Every other one must be
-/// equal, so that a new option is safe by default.
+/// The arguments that may differ between processes, or that are compared separately. All others must be
+/// equal, so a new option is safe by default.
 const UNCOMPARED: [&str; 21] = [
     "words",
     "language-options",
@@ -49,12 +49,12 @@ const UNCOMPARED: [&str; 21] = [
     "resume",
 ];
 
-/// The processes must agree on this option, but a run may be resumed with another value.
+/// All processes must agree on this option, but a search may be resumed with a different value.
 const MAX_STATES: &str = "--max-states";
 
-/// The options of a call that determine its results, with their values as typed.
+/// Returns the options that determine the results, with their values as typed.
 fn compared_options(arguments: &ArgMatches) -> BTreeMap<String, String> {
-    // The groups that clap derives have the names of their types.
+    // Skip the groups that clap derives, which are named after their types.
     let is_compared = |id: &&str| id.starts_with(char::is_lowercase) && !UNCOMPARED.contains(id);
     let option = |id: &str| {
         let name = match id {
@@ -92,7 +92,7 @@ pub(super) fn run(
                 NotMet::Missing(problem) => (problem, Exit::Unknown),
             };
             session.fail(&problem.message, &problem.help, exit);
-            record(session, shape, Summary { broke_off: Some(problem.message), ..Summary::default() });
+            record(session, shape, Summary { abort_reason: Some(problem.message), ..Summary::default() });
             return Ok(());
         }
     };
@@ -101,7 +101,7 @@ pub(super) fn run(
     session.each_input(inputs, &mut |session, input| {
         let result = work(session, input, Some(&ForInput { cluster: &dataflow, position }));
         if let Err(Error::Failure(Failure::Stopped(stop))) = result {
-            // The others then name this limit, and not the loss of a process.
+            // The other processes then report this limit instead of a lost process.
             REACHED.stop(stop);
         }
         position += 1;
@@ -110,7 +110,7 @@ pub(super) fn run(
     let report = record(session, shape, dataflow.summary());
     if let Some(problem) = dataflow.problem() {
         session.fail(&problem.message, &problem.help, Exit::InputError);
-    } else if report.broke_off.is_some() {
+    } else if report.abort_reason.is_some() {
         session.raise(Exit::Unknown);
         session.note(&report.to_string());
     } else if !session.style(false).quiet {
@@ -125,11 +125,11 @@ fn read_hosts(path: &std::path::Path) -> Result<Hosts, Box<Rejected>> {
     Hosts::parse(&source.text).map_err(|diagnostic| Box::new(Rejected { diagnostic, source: Some(source) }))
 }
 
-/// The parts of the inputs on which the processes must agree, by the names that messages use.
+/// Returns the aspects of the inputs on which all processes must agree, each with its name in messages.
 fn describe(inputs: &[Input]) -> Result<[(&'static str, String); 3], Error> {
     let mut texts = Vec::new();
     for path in inputs.iter().map(|input| &input.path).dedup() {
-        // Each file is read twice: here, and by the command.
+        // Each file is read twice: here and by the command.
         if files::is_stream(path) {
             return Err(Error::usage(format!("{OPTIONS} need files, not standard input or pipes")));
         }
@@ -176,17 +176,17 @@ fn join(
     })
 }
 
-/// Puts the report into the document.
+/// Adds the cluster report to the JSON document and returns it.
 fn record(session: &Session, shape: Shape, summary: Summary) -> ClusterReport {
-    let (Shape { process, processes, workers }, Summary { rounds, bytes_sent, level, broke_off }) =
+    let (Shape { process, processes, workers }, Summary { rounds, bytes_sent, level, abort_reason }) =
         (shape, summary);
-    let report = ClusterReport { process, processes, workers, rounds, bytes_sent, level, broke_off };
+    let report = ClusterReport { process, processes, workers, rounds, bytes_sent, level, abort_reason };
     session.edit_document(|document| document.cluster = Some(report.clone()));
     report
 }
 
-/// The cluster as one input sees it. A language names a search only within its model, so this renames the searches
-/// to keep the checkpoints of different inputs apart.
+/// The cluster as seen by one input. A language's job ids are unique only within a model, so this wrapper
+/// offsets them to keep the checkpoints of different inputs separate.
 #[derive(Debug)]
 struct ForInput<'a> {
     cluster: &'a dyn Cluster,
@@ -194,7 +194,7 @@ struct ForInput<'a> {
 }
 
 impl ForInput<'_> {
-    /// The names of jobs are hashes, so adding to them gives no more collisions than hashing again.
+    /// Offsets a job id. Ids are hashes, so adding an offset causes no more collisions than rehashing would.
     fn rename(&self, job: u64) -> u64 {
         job.wrapping_add(self.position)
     }

@@ -1,4 +1,4 @@
-//! The terms of `docs/reference/glossary.md`, which is compiled in.
+//! Looks up terms in `docs/reference/glossary.md`, which is embedded in the binary.
 
 use itertools::Itertools;
 
@@ -12,7 +12,7 @@ struct Entry {
 }
 
 impl Entry {
-    /// The names of the term.
+    /// Returns the names of the term.
     fn names(&self) -> impl Iterator<Item = &'static str> {
         self.term.split([',', '(', ')']).map(str::trim).filter(|name| !name.is_empty())
     }
@@ -24,18 +24,18 @@ fn entries() -> impl Iterator<Item = Entry> {
         .map(|(term, meaning)| Entry { term, meaning })
 }
 
-/// The names of all terms.
+/// Returns the names of all terms.
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
     entries().flat_map(|entry| entry.names().collect_vec())
 }
 
-/// The definition of a term, followed by its example if it has one. A kind of invariant may have a bound, as in
-/// `exactly:2`.
+/// Returns the definition of a term, followed by its example if it has one. A kind of invariant may carry a
+/// bound, as in `exactly:2`.
 pub(in crate::cli) fn define(word: &str) -> Option<String> {
     let word = word.trim().to_lowercase();
     let word = word.split_once(':').map_or(word.as_str(), |(kind, _)| kind);
     let word = word.strip_suffix("-one").unwrap_or(word);
-    // Options name some terms by their first word only.
+    // Option values abbreviate some terms to their first word.
     let spellings = ["", " set", " pair", " interaction"].map(|noun| format!("{word}{noun}"));
     let is_named = |entry: &Entry, spelling: &str| entry.names().any(|name| name.to_lowercase() == spelling);
     let entry = (entries().find(|entry| entry.term.to_lowercase() == word)).or_else(|| {

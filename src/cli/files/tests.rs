@@ -8,7 +8,7 @@ fn rejection(bytes: &[u8]) -> (Diagnostic, Option<SourceFile>) {
 }
 
 #[test]
-fn bytes_that_are_no_utf8_are_pointed_at() {
+fn invalid_utf8_is_reported_with_its_position() {
     let (diagnostic, source) = rejection(b"system \xe9;\n");
     assert_eq!(diagnostic.message, "`m.rs` is not UTF-8: invalid byte at offset 7");
     let (source, span) = (source.unwrap(), diagnostic.labels[0].span);
@@ -19,12 +19,12 @@ fn bytes_that_are_no_utf8_are_pointed_at() {
 }
 
 #[test]
-fn a_byte_order_mark_is_no_text() {
+fn a_byte_order_mark_is_removed() {
     assert_eq!(decode("m.rs".into(), b"\xef\xbb\xbfsystem".to_vec()).unwrap().0.text, "system");
 }
 
 #[test]
-fn reading_ends_at_the_limit() {
+fn reading_stops_at_the_size_limit() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("model.rs");
     write(&path, Mode::Replace, "12345").unwrap();
@@ -34,14 +34,14 @@ fn reading_ends_at_the_limit() {
 }
 
 #[test]
-fn names_show_no_control_characters() {
+fn control_characters_in_names_are_escaped() {
     assert_eq!(name(Path::new("a\x1b[31m\n.rs")), "a\\u{1b}[31m\\n.rs");
     assert_eq!(name(Path::new("-")), "<stdin>");
     assert_eq!(name(Path::new("größe.rs")), "größe.rs");
 }
 
 #[test]
-fn a_misspelt_command_is_suggested() {
+fn a_misspelled_command_gets_a_suggestion() {
     let Rejected { diagnostic, .. } = *read(Path::new("certfy"), 1).unwrap_err();
     assert!(diagnostic.help.unwrap().contains("paramcheck certify"));
     let Rejected { diagnostic, .. } = *read(Path::new("fmt"), 1).unwrap_err();

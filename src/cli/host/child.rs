@@ -1,7 +1,8 @@
-//! A child process with limits on time, memory and output, which leaves nothing behind.
+//! Runs a child process with limits on time, memory and output, and cleans up after it.
 //!
-//! The child leads a process group of its own. Whatever ends the job (the child, a limit, a signal, a panic), the
-//! whole group is killed. A process that leaves the group is neither killed nor waited for.
+//! The child leads its own process group. The whole group is killed when the job ends, whether the child
+//! exits, a limit is reached, a signal arrives or this thread panics. A process that leaves the group is
+//! neither killed nor waited for.
 
 use std::io::{self, Read};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -20,25 +21,25 @@ use crate::cli::supervisor::memory::number_in;
 
 /// The maximum number of bytes that a child may write to a stream.
 const MAX_OUTPUT: usize = 64 << 20;
-/// The first and the longest interval between polls. Most jobs are short.
+/// The initial and the maximum interval between polls. Most jobs are short.
 const MIN_POLL: Duration = Duration::from_millis(1);
 const MAX_POLL: Duration = Duration::from_millis(10);
-/// The time to wait for the rest of the output after the child has ended.
+/// The time to wait for remaining output after the child has exited.
 const DRAIN: Duration = Duration::from_secs(5);
 
-/// A running child; dropping it ends it with its whole group.
+/// A running child. Dropping it kills its whole process group.
 struct Running(Child, Option<Registration>);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // The group first: its id may be reused once the leader has been waited for.
+        // Kill the group first: its id may be reused once the leader has been reaped.
         self.1 = None;
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
 }
 
-/// Runs a program in a folder. Its process group may use `max_memory` bytes.
+/// Runs `program` in `folder`. Its process group may use up to `max_memory` bytes.
 pub(super) fn run(
     program: &Path,
     arguments: &[String],
@@ -50,7 +51,7 @@ pub(super) fn run(
     command
         .args(arguments)
         .current_dir(folder)
-        // The program's temporary files are removed with the folder, and its messages are in English.
+        // Temporary files then disappear with the folder, and messages are in English.
         .env("TMPDIR", folder)
         .env("LC_ALL", "C")
         .stdin(Stdio::null())
@@ -63,15 +64,15 @@ pub(super) fn run(
     let (child, group) = leftovers::register(|| command.spawn(), |child| Leftover::ProcessGroup(child.id()))
         .map_err(cannot_run)?;
     let mut child = Running(child, Some(group));
-    let is_too_much = Arc::new(AtomicBool::new(false));
-    let check_output = || match is_too_much.load(Ordering::Relaxed) {
+    let is_over_limit = Arc::new(AtomicBool::new(false));
+    let check_output = || match is_over_limit.load(Ordering::Relaxed) {
         true => {
             Err(HostError::Failed(format!("{} writes more than {} MiB", program.display(), MAX_OUTPUT >> 20)))
         }
         false => Ok(()),
     };
-    let output = listen(child.0.stdout.take(), &is_too_much);
-    let errors = listen(child.0.stderr.take(), &is_too_much);
+    let output = read_in_background(child.0.stdout.take(), &is_over_limit);
+    let errors = read_in_background(child.0.stderr.take(), &is_over_limit);
     let (mut interval, mut memory) = (MIN_POLL, None);
     let status = loop {
         memory = memory.max(memory_of_group(child.0.id()));
@@ -97,24 +98,27 @@ fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Reads a stream to its end, or to [`MAX_OUTPUT`].
-fn listen(stream: Option<impl Read + Send + 'static>, is_too_much: &Arc<AtomicBool>) -> Receiver<Vec<u8>> {
+/// Reads a stream on a new thread, until its end or until [`MAX_OUTPUT`] is exceeded.
+fn read_in_background(
+    stream: Option<impl Read + Send + 'static>,
+    is_over_limit: &Arc<AtomicBool>,
+) -> Receiver<Vec<u8>> {
     let (send, receive) = channel();
-    let is_too_much = Arc::clone(is_too_much);
+    let is_over_limit = Arc::clone(is_over_limit);
     std::thread::spawn(move || {
         let mut bytes = Vec::new();
         if let Some(stream) = stream {
             let _ = stream.take(MAX_OUTPUT as u64 + 1).read_to_end(&mut bytes);
         }
         if bytes.len() > MAX_OUTPUT {
-            is_too_much.store(true, Ordering::Relaxed);
+            is_over_limit.store(true, Ordering::Relaxed);
         }
         let _ = send.send(bytes);
     });
     receive
 }
 
-/// The resident memory of the processes of a group, in bytes, where the system reports it.
+/// Returns the total resident memory of a process group in bytes, if the system reports it.
 fn memory_of_group(group: u32) -> Option<u64> {
     let entries = std::fs::read_dir("/proc").ok()?;
     let mut total = None;
@@ -130,9 +134,9 @@ fn memory_of_group(group: u32) -> Option<u64> {
     total
 }
 
-/// The resident memory of a process, in kB, if it is of this group.
+/// Returns the resident memory of `process` in kB, if it belongs to `group`.
 fn memory_in_group(process: &Path, group: u32) -> Option<u64> {
-    // PID (NAME) STATE PARENT GROUP …, where NAME may be anything.
+    // The format is PID (NAME) STATE PARENT GROUP …, and NAME may contain any character.
     let stat = std::fs::read_to_string(process.join("stat")).ok()?;
     let own = stat.rsplit_once(')')?.1.split_whitespace().nth(2)?;
     if own.parse() != Ok(group) {

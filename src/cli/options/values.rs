@@ -1,4 +1,4 @@
-//! Parsers for the values of options.
+//! Parsers for option values.
 
 use std::num::{IntErrorKind, ParseIntError};
 use std::ops::RangeInclusive;
@@ -13,7 +13,7 @@ use super::AssumedFairness;
 use crate::cli::command::renamed;
 
 const MAX_SIZE: usize = 1000;
-/// The longest list of instances that is enumerated to find one by its number.
+/// The largest value of `--instance`. Finding an instance by its number enumerates all earlier ones.
 const MAX_INSTANCE: usize = 1_000_000;
 const MAX_THREADS: usize = 1024;
 

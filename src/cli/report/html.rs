@@ -1,4 +1,5 @@
-//! A report as one file of HTML: the page without its editor, and the compressed results.
+//! Renders a report as one HTML file, which contains the web page without its editor and the compressed
+//! results.
 
 use std::io;
 
@@ -9,19 +10,19 @@ use flate2::write::GzEncoder;
 
 use crate::page::Report;
 
-/// The licenses of the packages in the scripts.
+/// The licenses of the packages bundled in the scripts.
 pub(in crate::cli) const LICENSES: &str = include_str!("../../../web/dist/LICENSES.txt");
 const TEMPLATE: &str = include_str!("../../../web/report.html");
 const STYLE: &str = include_str!("../../../web/dist/report.css");
 const SCRIPT: &str = include_str!("../../../web/dist/report.js");
 
-/// The file that shows `report`.
-pub(in crate::cli) fn of(report: &Report) -> io::Result<String> {
+/// Renders `report` as an HTML document.
+pub(in crate::cli) fn render(report: &Report) -> io::Result<String> {
     let mut packed = GzEncoder::new(Vec::new(), Compression::default());
     io::Write::write_all(&mut packed, &serde_json::to_vec(report)?)?;
     let data = STANDARD.encode(packed.finish()?);
     let mut html = String::new();
-    // In one pass: the inserted texts may contain braces themselves.
+    // Substitute in one pass, because the inserted texts may themselves contain braces.
     for piece in TEMPLATE.split("{{") {
         let (name, rest) = piece.split_once("}}").unwrap_or(("", piece));
         match name {
@@ -38,7 +39,7 @@ pub(in crate::cli) fn of(report: &Report) -> io::Result<String> {
     Ok(html)
 }
 
-/// The text that is shown where scripts do not run, as in the preview of an email.
+/// Returns the fallback HTML for viewers that do not run scripts, such as an email preview.
 fn summary(report: &Report) -> String {
     let mut html = String::new();
     for model in &report.models {

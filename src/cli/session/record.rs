@@ -1,4 +1,4 @@
-//! The results of a session so far, and how they are printed when the supervisor ends the process.
+//! The results of a session so far, and the code that prints them when the supervisor terminates the process.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, BufWriter, Write};
@@ -16,16 +16,17 @@ use crate::cli::exit::Exit;
 use crate::cli::supervisor::{self, PROGRESS, while_printable};
 use crate::diagnostic::DiagnosticReport;
 
-/// The number of values in the longest trace that there is time to print after an overrun.
+/// The maximum number of values in a trace that is printed after an overrun. A longer trace would take too
+/// long.
 const MAX_TRACE_VALUES: usize = 50_000;
 
-/// The number of pending properties above which those with a known result are printed first.
+/// The number of pending properties above which the ones with a known result are printed first.
 const MANY_PENDING: usize = 1_000;
 
 /// A property whose result has not been reported yet.
 pub(super) struct Pending {
     property: Property,
-    /// The result, if it only waits for its turn or its advice.
+    /// The result, if it is known and only waiting for earlier results or for advice.
     pub result: Option<Arc<CheckResult>>,
 }
 
@@ -36,17 +37,17 @@ pub(super) struct Record {
     pub document: Document,
     /// The language and the scope of the pending properties.
     pub subject: Option<(&'static str, Scope)>,
-    /// The pending properties of the current model, in the order of their announcement.
+    /// The pending properties of the current model, in the order in which they were announced.
     pending: BTreeMap<usize, Pending>,
-    /// The keys of `pending`, by the property's name.
+    /// The keys of `pending`, by property name.
     positions: BTreeMap<String, usize>,
     /// The number of properties of the current model that are about to be announced.
     pub unannounced: usize,
-    /// The files of the inputs that have not been begun.
+    /// The file names of the inputs that have not been started.
     pub later_files: VecDeque<String>,
-    /// The text before a verdict line.
+    /// The prefix of each verdict line.
     pub prefix: String,
-    /// The greatest exit code so far.
+    /// The most severe exit code so far.
     pub exit: Exit,
     announced: usize,
 }
@@ -56,12 +57,12 @@ impl Record {
         Record { document: Document::new(command), ..Record::default() }
     }
 
-    /// The name of the current file; empty if there is none.
+    /// Returns the name of the current file, or an empty string if there is none.
     pub(super) fn file(&self) -> String {
         self.document.files.last().map(|report| report.file.clone()).unwrap_or_default()
     }
 
-    /// The entry of a pending property, which is added if it is new.
+    /// Returns the entry of a pending property, and adds it if necessary.
     pub(super) fn announce(&mut self, property: &Property) -> &mut Pending {
         self.announced += 1;
         let position = *self.positions.entry(property.name.clone()).or_insert(self.announced);
@@ -83,7 +84,7 @@ impl Record {
         self.positions.clear();
     }
 
-    /// Lets the supervisor reserve the time to print what is outstanding.
+    /// Reports the amount of outstanding output to the supervisor, which reserves time to print it.
     pub(super) fn note_backlog(&self) {
         supervisor::set_backlog(self.pending.len() + self.later_files.len() + self.document.files.len());
     }
@@ -148,7 +149,7 @@ impl Record {
         };
         document.files.extend(while_printable(&self.later_files).map(unread));
         document.print()?;
-        // There is no time to free it.
+        // Keep the document alive: there is no time to deallocate it.
         self.document = document;
         Ok(self.exit_after(stop))
     }
@@ -163,13 +164,13 @@ impl Record {
         while_printable(first.into_iter().chain(rest))
     }
 
-    /// The statement about the pending properties that there was no time to list, if there are any.
+    /// Returns the message about the pending properties that could not be listed in time, if there are any.
     fn unlisted(&self, listed: usize, stop: Stop) -> Option<String> {
         let rest = self.pending.len() + self.unannounced - listed;
         (rest > 0).then(|| format!("the remaining properties ({rest}): {stop}"))
     }
 
-    /// The best result that is known for a pending property.
+    /// Returns the best known result for a pending property.
     fn result(&self, Pending { property, result, .. }: &Pending, stop: Stop) -> Option<CheckResult> {
         match result.as_deref() {
             Some(result) if result.trace().is_some_and(is_too_long) => {
@@ -198,7 +199,7 @@ impl Record {
     }
 }
 
-/// The remark on a verdict that was checked, but whose evidence is not printed.
+/// Returns the remark for a verdict whose evidence was checked but is not printed.
 fn without_details(stop: Stop) -> String {
     format!("{stop} before the details could be printed")
 }
@@ -220,7 +221,7 @@ fn without_trace(result: &CheckResult, stop: Stop) -> CheckResult {
     }
 }
 
-/// The placeholder for a trace that is lost. It has no variables, so it never replays.
+/// Returns a placeholder for an omitted trace. It has no variables, so replay always rejects it.
 fn empty_trace(language: &str, scope: &Scope) -> Trace {
     Trace::new(language, scope.settings.clone(), Vec::new())
 }

@@ -1,7 +1,7 @@
-//! Scratch folders and child processes, which must not outlive this process.
+//! Cleanup of scratch folders and child processes, which must not outlive this process.
 //!
-//! Their owners remove them when they are dropped. The supervisor ends the process without running destructors, so
-//! they are also registered here.
+//! Their owners normally remove them on drop. The supervisor terminates the process without running
+//! destructors, so they are also registered here.
 
 use std::io;
 use std::path::PathBuf;
@@ -21,7 +21,8 @@ pub(in crate::cli) enum Leftover {
 static ALL: Mutex<Vec<Leftover>> = Mutex::new(Vec::new());
 
 impl Leftover {
-    /// Kills or deletes it. A failure means that it is gone already, or that nothing more can be done.
+    /// Kills or deletes the resource. Errors are ignored: either it is already gone, or nothing more can be
+    /// done.
     fn remove(&self) {
         match self {
             Leftover::ProcessGroup(leader) => {
@@ -34,7 +35,7 @@ impl Leftover {
     }
 }
 
-/// Removes a [`Leftover`] when dropped.
+/// A guard that removes a [`Leftover`] when dropped.
 pub(in crate::cli) struct Registration(Leftover);
 
 impl Drop for Registration {
@@ -45,10 +46,10 @@ impl Drop for Registration {
     }
 }
 
-/// Creates a resource and registers it. The supervisor cannot end the process between the two.
+/// Creates a resource and registers it. The supervisor cannot terminate the process between the two steps.
 ///
 /// # Errors
-/// Those of `create`.
+/// `create` fails.
 pub(in crate::cli) fn register<T>(
     create: impl FnOnce() -> io::Result<T>,
     describe: impl FnOnce(&T) -> Leftover,
@@ -60,8 +61,8 @@ pub(in crate::cli) fn register<T>(
     Ok((resource, Registration(leftover)))
 }
 
-/// Removes everything, the latest first: a child goes before the folder that it writes to. Nothing can be
-/// registered while the returned lock is held.
+/// Removes all resources in reverse order of creation, so a child is killed before its folder is deleted.
+/// Nothing can be registered while the returned lock is held.
 pub(super) fn remove_all() -> MutexGuard<'static, Vec<Leftover>> {
     let all = lock(&ALL);
     all.iter().rev().for_each(Leftover::remove);

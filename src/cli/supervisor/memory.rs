@@ -1,4 +1,4 @@
-//! The memory of this process and of the machine, as Linux reports it. Other systems report nothing.
+//! Memory use of this process and of the machine, as reported by Linux. On other systems, it is unknown.
 
 use std::path::Path;
 use std::sync::LazyLock;
@@ -6,14 +6,14 @@ use std::sync::LazyLock;
 /// The resident memory of this process, in bytes.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::cli) struct Resident {
-    /// All of it.
+    /// The total.
     pub total: u64,
     /// The part that is mapped from files.
     pub mapped: u64,
 }
 
 impl Resident {
-    /// Measures it.
+    /// Measures the current resident memory.
     pub(in crate::cli) fn now() -> Option<Self> {
         let status = std::fs::read_to_string("/proc/self/status").ok()?;
         let bytes = |key| number_in(&status, key).map(|kib| kib * 1024);
@@ -22,7 +22,7 @@ impl Resident {
     }
 }
 
-/// The total of [`Resident`].
+/// Returns the total resident memory, in bytes.
 pub(super) fn resident() -> Option<u64> {
     Some(Resident::now()?.total)
 }
@@ -36,14 +36,14 @@ static MAX_DATA: LazyLock<Option<u64>> = LazyLock::new(|| number("/proc/self/lim
 /// The virtual memory of a process under `ulimit -v` or `ulimit -d`, in bytes.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Virtual {
-    /// The writable memory that is allocated, whether it is resident or not.
+    /// The allocated writable memory, whether resident or not.
     pub allocated: u64,
-    /// The value of `allocated` at which the system refuses allocations.
+    /// The value of `allocated` at which allocations fail.
     pub capacity: u64,
 }
 
 impl Virtual {
-    /// Measures it. Returns `None` if neither limit is set.
+    /// Measures the current virtual memory. Returns `None` if neither limit is set.
     pub(super) fn now() -> Option<Self> {
         MAX_ADDRESSES.or(*MAX_DATA)?;
         let status = std::fs::read_to_string("/proc/self/status").ok()?;
@@ -56,16 +56,17 @@ impl Virtual {
         Some(Virtual { allocated, capacity: addresses.into_iter().chain(*MAX_DATA).min()? })
     }
 
-    /// The number of bytes that can be allocated before `percent` of the capacity is in use.
+    /// Returns the number of bytes that can be allocated before `percent` of the capacity is in use.
     pub(super) fn room_below(self, percent: u64) -> u64 {
         (self.capacity / 100 * percent).saturating_sub(self.allocated)
     }
 }
 
-/// The default memory limit, in bytes: two thirds of what this process has or could still get. It falls when other
-/// processes take memory, so several runs on one machine do not exhaust it together.
-pub(in crate::cli) fn affordable() -> Option<u64> {
-    /// Much of an address space is reserved and never used, so only half of a limited one counts.
+/// Returns the default memory limit in bytes: two thirds of the memory that this process uses or could still
+/// get. The limit shrinks when other processes allocate memory, so concurrent runs do not exhaust the
+/// machine.
+pub(in crate::cli) fn default_limit() -> Option<u64> {
+    /// Much of an address space is reserved but never used, so only half of such a limit counts.
     static QUOTA: LazyLock<Option<u64>> = LazyLock::new(|| {
         let limits = MAX_ADDRESSES.iter().chain(&*MAX_DATA).map(|bytes| bytes / 2);
         limits.chain(control_group_limit()).min()
@@ -74,8 +75,8 @@ pub(in crate::cli) fn affordable() -> Option<u64> {
     machine.into_iter().chain(*QUOTA).min().map(|bytes| bytes / 3 * 2)
 }
 
-/// The lowest limit among the control groups of this process and their ancestors, in bytes. Containers and batch
-/// schedulers set these.
+/// Returns the lowest memory limit among the control groups of this process and their ancestors, in bytes.
+/// Containers and batch schedulers set these limits.
 fn control_group_limit() -> Option<u64> {
     let groups = std::fs::read_to_string("/proc/self/cgroup").ok()?;
     let limit = |line: &str| {
@@ -93,12 +94,12 @@ fn control_group_limit() -> Option<u64> {
     groups.lines().filter_map(limit).min()
 }
 
-/// The number after `key`, in the first line of the file that starts with `key`.
+/// Returns the number after `key` in the first line of the file that starts with `key`.
 fn number(path: impl AsRef<Path>, key: &str) -> Option<u64> {
     number_in(&std::fs::read_to_string(path).ok()?, key)
 }
 
-/// Like [`number`], in a text.
+/// Like [`number`], but searches `text`.
 pub(in crate::cli) fn number_in(text: &str, key: &str) -> Option<u64> {
     text.lines().find_map(|line| line.strip_prefix(key))?.split_whitespace().next()?.parse().ok()
 }

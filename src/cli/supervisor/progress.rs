@@ -1,7 +1,7 @@
 //! The progress line on standard error.
 //!
-//! It has a thread of its own, because a terminal may block and the supervisor must not. There is no total to draw
-//! a bar for, only a phase and a count.
+//! It is drawn on its own thread, because a terminal may block and the supervisor must not. The total amount
+//! of work is unknown, so the line shows a phase and a count instead of a bar.
 
 use std::io::{self, StderrLock, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -22,7 +22,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// Moves to the start of the line and clears it.
 const CLEAR: &str = "\r\x1b[K";
 
-/// The work that the line is about.
+/// The task that the line describes.
 struct Task {
     title: String,
     begin: Instant,
@@ -36,7 +36,7 @@ pub(in crate::cli) fn show(title: &str) {
     static THREAD: Once = Once::new();
     PROGRESS.enter(Phase::Starting);
     *lock(&TASK) = Some(Task { title: printable::escape(title), begin: Instant::now() });
-    // Without a thread there is no progress line, but still a result.
+    // If the thread cannot be spawned, the command simply runs without a progress line.
     THREAD.call_once(|| drop(thread::Builder::new().spawn(draw)));
 }
 
@@ -70,9 +70,9 @@ pub(in crate::cli) fn erase() -> StderrLock<'static> {
     error
 }
 
-/// The text of the line: `ring.rs: exclusion: exploring, 12,345 states, 3.2 s`.
+/// Formats the line, as in `ring.rs: two_tokens: exploring, 12,345 states, 3.2 s`.
 pub(super) fn line(title: &str, progress: &Progress, elapsed: Duration) -> String {
     let line = format!("{title}: {}, {:.1} s", text::progress(progress), elapsed.as_secs_f64());
-    // A line that wraps cannot be rewritten, and 79 columns fit everywhere.
+    // A wrapped line cannot be overwritten, and 79 columns fit on any terminal.
     line.chars().take(79).collect()
 }

@@ -18,14 +18,14 @@ fn the_time_limit_escalates_within_a_second() {
 }
 
 #[test]
-fn a_backlog_of_results_shortens_the_grace_period_but_not_the_second() {
+fn a_backlog_of_results_shortens_the_grace_period() {
     let usage = |backlog| Usage { since_limit: after(100), backlog, ..Usage::default() };
     assert_eq!([usage(100).action(), usage(50_000).action()], [Action::Continue, Action::End(Stop::Time)]);
     assert_eq!(usage(usize::MAX).backlog_time(), GRACE);
 }
 
 #[test]
-fn a_large_process_is_ended_earlier() {
+fn a_large_process_is_terminated_earlier() {
     let action = |resident| Usage { since_limit: after(100), resident, ..Usage::default() }.action();
     assert_eq!([action(MIB), action(16 << 30)], [Action::Continue, Action::End(Stop::Time)]);
 }
@@ -65,7 +65,7 @@ fn limited_virtual_memory_counts_even_if_it_is_not_resident() {
 }
 
 #[test]
-fn code_alone_does_not_end_the_process() {
+fn mapped_code_alone_does_not_terminate_the_process() {
     let usage =
         |mapped| Usage { resident: 40 * MIB, mapped, memory_limit: Some(10 * MIB), ..Usage::default() };
     assert_eq!(usage(35 * MIB).action(), Action::StopEvidence(Stop::Memory));
@@ -75,11 +75,11 @@ fn code_alone_does_not_end_the_process() {
 #[cfg(target_os = "linux")]
 #[test]
 fn there_is_a_default_memory_limit() {
-    assert!(memory::affordable().unwrap() > memory::resident().unwrap());
+    assert!(memory::default_limit().unwrap() > memory::resident().unwrap());
 }
 
 #[test]
-fn a_long_list_is_cut_short_to_leave_time_for_naming_the_limit() {
+fn a_long_list_is_truncated_after_the_deadline() {
     assert_eq!(until_late(0..20_000, || true).count(), 40);
     assert_eq!(until_late(0..20_000, || false).count(), 20_000);
 }

@@ -1,4 +1,4 @@
-//! Editing an `expected.toml` in place. Comments, order and the other entries are preserved.
+//! Edits an `expected.toml` in place, preserving comments, order and other entries.
 
 use paramcheck_interface::Bug;
 use paramcheck_text::line::keep_endings;
@@ -6,11 +6,11 @@ use toml_edit::{Array, DocumentMut, InlineTable, Item, TableLike, Value, table};
 
 use crate::cli::expected::{Case, Outcome};
 
-/// The start of a new file.
+/// The header of a new file.
 const HEADER: &str =
     "# The expected result for each property of each model. `paramcheck test` checks them.\n\n";
 
-/// The text of `document`, with the line endings of the `original`.
+/// Returns the text of `document`, with the line endings of `original`.
 pub(super) fn text(document: &DocumentMut, original: &str) -> String {
     let header = if original.is_empty() { HEADER } else { "" };
     keep_endings(original, &format!("{header}{document}"))
@@ -32,12 +32,12 @@ pub(super) fn set(document: &mut DocumentMut, case: &Case, key: &str, to: Option
         (Some(value), None) => _ = table.insert(key, Item::Value(value)),
         (None, _) => _ = table.remove(key),
     }
-    // An inline table has no comments, and its spacing depends on which entry is last.
+    // Reformat an inline table: it has no comments to lose, and its spacing depends on which entry is last.
     item.as_inline_table_mut().map(InlineTable::fmt);
     Ok(())
 }
 
-/// An outcome in TOML.
+/// Converts an outcome to TOML.
 pub(super) fn value(outcome: &Outcome) -> Value {
     let number = |count: usize| Value::from(i64::try_from(count).unwrap_or(i64::MAX));
     let verdict = Value::from(outcome.verdict.name());

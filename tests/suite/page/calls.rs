@@ -45,20 +45,20 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
         _ => panic!("no call `{name}`"),
     };
     match &result {
-        Ok(response) => assert_valid(&format!("Calls/properties/{name}/properties/answer"), response),
+        Ok(response) => assert_valid(&format!("Calls/properties/{name}/properties/response"), response),
         Err(failure) => assert!(!matches!(failure, Failure::Bug(_)), "{failure}"),
     }
     result.map_err(|failure| failure.to_string())
 }
 
-/// The lines of the answer to `ask`.
+/// The lines of the answer to `check`.
 pub(super) fn events(request: Value) -> Vec<Value> {
     let all = Mutex::new(Vec::new());
     let keep = |event| all.lock().unwrap().push(json!(event));
-    let rejection = page::ask(ALL, &from_value(request).unwrap(), &Budget::unlimited(), &keep).err();
+    let rejection = page::check(ALL, &from_value(request).unwrap(), &Budget::unlimited(), &keep).err();
     let mut all = all.into_inner().unwrap();
-    all.iter().for_each(|event| assert_valid("AskEvent", event));
-    all.extend(rejection.map(|it| json!(Rejection::from(it))).inspect(|it| assert_valid("Refusal", it)));
+    all.iter().for_each(|event| assert_valid("StreamEvent", event));
+    all.extend(rejection.map(|it| json!(Rejection::from(it))).inspect(|it| assert_valid("Rejection", it)));
     all
 }
 

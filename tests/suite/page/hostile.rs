@@ -44,7 +44,7 @@ fn a_system_whose_smallest_instance_is_huge_says_why_it_is_not_drawn() {
 #[test]
 fn the_name_of_a_model_is_only_a_name() {
     for name in ["", "..", "/etc/passwd", "\0é\n<script>"] {
-        let shown = evidence(&ModelText::new(name, example("ring.rs").text), "exclusion");
+        let shown = evidence(&ModelText::new(name, example("ring.rs").text), "two_tokens");
         assert!(shown["certificate"].is_string() && !shown.to_string().contains("<script"));
     }
 }

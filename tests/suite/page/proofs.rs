@@ -66,7 +66,7 @@ fn a_proof_without_invariants_is_described_in_words() {
 fn certificates_are_accepted_and_forged_ones_rejected() {
     let ring = ModelText::new("ring.rs", example("ring.rs").text + "live served = idle ~> busy;");
     let two_tokens = ModelText::new("ring.rs", ring.text.replace("Node(", "Node[busy]("));
-    for (id, table) in [("exclusion", "/proof/configurations"), ("served", "/configurations")] {
+    for (id, table) in [("two_tokens", "/proof/configurations"), ("served", "/configurations")] {
         let accepts = |model: &ModelText, text: &str| {
             call("certify", json!({ "model": model, "certificate": text })).unwrap()["accepted"] == true
         };
@@ -76,7 +76,7 @@ fn certificates_are_accepted_and_forged_ones_rejected() {
         let mut forged: Value = serde_json::from_str(text).unwrap();
         *forged.pointer_mut(table).unwrap() = json!([]);
         assert!(!accepts(&ring, &forged.to_string()));
-        if id == "exclusion" {
+        if id == "two_tokens" {
             assert!(!accepts(&two_tokens, text));
         }
         assert!(!accepts(&ring, &text.replace(id, "other")));

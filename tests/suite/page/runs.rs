@@ -6,7 +6,7 @@ use std::sync::Mutex;
 
 use itertools::Itertools;
 use paramcheck::page::{
-    self, AskEvent, AskRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse,
+    self, CheckRequest, InstanceChoice, ModelText, RandomSteps, Run, StepRequest, StepResponse, StreamEvent,
 };
 use paramcheck::{Budget, Schedule, Trace};
 use paramcheck_interface::{End, Picture};
@@ -59,13 +59,13 @@ fn of_size(size: usize) -> InstanceChoice {
 
 fn violations(model: &ModelText) -> Vec<Run> {
     let runs = Mutex::new(Vec::new());
-    let request = AskRequest { model: model.clone(), properties: None, evidence: None, time_limit: None };
+    let request = CheckRequest { model: model.clone(), properties: None, evidence: None, time_limit: None };
     let keep = |event| {
-        if let AskEvent::Evidence { evidence, .. } = event {
+        if let StreamEvent::Evidence { evidence, .. } = event {
             runs.lock().unwrap().extend(evidence.run.map(|run| *run));
         }
     };
-    page::ask(ALL, &request, &Budget::unlimited(), &keep)
+    page::check(ALL, &request, &Budget::unlimited(), &keep)
         .unwrap_or_else(|why| panic!("{}: {why}", model.name));
     runs.into_inner().unwrap()
 }

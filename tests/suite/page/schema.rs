@@ -24,7 +24,7 @@ struct Generators {
 impl Generators {
     fn call<Request: JsonSchema, Response: JsonSchema>(&mut self) -> Value {
         let request = Request::json_schema(&mut self.read);
-        object(json!({ "request": request, "answer": self.written.subschema_for::<Response>() }))
+        object(json!({ "request": request, "response": self.written.subschema_for::<Response>() }))
     }
 }
 
@@ -42,7 +42,7 @@ fn schema() -> Value {
     let mut calls = object(json!({
         "gallery": types.call::<Map<String, Value>, page::Gallery>(),
         "model": types.call::<page::ModelRequest, page::Overview>(),
-        "ask": types.call::<page::AskRequest, page::AskEvent>(),
+        "check": types.call::<page::CheckRequest, page::StreamEvent>(),
         "explain": types.call::<page::ExplainRequest, Explanation>(),
         "certify": types.call::<page::CertifyRequest, page::Certification>(),
         "draw": types.call::<page::DrawRequest, page::Drawing>(),

@@ -4,7 +4,7 @@ import { EditorView } from "@codemirror/view";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { reading } from "./setup";
 
-/** The lines in which two texts differ. */
+/** A line-by-line diff of two texts. */
 export function Difference({ before, now }: { before: string; now: string }) {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {

@@ -7,10 +7,10 @@ import { Diagnostics, diagnosticsOf } from "../parts/Diagnostics";
 import { highlighting, offset, reading, underlines, writing } from "./setup";
 
 const language = new Compartment();
-/** Can be switched off: many models have drawings in their comments. */
+/** Line wrapping is optional, because many models have ASCII diagrams in their comments. */
 const wrapping = new Compartment();
 
-/** The text of a model, with its diagnostics in it and below it. */
+/** The model editor, with diagnostics underlined in the text and listed below it. */
 export function Editor({
   model,
   about,
@@ -21,12 +21,12 @@ export function Editor({
   onText: (text: string) => void;
 }) {
   const box = useRef<HTMLDivElement>(null);
-  // The text that the editor has, and whom to tell of the next.
+  // The editor's current text, and the callback for the next change.
   const latest = useRef({ text: model.text, onText }).current;
   latest.onText = onText;
   const view = useMemo(() => {
     const listener = EditorView.updateListener.of(({ docChanged, state, transactions }) => {
-      if (!docChanged || transactions.some((one) => one.isUserEvent("revert"))) return;
+      if (!docChanged || transactions.some((transaction) => transaction.isUserEvent("revert"))) return;
       latest.text = state.doc.toString();
       latest.onText(latest.text);
     });
@@ -60,7 +60,7 @@ export function Editor({
   useLayoutEffect(() => {
     const own = diagnosticsOf(about).filter(({ source }) => source === model.name);
     view.dispatch(setDiagnostics(view.state, underlines(view.state.doc, own)));
-    // Their list takes room from the text, and must not hide the line that is being typed.
+    // The list of diagnostics shrinks the editor, and must not hide the line being edited.
     if (own.length > 0 && view.hasFocus) view.dispatch({ scrollIntoView: true });
   }, [about]);
 
@@ -75,7 +75,7 @@ export function Editor({
     <>
       <div class="code editor" ref={box} />
       <div aria-live="polite">
-        <Diagnostics about={about} onPlace={goTo} />
+        <Diagnostics about={about} onPosition={goTo} />
       </div>
       <label class="wrapping row tight faint small">
         <input type="checkbox" defaultChecked onChange={(event) => wrap(event.currentTarget.checked)} />

@@ -1,4 +1,4 @@
-/** CodeMirror's extensions, and places of the program as offsets of its documents. */
+/** CodeMirror extensions, and the conversion of source positions to document offsets. */
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { bracketMatching, indentUnit, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
 import { lintKeymap, type Diagnostic as Underline } from "@codemirror/lint";
@@ -22,7 +22,7 @@ export const reading = (label: string): Extension => [
   EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
 ];
 
-/** Tab is not bound: it leaves the editor, as everywhere on the page. */
+/** Tab is not bound, so it moves the focus out of the editor, as it does elsewhere on the page. */
 export const writing: Extension = [
   history(),
   bracketMatching(),
@@ -43,7 +43,7 @@ export const highlighting = (language: string): Extension =>
     languageData: { commentTokens: { line: language === "labs" ? "#" : "//" } },
   });
 
-/** The program counts characters, CodeMirror units of UTF-16. */
+/** Converts a position to an offset. paramcheck counts characters; CodeMirror counts UTF-16 code units. */
 export function offset(doc: Text, line: number, column: number): number {
   if (line > doc.lines) return doc.length;
   const { from, text } = doc.line(line);

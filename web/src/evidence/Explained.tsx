@@ -1,4 +1,4 @@
-/** The explanation of a result in an instance of any size, and the certificate of a proof. */
+/** The explanation of a result in an instance of a chosen size, and the certificate of a proof. */
 import { useState } from "preact/hooks";
 import type { Explanation } from "../api";
 import { Button, SizeControl } from "../parts/controls";
@@ -23,8 +23,8 @@ export function Explained({ explanation, source }: { explanation: Explanation; s
       <Loaded from={{ ...grown, value: grown.value ?? explanation }} doing="Drawing">
         {({ invariants, remarks, pictures }) => (
           <>
-            {invariants.map((set, index) => (
-              <InvariantView set={set} number={index + 1} />
+            {invariants.map((invariant, index) => (
+              <InvariantView invariant={invariant} number={index + 1} />
             ))}
             <Remarks remarks={remarks} />
             <div class={pictures.length > 1 ? "pair" : "stack"}>
@@ -49,9 +49,9 @@ export function Remarks({ remarks }: { remarks: string[] }) {
   );
 }
 
-function InvariantView({ set, number }: { set: Explanation["invariants"][number]; number: number }) {
+function InvariantView({ invariant, number }: { invariant: Explanation["invariants"][number]; number: number }) {
   const [chosen, choose] = useState(0);
-  const member = set.members[chosen] ?? set.members[0];
+  const member = invariant.members[chosen] ?? invariant.members[0];
   return (
     <div class="stage set">
       {member?.picture ? (
@@ -61,19 +61,19 @@ function InvariantView({ set, number }: { set: Explanation["invariants"][number]
       )}
       <div class="stack">
         <h3>
-          Invariant {number}: {set.kind}
+          Invariant {number}: {invariant.kind}
         </h3>
         <p class="lead remark">
-          <Prose text={sentence(set.summary)} />
+          <Prose text={sentence(invariant.summary)} />
         </p>
         <p class="faint">
-          <Prose text={sentence(set.because)} />
+          <Prose text={sentence(invariant.because)} />
         </p>
-        {set.members.length > 1 && (
+        {invariant.members.length > 1 && (
           <div class="row tight controls" role="group" aria-label={`Examples of invariant ${number}`}>
             Example
-            {set.members.map((one, index) => (
-              <button aria-pressed={one === member} onClick={() => choose(index)}>
+            {invariant.members.map((other, index) => (
+              <button aria-pressed={other === member} onClick={() => choose(index)}>
                 {index + 1}
               </button>
             ))}
@@ -86,11 +86,11 @@ function InvariantView({ set, number }: { set: Explanation["invariants"][number]
             ))}
           </ul>
         )}
-        {set.alike.length > 0 && (
+        {invariant.similar.length > 0 && (
           <details>
             <summary>Similar invariants</summary>
             <ul class="advice small">
-              {set.alike.map((text) => (
+              {invariant.similar.map((text) => (
                 <li>
                   <Prose text={sentence(text)} />
                 </li>
@@ -110,7 +110,7 @@ export function Certificate({ text, source: { name, certify } }: { text: string;
     <>
       <div class="row controls">
         {certify && (
-          <Button isOff={result.isPending} onClick={() => setTries(tries + 1)}>
+          <Button isDisabled={result.isPending} onClick={() => setTries(tries + 1)}>
             Certify
           </Button>
         )}

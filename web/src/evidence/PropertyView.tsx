@@ -1,4 +1,4 @@
-/** A property with its verdict, which opens its evidence. */
+/** A property with its verdict. It expands to show the evidence. */
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Evidence, Outcome, Property } from "../api";
 import { Badge } from "../parts/Badge";
@@ -14,9 +14,9 @@ interface Props {
   listed: Property;
   outcome?: Outcome;
   evidence?: Evidence;
-  /** Whether outcome and evidence are about an earlier text. */
+  /** Whether `outcome` and `evidence` refer to an earlier version of the model. */
   isStale?: boolean;
-  /** The current activity, as long as more results may arrive. */
+  /** The current activity, while more results may still arrive. */
   progress?: string;
   source: Source;
   isOpen: boolean;
@@ -34,18 +34,18 @@ export function PropertyView({
   onToggle,
 }: Props) {
   const box = useRef<HTMLElement>(null);
-  // Opening one property closes another, which may move this one out of sight.
+  // Opening one property closes another, which may scroll this one out of view.
   useLayoutEffect(() => {
     if (isOpen && box.current?.contains(document.activeElement))
       box.current.scrollIntoView({ block: "nearest" });
   }, [isOpen]);
   const current = isStale ? undefined : outcome;
-  const without = outcome ? `was ${outcome.answer.verdict}` : progress ? "checking" : "no result";
+  const without = outcome ? `was ${outcome.result.verdict}` : progress ? "checking" : "no result";
   return (
-    <section class="property" ref={box} data-verdict={current?.answer.verdict}>
+    <section class="property" ref={box} data-verdict={current?.result.verdict}>
       <h2>
         <button aria-expanded={isOpen} onClick={onToggle}>
-          {current ? <Badge verdict={current.answer.verdict} /> : <span class="badge stale">{without}</span>}
+          {current ? <Badge verdict={current.result.verdict} /> : <span class="badge stale">{without}</span>}
           <span class="about">
             <b>{listed.property}</b>{" "}
             <span class="claim">
@@ -55,12 +55,12 @@ export function PropertyView({
               <Prose text={current?.summary ?? progress ?? "not checked for this text"} />
             </span>
           </span>
-          {current && <span class="faint small">{duration(current.answer.time_ms)}</span>}
+          {current && <span class="faint small">{duration(current.result.time_ms)}</span>}
         </button>
       </h2>
       {isOpen && (outcome || progress) && (
         <div class="evidence stack" inert={isStale}>
-          <Remarks remarks={outcome?.answer.remarks ?? []} />
+          <Remarks remarks={outcome?.result.remarks ?? []} />
           {evidence ? (
             <EvidenceView evidence={evidence} source={source} />
           ) : (

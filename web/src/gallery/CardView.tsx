@@ -5,10 +5,10 @@ import { Badge, Tally } from "../parts/Badge";
 import { Prose } from "../parts/Prose";
 import { fileName } from "../util/words";
 
-/** More verdicts than this are counted, not named. */
-const NAMED = 5;
+/** The maximum number of verdicts listed by name. Above it, only counts are shown. */
+const MAX_NAMED = 5;
 
-/** A model in a gallery. Its picture is an image, in which nothing can run. */
+/** A model in a gallery. The picture is an `<img>`, so no script in it can run. */
 export function CardView({
   card,
   note,
@@ -30,8 +30,8 @@ export function CardView({
         <Prose text={card.description} />
       </p>
       <div class="row tight">
-        {card.verdicts.length > NAMED ? (
-          <Tally verdicts={card.verdicts.map((one) => one.verdict)} />
+        {card.verdicts.length > MAX_NAMED ? (
+          <Tally verdicts={card.verdicts.map((entry) => entry.verdict)} />
         ) : (
           card.verdicts.map(({ property, verdict }) => (
             <Badge verdict={verdict} text={`${property}: ${verdict}`} />

@@ -8,7 +8,7 @@ type Entry = Pick<Card, "path" | "topic" | "description">;
 const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
 const heading = (topic: string) => capitalized(topic) || "Models";
 
-/** Models by topic, with a search. `children` makes the card of one. */
+/** Models grouped by topic, with a search box. `children` renders the card of a model. */
 export function Topics<T extends Entry>({
   entries,
   children,

@@ -19,7 +19,7 @@ export function App() {
 function Routed({ gallery }: { gallery: Gallery }) {
   const path = usePath(gallery.open);
   const models = [...ownModels(), ...gallery.models];
-  const example = models.find((one) => one.path === path);
+  const example = models.find((candidate) => candidate.path === path);
   const title = example ? fileName(example.path) : gallery.title;
   useEffect(() => {
     document.title = `${title} · paramcheck`;

@@ -13,7 +13,7 @@ function begin(model: ModelText, description: string) {
   location.hash = hrefOf(addOwn(model, description));
 }
 
-/** The gallery, and the ways to a model of one's own. `missing` is a path that was asked for in vain. */
+/** The gallery, with buttons to open or create a model. `missing` is a requested path that does not exist. */
 export function Home({ gallery, missing }: { gallery: Gallery; missing: string | null }) {
   const [showsTemplates, setShowsTemplates] = useState(false);
   return (

@@ -1,58 +1,58 @@
-/** A card that asks for its picture and verdicts while it can be seen. */
+/** A card that requests its picture and verdicts while it is visible. */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Card, Example, ModelText, Verdict } from "../api";
 import { CardView } from "../gallery/CardView";
 import { useWork } from "../util/hooks";
-import { ask, call } from "./client";
+import { check, call } from "./client";
 import { draftOf } from "./drafts";
-import { inTurn } from "./queue";
+import { enqueue } from "./queue";
 import { hrefOf } from "./route";
 
-const SECONDS_FOR_EACH = 2;
+const SECONDS_PER_PROPERTY = 2;
 
-type Filling = Pick<Card, "picture" | "verdicts"> & { note?: string };
+type CardContent = Pick<Card, "picture" | "verdicts"> & { note?: string };
 
-const finished = new WeakMap<ModelText, Filling>();
+const finished = new WeakMap<ModelText, CardContent>();
 
 export function LiveCard({ example }: { example: Example }) {
   const draft = useMemo(() => draftOf(example.path), [example.path]);
   const model = draft ?? example.model;
   const element = useRef<HTMLLIElement>(null);
-  const [isSeen, setSeen] = useState(false);
-  const [filling, setFilling] = useState(
+  const [isVisible, setVisible] = useState(false);
+  const [content, setContent] = useState(
     finished.get(model) ?? { picture: null, verdicts: [], note: "checking" },
   );
   useEffect(() => {
-    const observer = new IntersectionObserver((entries) => setSeen(entries.at(-1)!.isIntersecting));
+    const observer = new IntersectionObserver((entries) => setVisible(entries.at(-1)!.isIntersecting));
     observer.observe(element.current!);
     return () => observer.disconnect();
   }, []);
   useWork(
     async (signal) => {
-      if (!isSeen || finished.has(model)) return;
+      if (!isVisible || finished.has(model)) return;
       try {
-        const whole = await fill(model, setFilling, signal);
+        const whole = await fill(model, setContent, signal);
         finished.set(model, whole);
-        setFilling(whole);
+        setContent(whole);
       } catch {
-        // The page of the model tells why.
-        if (!signal.aborted) setFilling((filling) => ({ ...filling, note: "no result" }));
+        // The model's own page shows the error.
+        if (!signal.aborted) setContent((content) => ({ ...content, note: "no result" }));
       }
     },
-    [isSeen],
+    [isVisible],
     60,
   );
-  const card = { ...example, ...filling, href: hrefOf(example.path) };
-  return <CardView card={card} note={filling.note ?? (draft ? "edited" : undefined)} element={element} />;
+  const card = { ...example, ...content, href: hrefOf(example.path) };
+  return <CardView card={card} note={content.note ?? (draft ? "edited" : undefined)} element={element} />;
 }
 
 async function fill(
   model: ModelText,
-  show: (filling: Filling) => void,
+  show: (content: CardContent) => void,
   signal: AbortSignal,
-): Promise<Filling> {
-  const about = await inTurn(() => call("model", { model }, signal));
-  const picture = about.pictures.find((one) => one.svg) ?? null;
+): Promise<CardContent> {
+  const about = await enqueue(() => call("model", { model }, signal));
+  const picture = about.pictures.find((candidate) => candidate.svg) ?? null;
   if (about.title === null) {
     const isOpen = about.parameters.length > Object.keys(model.settings?.parameters ?? {}).length;
     return { picture, verdicts: [], note: isOpen ? "needs parameters" : "has errors" };
@@ -64,14 +64,14 @@ async function fill(
       .filter((property) => found.has(property))
       .map((property) => ({ property, verdict: found.get(property)! }));
   show({ picture, verdicts: [], note: "checking" });
-  await inTurn(async () => {
-    for await (const news of ask({ model, evidence: false, time_limit: SECONDS_FOR_EACH }, signal)) {
-      if (news.event === "verdict") found.set(news.outcome.answer.property, news.outcome.answer.verdict);
+  await enqueue(async () => {
+    for await (const update of check({ model, evidence: false, time_limit: SECONDS_PER_PROPERTY }, signal)) {
+      if (update.event === "verdict") found.set(update.outcome.result.property, update.outcome.result.verdict);
       show({ picture, verdicts: verdicts(), note: "checking" });
     }
   });
   const note = [...found.values()].includes("unknown")
-    ? `with ${SECONDS_FOR_EACH} s per property`
+    ? `with ${SECONDS_PER_PROPERTY} s per property`
     : undefined;
   return { picture, verdicts: verdicts(), note };
 }

@@ -3,8 +3,8 @@ import type { Fairness, ModelText, Overview, Schedule, Settings } from "../api";
 const AS_WRITTEN = "as-written";
 const FAIRNESS: Fairness[] = ["none", "weak", "strong"];
 
-/** A copy of `values` in which `name` has this value, or none. */
-function having<T>(values: Record<string, T>, name: string, value: T | undefined): Record<string, T> {
+/** Returns a copy of `values` with `name` set to `value`, or removed if `value` is undefined. */
+function withValue<T>(values: Record<string, T>, name: string, value: T | undefined): Record<string, T> {
   const { [name]: _, ...others } = values;
   return value === undefined ? others : { ...others, [name]: value };
 }
@@ -19,7 +19,7 @@ interface Props {
 export function SettingsView({ model, about, onModel }: Props) {
   const { parameters = {}, options = {}, schedule = "any", fairness } = model.settings ?? {};
   const set = (change: Settings) => onModel({ ...model, settings: { ...model.settings, ...change } });
-  // A parameter that has left the text keeps its field, so that its value can be cleared.
+  // A parameter deleted from the model keeps its field, so that its value can be cleared.
   const names = new Set([...about.parameters, ...Object.keys(parameters)]);
   return (
     <div class="row settings">
@@ -31,7 +31,7 @@ export function SettingsView({ model, about, onModel }: Props) {
             type="number"
             value={parameters[name] ?? ""}
             onInput={({ currentTarget: { valueAsNumber: value } }) =>
-              set({ parameters: having(parameters, name, Number.isSafeInteger(value) ? value : undefined) })
+              set({ parameters: withValue(parameters, name, Number.isSafeInteger(value) ? value : undefined) })
             }
           />
         </label>
@@ -57,7 +57,7 @@ export function SettingsView({ model, about, onModel }: Props) {
             values={choices}
             value={options[name] ?? choices[0]!}
             onValue={(value) =>
-              set({ options: having(options, name, value === choices[0] ? undefined : value) })
+              set({ options: withValue(options, name, value === choices[0] ? undefined : value) })
             }
           />
         );

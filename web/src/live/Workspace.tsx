@@ -1,4 +1,4 @@
-/** One model: its text on one side, what is known about it on the other. */
+/** The view of one model: the editor on one side, the results on the other. */
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Example, ModelText } from "../api";
 import { Editor } from "../editor/Editor";
@@ -13,13 +13,13 @@ import { call } from "./client";
 import { draftOf, isSame, keepDraft } from "./drafts";
 import { GALLERY } from "./route";
 import { SettingsView } from "./Settings";
-import { useAnswers } from "./useAnswers";
+import { useResults } from "./useResults";
 
 export function Workspace({ example, models }: { example: Example; models: Example[] }) {
   const [model, setModel] = useState(() => draftOf(example.path) ?? example.model);
   const [isKept, setKept] = useState(true);
   const [showsText, setShowsText] = useState(true);
-  const answers = useAnswers(model, { evidence: true });
+  const results = useResults(model, { evidence: true });
   const report = useReport(model);
   useLayoutEffect(() => void scrollTo(0, 0), []);
   function change(model: ModelText) {
@@ -29,7 +29,7 @@ export function Workspace({ example, models }: { example: Example; models: Examp
   return (
     <div class="workspace">
       <Header title={fileName(example.path)} home={GALLERY}>
-        <Button isOff={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
+        <Button isDisabled={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
           Revert
         </Button>
         <button onClick={() => setShowsText(!showsText)}>{showsText ? "Hide text" : "Show text"}</button>
@@ -38,24 +38,24 @@ export function Workspace({ example, models }: { example: Example; models: Examp
       </Header>
       <main>
         <section class="text" aria-label="Text" hidden={!showsText}>
-          {answers.about && <SettingsView model={model} about={answers.about} onModel={change} />}
-          <Editor model={model} about={answers.about} onText={(text) => change({ ...model, text })} />
+          {results.about && <SettingsView model={model} about={results.about} onModel={change} />}
+          <Editor model={model} about={results.about} onText={(text) => change({ ...model, text })} />
         </section>
-        <section class="answers" aria-label="Results">
+        <section class="results" aria-label="Results">
           {!isKept && (
             <p class="notice failure" role="alert">
               The browser can't store these edits. Download the model before you reload.
             </p>
           )}
           <Failure error={report.error} />
-          <Screens model={model} answers={answers} example={example} models={models} />
+          <Screens model={model} results={results} example={example} models={models} />
         </section>
       </main>
     </div>
   );
 }
 
-/** Has a report written and saves it. `toggle` begins that, or cancels it. */
+/** Requests a report and downloads it. `toggle` starts or cancels the request. */
 function useReport(model: ModelText) {
   const [tries, setTries] = useStateOf(model, 0);
   async function write(signal: AbortSignal) {

@@ -1,12 +1,12 @@
-/** The calls of the API. A refusal is thrown; aborting a call ends its work on the server. */
-import type { AskEvent, Calls, Refusal } from "../api";
+/** The API client. A rejection is thrown as an error. Aborting a call stops its work on the server. */
+import type { StreamEvent, Calls, Rejection } from "../api";
 
-const GONE = "The server does not answer. Is `paramcheck serve` still running?";
+const UNREACHABLE = "The server is not responding. Is `paramcheck serve` still running?";
 
-const refused = ({ message, help }: Refusal) => new Error(help ? `${message}\n${help}` : message);
+const toError = ({ message, help }: Rejection) => new Error(help ? `${message}\n${help}` : message);
 
-function gone(): never {
-  throw new Error(GONE);
+function throwUnreachable(): never {
+  throw new Error(UNREACHABLE);
 }
 
 async function post(name: keyof Calls, request: unknown, signal: AbortSignal): Promise<Response> {
@@ -16,41 +16,41 @@ async function post(name: keyof Calls, request: unknown, signal: AbortSignal): P
     headers,
     body: JSON.stringify(request),
     signal,
-  }).catch(gone);
+  }).catch(throwUnreachable);
   if (response.ok) return response;
   throw await response
     .json()
-    .then(refused, () => new Error(`The server refuses (status ${response.status}).`));
+    .then(toError, () => new Error(`The server rejected the request (status ${response.status}).`));
 }
 
-export async function call<Name extends Exclude<keyof Calls, "ask">>(
+export async function call<Name extends Exclude<keyof Calls, "check">>(
   name: Name,
   request: Calls[Name]["request"],
   signal: AbortSignal,
-): Promise<Calls[Name]["answer"]> {
-  return (await post(name, request, signal)).json().catch(gone);
+): Promise<Calls[Name]["response"]> {
+  return (await post(name, request, signal)).json().catch(throwUnreachable);
 }
 
-export type News = Exclude<AskEvent, { event: "done" }>;
+export type Update = Exclude<StreamEvent, { event: "done" }>;
 
-/** The events of `ask` as they come; none after an abort. A stream that ends before `done` is an error. */
-export async function* ask(request: Calls["ask"]["request"], signal: AbortSignal): AsyncGenerator<News> {
+/** Yields the events of `check` until aborted. A stream that ends before `done` is an error. */
+export async function* check(request: Calls["check"]["request"], signal: AbortSignal): AsyncGenerator<Update> {
   let isDone = false;
-  for await (const line of lines(await post("ask", request, signal))) {
+  for await (const line of lines(await post("check", request, signal))) {
     signal.throwIfAborted();
-    const event = JSON.parse(line) as AskEvent | Refusal;
-    if (event.event === "refusal") throw refused(event);
+    const event = JSON.parse(line) as StreamEvent | Rejection;
+    if (event.event === "rejection") throw toError(event);
     if (event.event === "done") isDone = true;
     else yield event;
   }
-  if (!isDone) gone();
+  if (!isDone) throwUnreachable();
 }
 
 async function* lines(response: Response): AsyncGenerator<string> {
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   let begun = "";
   for (;;) {
-    const { done, value } = await reader.read().catch(gone);
+    const { done, value } = await reader.read().catch(throwUnreachable);
     if (done) return;
     const pieces = value.split("\n");
     pieces[0] = begun + pieces[0];

@@ -1,8 +1,8 @@
-/** Edits and new models. They are in the tab's own storage: a reload keeps them, other tabs don't see them. */
+/** Edits and new models, in session storage: they survive a reload, and other tabs do not see them. */
 import type { Example, ModelText } from "../api";
-import { spelled } from "../util/settings";
+import { formatSettings } from "../util/settings";
 
-/** Also holds what the storage has no room for. */
+/** An in-memory copy, which also holds values that do not fit in session storage. */
 const memory = new Map<string, unknown>();
 
 function load<T>(key: string): T | null {
@@ -14,7 +14,7 @@ function load<T>(key: string): T | null {
   }
 }
 
-/** Says whether the value will outlast a reload. */
+/** Stores a value, and returns whether it will survive a reload. */
 function store(key: string, value: unknown): boolean {
   memory.set(key, value);
   try {
@@ -31,7 +31,7 @@ export const keepDraft = (path: string, model: ModelText | null) => store(`draft
 
 export const ownModels = () => load<Example[]>("own") ?? [];
 
-/** Adds a model that is not served, and gives its path. No served path begins with a slash. */
+/** Adds a user's model and returns its path. The leading slash distinguishes it from served models. */
 export function addOwn(model: ModelText, description: string): string {
   const own = ownModels();
   const path = `/${own.length + 1}/${model.name}`;
@@ -39,4 +39,4 @@ export function addOwn(model: ModelText, description: string): string {
   return path;
 }
 
-export const isSame = (a: ModelText, b: ModelText) => a.text === b.text && spelled(a) === spelled(b);
+export const isSame = (a: ModelText, b: ModelText) => a.text === b.text && formatSettings(a) === formatSettings(b);

@@ -1,11 +1,11 @@
-/** The calls for cards take turns, so that a gallery does not take the whole machine. */
-const AT_ONCE = 2;
+/** Limits the number of concurrent calls for cards, so that a gallery does not overload the machine. */
+const MAX_CONCURRENT = 2;
 
 let running = 0;
 const waiting: (() => void)[] = [];
 
-export async function inTurn<T>(work: () => Promise<T>): Promise<T> {
-  if (running < AT_ONCE) running += 1;
+export async function enqueue<T>(work: () => Promise<T>): Promise<T> {
+  if (running < MAX_CONCURRENT) running += 1;
   else await new Promise<void>((resolve) => waiting.push(resolve));
   try {
     return await work();

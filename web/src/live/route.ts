@@ -1,11 +1,11 @@
-/** Which model is shown stands in the address, after `#`. */
+/** Routing: the URL fragment identifies the displayed model. */
 import { useLayoutEffect, useState } from "preact/hooks";
 
 export const GALLERY = "#gallery";
 
 export const hrefOf = (path: string) => `#model=${encodeURIComponent(path).replaceAll("%2F", "/")}`;
 
-/** The path of the model; null for the gallery; `first` where the address says nothing. */
+/** Returns the path of the model, or null for the gallery. Returns `first` if the URL has no fragment. */
 export function usePath(first: string | null): string | null {
   const [hash, setHash] = useState(location.hash);
   useLayoutEffect(() => {

@@ -1,4 +1,4 @@
-/** Verdicts by word, sign and color: never by color alone. */
+/** Badges show a verdict by word, symbol and color, never by color alone. */
 import type { Verdict } from "../api";
 
 const SIGNS: Record<Verdict, string> = { proved: "✓", violated: "✗", unknown: "?" };
@@ -15,7 +15,7 @@ export function Tally({ verdicts }: { verdicts: Verdict[] }) {
   return (
     <span class="row tight">
       {(["proved", "violated", "unknown"] as const).map((verdict) => {
-        const number = verdicts.filter((one) => one === verdict).length;
+        const number = verdicts.filter((other) => other === verdict).length;
         return number > 0 && <Badge verdict={verdict} text={`${number} ${verdict}`} />;
       })}
     </span>

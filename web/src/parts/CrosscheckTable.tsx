@@ -4,11 +4,11 @@ import { Badge } from "./Badge";
 import { Prose } from "./Prose";
 import { Table } from "./Table";
 
-/** "Proved" is reserved for the verdict, since a cell is about one size only. */
+/** "Proved" is reserved for the verdict, because a cell covers only one size. */
 const WORDS = { proved: "holds", violated: "violated", unknown: "unknown" };
 
 /** Each verdict next to the results of an independent method. */
-export function CrosscheckTable({ answer: { sizes, comparisons, incomplete } }: { answer: Crosscheck }) {
+export function CrosscheckTable({ crosscheck: { sizes, comparisons, incomplete } }: { crosscheck: Crosscheck }) {
   const disputed = comparisons.filter((row) => !row.agrees).map((row) => row.property);
   const shown = [...sizes.entries()].filter(([, { instances }]) => instances !== "0");
   const columns = shown.map(

@@ -1,4 +1,4 @@
-/** Errors and warnings about a text. */
+/** The errors and warnings of a model. */
 import type { Overview } from "../api";
 import { Prose } from "./Prose";
 
@@ -6,10 +6,10 @@ export const diagnosticsOf = (about: Overview | undefined) => about?.diagnostics
 
 export function Diagnostics({
   about,
-  onPlace,
+  onPosition,
 }: {
   about: Overview | undefined;
-  onPlace?: (line: number, column: number) => void;
+  onPosition?: (line: number, column: number) => void;
 }) {
   const all = diagnosticsOf(about);
   if (all.length === 0) return null;
@@ -21,8 +21,8 @@ export function Diagnostics({
             {severity} {code}
           </b>{" "}
           {line !== undefined &&
-            (onPlace ? (
-              <button class="link" onClick={() => onPlace(line, column ?? 1)}>
+            (onPosition ? (
+              <button class="link" onClick={() => onPosition(line, column ?? 1)}>
                 line {line}
               </button>
             ) : (

@@ -1,4 +1,4 @@
-/** The bar on top of every page, with the switch between light and dark. */
+/** The bar at the top of every page, with the theme switch. */
 import type { ComponentChildren } from "preact";
 import { switchTheme } from "../util/theme";
 import { Button } from "./controls";

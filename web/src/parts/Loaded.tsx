@@ -1,4 +1,4 @@
-/** How waiting and failing look. */
+/** Loading indicators and error messages. */
 import type { ComponentChildren } from "preact";
 import type { Loading } from "../util/hooks";
 import { capitalized } from "../util/words";
@@ -20,7 +20,7 @@ export function Waiting({ text }: { text: string }) {
   );
 }
 
-/** Shows what was loaded. An earlier value stays, faded, until the next is there. */
+/** Shows a loaded value. The previous value stays visible, faded, until the next one arrives. */
 export function Loaded<T>({
   from,
   doing,

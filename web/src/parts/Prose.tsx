@@ -1,4 +1,4 @@
-/** A sentence of the program, in which `names` stand between backquotes. */
+/** Renders a message from paramcheck, with text in backquotes as code. */
 export function Prose({ text }: { text: string }) {
   return <>{text.split(/`([^`]+)`/).map((piece, index) => (index % 2 ? <code>{piece}</code> : piece))}</>;
 }

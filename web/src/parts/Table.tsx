@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 
-/** A table that scrolls by itself, also by keyboard, where it is too large. */
+/** A table that scrolls if it is too large, and can be scrolled with the keyboard. */
 export function Table({
   label,
   columns,

@@ -9,7 +9,7 @@ interface Props<Name> {
   children: ComponentChildren;
 }
 
-/** Tabs with the keys of the ARIA pattern, and the panel of the chosen one. */
+/** Tabs with ARIA keyboard navigation, and the panel of the selected tab. */
 export function Tabs<Name extends string>({ label, names, chosen, onChoose, children }: Props<Name>) {
   const id = useId();
   const at = names.indexOf(chosen);

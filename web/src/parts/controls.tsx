@@ -1,28 +1,28 @@
-/** Buttons and sliders that several screens have. */
+/** Buttons and sliders shared by several screens. */
 import type { ComponentChildren } from "preact";
 
 interface ButtonProps {
   onClick: () => void;
-  isOff?: boolean;
+  isDisabled?: boolean;
   label?: string;
   class?: string;
   children: ComponentChildren;
 }
 
-/** A button that keeps the keyboard's focus when it is switched off. */
-export function Button({ onClick, isOff = false, label, ...rest }: ButtonProps) {
+/** A button that keeps the keyboard focus when it is disabled. */
+export function Button({ onClick, isDisabled = false, label, ...rest }: ButtonProps) {
   return (
     <button
-      aria-disabled={isOff}
+      aria-disabled={isDisabled}
       aria-label={label}
       title={label}
-      onClick={() => isOff || onClick()}
+      onClick={() => isDisabled || onClick()}
       {...rest}
     />
   );
 }
 
-/** Chooses among the sizes that have an instance. */
+/** A slider over the sizes that have an instance. */
 export function SizeControl({
   sizes,
   size,
@@ -36,13 +36,13 @@ export function SizeControl({
   const last = sizes.length - 1;
   const index = Math.max(
     0,
-    sizes.findLastIndex((one) => one <= (size ?? 0)),
+    sizes.findLastIndex((candidate) => candidate <= (size ?? 0)),
   );
   const text = `size ${size ?? sizes[index]}`;
   const choose = (index: number) => onSize(sizes[index]!);
   return (
     <div class="size controls">
-      <Button label="Smaller" isOff={index === 0} onClick={() => choose(index - 1)}>
+      <Button label="Smaller" isDisabled={index === 0} onClick={() => choose(index - 1)}>
         −
       </Button>
       <input
@@ -53,7 +53,7 @@ export function SizeControl({
         value={index}
         onInput={(event) => choose(event.currentTarget.valueAsNumber)}
       />
-      <Button label="Larger" isOff={index === last} onClick={() => choose(index + 1)}>
+      <Button label="Larger" isDisabled={index === last} onClick={() => choose(index + 1)}>
         +
       </Button>
       <output>{text}</output>
@@ -61,12 +61,12 @@ export function SizeControl({
   );
 }
 
-/** Reads a file of the user's. */
+/** A button that opens a local file. */
 export function FileButton({ text, onFile }: { text: string; onFile: (name: string, text: string) => void }) {
   async function read(input: HTMLInputElement) {
     const file = input.files?.[0];
     if (file) onFile(file.name, await file.text());
-    // The same file may be chosen again.
+    // Reset the input, so that the same file can be chosen again.
     input.value = "";
   }
   return (

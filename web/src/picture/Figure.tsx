@@ -10,11 +10,11 @@ interface Props {
   picture: Picture;
   marks?: Marks;
   paints?: Paint[];
-  /** Gets the keys of what was clicked. Who gives it also offers a way by keyboard. */
+  /** Receives the keys of the clicked element. The caller must also provide a keyboard alternative. */
   onPick?: (keys: string[]) => void;
 }
 
-/** A picture that can be marked, clicked, zoomed and saved. */
+/** A picture that can be highlighted, clicked, zoomed and downloaded. */
 export function Figure({ picture, marks = {}, paints = [], onPick }: Props) {
   const box = useRef<HTMLDivElement>(null);
   const [isZoomed, setZoomed] = useState(false);

@@ -1,11 +1,11 @@
-/** The SVG of the program as elements of the page. No markup comes into the page by any other way. */
+/** Turns paramcheck's SVG into DOM elements. This is the only markup that the page accepts. */
 import DOMPurify from "dompurify";
 
-/** The keys that get each class. */
+/** The picture keys to highlight, by CSS class. */
 export type Marks = Partial<Record<(typeof MARKS)[number], string[]>>;
-const MARKS = ["lit", "here", "culprit", "pending", "enabled", "pointed"] as const;
+const MARKS = ["lit", "here", "witness", "pending", "enabled", "pointed"] as const;
 
-/** What the box with this key shows. */
+/** The content of the box with this key. */
 export interface Paint {
   key: string;
   owner: string;
@@ -13,7 +13,7 @@ export interface Paint {
   fill: string | null;
 }
 
-/** Keeps shapes and texts; drops whatever could run, load, link or restyle. */
+/** Keeps shapes and text, and drops anything that could run code, load a resource, link or change styles. */
 export function parse(svg: string): SVGSVGElement | null {
   const fragment = DOMPurify.sanitize(svg, {
     ALLOWED_TAGS: "svg g title rect circle ellipse line path polygon polyline text tspan".split(" "),
@@ -38,7 +38,7 @@ export function mark(svg: Element, marks: Marks): void {
   }
 }
 
-/** A thin line is hard to hit: it gets a broad one beneath it. */
+/** Adds a wide, clickable line beneath each thin one. */
 function widen(group: Element): void {
   if (group.querySelector(".halo")) return;
   for (const path of group.querySelectorAll(":scope > path")) {
@@ -60,7 +60,7 @@ export function paint(svg: Element, paints: Paint[]): void {
   }
 }
 
-/** The picture as it looks now, as a file: what the style sheet adds is written into it. */
+/** Serializes the picture as it currently looks, with the styles of its highlights inlined. */
 export function serialize(svg: SVGSVGElement): string {
   const copy = svg.cloneNode(true) as SVGSVGElement;
   const marked = '[class*="is-"], [class*="is-"] > *';

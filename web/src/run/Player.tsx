@@ -1,7 +1,7 @@
 import type { Run } from "../api";
 import { Button } from "../parts/controls";
 import { useStateOf, useWork } from "../util/hooks";
-import { loopStart, next } from "./moment";
+import { loopStart, next } from "./snapshot";
 
 const PACE_MS = 900;
 
@@ -34,13 +34,13 @@ export function Player({ run, position, onPosition }: Positioned) {
   const text = `step ${position} of ${length}`;
   return (
     <div class="player controls">
-      <Button class="primary" isOff={length === 0} onClick={play}>
+      <Button class="primary" isDisabled={length === 0} onClick={play}>
         {isPlaying ? "Pause" : "Play"}
       </Button>
-      <Button label="Previous step" isOff={position === 0} onClick={() => onPosition(position - 1)}>
+      <Button label="Previous step" isDisabled={position === 0} onClick={() => onPosition(position - 1)}>
         ←
       </Button>
-      <Button label="Next step" isOff={following === null} onClick={() => onPosition(following ?? position)}>
+      <Button label="Next step" isDisabled={following === null} onClick={() => onPosition(following ?? position)}>
         →
       </Button>
       <div class="track">

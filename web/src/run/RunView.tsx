@@ -1,4 +1,4 @@
-/** A run at one of its steps: for a counterexample and for the simulator. */
+/** A run at a given step. Used for counterexamples and by the simulator. */
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Run } from "../api";
@@ -7,23 +7,23 @@ import { Table } from "../parts/Table";
 import { Figure, Figures } from "../picture/Figure";
 import type { Marks } from "../picture/svg";
 import { download } from "../util/download";
-import { momentOf, nameOf, type Moment } from "./moment";
+import { snapshotOf, nameOf, type Snapshot } from "./snapshot";
 import { LoopNote, Player, type Positioned } from "./Player";
 import { StepList } from "./StepList";
 
 interface Props extends Positioned {
   marks?: Marks;
   onPick?: (keys: string[]) => void;
-  /** What stands beside the picture, above the steps. */
+  /** The content shown beside the picture, above the steps. */
   children?: ComponentChildren;
 }
 
 export function RunView({ marks, onPick, children, ...positioned }: Props) {
   const { run, position, onPosition } = positioned;
-  const moment = useMemo(() => momentOf(run, position), [run, position]);
+  const snapshot = useMemo(() => snapshotOf(run, position), [run, position]);
   const charts = run.pictures.filter((picture) => picture.kind === "chart" && run.trace.steps.length > 0);
   const [main, ...others] = run.pictures.filter((picture) => picture.kind !== "chart");
-  const look = { marks: { ...moment.marks, ...marks }, paints: moment.paints, onPick };
+  const look = { marks: { ...snapshot.marks, ...marks }, paints: snapshot.paints, onPick };
   function jump(keys: string[]) {
     const key = keys.find((key) => /^step-\d+$/.test(key));
     if (key) onPosition(Number(key.slice("step-".length)));
@@ -36,9 +36,9 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
         {main && <Figure picture={main} {...look} />}
         <div class="stack">
           {children}
-          <Happening moment={moment} />
+          <LastStep snapshot={snapshot} />
           {run.trace.end.kind === "fault" && position === run.trace.steps.length && (
-            <p class="wrong">
+            <p class="violation">
               Runtime error: <Prose text={run.trace.end.message} />
             </p>
           )}
@@ -51,7 +51,7 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
           <Figures pictures={others} {...look} />
         </div>
         <Table label="State" columns={["Variable", "Value"]}>
-          {moment.rows.map(({ variable, value, before }) => (
+          {snapshot.rows.map(({ variable, value, before }) => (
             <tr class={before === undefined ? "" : "changed"}>
               <th scope="row">{nameOf(variable)}</th>
               <td>{String(value)}</td>
@@ -63,11 +63,11 @@ export function RunView({ marks, onPick, children, ...positioned }: Props) {
   );
 }
 
-/** The last step and what it changed, in words. */
-function Happening({ moment: { step, rows, frame } }: { moment: Moment }) {
+/** A description of the last step and its changes. */
+function LastStep({ snapshot: { step, rows, frame } }: { snapshot: Snapshot }) {
   const label = step?.label ?? "Initial state";
   return (
-    <div class="happening" role="status">
+    <div class="last-step" role="status">
       <b>{label}</b>
       {frame.line && !label.includes(`line ${frame.line}`) && (
         <span class="faint"> line&nbsp;{frame.line}</span>
@@ -81,7 +81,7 @@ function Happening({ moment: { step, rows, frame } }: { moment: Moment }) {
           ),
       )}
       {frame.violated.map((text) => (
-        <p class="wrong">
+        <p class="violation">
           ✗ <Prose text={text} />
         </p>
       ))}

@@ -1,13 +1,13 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Step, Trace } from "../api";
 import { reveal } from "../util/scroll";
-import { effectOf, isInLoop } from "./moment";
+import { effectOf, isInLoop } from "./snapshot";
 import type { Positioned } from "./Player";
 
-/** Of a very long run, only so many steps before and after the current one are listed. */
-const AROUND = 500;
+/** The maximum number of steps listed before and after the current one. */
+const MAX_NEARBY_STEPS = 500;
 
-/** The steps in words. A click or an arrow key jumps. */
+/** The list of steps. A click or an arrow key selects a step. */
 export function StepList({ run, position, onPosition }: Positioned) {
   const list = useRef<HTMLOListElement>(null);
   useLayoutEffect(() => {
@@ -25,7 +25,7 @@ export function StepList({ run, position, onPosition }: Positioned) {
   const steps = [undefined, ...run.trace.steps];
   return (
     <ol class="steps" aria-label="Steps" ref={list} onKeyDown={onKeyDown}>
-      {[...steps.entries()].slice(Math.max(0, position - AROUND), position + AROUND).map(([index, step]) => (
+      {[...steps.entries()].slice(Math.max(0, position - MAX_NEARBY_STEPS), position + MAX_NEARBY_STEPS).map(([index, step]) => (
         <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
           <button
             aria-current={index === position && "step"}

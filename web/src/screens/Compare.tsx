@@ -1,7 +1,7 @@
-/** Two versions of a model: which verdicts changed, and which lines. */
+/** Compares the verdicts and the source text of two versions of a model. */
 import type { Example, ModelText } from "../api";
 import { Difference } from "../editor/Difference";
-import { useAnswers, type Answers } from "../live/useAnswers";
+import { useResults, type Results } from "../live/useResults";
 import { Badge } from "../parts/Badge";
 import { FileButton } from "../parts/controls";
 import { Diagnostics } from "../parts/Diagnostics";
@@ -17,16 +17,16 @@ export interface Version {
 
 interface Props {
   model: ModelText;
-  answers: Answers;
+  results: Results;
   models: Example[];
   before: Version;
   onBefore: (version: Version) => void;
 }
 
-export function Compare({ model, answers, models, before, onBefore }: Props) {
-  const earlier = useAnswers(before.model, { evidence: false });
+export function Compare({ model, results, models, before, onBefore }: Props) {
+  const earlier = useResults(before.model, { evidence: false });
   function choose(path: string) {
-    const other = models.find((one) => one.path === path);
+    const other = models.find((example) => example.path === path);
     if (other) onBefore({ label: path, model: other.model });
   }
   return (
@@ -44,7 +44,7 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
         />
         <select
           aria-label="Compare with another model"
-          value={models.find((one) => one.path === before.label)?.path ?? ""}
+          value={models.find((example) => example.path === before.label)?.path ?? ""}
           onChange={(event) => choose(event.currentTarget.value)}
         >
           <option value="" disabled>
@@ -59,7 +59,7 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
       {earlier.about?.title === null ? (
         <Diagnostics about={earlier.about} />
       ) : (
-        <Changes other={before.label} sides={[earlier, answers]} />
+        <Changes other={before.label} sides={[earlier, results]} />
       )}
       {before.model.text === model.text ? (
         <p class="faint">The texts are the same. Edit the model to see what changes.</p>
@@ -70,7 +70,7 @@ export function Compare({ model, answers, models, before, onBefore }: Props) {
   );
 }
 
-function Changes({ other, sides }: { other: string; sides: [Answers, Answers] }) {
+function Changes({ other, sides }: { other: string; sides: [Results, Results] }) {
   const names = new Set(sides.flatMap((side) => side.rows.map(({ listed }) => listed.property)));
   const rows = [...names].map((name) => {
     const [before, now] = [cellOf(sides[0], name), cellOf(sides[1], name)];
@@ -88,7 +88,7 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
   const isWhole = sides.every((side) => side.status === "done");
   return (
     <>
-      {sides.some((side) => side.status === "asking") ? (
+      {sides.some((side) => side.status === "checking") ? (
         <Waiting text="Comparing" />
       ) : (
         <p role="status">
@@ -120,10 +120,10 @@ function Changes({ other, sides }: { other: string; sides: [Answers, Answers] })
   );
 }
 
-/** The result of one version for a property; nothing while it is not known. */
-function cellOf(side: Answers, name: string) {
+/** Returns one version's result for a property, or undefined while it is pending. */
+function cellOf(side: Results, name: string) {
   const row = side.rows.find(({ listed }) => listed.property === name);
   if (!row) return side.status === "done" ? { verdict: null, summary: "has no such property" } : undefined;
   if (row.isStale || !row.outcome) return undefined;
-  return { verdict: row.outcome.answer.verdict, summary: row.outcome.summary };
+  return { verdict: row.outcome.result.verdict, summary: row.outcome.summary };
 }

@@ -6,10 +6,10 @@ import { CrosscheckTable } from "../parts/CrosscheckTable";
 import { Loaded, Waiting } from "../parts/Loaded";
 import { useLoad } from "../util/hooks";
 
-/** How many sizes are searched at first. */
+/** The number of sizes explored by default. */
 const SIZES = 4;
 
-/** The verdicts, tried in other ways. */
+/** Compares the verdicts with an independent method. */
 export function Crosscheck({ model, sizes }: { model: ModelText; sizes: number[] }) {
   const [chosen, setSize] = useState<number>();
   const size = chosen ?? sizes.slice(0, SIZES).at(-1);
@@ -30,7 +30,7 @@ export function Crosscheck({ model, sizes }: { model: ModelText; sizes: number[]
         <Waiting text="Searching" />
       ) : (
         <Loaded from={table} doing="Searching">
-          {(answer) => <CrosscheckTable answer={answer} />}
+          {(crosscheck) => <CrosscheckTable crosscheck={crosscheck} />}
         </Loaded>
       )}
     </>

@@ -1,4 +1,4 @@
-/** An instance grown by hand: each click applies a rule to a node of the rewriting tree. */
+/** Builds an instance interactively: each click applies a rule to a node of the rewriting tree. */
 import type { GrownNode, Growth, ModelText } from "../api";
 import { call } from "../live/client";
 import { Button } from "../parts/controls";
@@ -6,7 +6,7 @@ import { Loaded } from "../parts/Loaded";
 import { Figures } from "../picture/Figure";
 import { useLoad, useStateOf } from "../util/hooks";
 import { count } from "../util/words";
-import type { Walk } from "./useWalk";
+import type { Simulation } from "./useSimulation";
 
 export const OPEN: Growth = { rule: null, children: [] };
 
@@ -22,18 +22,18 @@ export function Grow({
   model: ModelText;
   tree: Growth;
   onTree: (tree: Growth) => void;
-  onSimulate: (walk: Walk) => void;
+  onSimulate: (simulation: Simulation) => void;
 }) {
   const grown = useLoad((signal) => call("grow", { model, tree }, signal), [model, tree]);
   const [pointed, setPointed] = useStateOf<string[]>(grown.value, []);
   return (
     <>
       <div class="row controls">
-        <Button isOff={tree.rule === null} onClick={() => onTree(OPEN)}>
+        <Button isDisabled={tree.rule === null} onClick={() => onTree(OPEN)}>
           Restart
         </Button>
         <Button
-          isOff={grown.isPending || !grown.value}
+          isDisabled={grown.isPending || !grown.value}
           onClick={() => onSimulate({ instance: { tree: grown.value?.instance } })}
         >
           Open in simulator

@@ -1,8 +1,8 @@
-/** The tabs beside the editor. What the user chose on a screen is kept here, to outlast a look at another. */
+/** The tabs beside the editor. Their state is kept here, so that it survives switching tabs. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Example, ModelText } from "../api";
 import { call } from "../live/client";
-import type { Answers } from "../live/useAnswers";
+import type { Results } from "../live/useResults";
 import { Failure, Loaded } from "../parts/Loaded";
 import { Tabs } from "../parts/Tabs";
 import { Figures } from "../picture/Figure";
@@ -13,45 +13,45 @@ import { Grow, OPEN } from "./Grow";
 import { Pictures } from "./Pictures";
 import { Simulator } from "./Simulator";
 import { Status } from "./Status";
-import { START, type Walk } from "./useWalk";
+import { START, type Simulation } from "./useSimulation";
 import { Verdicts } from "./Verdicts";
 
 const NAMES = ["Verdicts", "Pictures", "Simulate", "Grow", "Cross-check", "Compare"] as const;
 
-/** After a key, pictures let the verdicts go first. */
-const PICTURES_REST_MS = 250;
+/** After an edit, pictures are delayed so that the verdicts come first. */
+const PICTURES_DELAY_MS = 250;
 
 export function Screens({
   model,
-  answers,
+  results,
   example,
   models,
 }: {
   model: ModelText;
-  answers: Answers;
+  results: Results;
   example: Example;
   models: Example[];
 }) {
   const [screen, setScreen] = useState<(typeof NAMES)[number]>("Verdicts");
   const [open, setOpen] = useState<string | null>(null);
-  const [walk, setWalk] = useStateOf(model, START);
+  const [simulation, setSimulation] = useStateOf(model, START);
   const [tree, setTree] = useStateOf(model, OPEN);
   const [before, setBefore] = useState<Version>({
     label: "the model as it was opened",
     model: example.model,
   });
-  const { about } = answers;
-  const drawn = useLoad((signal) => call("model", { model }, signal), [model], about ? PICTURES_REST_MS : 30);
+  const { about } = results;
+  const drawn = useLoad((signal) => call("model", { model }, signal), [model], about ? PICTURES_DELAY_MS : 30);
   const sizes = drawn.value?.sizes ?? [];
   const hasErrors = about?.title === null;
 
-  // A button that leads to another screen goes with its own, and the focus would be lost.
+  // A button that switches screens is unmounted with its screen, so the focus must be moved.
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     if (screen === "Simulate") box.current?.querySelector<HTMLElement>("[aria-selected=true]")?.focus();
   }, [screen]);
-  function simulate(walk: Walk) {
-    setWalk(walk);
+  function simulate(simulation: Simulation) {
+    setSimulation(simulation);
     setScreen("Simulate");
   }
 
@@ -60,13 +60,13 @@ export function Screens({
       <>
         <Verdicts
           model={model}
-          answers={answers}
+          results={results}
           sizes={sizes}
           open={open}
           onOpen={setOpen}
           onSimulate={simulate}
         />
-        {!answers.error && !answers.rows.some((row) => row.listed.property === open) && (
+        {!results.error && !results.rows.some((row) => row.listed.property === open) && (
           <Loaded from={drawn} doing="Drawing">
             {({ pictures }) => <Figures pictures={pictures.slice(0, 1)} />}
           </Loaded>
@@ -74,17 +74,17 @@ export function Screens({
       </>
     ),
     Pictures: <Pictures model={model} sizes={sizes} />,
-    Simulate: <Simulator model={model} sizes={sizes} walk={walk} onWalk={setWalk} />,
+    Simulate: <Simulator model={model} sizes={sizes} simulation={simulation} onSimulation={setSimulation} />,
     Grow: <Grow model={model} tree={tree} onTree={setTree} onSimulate={simulate} />,
     "Cross-check": <Crosscheck model={model} sizes={sizes} />,
-    Compare: <Compare model={model} answers={answers} models={models} before={before} onBefore={setBefore} />,
+    Compare: <Compare model={model} results={results} models={models} before={before} onBefore={setBefore} />,
   };
   const names = NAMES.filter((name) => name !== "Grow" || about?.is_parameterized);
   return (
     <div ref={box}>
-      <Status answers={answers} />
+      <Status results={results} />
       <Tabs label="Screens" names={names} chosen={screen} onChoose={setScreen}>
-        <Failure error={answers.error} />
+        <Failure error={results.error} />
         {hasErrors && <p class="notice">The model has errors: they are listed below its text.</p>}
         {(!hasErrors || screen === "Verdicts") && views[screen]}
       </Tabs>

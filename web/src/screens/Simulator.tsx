@@ -1,91 +1,91 @@
-/** Stepping by hand: on the picture or from a list, back, at random, or along a trace from a file. */
+/** The simulator: choose steps in the picture or from a list, undo, take random steps, or load a trace. */
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { ModelText, StepAnswer } from "../api";
+import type { ModelText, StepResponse } from "../api";
 import { Button, FileButton, SizeControl } from "../parts/controls";
 import { Failure, Loaded } from "../parts/Loaded";
 import { RunView, TraceButton } from "../run/RunView";
 import { StepText } from "../run/StepList";
 import { useStateOf } from "../util/hooks";
 import { stem } from "../util/words";
-import { shortened, useWalk, type Walk } from "./useWalk";
+import { shortened, useSimulation, type Simulation } from "./useSimulation";
 
 const RANDOM_STEPS = 10;
 
-type Move = StepAnswer["enabled"][number];
+type Move = StepResponse["enabled"][number];
 
 export function Simulator({
   model,
   sizes,
-  walk,
-  onWalk,
+  simulation,
+  onSimulation,
 }: {
   model: ModelText;
   sizes: number[];
-  walk: Walk;
-  onWalk: (walk: Walk) => void;
+  simulation: Simulation;
+  onSimulation: (simulation: Simulation) => void;
 }) {
-  const { whole, here, position, setPosition } = useWalk(model, walk);
+  const { whole, here, position, setPosition } = useSimulation(model, simulation);
   const [pointed, setPointed] = useStateOf<Move | null>(here.value, null);
-  const [among, setAmong] = useStateOf<Move[] | null>(here.value, null);
-  const [unreadable, setUnreadable] = useStateOf<Error | undefined>(walk, undefined);
-  const answer = whole.value;
-  const run = answer?.run;
-  const isReady = answer !== undefined && !here.isPending;
+  const [matching, setMatching] = useStateOf<Move[] | null>(here.value, null);
+  const [unreadable, setUnreadable] = useStateOf<Error | undefined>(simulation, undefined);
+  const response = whole.value;
+  const run = response?.run;
+  const isReady = response !== undefined && !here.isPending;
   const enabled = (isReady && here.value?.enabled) || [];
-  const instance = run?.trace.instance ? { tree: run.trace.instance } : walk.instance;
+  const instance = run?.trace.instance ? { tree: run.trace.instance } : simulation.instance;
 
   /** Goes back to a position, and continues with further choices or random steps. */
-  function goOn(from: number, more: number[] = [], steps = 0) {
+  function continueFrom(from: number, more: number[] = [], steps = 0) {
     if (!isReady) return;
-    const prefix = shortened(walk, answer, from);
+    const prefix = shortened(simulation, response, from);
     const random = { steps, seed: Math.floor(Math.random() * 2 ** 31) };
-    onWalk({ ...prefix, choices: [...(prefix.choices ?? []), ...more], random });
+    onSimulation({ ...prefix, choices: [...(prefix.choices ?? []), ...more], random });
   }
-  const take = (choice: number) => goOn(position, [choice]);
-  const wander = (steps: number) => goOn(position, [], steps);
+  const take = (choice: number) => continueFrom(position, [choice]);
+  const takeRandomSteps = (steps: number) => continueFrom(position, [], steps);
   function pick(keys: string[]) {
-    const meant = enabled.filter((step) => step.handles.some((key) => keys.includes(key)));
-    if (meant.length === 1) take(enabled.indexOf(meant[0]!));
-    else setAmong(meant.length > 0 ? meant : null);
+    const matches = enabled.filter((step) => step.handles.some((key) => keys.includes(key)));
+    if (matches.length === 1) take(enabled.indexOf(matches[0]!));
+    else setMatching(matches.length > 0 ? matches : null);
   }
   function load(name: string, text: string) {
     try {
-      onWalk({ trace: JSON.parse(text) });
+      onSimulation({ trace: JSON.parse(text) });
     } catch {
       setUnreadable(new Error(`\`${name}\` is not a trace: it is not JSON.`));
     }
   }
 
-  const marks = { enabled: (among ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
-  const size = walk.instance?.size ?? (run && new Set(run.trace.variables.map(({ agent }) => agent)).size);
+  const marks = { enabled: (matching ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
+  const size = simulation.instance?.size ?? (run && new Set(run.trace.variables.map(({ agent }) => agent)).size);
   const choices = (
     <Loaded from={here} doing="Computing the enabled steps">
-      {(answer) => (
+      {(response) => (
         <Choices
-          answer={answer}
-          among={among}
+          response={response}
+          matching={matching}
           onTake={take}
           onPoint={setPointed}
-          onAll={() => setAmong(null)}
+          onAll={() => setMatching(null)}
         />
       )}
     </Loaded>
   );
-  const isAtStart = position === 0 && answer?.chosen.length === 0;
+  const isAtStart = position === 0 && response?.chosen.length === 0;
   return (
     <>
       <div class="row controls">
-        <Button isOff={!isReady || isAtStart} onClick={() => goOn(position - 1)}>
+        <Button isDisabled={!isReady || isAtStart} onClick={() => continueFrom(position - 1)}>
           Undo
         </Button>
-        <Button onClick={() => onWalk({ instance })}>Restart</Button>
-        <Button isOff={enabled.length === 0} onClick={() => wander(1)}>
+        <Button onClick={() => onSimulation({ instance })}>Restart</Button>
+        <Button isDisabled={enabled.length === 0} onClick={() => takeRandomSteps(1)}>
           Random step
         </Button>
-        <Button isOff={enabled.length === 0} onClick={() => wander(RANDOM_STEPS)}>
+        <Button isDisabled={enabled.length === 0} onClick={() => takeRandomSteps(RANDOM_STEPS)}>
           Random walk
         </Button>
-        <SizeControl sizes={sizes} size={size} onSize={(size) => onWalk({ instance: { size } })} />
+        <SizeControl sizes={sizes} size={size} onSize={(size) => onSimulation({ instance: { size } })} />
       </div>
       <Loaded from={whole} doing="Starting">
         {({ run, chosen }) => (
@@ -111,17 +111,17 @@ export function Simulator({
 }
 
 interface ChoicesProps {
-  answer: StepAnswer;
-  /** Where a click on the picture could mean several steps: those. */
-  among: Move[] | null;
+  response: StepResponse;
+  /** The matching steps, if a click on the picture was ambiguous. */
+  matching: Move[] | null;
   onTake: (choice: number) => void;
   onPoint: (step: Move | null) => void;
   onAll: () => void;
 }
 
-function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoint, onAll }: ChoicesProps) {
+function Choices({ response: { run, enabled, enabled_count }, matching, onTake, onPoint, onAll }: ChoicesProps) {
   const box = useRef<HTMLDivElement>(null);
-  // The button that was pressed may be gone after its step.
+  // The pressed button may have been removed after its step.
   const hadFocus = box.current?.contains(document.activeElement);
   useLayoutEffect(() => {
     if (hadFocus && document.activeElement === document.body)
@@ -132,7 +132,7 @@ function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoi
       <h3>
         {enabled_count === 0
           ? "No step is enabled"
-          : among
+          : matching
             ? "Which of these?"
             : run
               ? "Choose a step"
@@ -144,7 +144,7 @@ function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoi
       <ul aria-label="Enabled steps" onMouseLeave={() => onPoint(null)}>
         {enabled.map(
           (step, index) =>
-            (among?.includes(step) ?? true) && (
+            (matching?.includes(step) ?? true) && (
               <li key={index}>
                 <button
                   onClick={() => onTake(index)}
@@ -158,7 +158,7 @@ function Choices({ answer: { run, enabled, enabled_count }, among, onTake, onPoi
             ),
         )}
       </ul>
-      {among && (
+      {matching && (
         <button class="link" onClick={onAll}>
           Show all
         </button>

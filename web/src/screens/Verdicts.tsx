@@ -2,23 +2,23 @@ import type { ModelText } from "../api";
 import { PropertyView } from "../evidence/PropertyView";
 import type { Source } from "../evidence/source";
 import { call } from "../live/client";
-import type { Answers } from "../live/useAnswers";
+import type { Results } from "../live/useResults";
 import { stem } from "../util/words";
-import { type Walk } from "./useWalk";
+import { type Simulation } from "./useSimulation";
 
 interface Props {
   model: ModelText;
-  answers: Answers;
+  results: Results;
   sizes: number[];
   open: string | null;
   onOpen: (id: string | null) => void;
-  onSimulate: (walk: Walk) => void;
+  onSimulate: (simulation: Simulation) => void;
 }
 
-/** All properties of the model; one may be open. */
+/** All properties of the model. At most one is expanded. */
 export function Verdicts({
   model,
-  answers: { rows, status, about },
+  results: { rows, status, about },
   sizes,
   open,
   onOpen,
@@ -40,7 +40,7 @@ export function Verdicts({
           <PropertyView
             key={id}
             {...row}
-            progress={status === "asking" ? progress : undefined}
+            progress={status === "checking" ? progress : undefined}
             source={sourceOf(of, id)}
             isOpen={open === id}
             onToggle={() => onOpen(open === id ? null : id)}

@@ -1,4 +1,4 @@
-/** Highlighting of all languages, for the editor and for reports. The words are those of `editors/vscode`. */
+/** Syntax highlighting for the editor and for reports. The keywords match those in `editors/vscode`. */
 
 export type Kind = "comment" | "keyword" | "atom" | "number" | "typeName" | "labelName" | "operator";
 type Rule = [RegExp, Kind | null];
@@ -24,7 +24,7 @@ const PROCESS: Rule[] = [
   ...COMMON,
 ];
 
-/** By the name of the language. Other languages get the common rules. */
+/** The rules by language name. Other languages get the common rules. */
 const RULES: Record<string, Rule[]> = {
   rewriting: [
     SLASHES,
@@ -33,7 +33,7 @@ const RULES: Record<string, Rule[]> = {
         wsks ex1 ex2 all1 all2 notin`),
       "keyword",
     ],
-    // These are also common names; as keywords they have a word after them.
+    // These are also common identifiers, so they count as keywords only before another word.
     [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
     [words("deadlock forbidden true false"), "atom"],
@@ -46,7 +46,7 @@ const RULES: Record<string, Rule[]> = {
     [/#.*/y, "comment"],
     [
       words(`system stigmergy agent assume check extern environment spawn link interface stigmergies
-        Behavior Behavior always finally eventually fairly fairly_inf ltl between from until thereIs
+        Behavior Behaviour always finally eventually fairly fairly_inf ltl between from until thereIs
         precedes and or if then else of forall exists count pick where abs min max`),
       "keyword",
     ],
@@ -72,7 +72,7 @@ const RULES: Record<string, Rule[]> = {
   ],
 };
 
-/** The token that begins at `at`, which is never empty. `state` carries a block comment from line to line. */
+/** Returns the nonempty token that starts at `at`. `state` tracks block comments across lines. */
 export function token(
   language: string,
   line: string,

@@ -1,8 +1,8 @@
-/** State that belongs to its inputs, so that what is outdated is never taken for current. */
+/** Hooks that tie state to its inputs, so that stale values are never mistaken for current ones. */
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 
 export interface Loading<T> {
-  /** The latest that came; while `isPending`, it is of earlier inputs. */
+  /** The most recent value. While `isPending`, it belongs to earlier inputs. */
   value: T | undefined;
   error: Error | undefined;
   isPending: boolean;
@@ -10,7 +10,7 @@ export interface Loading<T> {
 
 export const asError = (thrown: unknown) => (thrown instanceof Error ? thrown : new Error(String(thrown)));
 
-/** Begins `work` once the inputs have rested for `delay` ms; aborts it when they change or the view goes. */
+/** Starts `work` once the inputs are stable for `delay` ms. Aborts it on a change or on unmount. */
 export function useWork(work: (signal: AbortSignal) => unknown, inputs: unknown[], delay = 0): void {
   useLayoutEffect(() => {
     const controller = new AbortController();
@@ -22,7 +22,7 @@ export function useWork(work: (signal: AbortSignal) => unknown, inputs: unknown[
   }, inputs);
 }
 
-/** The result of `load` for these inputs. Nothing is loaded while it is null. */
+/** Returns the result of `load` for these inputs. Loads nothing while `load` is null. */
 export function useLoad<T>(
   load: ((signal: AbortSignal) => Promise<T>) | null,
   inputs: unknown[],
@@ -43,7 +43,7 @@ export function useLoad<T>(
   return { value: got.value, error: isPending ? undefined : got.error, isPending };
 }
 
-/** State that is `initial` again whenever `owner` is another. */
+/** State that resets to `initial` whenever `owner` changes. */
 export function useStateOf<T>(owner: unknown, initial: T): [T, (value: T) => void] {
   const [held, setHeld] = useState<{ owner: unknown; value: T }>();
   return [held && held.owner === owner ? held.value : initial, (value) => setHeld({ owner, value })];

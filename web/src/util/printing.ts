@@ -1,22 +1,22 @@
 import { useEffect, useState } from "preact/hooks";
 
-// Kept outside the views, for some of them come into being only when printing has begun.
+// Module-level state, because some views are mounted only after printing has started.
 let isPrinting = false;
 const views = new Set<(isPrinting: boolean) => void>();
 
 for (const event of ["beforeprint", "afterprint"]) {
   addEventListener(event, () => {
     isPrinting = event === "beforeprint";
-    views.forEach((tell) => tell(isPrinting));
+    views.forEach((notify) => notify(isPrinting));
   });
 }
 
-/** Whether the page is being laid out for paper. */
+/** Whether the page is being laid out for printing. */
 export function usePrinting(): boolean {
-  const [, tell] = useState(isPrinting);
+  const [, notify] = useState(isPrinting);
   useEffect(() => {
-    views.add(tell);
-    return () => views.delete(tell);
+    views.add(notify);
+    return () => views.delete(notify);
   }, []);
   return isPrinting;
 }

@@ -1,4 +1,4 @@
-/** Scrolls a box, and nothing around it, until an element in it can be seen. */
+/** Scrolls `box`, but none of its ancestors, until the element matching `selector` is visible. */
 export function reveal(box: Element | null, selector: string): void {
   const inner = box?.querySelector(selector)?.getBoundingClientRect();
   if (!box || !inner) return;

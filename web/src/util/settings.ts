@@ -1,7 +1,7 @@
 import type { ModelText } from "../api";
 
-/** The settings of a model that differ from the defaults, spelled as on the command line. */
-export function spelled({ settings = {} }: ModelText): string {
+/** Formats the non-default settings of a model as command-line arguments. */
+export function formatSettings({ settings = {} }: ModelText): string {
   const { parameters = {}, options = {}, schedule = "any", fairness } = settings;
   const words = [
     ...Object.entries(parameters).map(([name, value]) => `${name}=${value}`),

@@ -1,4 +1,4 @@
-/** Light or dark: as the system has it, until the user chooses. */
+/** The light or dark theme. It follows the system until the user chooses one. */
 const KEY = "paramcheck-theme";
 
 const { style } = document.documentElement;
@@ -13,7 +13,7 @@ export function restoreTheme(): void {
     const theme = localStorage.getItem(KEY);
     if (theme === "light" || theme === "dark") apply(theme);
   } catch {
-    // A browser may forbid storage. Then the system decides.
+    // The browser may block storage. The system theme then applies.
   }
 }
 
@@ -25,6 +25,6 @@ export function switchTheme(): void {
   try {
     localStorage.setItem(KEY, style.colorScheme);
   } catch {
-    // Then the choice lasts until a reload.
+    // Without storage, the choice lasts until the page is reloaded.
   }
 }

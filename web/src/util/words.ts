@@ -1,4 +1,4 @@
-/** Small pieces of English, and names of files. */
+/** Helpers for formatting text and file names. */
 import type { Property } from "../api";
 
 /** The statement that a proof establishes. "Proved" next to a bare error condition would suggest the opposite. */

@@ -3,7 +3,7 @@ import { token } from "../syntax/tokens";
 import { download } from "../util/download";
 import { fileName } from "../util/words";
 
-/** The text of a model, highlighted and numbered, without an editor. */
+/** A read-only listing of a model, with highlighting and line numbers. */
 export function Listing({ model, language }: { model: ModelText; language: string }) {
   const state = { isInComment: false };
   const lines = model.text

@@ -1,4 +1,4 @@
-/** A report, or a page of a site: all that it shows is in the file. */
+/** A report, or one page of a site. All of its data is embedded in the file. */
 import { useState } from "preact/hooks";
 import type { Report, Reported } from "../api";
 import { PropertyView } from "../evidence/PropertyView";
@@ -13,7 +13,7 @@ import { Prose } from "../parts/Prose";
 import { Tabs } from "../parts/Tabs";
 import { Figures } from "../picture/Figure";
 import { usePrinting } from "../util/printing";
-import { spelled } from "../util/settings";
+import { formatSettings } from "../util/settings";
 import { stem } from "../util/words";
 import { Listing } from "./Listing";
 
@@ -44,9 +44,9 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
       <div class="row">
         <h2>{about.title ?? stem(example.path)}</h2>
         <code class="faint">
-          {example.path} {spelled(example.model)}
+          {example.path} {formatSettings(example.model)}
         </code>
-        <Tally verdicts={results.map(({ outcome }) => outcome.answer.verdict)} />
+        <Tally verdicts={results.map(({ outcome }) => outcome.result.verdict)} />
       </div>
       <p class="faint">
         <Prose text={example.description} />
@@ -59,14 +59,14 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
         onChoose={setScreen}
       >
         {shows("Verdicts") &&
-          results.map((one) => {
-            const id = one.outcome.answer.property;
+          results.map((reported) => {
+            const id = reported.outcome.result.property;
             return (
               <PropertyView
-                listed={one.outcome.answer}
-                outcome={one.outcome}
-                evidence={one.evidence}
-                source={sourceOf(`${stem(example.path)}-${id}`, one)}
+                listed={reported.outcome.result}
+                outcome={reported.outcome}
+                evidence={reported.evidence}
+                source={sourceOf(`${stem(example.path)}-${id}`, reported)}
                 isOpen={isPrinting || open === id}
                 onToggle={() => setOpen(open === id ? null : id)}
               />
@@ -77,7 +77,7 @@ function ModelView({ example, about, results, crosscheck }: Reported) {
         ) : (
           shows("Verdicts") && open === null && <Figures pictures={about.pictures.slice(0, 1)} />
         )}
-        {shows("Cross-check") && crosscheck && <CrosscheckTable answer={crosscheck} />}
+        {shows("Cross-check") && crosscheck && <CrosscheckTable crosscheck={crosscheck} />}
         {shows("Source") && <Listing model={example.model} language={about.language} />}
       </Tabs>
     </article>

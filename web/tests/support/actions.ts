@@ -1,4 +1,4 @@
-/** What a user does on the page, and what one looks for. */
+/** User actions and locators for the tests. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -7,8 +7,8 @@ import type { Page } from "playwright-core";
 import type { Verdict } from "../../src/api";
 import { ROOT, SCRATCH } from "./program";
 
-/** Only there to end a test that hangs. */
-export const PATIENCE_MS = 1000 * Number(process.env.PARAMCHECK_PATIENCE ?? 120);
+/** A timeout that only serves to end a hanging test. */
+export const TIMEOUT_MS = 1000 * Number(process.env.PARAMCHECK_PATIENCE ?? 120);
 
 export const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).first();
 export const slider = (page: Page, name: string) => page.getByRole("slider", { name });
@@ -19,11 +19,11 @@ export const count = (page: Page, selector: string) => page.locator(selector).co
 export const shoot = (page: Page, name: string) =>
   page.screenshot({ path: join(ROOT, "target/screenshots", `${name}.png`) });
 
-/** The button of a property, once it has this verdict. */
+/** Locates the button of a property with this verdict. */
 export const property = (page: Page, name: string, verdict: Verdict) =>
   page.locator(`[data-verdict=${verdict}] h2 button:has(b:text-is("${name}"))`);
 
-/** Waits until nothing is being loaded, and sees that nothing has failed. */
+/** Waits until nothing is loading, and asserts that nothing has failed. */
 export async function settled(page: Page) {
   await see(page, "h1");
   await until(async () => (await count(page, "[aria-busy=true]")) === 0);
@@ -31,9 +31,9 @@ export async function settled(page: Page) {
 }
 
 export async function until(holds: () => boolean | Promise<boolean>) {
-  const end = Date.now() + PATIENCE_MS;
+  const end = Date.now() + TIMEOUT_MS;
   while (!(await holds())) {
-    assert.ok(Date.now() < end, `it never came true: ${holds}`);
+    assert.ok(Date.now() < end, `timed out waiting for: ${holds}`);
     await sleep(25);
   }
 }
@@ -61,7 +61,7 @@ export async function append(page: Page, text: string) {
 export const upload = (page: Page, label: string, name: string, text: string) =>
   page.getByLabel(label).setInputFiles({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
 
-/** Presses a button that saves a file, and gives its path. */
+/** Presses a download button and returns the path of the saved file. */
 export async function saved(page: Page, name: string): Promise<string> {
   const [download] = await Promise.all([page.waitForEvent("download"), button(page, name).click()]);
   const path = join(SCRATCH, download.suggestedFilename());
@@ -69,7 +69,7 @@ export async function saved(page: Page, name: string): Promise<string> {
   return path;
 }
 
-/** Checks WCAG 2 AA in light and dark, and that 320 px are enough. Takes a screenshot of each. */
+/** Checks WCAG 2 AA in both themes, and that the page fits in 320 px. Takes a screenshot of each. */
 export async function audit(page: Page, name: string) {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source);
   const rules = { dark: ["color-contrast"], light: ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa"] };

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
 
-/** Starts the chromium of the PATH. Without one the tests fail: they are never skipped. */
+/** Launches the chromium on the PATH. If there is none, the tests fail instead of being skipped. */
 export function launch() {
   const folders = (process.env.PATH ?? "").split(delimiter);
   const paths = folders.flatMap((folder) => [join(folder, "chromium"), join(folder, "chromium-browser")]);

@@ -1,4 +1,4 @@
-/** A model of each language, with a property that is proved and one that is violated. */
+/** A model in each language, with one proved and one violated property. */
 export const MODELS = [
   { language: "rewriting", path: "philosophers/alt-philo-sym.rws", proved: "forbidden", violated: "deadlock" },
   { language: "ccs", path: "ccs/flags-only.ccs", proved: "mutual_exclusion", violated: "somebody" },
@@ -7,14 +7,14 @@ export const MODELS = [
   { language: "rcheck", path: "rcheck/lock.rcp", proved: "SPEC 1", violated: "SPEC 2" },
 ];
 
-/** With one agent `Few` is proved, with two violated. */
+/** `Few` is proved with one agent and violated with two. */
 export const WITH_PARAMETER = `
 system { extern = _n  environment = sum: 0  spawn = Adder: _n }
 agent Adder { interface = x: 0  Behavior = sum <-- sum + 1 }
 check { Few = always sum < 2 }
 `;
 
-/** More states than can be visited, and 12^4 sums to work out in each. */
+/** A model with too many states to explore, and 12^4 sums to evaluate in each state. */
 export const ENDLESS = `
 system { environment = sum: 0  spawn = Mixer: 12 }
 agent Mixer {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { BrowserContextOptions, Page } from "playwright-core";
-import { PATIENCE_MS, shoot } from "./actions";
+import { TIMEOUT_MS, shoot } from "./actions";
 import { launch } from "./chromium";
 import { serve } from "./program";
 
@@ -12,7 +12,7 @@ after(() => Promise.all([browser.close(), server.stop()]));
 
 export const visit = (page: Page, path: string) => page.goto(`${server.address}#model=${path}`);
 
-/** A test in a fresh tab. It also fails on an exception, a dialog, or a request that leaves the origin. */
+/** Defines a test in a fresh tab. It also fails on an exception, a dialog or a cross-origin request. */
 export function scenario(
   name: string,
   body: (page: Page) => Promise<void>,
@@ -24,7 +24,7 @@ export function scenario(
       reducedMotion: "reduce",
       ...options,
     });
-    context.setDefaultTimeout(PATIENCE_MS);
+    context.setDefaultTimeout(TIMEOUT_MS);
     const faults: string[] = [];
     context.on("weberror", (error) => faults.push(String(error.error().stack)));
     context.on(

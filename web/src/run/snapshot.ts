@@ -1,11 +1,11 @@
-/** The state of a run after some of its steps. */
+/** The state of a run after a given number of steps. */
 import type { Run, Step, Trace, Value } from "../api";
 import type { Marks, Paint } from "../picture/svg";
 
 type Variable = Trace["variables"][number];
 
-export interface Moment {
-  /** The step that led here. */
+export interface Snapshot {
+  /** The step that led to this state. */
   step: Step | undefined;
   frame: Run["frames"][number];
   /** `before` is present if that step changed the value. */
@@ -14,7 +14,7 @@ export interface Moment {
   paints: Paint[];
 }
 
-export function momentOf(run: Run, position: number): Moment {
+export function snapshotOf(run: Run, position: number): Snapshot {
   const { trace, boxes } = run;
   const values = [...trace.initial];
   const before = new Map<number, Value | undefined>();
@@ -43,7 +43,7 @@ export function momentOf(run: Run, position: number): Moment {
     marks: {
       lit: frame.keys,
       here: frame.locations,
-      culprit: paints.filter(({ owner }) => witnesses?.includes(owner)).map(({ key }) => key),
+      witness: paints.filter(({ owner }) => witnesses?.includes(owner)).map(({ key }) => key),
     },
     paints,
   };
@@ -52,7 +52,7 @@ export function momentOf(run: Run, position: number): Moment {
 export const nameOf = ({ agent, name }: Variable) =>
   [agent, name].filter(Boolean).join(name?.includes(" ") ? ", " : ".");
 
-/** The changes of a step in one line, without internal variables. */
+/** Formats the changes of a step as one line, without internal variables. */
 export const effectOf = ({ changes }: Step, variables: Variable[]) =>
   changes
     .flatMap(({ variable, value }) => {
@@ -61,10 +61,10 @@ export const effectOf = ({ changes }: Step, variables: Variable[]) =>
     })
     .join(", ");
 
-/** The length of the prefix of a lasso. */
+/** Returns the length of the prefix of a lasso, or null for a finite run. */
 export const loopStart = ({ trace: { end } }: Run) => (end.kind === "loop" ? end.from : null);
 
-/** The position after this one. At the end of a lasso, the cycle starts again. */
+/** Returns the next position. At the end of a lasso, the cycle starts again. */
 export function next(run: Run, position: number): number | null {
   if (position < run.trace.steps.length) return position + 1;
   const start = loopStart(run);

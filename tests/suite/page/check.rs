@@ -1,11 +1,11 @@
-//! The call `ask`: its order of events, and the evidence for each kind of verdict.
+//! The call `check`: its order of events, and the evidence for each kind of verdict.
 
 use std::sync::Mutex;
 use std::time::Duration;
 
 use serde_json::{Value, from_value, json};
 
-use paramcheck::page::{self, AskEvent, ModelText};
+use paramcheck::page::{self, ModelText, StreamEvent};
 use paramcheck::{Budget, Stop};
 use paramcheck_languages::ALL;
 
@@ -23,7 +23,7 @@ fn every_verdict_is_followed_by_its_evidence() {
             all.last()
         );
         for (position, event) in all.iter().enumerate().filter(|(_, event)| event["event"] == "verdict") {
-            let result = &event["outcome"]["answer"];
+            let result = &event["outcome"]["result"];
             let is_it =
                 |event: &&Value| event["event"] == "evidence" && event["property"] == result["property"];
             let evidence = &all[position..].iter().find(is_it).unwrap()["evidence"];
@@ -44,9 +44,9 @@ fn only_the_requested_properties_are_checked() {
         each(&all.collect(), "event")
     };
     let model = example("ring.rs");
-    let one = json!({ "model": model, "properties": ["exclusion", "exclusion"], "evidence": false });
+    let one = json!({ "model": model, "properties": ["two_tokens", "two_tokens"], "evidence": false });
     assert_eq!(kinds(one), json!(["model", "verdict", "done"]));
-    assert_eq!(kinds(json!({ "model": model, "properties": ["other"] })), json!(["model", "refusal"]));
+    assert_eq!(kinds(json!({ "model": model, "properties": ["other"] })), json!(["model", "rejection"]));
     assert_eq!(kinds(json!({ "model": ModelText::new("a.rs", "component") })), json!(["model", "done"]));
 }
 
@@ -63,12 +63,12 @@ fn a_hard_property_delays_neither_the_verdict_nor_the_evidence_of_an_easy_one() 
     let is_early = (0..10).any(|_| {
         let (budget, early) = (Budget::for_duration(Duration::from_secs(6)), Mutex::new(Vec::new()));
         let observe = |event| {
-            if let (AskEvent::Evidence { property, .. }, Ok(())) = (event, budget.check()) {
+            if let (StreamEvent::Evidence { property, .. }, Ok(())) = (event, budget.check()) {
                 early.lock().unwrap().push(property);
                 budget.switch.stop(Stop::Time);
             }
         };
-        page::ask(ALL, &request, &budget, &observe).unwrap();
+        page::check(ALL, &request, &budget, &observe).unwrap();
         early.into_inner().unwrap() == ["Easy"]
     });
     assert!(is_early);

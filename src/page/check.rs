@@ -1,7 +1,8 @@
-//! The call `ask`: verdicts and their evidence as a stream of events, the easy ones first.
+//! The call `check`: streams verdicts and their evidence as events, starting with the easy properties.
 //!
-//! The driver decides the properties. Meanwhile, other threads report progress and prepare the evidence, so that
-//! neither waits for a hard property. The order of events depends on timing; their content does not.
+//! The driver checks the properties. Meanwhile, other threads report progress and prepare the evidence, so
+//! that neither has to wait for a hard property. The order of events depends on timing; their content does
+//! not.
 
 use std::collections::BTreeSet;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
@@ -19,57 +20,58 @@ use paramcheck_interface::{
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Progress, Stop};
 
-use super::subject::{Reading, Subject};
+use super::subject::{LoadResult, Subject};
 use super::{Languages, ModelText, Overview, Run};
-use crate::shell::spell;
+use crate::shell::format_command;
 
 /// The interval between two progress events.
-const PULSE: Duration = Duration::from_millis(250);
-/// The time for one short search of [`Inquiry::check_easy`].
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
+/// The time for one short search in [`CheckJob::check_easy`].
 const ATTEMPT: Duration = Duration::from_millis(400);
-/// The maximum number of properties that get a short search of their own.
+/// The maximum number of properties that get their own short search.
 const MAX_ATTEMPTS: usize = 12;
-/// The number of threads that prepare evidence. With two, one hard explanation delays no other.
+/// The number of threads that prepare evidence. With two, one slow explanation does not delay the others.
 const EVIDENCE_THREADS: usize = 2;
-/// The stack of each, in bytes. Formulas and terms are traversed recursively.
+/// The stack size of each thread, in bytes. Formulas and terms are traversed recursively.
 const STACK_BYTES: usize = 16 << 20;
 
-/// The request of the call `ask`.
+/// The request of the call `check`.
 #[derive(Clone, Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct AskRequest {
+pub struct CheckRequest {
     /// The model.
     pub model: ModelText,
-    /// The names of the properties to check, instead of the default ones.
+    /// The names of the properties to check; if absent, the default properties.
     pub properties: Option<Vec<String>>,
-    /// Whether evidence and advice follow each verdict, as they do by default.
+    /// Whether evidence and advice follow each verdict; true by default.
     pub evidence: Option<bool>,
-    /// The seconds per property, which all properties share. The server's limit applies as well.
+    /// The time limit per property, in seconds. The properties share the total. The server's limit also
+    /// applies.
     pub time_limit: Option<f64>,
 }
 
-/// A line of the answer to `ask`.
+/// One line of the response to `check`.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(tag = "event", rename_all = "kebab-case")]
-pub enum AskEvent {
+pub enum StreamEvent {
     /// The first event.
     Model {
-        /// The content of the model.
+        /// An overview of the model.
         model: Overview,
     },
-    /// A property takes long.
+    /// Progress of a long-running check.
     Progress {
-        /// Its name.
+        /// The name of the property.
         property: String,
         /// The current activity.
         text: String,
     },
-    /// A property is decided.
+    /// The verdict for a property.
     Verdict {
         /// The result.
         outcome: Outcome,
     },
-    /// A result has been completed by advice and details.
+    /// An earlier result, completed with advice and details.
     Advice {
         /// The result, with the same verdict as before.
         outcome: Outcome,
@@ -81,18 +83,18 @@ pub enum AskEvent {
         /// The evidence.
         evidence: Evidence,
     },
-    /// The last event, unless the call ends in a refusal.
+    /// The last event, unless the call ends with a rejection.
     Done,
 }
 
-/// A result, with the texts that describe it.
+/// A result, with its textual descriptions.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Outcome {
     /// The result, as in `--json`.
     pub result: Box<CheckResult>,
     /// The claim and the method, in one line.
     pub summary: String,
-    /// The output of the command line.
+    /// The result as the command line prints it.
     pub text: String,
     /// The advice, with complete commands.
     pub advice: Vec<Suggestion>,
@@ -102,82 +104,82 @@ pub struct Outcome {
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Suggestion {
-    /// The suggestion. Lines after the first are model text.
+    /// The suggestion. Any lines after the first are model source code.
     pub text: String,
-    /// A command that follows it.
+    /// A command that carries out the suggestion.
     pub command: Option<String>,
 }
 
 impl Outcome {
-    /// Describes a result about the model in `file`.
+    /// Describes a result for the model in `file`.
     pub fn new(result: CheckResult, file: &str, settings: &Settings) -> Self {
-        let spelled = |command: &[String]| spell(file, None, settings, command);
+        let command_line = |command: &[String]| format_command(file, None, settings, command);
         let advice = result.advice.iter().map(|advice| Suggestion {
             text: advice.text.clone(),
-            command: (!advice.command.is_empty()).then(|| spelled(&advice.command)),
+            command: (!advice.command.is_empty()).then(|| command_line(&advice.command)),
         });
         let summary = match &result.status {
             Status::Proved { proof } => format!("{} ({})", text::claim(&result), proof.method),
             _ => text::claim(&result),
         };
-        let text = text::result(&result, &text::Style::default(), &spelled);
+        let text = text::result(&result, &text::Style::default(), &command_line);
         Outcome { summary, text, advice: advice.collect(), result: Box::new(result) }
     }
 }
 
-/// The material that shows why a verdict is right.
+/// The evidence for a verdict.
 #[derive(Clone, Debug, Default, Serialize, JsonSchema)]
 pub struct Evidence {
     /// The counterexample.
     pub run: Option<Box<Run>>,
     /// The explanation of a proof for all sizes, or of a potential counterexample.
     pub explanation: Option<Explanation>,
-    /// The certificate of a proof, as the text of a file.
+    /// The certificate of a proof, as the contents of a certificate file.
     pub certificate: Option<String>,
     /// Notes on how the result was checked, and on evidence that cannot be shown.
     pub remarks: Vec<String>,
 }
 
-/// Checks the properties of a model. A model with errors has none.
+/// Checks the properties of a model, and passes each event to `emit`. A model with errors has no properties.
 ///
 /// # Errors
-/// A property does not exist, or the model cannot be checked. If evidence fails its check, the other properties
-/// are still reported.
-pub fn ask(
+/// A property does not exist, the model cannot be checked, or evidence fails its recheck. In the last case,
+/// the other properties are still reported.
+pub fn check(
     languages: Languages<'_>,
-    request: &AskRequest,
+    request: &CheckRequest,
     budget: &Budget,
-    emit: &(dyn Fn(AskEvent) + Sync),
+    emit: &(dyn Fn(StreamEvent) + Sync),
 ) -> Result<(), Failure> {
     let time = request.time_limit.map_or(Ok(Duration::MAX), Duration::try_from_secs_f64);
     let time =
         time.map_err(|_| Failure::invalid("`time_limit` is out of range", "give a number of seconds"))?;
-    let Reading { subject, overview, .. } = Reading::new(languages, &request.model, budget)?;
-    emit(AskEvent::Model { model: overview });
+    let LoadResult { subject, overview, .. } = LoadResult::new(languages, &request.model, budget)?;
+    emit(StreamEvent::Model { model: overview });
     if let Some(subject) = &subject {
         let named = request.properties.iter().flatten().map(|name| subject.find(name));
         let properties = match request.properties {
             Some(_) => Vec::from_iter(named.collect::<Result<BTreeSet<_>, _>>()?),
             None => driver::defaults(&*subject.model),
         };
-        Inquiry { subject, with_evidence: request.evidence != Some(false), time, budget, emit }
+        CheckJob { subject, with_evidence: request.evidence != Some(false), time, budget, emit }
             .run(&properties)?;
     }
-    emit(AskEvent::Done);
+    emit(StreamEvent::Done);
     Ok(())
 }
 
-/// The checking of one model.
-pub(super) struct Inquiry<'a> {
+/// The task of checking one model.
+pub(super) struct CheckJob<'a> {
     pub subject: &'a Subject,
     pub with_evidence: bool,
-    /// The time per property, and the time for each piece of evidence.
+    /// The time limit per property, and for each piece of evidence.
     pub time: Duration,
     pub budget: &'a Budget,
-    pub emit: &'a (dyn Fn(AskEvent) + Sync),
+    pub emit: &'a (dyn Fn(StreamEvent) + Sync),
 }
 
-impl Inquiry<'_> {
+impl CheckJob<'_> {
     pub(super) fn run(&self, properties: &[PropertyId]) -> Result<(), Failure> {
         let (decided, waiting) = mpsc::channel();
         let (started, current) = mpsc::channel();
@@ -199,7 +201,7 @@ impl Inquiry<'_> {
         })
     }
 
-    /// Dropping the senders ends the other threads.
+    /// Checks the properties. Dropping the senders on return stops the other threads.
     fn check(
         &self,
         properties: &[PropertyId],
@@ -213,23 +215,23 @@ impl Inquiry<'_> {
         let budget = self.budget.within(self.time.saturating_mul(count));
         let (mut reported, mut bug) = (BTreeSet::new(), None);
         let mut report = |result: &CheckResult| {
-            // Each search that meets a runtime error reports it.
+            // Every search that encounters a runtime error reports it, so skip duplicates.
             if reported.insert(result.property.name.clone()) {
                 _ = started.send(None);
-                (self.emit)(AskEvent::Verdict { outcome: outcome(result.clone()) });
+                (self.emit)(StreamEvent::Verdict { outcome: outcome(result.clone()) });
                 if self.with_evidence {
                     _ = decided.send(result.clone());
                 }
             }
         };
-        let open = self.check_easy(properties, &budget, &mut report)?;
+        let pending = self.check_easy(properties, &budget, &mut report)?;
         let has_advice = plan.with_advice && model.family().is_some();
-        driver::check(&**model, &open, &plan, &Options::default(), &budget, &mut |event| match event {
+        driver::check(&**model, &pending, &plan, &Options::default(), &budget, &mut |event| match event {
             CheckEvent::Started(id) => _ = started.send(Some(id)),
             CheckEvent::Verdict(_, result) => report(result),
             CheckEvent::Complete(_, checked) => match *checked {
                 Ok(result) if has_advice && result.verdict() != Verdict::Proved => {
-                    (self.emit)(AskEvent::Advice { outcome: outcome(result) });
+                    (self.emit)(StreamEvent::Advice { outcome: outcome(result) });
                 }
                 Ok(_) => {}
                 Err(found) => bug = Some(found),
@@ -238,20 +240,22 @@ impl Inquiry<'_> {
         bug.map_or(Ok(()), |bug| Err(bug.into()))
     }
 
-    /// One search decides all properties of a single system, so a hard one would delay the others. If that search
-    /// does not end at once, each property gets a short search of its own. Returns the properties that remain.
+    /// Decides the easy properties of a non-parameterized model, and returns the remaining ones.
+    ///
+    /// One search checks all properties of such a model, so a hard property would delay the others. If that
+    /// search does not finish within a short time, each property gets its own short search.
     fn check_easy(
         &self,
         properties: &[PropertyId],
         budget: &Budget,
         report: &mut dyn FnMut(&CheckResult),
     ) -> Result<Vec<PropertyId>, Failure> {
-        let (model, mut open) = (&*self.subject.model, properties.to_vec());
+        let (model, mut pending) = (&*self.subject.model, properties.to_vec());
         if model.family().is_some() || properties.len() < 2 {
-            return Ok(open);
+            return Ok(pending);
         }
         for group in [properties].into_iter().chain(properties.chunks(1).take(MAX_ATTEMPTS)) {
-            if open.is_empty() || budget.check().is_err() {
+            if pending.is_empty() || budget.check().is_err() {
                 break;
             }
             let attempts = driver::check_all(
@@ -264,20 +268,20 @@ impl Inquiry<'_> {
             let results = attempts.into_iter().collect::<Result<Vec<_>, _>>()?;
             if results.iter().all(|result| result.stop().is_none()) {
                 results.iter().for_each(&mut *report);
-                open.retain(|id| !group.contains(id));
+                pending.retain(|id| !group.contains(id));
             }
         }
-        Ok(open)
+        Ok(pending)
     }
 
     fn report_progress(&self, started: &Receiver<Option<PropertyId>>) {
         let mut current = None;
         loop {
-            match started.recv_timeout(PULSE) {
+            match started.recv_timeout(PROGRESS_INTERVAL) {
                 Ok(id) => current = id.and_then(|id| driver::property(&*self.subject.model, id).ok()),
                 Err(RecvTimeoutError::Timeout) => current.iter().for_each(|property| {
                     let text = text::progress(&self.budget.progress);
-                    (self.emit)(AskEvent::Progress { property: property.name.clone(), text });
+                    (self.emit)(StreamEvent::Progress { property: property.name.clone(), text });
                 }),
                 Err(RecvTimeoutError::Disconnected) => return,
             }
@@ -289,14 +293,14 @@ impl Inquiry<'_> {
         while let Some(result) = next() {
             let budget = Budget { progress: Progress::default(), ..self.budget.within(self.time) };
             let evidence = self.subject.evidence(&result, &budget)?;
-            (self.emit)(AskEvent::Evidence { property: result.property.name, evidence });
+            (self.emit)(StreamEvent::Evidence { property: result.property.name, evidence });
         }
         Ok(())
     }
 }
 
 impl Subject {
-    /// The property with this name.
+    /// Finds the property with this name.
     pub(super) fn find(&self, name: &str) -> Result<PropertyId, Failure> {
         let id =
             self.model.properties().iter().position(|property| property.name == name).map(PropertyId::new);
@@ -305,7 +309,8 @@ impl Subject {
         })
     }
 
-    /// Fails only with a bug. Evidence that is too large, or that reaches a limit, is replaced by a remark.
+    /// Prepares the evidence for `result`. Evidence that is too large or reaches a limit is replaced by a
+    /// remark, so only an internal error fails.
     fn evidence(&self, result: &CheckResult, budget: &Budget) -> Result<Evidence, Failure> {
         let mut evidence = Evidence::default();
         evidence.remarks.extend(result.warnings.iter().map(|warning| warning.message.clone()));
@@ -319,8 +324,9 @@ impl Subject {
             (None, Some(family)) => {
                 evidence.certificate = family.certificate(result);
                 let explanation = family.explain(result, &Selection::Typical, true, budget);
-                explanation
-                    .map(|it| evidence.explanation = Some(it).filter(|it| *it != Explanation::default()))
+                explanation.map(|found| {
+                    evidence.explanation = Some(found).filter(|found| *found != Explanation::default())
+                })
             }
             (None, None) => Ok(()),
         };
