@@ -1,7 +1,7 @@
-//! What an explanation of a proof says, held against the exploration of instances.
+//! Explanations of proofs, checked against the exploration of instances.
 //!
-//! Each set is evaluated from its pattern, by names, and in all reachable markings it holds what its kind says.
-//! In the instance that is spelled out, every marking that is an error contradicts something that is said.
+//! Each invariant is evaluated from its pattern, and must hold in all reachable markings. In the example
+//! instance, every error marking must violate an invariant or a lemma, or enable a dead transition.
 
 mod first_set;
 mod instances;
@@ -33,14 +33,14 @@ use rand::{RngExt, SeedableRng};
 use super::support::scale::{assert_enough, every, is_long};
 use super::support::{self, random};
 
-/// Sets are evaluated in instances of up to this many components more than the smallest.
+/// Invariants are evaluated in instances with up to this many more components than the smallest.
 const BEYOND: usize = 2;
-/// So many instances of a size.
-const MOST_TREES: usize = 4;
-/// So many states of one.
-const MOST_STATES: usize = 2_000;
+/// The maximum number of instances per size.
+const MAX_TREES: usize = 4;
+/// The maximum number of states per instance.
+const MAX_STATES: usize = 2_000;
 
-/// The explanation of a proof that has lost its sets.
+/// Explains a proof after removing its invariants from the certificate.
 fn without_sets(system: &System, error: &NamedError) -> Explained {
     let Status::Proved(proved) = decide(system, error, &Tuning::default()).expect("no bug").status else {
         panic!("it is proved")
@@ -50,13 +50,13 @@ fn without_sets(system: &System, error: &NamedError) -> Explained {
     explain(system, error, &certificate, &Budget::unlimited()).expect("words")
 }
 
-/// The solver's claim about a large instance, compared with all its markings.
+/// Checks the solver's claim about a large instance against all its markings.
 #[test]
-fn what_is_said_of_a_large_instance_is_enough_there() {
+fn invariants_reported_as_sufficient_exclude_every_error_of_a_large_instance() {
     let system = support::system(&instances::lock(1, 0, 19));
     let error = system.error_named("many").expect("it is defined");
     let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-    assert_eq!(found.explanation.reason.is_enough, Some(true));
+    assert_eq!(found.explanation.reason.is_sufficient, Some(true));
     let sets = members(&system, (&found.tree, &found.net), &found.explanation.reason.sets);
     let (check, mut errors) = (ErrorCheck::new(&system, &found.net, &error.formula), 0);
     for_each_marking(&found.net, |marking| {
@@ -68,30 +68,37 @@ fn what_is_said_of_a_large_instance_is_enough_there() {
     assert!(errors > 0);
 }
 
-/// In a large instance, a solver finds the open error markings. In a small one, they are counted.
+/// In a large instance, a solver finds the unexcluded error markings. In a small one, they are counted.
 #[test]
-fn sets_that_are_not_enough_are_said_not_to_be() {
+fn insufficient_invariants_are_reported() {
     let reason = |many| {
         let system = support::system(&instances::lock(1, 0, many));
         without_sets(&system, &system.error_named("many").expect("it is defined")).explanation.reason
     };
     let (large, small) = (reason(20), reason(2));
-    assert_eq!(large.is_enough, Some(false), "{large:?}");
-    assert!(large.contradiction.iter().any(|one| one.contains("not enough in Main.1")), "{large:?}");
-    assert!(small.is_enough.is_none() && small.open > 0, "{small:?}");
+    assert_eq!(large.is_sufficient, Some(false), "{large:?}");
+    assert!(
+        large.contradiction.iter().any(|sentence| sentence.contains("not enough in Main.1")),
+        "{large:?}"
+    );
+    assert!(small.is_sufficient.is_none() && small.open > 0, "{small:?}");
 }
 
 /// Sums of trees are stated as inequalities, with the steps that change them.
 #[test]
-fn sums_of_trees_are_said_as_inequalities() {
+fn sums_over_trees_are_stated_as_inequalities() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/found/vote-tree.rws");
     let system = support::system(&std::fs::read_to_string(path).expect("a model"));
     let error = support::errors(&system).into_iter().find(|error| error.name == "deadlock").expect("always");
-    let found = explained_within_reason(&system, &error).expect("it is proved");
+    let found = explained_if_small(&system, &error).expect("it is proved");
     let sets = &found.explanation.reason.sets;
     let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
     for (holds, count) in [(": left ≤ right, always", 2), (": the sum is never more than 2", 2), ("", 4)] {
-        assert_eq!(summaries.iter().filter(|one| one.ends_with(holds)).count(), count, "{summaries:#?}");
+        assert_eq!(
+            summaries.iter().filter(|summary| summary.ends_with(holds)).count(),
+            count,
+            "{summaries:#?}"
+        );
     }
     let votes = |step: &String| step.contains("`up`") && step.contains("`vote`");
     assert!(sets.iter().all(|set| set.steps.iter().any(votes)), "{sets:#?}");
@@ -100,7 +107,7 @@ fn sums_of_trees_are_said_as_inequalities() {
 }
 
 #[test]
-fn what_is_said_of_structure_is_true_and_enough() {
+fn explanations_of_structural_errors_are_true_and_sufficient() {
     for (model, name) in [("cluster-leaders", "rivals"), ("two-servers", "same")] {
         let text = std::fs::read_to_string(format!("tests/cases/structure/{model}.rs")).expect("a model");
         // With these states, every instance is so large that a solver searches its markings.
@@ -112,9 +119,9 @@ fn what_is_said_of_structure_is_true_and_enough() {
             let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
             assert!(assert_true(&system, &found, name) > 0);
             assert_excludes(&system, &error, &found, name);
-            assert_eq!(found.explanation.reason.is_enough, is_large.then_some(true), "{name}");
-            let is_enough = without_sets(&system, &error).explanation.reason.is_enough;
-            assert_eq!(is_enough, is_large.then_some(false), "{name}");
+            assert_eq!(found.explanation.reason.is_sufficient, is_large.then_some(true), "{name}");
+            let is_sufficient = without_sets(&system, &error).explanation.reason.is_sufficient;
+            assert_eq!(is_sufficient, is_large.then_some(false), "{name}");
         }
     }
 }
@@ -155,13 +162,13 @@ fn weight(set: &[Vec<i64>], marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
 }
 
-/// The sets of all reasons.
+/// The families of all reasons.
 fn all_sets(explained: &Explained) -> impl Iterator<Item = &ShownSet> {
-    let never = explained.explanation.never_fires.iter().map(|one| &one.reason);
+    let never = explained.explanation.never_fires.iter().map(|never| &never.reason);
     [&explained.explanation.reason].into_iter().chain(never).flat_map(|reason| &reason.sets)
 }
 
-/// A set of one instance.
+/// An invariant of one instance.
 struct Member {
     kind: InvariantKind,
     is_exact: bool,
@@ -201,16 +208,16 @@ fn members<'a>(
     all
 }
 
-/// In every reachable marking of small instances, each set holds what its kind says; and what is said never to fire
-/// does not, and exclusive states exclude each other. How many sets were evaluated.
+/// Asserts that, in every reachable marking of small instances, all invariants and lemmas hold and no dead
+/// transition is enabled. Returns the number of invariants that were evaluated.
 fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
     let smallest = usize::try_from(smallest_size(system)).expect("small");
     let mut evaluated = 0;
-    for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(system, size).take(MOST_TREES)) {
+    for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(system, size).take(MAX_TREES)) {
         let net = unfold(system, &tree);
         let sets = members(system, (&tree, &net), all_sets(explained));
         evaluated += sets.len();
-        reachable(&net, MOST_STATES, &Budget::unlimited(), |marking| {
+        reachable(&net, MAX_STATES, &Budget::unlimited(), |marking| {
             for set in &sets {
                 assert!(!set.excludes(marking), "{what}: {} {:?} in {marking:?}", set.kind, set.weights);
             }
@@ -243,18 +250,19 @@ fn is_never(
     transition: usize,
     never: &paramcheck_explanation::NeverFires,
 ) -> bool {
-    let one = &net.transitions().as_slice()[transition];
-    let rule = &system.rules[one.rule];
-    let Some(interaction) = one.interaction else { return false };
-    let text =
-        one.moves.iter().zip(&rule.interactions[interaction].participants).map(|(step, (port, variable))| {
+    let fired = &net.transitions().as_slice()[transition];
+    let rule = &system.rules[fired.rule];
+    let Some(interaction) = fired.interaction else { return false };
+    let text = fired.moves.iter().zip(&rule.interactions[interaction].participants).map(
+        |(step, (port, variable))| {
             let component = &system.types[net.components()[step.component].component_type];
             let [from, to] = [step.from, step.to].map(|state| component.states[state].name.as_str());
             format!(
                 "{}({}) {} {from} -> {to}",
                 system.ports[*port], rule.variables[*variable].name, component.name
             )
-        });
+        },
+    );
     rule.label == never.rule && text.collect::<Vec<_>>().join(", ") == never.text
 }
 
@@ -269,20 +277,20 @@ fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking:
     by_set || by_never || by_pair
 }
 
-/// An instance with more markings is searched by a solver.
-const MOST_LISTED: usize = 1 << 19;
-/// The number of markings of such an instance that are taken at random.
+/// The maximum number of markings that are enumerated. Larger instances are searched by a solver.
+const MAX_LISTED: usize = 1 << 19;
+/// The number of random markings that are checked in a larger instance.
 const SOME_MARKINGS: usize = 2_000;
 
 fn marking_count(net: &Net) -> usize {
-    net.components().iter().map(|one| one.state_count).fold(1, usize::saturating_mul)
+    net.components().iter().map(|component| component.state_count).fold(1, usize::saturating_mul)
 }
 
-fn for_each_marking(net: &Net, mut look: impl FnMut(&Marking)) {
+fn for_each_marking(net: &Net, mut visit: impl FnMut(&Marking)) {
     let mut marking: Marking = net.components().iter().map(|_| StateId::new(0)).collect();
     let mut more = true;
     while more {
-        look(&marking);
+        visit(&marking);
         more = net.components().enumerate().any(|(id, component)| {
             let next = (marking[id].index() + 1) % component.state_count;
             marking[id] = StateId::new(next);
@@ -291,12 +299,13 @@ fn for_each_marking(net: &Net, mut look: impl FnMut(&Marking)) {
     }
 }
 
-/// Every error marking of the instance contradicts what is said, and their number is as stated. Returns that number.
+/// Asserts that the explanation excludes every error marking of the example, and states their number
+/// correctly. Returns that number.
 fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
     let Explained { tree, net, explanation } = explained;
     let (reason, check) = (&explanation.reason, ErrorCheck::new(system, net, &error.formula));
     let (sets, mut errors) = (members(system, (tree, net), &reason.sets), 0);
-    let mut look = |marking: &Marking| {
+    let mut visit = |marking: &Marking| {
         if check.holds(net, marking) == Some(true) {
             errors += 1;
             assert!(
@@ -305,32 +314,32 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
             );
         }
     };
-    if marking_count(net) > MOST_LISTED {
-        assert_ne!(reason.is_enough, Some(false), "{what}: {tree:?}");
+    if marking_count(net) > MAX_LISTED {
+        assert_ne!(reason.is_sufficient, Some(false), "{what}: {tree:?}");
         let mut random = StdRng::seed_from_u64(17);
-        for _ in (0..SOME_MARKINGS).filter(|_| reason.is_enough.is_some()) {
-            look(
+        for _ in (0..SOME_MARKINGS).filter(|_| reason.is_sufficient.is_some()) {
+            visit(
                 &net.components()
                     .iter()
-                    .map(|one| StateId::new(random.random_range(0..one.state_count)))
+                    .map(|component| StateId::new(random.random_range(0..component.state_count)))
                     .collect(),
             );
         }
         return errors;
     }
-    for_each_marking(net, look);
+    for_each_marking(net, visit);
     assert_eq!(reason.open, 0, "{what}");
-    for sentence in reason.contradiction.iter().filter(|one| one.contains(" that are errors")) {
+    for sentence in reason.contradiction.iter().filter(|sentence| sentence.contains(" that are errors")) {
         assert!(sentence.contains(&format!("of the {errors} markings")), "{what}: {errors} in {sentence}");
     }
     errors
 }
 
 #[test]
-fn what_is_said_of_the_examples_is_true() {
+fn explanations_of_the_examples_are_true() {
     let (mut explained_proofs, mut evaluated, mut claimed, mut lines) = (0, 0, 0, Vec::new());
-    // The cases of the tests are many: they wait for a long run. Those that are there for their size
-    // (tests/cases/found) are left to the tests of limits.
+    // The many test cases are left to the long run. Those that exist for their size (tests/cases/found) are
+    // left to the tests of limits.
     let folders: &[&str] =
         if is_long() { &["examples", "tests/cases"] } else { &["examples/rings", "examples/stars"] };
     for folder in folders {
@@ -338,7 +347,7 @@ fn what_is_said_of_the_examples_is_true() {
             if path.iter().any(|name| name == "found" || name == "found-3") {
                 continue;
             }
-            // Bad input that is not even text is no model.
+            // Skip files that are not valid UTF-8.
             let Ok(text) = std::fs::read_to_string(&path) else { continue };
             let Some(system) = paramcheck_model::lower::load(&text).system else { continue };
             if is_wide(&system) {
@@ -346,11 +355,11 @@ fn what_is_said_of_the_examples_is_true() {
             }
             for error in support::errors(&system) {
                 let what = format!("{}: {}", path.display(), error.name);
-                let Some(explained) = explained_within_reason(&system, &error) else { continue };
+                let Some(explained) = explained_if_small(&system, &error) else { continue };
                 evaluated += assert_true(&system, &explained, &what);
                 assert_excludes(&system, &error, &explained, &what);
                 claimed += instances::assert_claim(&system, &error, &explained, &what);
-                words::assert_plain(&system, &explained, &what, &mut lines);
+                words::assert_readable(&system, &explained, &what, &mut lines);
                 explained_proofs += 1;
             }
         }
@@ -360,22 +369,22 @@ fn what_is_said_of_the_examples_is_true() {
     words::assert_short(lines);
 }
 
-/// Models with component types of more states are left to other tests: they take long.
-const MOST_LOCAL_STATES: usize = 12;
+/// The maximum number of states of a component type. Larger models take too long for this test.
+const MAX_LOCAL_STATES: usize = 12;
 
 fn is_wide(system: &System) -> bool {
-    system.types.iter().any(|one| one.states.len() > MOST_LOCAL_STATES)
+    system.types.iter().any(|component| component.states.len() > MAX_LOCAL_STATES)
 }
 
-/// As [`explained`], but without the models whose instances are all too large.
-fn explained_within_reason(system: &System, error: &NamedError) -> Option<Explained> {
+/// Like [`explained`], but returns `None` if all instances are too large.
+fn explained_if_small(system: &System, error: &NamedError) -> Option<Explained> {
     let options = Tuning { max_states: 2_000, ..Tuning::default() };
     let Status::Proved(proved) = decide(system, error, &options).ok()?.status else { return None };
     explain(system, error, &proved.certificate?, &Budget::unlimited()).ok()
 }
 
 #[test]
-fn what_is_said_of_random_systems_is_true() {
+fn explanations_of_random_systems_are_true() {
     let choices = [
         InvariantChoice::default(),
         InvariantChoice { dead_interactions: true, ..InvariantChoice::only(InvariantKind::all_up_to(2)) },
@@ -398,7 +407,7 @@ fn what_is_said_of_random_systems_is_true() {
     assert_enough!(proofs > 8 && evaluated > 20, "{proofs} proofs, {evaluated} sets");
 }
 
-/// A ring whose nodes would double the token in a state that none enters.
+/// A ring whose nodes would duplicate the token in a state that no node enters.
 const GHOST: &str = "component Node { states idle, busy, ghost; init idle; busy -out-> idle; idle -in-> busy; ghost -double-> busy; }
 Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));
 Chain(x, y) <- <out(x) in(y) + double(x) in(y)> (Node(x), Node[busy](y));
@@ -406,7 +415,7 @@ Chain(x, z) <- new y . <out(x) in(y) + double(x) in(y)> (Node(x), Chain(y, z));
 error exclusion = #busy >= 2;";
 
 #[test]
-fn what_never_happens_has_reasons_of_its_own() {
+fn dead_transitions_and_lemmas_have_their_own_reasons() {
     let ghost = support::system(GHOST);
     let error = ghost.error_named("exclusion").expect("it is defined");
     let kinds = [InvariantKind::SIPHON, InvariantKind::MUTEX];
@@ -414,7 +423,8 @@ fn what_never_happens_has_reasons_of_its_own() {
     let found = explained(&ghost, &error, &choice).expect("it is proved");
     assert!(assert_true(&ghost, &found, "ghost") > 0);
     assert_excludes(&ghost, &error, &found, "ghost");
-    // The token is one because it is never doubled, and it is never doubled because no node becomes a ghost.
+    // There is one token because it is never duplicated, and it is never duplicated because no node becomes a
+    // ghost.
     assert!(!found.explanation.never_fires.is_empty(), "{found:?}");
     assert!(
         found.explanation.reason.sets.iter().all(|set| set.because.contains("never happen")),
@@ -429,7 +439,7 @@ fn what_never_happens_has_reasons_of_its_own() {
     assert!(!found.explanation.reason.exclusive.is_empty(), "{found:?}");
 }
 
-/// A ring one of whose rules makes so many nodes at once.
+/// A ring with a rule that creates `nodes` nodes at once.
 fn with_a_long_rule(nodes: usize) -> System {
     let names: Vec<String> = (0..nodes).map(|number| format!("y{number}")).collect();
     let pairs = std::iter::once("x".to_owned()).chain(names.iter().cloned()).collect::<Vec<_>>();
@@ -449,9 +459,9 @@ fn with_a_long_rule(nodes: usize) -> System {
     ))
 }
 
-/// Nodes by all rules are shown, as long as the instance can be read.
+/// The example uses all rules, as long as it is small enough to read.
 #[test]
-fn the_instance_shown_has_nodes_by_all_rules() {
+fn the_example_instance_uses_all_rules() {
     let mut sizes = Vec::new();
     for nodes in [2, 9, 10] {
         let system = with_a_long_rule(nodes);
@@ -461,7 +471,7 @@ fn the_instance_shown_has_nodes_by_all_rules() {
         let rules: BTreeSet<_> = found.tree.nodes.iter().map(|node| node.rule).collect();
         sizes.push((found.tree.size(), rules.len()));
     }
-    // Three rules without the last, which would need 13 components.
+    // The last example omits the long rule, which would need 13 components.
     assert_eq!(sizes, [(5, 4), (12, 4), (3, 3)]);
 }
 

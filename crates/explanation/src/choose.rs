@@ -1,14 +1,15 @@
-//! Which sets of a proof are needed: few families that exclude every error marking of some instances.
+//! Selection of a few families of invariants that exclude every error marking of some instances.
 //!
-//! A grammar and instances with their error markings come in. For each instance families are found that exclude
-//! its error markings. Of all these, those are taken first that exclude most in all instances together: so one
-//! that says something of every tree comes before one that fits a few trees only. In the end those without
-//! which nothing is left open are dropped again. What is
-//! true of a marking for other reasons (a transition that never fires is enabled in it, two states exclude each other)
-//! comes in as further *reasons*, and is used and dropped alike.
+//! The input is a grammar and a list of instances with their error markings. For each instance, this module
+//! finds families that exclude its error markings. It then picks greedily the families that exclude the most
+//! markings over all instances, so a family that applies to every tree is preferred to one that fits only a
+//! few. Finally, redundant families are dropped.
+//!
+//! A marking can also be excluded by a *reason* other than a family: it enables a dead transition, or it
+//! violates a lemma. Such reasons are kept or dropped in the same way.
 
-mod apart;
 mod exchange;
+mod split;
 mod symmetric_groups;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,8 +21,8 @@ use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 use crate::family::{Family, Set, breaks, refuting, weight};
-use crate::goal::MARKINGS_PER_LOOK;
-use crate::grammar::{Grammar, Weights, falls_into_parts, is_nothing};
+use crate::goal::MARKINGS_PER_WORK_UNIT;
+use crate::grammar::{Grammar, Weights, is_decomposable, is_nothing};
 use crate::pattern::Pattern;
 use crate::{sentence, starts};
 
@@ -30,41 +31,41 @@ pub(crate) use symmetric_groups::choose;
 /// An instance and its error markings.
 #[derive(Clone, Debug)]
 pub(crate) struct Case {
-    /// Its tree.
+    /// The rewriting tree.
     pub tree: RewritingTree,
-    /// Its net.
+    /// The net of the instance.
     pub net: Net,
-    /// All markings of it that are errors, reachable or not.
+    /// The error markings, reachable or not.
     pub errors: Vec<Marking>,
 }
 
-/// Per instance and error marking whether it is excluded.
+/// For each instance and each of its error markings, whether the marking is excluded.
 pub(crate) type Excluded = Vec<Vec<bool>>;
 
-/// A family, with what it excludes.
+/// A family, and the error markings that it excludes.
 #[derive(Clone, Debug)]
 pub(crate) struct Chosen {
-    /// The family, with productions for all rules that the grammar has some for.
+    /// The family, with productions for every rule that the grammar has productions for.
     pub family: Family,
-    /// The pattern that says it.
+    /// The pattern that describes the family.
     pub pattern: Pattern,
-    /// Whether the pattern has only some of the family's sets.
+    /// Whether the pattern describes only some of the family's sets.
     pub is_part: bool,
-    /// Per instance its sets.
+    /// The sets of the family in each instance.
     pub sets: Vec<Vec<Set>>,
-    /// Whether these are all sets there.
+    /// Whether `sets` is complete.
     is_all: bool,
     excluded: Excluded,
 }
 
-/// What is needed.
+/// The families and other reasons that are needed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Choice {
     /// The families.
     pub families: Vec<Chosen>,
-    /// The positions of the other reasons.
+    /// The indices of the other reasons.
     pub reasons: Vec<usize>,
-    /// How many error markings are excluded by nothing that was found: none, unless something is too large.
+    /// The number of error markings that remain unexcluded. It is 0 unless a size limit was reached.
     pub open: usize,
 }
 
@@ -74,13 +75,13 @@ impl Chosen {
         Chosen { pattern, ..Chosen::excluding(grammar, cases, &family) }
     }
 
-    /// Without a pattern.
+    /// Evaluates `family` on `cases`, without computing its pattern.
     fn excluding(grammar: &Grammar, cases: &[Case], family: &Family) -> Chosen {
         let found = cases.iter().map(|case| family.sets(grammar, &case.tree, &case.net)).collect();
         Chosen::with(grammar, cases, family.clone(), found)
     }
 
-    /// The part of it that `pattern` says.
+    /// Returns the part of this family that `pattern` describes.
     fn part(&self, system: &System, grammar: &Grammar, cases: &[Case], pattern: Pattern) -> Chosen {
         let kind = grammar.shapes[self.family.root].kind;
         let found = cases.iter().map(|case| {
@@ -92,7 +93,8 @@ impl Chosen {
         Chosen { pattern, is_part: true, ..Chosen::with(grammar, cases, self.family.clone(), found) }
     }
 
-    /// The family with these sets in the cases; whether these are all there are is told with them.
+    /// Evaluates a family from its sets. For each case, `found` has the sets and whether their list is
+    /// complete.
     fn with(grammar: &Grammar, cases: &[Case], family: Family, found: Vec<(Vec<Set>, bool)>) -> Chosen {
         let kind = grammar.shapes[family.root].kind;
         let is_exact = family.is_exact(grammar);
@@ -114,29 +116,29 @@ impl Chosen {
         Chosen { family, pattern, is_part: false, sets, is_all, excluded }
     }
 
-    /// How much work it was to hold it against the error markings, in looks at the budget.
+    /// The cost of checking the sets against the error markings, in work units of the budget.
     fn work(&self) -> u64 {
         let held = self.sets.iter().zip(&self.excluded).map(|(sets, markings)| sets.len() * markings.len());
-        u64::try_from(held.sum::<usize>() / MARKINGS_PER_LOOK).unwrap_or(u64::MAX)
+        u64::try_from(held.sum::<usize>() / MARKINGS_PER_WORK_UNIT).unwrap_or(u64::MAX)
     }
 
-    /// In how many of the instances it has a place.
+    /// The number of instances in which the family has a non-empty set.
     fn occurrences(&self) -> usize {
         self.sets.iter().filter(|sets| !sets.iter().flatten().all(is_nothing)).count()
     }
 
-    /// Whether it excludes an error marking of the instance at this position.
+    /// Whether the family excludes an error marking of the case with this index.
     pub(crate) fn excludes_some(&self, case: usize) -> bool {
         self.excluded.get(case).is_some_and(|markings| markings.contains(&true))
     }
 }
 
 impl Choice {
-    /// Whether all error markings of an instance are excluded, which need not be one of those that this was chosen
-    /// for. `others` has per reason and marking whether it excludes it.
+    /// Returns whether this choice excludes all error markings of `case`, which need not be a case that it
+    /// was made for. For each other reason, `others` flags the markings that the reason excludes.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn covers(
         &self,
         system: &System,
@@ -148,13 +150,13 @@ impl Choice {
         let case = std::slice::from_ref(case);
         let is_left = |at: &usize| others.iter().all(|excluded| excluded.get(*at) != Some(&true));
         let mut left: Vec<usize> = (0..case[0].errors.len()).filter(is_left).collect();
-        for one in &self.families {
+        for chosen in &self.families {
             if left.is_empty() {
                 break;
             }
-            let own = match one.is_part {
-                true => one.part(system, grammar, case, one.pattern.clone()),
-                false => Chosen::excluding(grammar, case, &one.family),
+            let own = match chosen.is_part {
+                true => chosen.part(system, grammar, case, chosen.pattern.clone()),
+                false => Chosen::excluding(grammar, case, &chosen.family),
             };
             budget.spend(own.work())?;
             left.retain(|at| !own.excluded[0][*at]);
@@ -163,38 +165,40 @@ impl Choice {
     }
 }
 
-/// Whether one sees by the rule of a node, and by where the set goes on below it, what is in the set there.
+/// Whether a node's rule, and the children at which the set continues, determine the places of the set at
+/// that node.
 fn is_clear(pattern: &Pattern) -> bool {
     pattern.roles.iter().all(|role| {
         let mut known = BTreeMap::new();
-        role.ways.iter().all(|way| {
-            let goes_on: Vec<bool> = way.below.iter().map(Option::is_some).collect();
-            *known.entry((&way.rule, goes_on)).or_insert(&way.places) == &way.places
+        role.variants.iter().all(|variant| {
+            let continues: Vec<bool> = variant.below.iter().map(Option::is_some).collect();
+            *known.entry((&variant.rule, continues)).or_insert(&variant.places) == &variant.places
         })
     })
 }
 
-/// Unites families that are hardly longer to say together than one of them: those that go on at the first node
-/// below, say, and those that go on at the second.
+/// Merges two families if their union is hardly longer to describe than either. For example, one may continue
+/// at the first child of a node and the other at the second.
 fn unite(system: &System, grammar: &Grammar, cases: &[Case], families: &mut Vec<Chosen>) {
     let places = |family: &Family| -> BTreeSet<&Weights> {
         let all = family.productions.iter().flat_map(|id| &grammar.productions[*id].places);
         all.filter(|weights| weights.iter().any(|weight| *weight != 0)).collect()
     };
     'again: loop {
-        for one in 0..families.len() {
-            for other in one + 1..families.len() {
-                let (mine, theirs) = (&families[one].family, &families[other].family);
+        for first in 0..families.len() {
+            for other in first + 1..families.len() {
+                let (mine, theirs) = (&families[first].family, &families[other].family);
                 if mine.root != theirs.root || places(mine) != places(theirs) {
                     continue;
                 }
                 let productions = mine.productions.union(&theirs.productions).copied().collect();
                 let both = Family { root: mine.root, productions };
                 let pattern = Pattern::of(system, grammar, &both);
-                let [(nodes, ways), mine, theirs] =
-                    [&pattern, &families[one].pattern, &families[other].pattern].map(Pattern::size);
-                if is_clear(&pattern) && nodes <= mine.0.max(theirs.0) && ways <= mine.1.max(theirs.1) + 1 {
-                    families[one] = Chosen::new(system, grammar, cases, both);
+                let [(nodes, variants), mine, theirs] =
+                    [&pattern, &families[first].pattern, &families[other].pattern].map(Pattern::size);
+                if is_clear(&pattern) && nodes <= mine.0.max(theirs.0) && variants <= mine.1.max(theirs.1) + 1
+                {
+                    families[first] = Chosen::new(system, grammar, cases, both);
                     families.remove(other);
                     continue 'again;
                 }
@@ -204,14 +208,14 @@ fn unite(system: &System, grammar: &Grammar, cases: &[Case], families: &mut Vec<
     }
 }
 
-/// More families are not weighed against each other, unless some marking needs one.
+/// The maximum number of candidate families. It is exceeded only for a marking that no candidate excludes.
 const MAX_CANDIDATES: usize = 48;
 
-/// A whole share, in the unit that shares of the error markings are counted in.
+/// The fixed-point representation of a share of 100%.
 const WHOLE: usize = 1_000_000;
 
-/// How much of all cases is excluded: the sum of the shares of their error markings for which `counts`. So every
-/// instance counts as much as any other, however many markings it has.
+/// Sums, over all cases, the share of error markings that are excluded and satisfy `counts`. Every instance
+/// thus has the same influence, however many markings it has.
 fn share(excluded: &Excluded, counts: impl Fn(usize, usize) -> bool) -> usize {
     let of_case = |(case, markings): (usize, &Vec<bool>)| {
         let all = markings.iter().enumerate();
@@ -221,10 +225,11 @@ fn share(excluded: &Excluded, counts: impl Fn(usize, usize) -> bool) -> usize {
     excluded.iter().enumerate().map(of_case).sum()
 }
 
-/// A set is rather said of fewer trees than by more letters.
+/// The maximum length of the node definitions of a family, in bytes. Beyond it, a less general family is
+/// preferred.
 const MAX_LENGTH: usize = 360;
 
-/// The family of sets that excludes `marking`, made as wide as its productions allow.
+/// Returns a family that excludes `marking`, generalized as far as its productions allow.
 pub(crate) fn one_family(
     system: &System,
     grammar: &Grammar,
@@ -238,13 +243,13 @@ pub(crate) fn one_family(
     if !starts::is_everywhere(system, grammar, &wide) {
         wide.vary(grammar, system);
         wide.complete(grammar, system);
-        wide.lead_down(grammar);
+        wide.add_paths(grammar);
         wide.generalize(grammar);
-    } else if falls_into_parts(grammar.shapes[wide.root].kind) {
-        // Rather of each node than of the first.
-        wide.lead_down(grammar);
+    } else if is_decomposable(grammar.shapes[wide.root].kind) {
+        // Prefer a statement about every node to one about the first node.
+        wide.add_paths(grammar);
     }
-    // The widest that can be said in few words.
+    // Take the most general family that has a short description.
     let mut best: Option<(usize, Family)> = None;
     for mut family in [wide, complete, narrow] {
         family.trim(grammar);
@@ -260,8 +265,8 @@ pub(crate) fn one_family(
     best.map(|(_, family)| family)
 }
 
-/// Families to choose from: per case such that exclude its error markings, the largest cases first, for what is
-/// found there has most to go on. Also how many markings none excludes.
+/// Returns candidate families that exclude the error markings of each case, and the number of markings that
+/// no family excludes. The largest cases come first, because their derivations use the most productions.
 fn candidates(
     system: &System,
     grammar: &Grammar,
@@ -275,10 +280,10 @@ fn candidates(
     order.sort_by_key(|case| (std::cmp::Reverse(cases[*case].net.components().len()), *case));
     for case in order {
         let instance = &cases[case];
-        // Those from larger cases are left out, so that a simpler one may be found here.
+        // Ignore the candidates from larger cases, so that this case may yield a simpler one.
         let mut own: Vec<usize> = Vec::new();
         for (position, marking) in instance.errors.iter().enumerate() {
-            let excludes = |one: &Chosen| one.excluded[case][position];
+            let excludes = |chosen: &Chosen| chosen.excluded[case][position];
             if reasons.iter().any(|excluded| excluded[case][position])
                 || own.iter().any(|at| excludes(&candidates[*at]))
                 || candidates.len() >= MAX_CANDIDATES && candidates.iter().any(excludes)
@@ -291,14 +296,14 @@ fn candidates(
                 open += 1;
                 continue;
             };
-            let known = candidates.iter().position(|one| one.family == family);
+            let known = candidates.iter().position(|chosen| chosen.family == family);
             let at = known.unwrap_or(candidates.len());
             if known.is_none() {
                 let new = Chosen::new(system, grammar, cases, family);
                 budget.spend(new.work())?;
                 candidates.push(new);
             }
-            // Where there are too many ways to put a set together, not all of them are looked at.
+            // If a family has too many derivations, only some of them are examined.
             open += usize::from(!candidates[at].excluded[case][position]);
             own.push(at);
         }
@@ -306,12 +311,12 @@ fn candidates(
     Ok((candidates, open))
 }
 
-/// Of the candidates, again and again the one that excludes most of what is left in all cases together,
-/// and has places in most of them.
+/// Picks candidates greedily. The score of a candidate is the share of the remaining markings that it
+/// excludes, times the number of cases in which it has places.
 fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Vec<Chosen> {
     let is_left = |case: usize, position: usize| !reasons.iter().any(|excluded| excluded[case][position]);
     let mut left: Excluded = (cases.iter().enumerate())
-        .map(|(case, one)| (0..one.errors.len()).map(|position| is_left(case, position)).collect())
+        .map(|(case, instance)| (0..instance.errors.len()).map(|position| is_left(case, position)).collect())
         .collect();
     let mut picked = Vec::new();
     loop {
@@ -319,7 +324,7 @@ fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Ve
             let new = share(&candidates[at].excluded, |case, position| left[case][position]);
             new.saturating_mul(candidates[at].occurrences())
         };
-        // Of those that exclude as much, the one that is shortest to say.
+        // Break ties by the shortest description.
         let best = (0..candidates.len())
             .map(|at| (gain(at), std::cmp::Reverse((candidates[at].pattern.size(), at))))
             .max();
@@ -334,11 +339,11 @@ fn pick(cases: &[Case], reasons: &[Excluded], mut candidates: Vec<Chosen>) -> Ve
     }
 }
 
-/// Families, and reasons among `reasons` (each gives per instance and marking whether it excludes it), that
-/// exclude all error markings of `cases`; first the families that exclude most, in most instances.
+/// Selects families, and some of `reasons`, that together exclude all error markings of `cases`. The families
+/// that exclude the most markings in the most instances come first.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 fn by_rule_and_node(
     system: &System,
     grammar: &Grammar,
@@ -354,16 +359,16 @@ fn by_rule_and_node(
     let count = families.len();
     unite(system, grammar, cases, &mut families);
     let is_united = families.len() < count;
-    let is_apart = apart::take_apart(system, grammar, cases, &mut families);
-    let reasons = match is_united || is_apart {
+    let is_split = split::split_families(system, grammar, cases, &mut families);
+    let reasons = match is_united || is_split {
         false => needed,
         true => keep_needed(cases, &mut families, reasons, &needed),
     };
     Ok(Choice { families, reasons, open })
 }
 
-/// Drops the families and reasons, out of those at `positions`, without which nothing is left open; gives the
-/// positions of the reasons that stay.
+/// Drops the redundant families, and the redundant reasons among those at `positions`. Returns the positions
+/// of the remaining reasons.
 fn keep_needed(
     cases: &[Case],
     families: &mut Vec<Chosen>,
@@ -371,17 +376,17 @@ fn keep_needed(
     positions: &[usize],
 ) -> Vec<usize> {
     let others = positions.iter().filter_map(|at| reasons.get(*at));
-    let everything: Vec<&Excluded> = families.iter().map(|one| &one.excluded).chain(others).collect();
-    // First those that say least, but sets are kept rather than what needs a proof of its own.
+    let everything: Vec<&Excluded> = families.iter().map(|chosen| &chosen.excluded).chain(others).collect();
+    // Drop the weakest first, but drop other reasons before families, because they need a proof of their own.
     let occurrences: Vec<usize> = families.iter().map(Chosen::occurrences).collect();
     let total = |at: usize| {
         share(everything[at], |_, _| true).saturating_mul(occurrences.get(at).copied().unwrap_or(1))
     };
     let mut order: Vec<usize> = (0..everything.len()).collect();
-    order.sort_by_key(|&one| (one < families.len(), total(one), one));
+    order.sort_by_key(|&at| (at < families.len(), total(at), at));
     let kept = exchange::needed(cases, &everything, &order);
-    let needed = (0..positions.len()).filter(|one| kept[families.len() + one]);
-    let needed = needed.map(|one| positions[one]).collect();
+    let needed = (0..positions.len()).filter(|at| kept[families.len() + at]);
+    let needed = needed.map(|at| positions[at]).collect();
     retain_marked(families, &kept);
     needed
 }

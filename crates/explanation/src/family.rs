@@ -1,9 +1,9 @@
-//! Families of sets: parts of a grammar, and the sets they have in an instance.
+//! Families of invariants: sub-grammars, and the sets of places that they derive in an instance.
 //!
-//! A [`Family`] is a shape of the root with some of a grammar's productions. It has in every instance the sets
-//! that these derive over its tree: one, where nothing is left to choose, or several that differ in where
-//! they lie. [`refuting`] finds, for one marking of one instance, a derivation that excludes it; `widen` makes of
-//! it a family for as many trees as can be.
+//! A [`Family`] consists of a root shape and some productions of a grammar. Its sets in an instance are those
+//! that the productions derive over the instance's tree. There is a single set if the derivation has no
+//! choices, and otherwise there are several, at different positions. [`refuting`] finds a derivation that
+//! excludes one marking of one instance, and `widen` generalizes it to as many trees as possible.
 
 mod widen;
 
@@ -17,24 +17,24 @@ use paramcheck_text::index::Idx;
 
 use crate::grammar::Grammar;
 
-/// See the module's text.
+/// A sub-grammar, which derives some invariants in each instance.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Family {
     /// The shape at the root of every tree.
     pub root: usize,
-    /// The productions, by their position in the grammar.
+    /// The indices of the productions in the grammar.
     pub productions: BTreeSet<usize>,
 }
 
-/// A set of an instance: per component the weights of its states.
+/// A weighted set of places of an instance, indexed by component and then by state.
 pub type Set = Vec<Vec<i64>>;
 
-/// No more sets of one family are looked at in one instance.
+/// The maximum number of sets that are listed for one family in one instance.
 pub(crate) const MAX_SETS: usize = 300;
-/// No more partial sets are put together for one node of a tree.
+/// The maximum number of partial sets that one production builds at one node.
 const MAX_PARTIAL: usize = 3_000;
 
-/// How much of `set` is marked in `marking`.
+/// Returns the total weight that `set` gives to the marked places of `marking`.
 pub fn weight(set: &Set, marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
 }
@@ -44,7 +44,7 @@ pub(crate) fn breaks(kind: InvariantKind, is_exact: bool, start: i64, now: i64) 
     kind.refutes(start, now) || is_exact && now != start
 }
 
-/// `sum`, as far as `kind` distinguishes weights.
+/// Reduces `sum` to the range of weights that `kind` distinguishes.
 pub(crate) fn saturate(kind: InvariantKind, sum: i64) -> i64 {
     match (kind, usize::try_from(sum)) {
         (InvariantKind::Modulo(modulus), _) => sum.rem_euclid(i64::from(modulus)),
@@ -54,16 +54,16 @@ pub(crate) fn saturate(kind: InvariantKind, sum: i64) -> i64 {
 }
 
 impl Family {
-    /// The sets of the family in an instance, each once, at most [`MAX_SETS`], with their derivations'
-    /// productions; only those that start as their kind demands. Also whether these are all.
+    /// Returns up to [`MAX_SETS`] distinct sets of the family in an instance, and whether the list is
+    /// complete. Sets that violate the initial condition of their kind are omitted.
     pub(crate) fn sets(&self, grammar: &Grammar, tree: &RewritingTree, net: &Net) -> (Vec<Set>, bool) {
         let mut is_all = true;
         let kind = grammar.shapes[self.root].kind;
-        // Per node of the tree and shape: for each way the weights of the components below, in preorder.
+        // For each node and shape, the derivable weights of the subtree's components, in preorder.
         let mut below: Vec<BTreeMap<usize, BTreeSet<Set>>> = vec![BTreeMap::new(); tree.nodes.len()];
         for position in (0..tree.nodes.len()).rev() {
             let node = &tree.nodes[position];
-            let mut ways: BTreeMap<usize, BTreeSet<Set>> = BTreeMap::new();
+            let mut derived: BTreeMap<usize, BTreeSet<Set>> = BTreeMap::new();
             for id in grammar.of_rule[node.rule].iter().filter(|id| self.productions.contains(id)) {
                 let production = &grammar.productions[*id];
                 if !production.allows(&node.initial) {
@@ -81,12 +81,12 @@ impl Family {
                     partial = longer.take(MAX_PARTIAL).collect();
                     is_all &= partial.len() < MAX_PARTIAL;
                 }
-                ways.entry(production.shape).or_default().extend(partial);
+                derived.entry(production.shape).or_default().extend(partial);
             }
-            below[position] = ways;
+            below[position] = derived;
         }
-        // The components are numbered in preorder too, those of a node in the order of its atoms.
-        let all = below.first_mut().and_then(|ways| ways.remove(&self.root)).unwrap_or_default();
+        // The net also numbers components in preorder, and within a node in the order of the atoms.
+        let all = below.first_mut().and_then(|derived| derived.remove(&self.root)).unwrap_or_default();
         let initial = net.initial();
         let starts = |set: &Set| kind.admits_initial(weight(set, &initial));
         let mut sets: Vec<Set> = all.into_iter().filter(starts).take(MAX_SETS + 1).collect();
@@ -95,13 +95,14 @@ impl Family {
         (sets, is_all)
     }
 
-    /// Whether its sets are sums that no step changes: then a smaller one than at the start is excluded too.
+    /// Whether the sets are linear sums that no step changes. If so, a sum below the initial one is excluded
+    /// too.
     pub(crate) fn is_exact(&self, grammar: &Grammar) -> bool {
         matches!(grammar.shapes[self.root].kind, InvariantKind::Linear(_))
             && self.productions.iter().all(|id| grammar.productions[*id].is_constant)
     }
 
-    /// Whether a set of the family excludes `marking`, found without listing the sets.
+    /// Whether some set of the family excludes `marking`. The sets are not enumerated.
     pub(crate) fn refutes(
         &self,
         grammar: &Grammar,
@@ -113,7 +114,8 @@ impl Family {
     }
 }
 
-/// How a node derives a shape with these weights: by which production, at what cost, on what below.
+/// The cheapest known derivation of a [`Key`] at a node: its cost, its production and the keys of the
+/// children.
 #[derive(Clone)]
 struct Step {
     cost: usize,
@@ -121,14 +123,15 @@ struct Step {
     children: Vec<Key>,
 }
 
-/// A shape, and what of the set is marked below the node initially and now.
+/// A shape, with the weight of the subtree in the initial marking and in the marking to exclude.
 type Key = (usize, i64, i64);
 
-/// No more steps are remembered for one node.
+/// The maximum number of derivations that are stored for one node.
 const MAX_KEYS: usize = 2_000;
 
-/// A family that excludes `marking` in the instance of `tree`, with the productions of one derivation, out of
-/// those for which `is_allowed`: of the cheapest kind, and of as few places as can be.
+/// Finds a derivation that excludes `marking` in the instance of `tree`, and returns its productions as a
+/// family. It uses only productions that satisfy `is_allowed`, and prefers the simplest kind and then the
+/// fewest places.
 pub(crate) fn refuting(
     grammar: &Grammar,
     tree: &RewritingTree,

@@ -1,7 +1,8 @@
-//! What must not be reached, and the markings of an instance that are in it.
+//! Goals, which are conditions that must be unreachable, and the markings of an instance that satisfy them.
 //!
-//! In: an instance, and a goal: an error, or that an interaction is enabled. Out: its markings in the goal, where
-//! they are few enough to look at each; or whether there is one at all, by a search (`large`) where they are not.
+//! A goal is an error condition, or the enabling condition of a dead transition. In a small instance, this
+//! module enumerates the markings that satisfy the goal. In a large one, it uses `large` to decide whether
+//! there is such a marking.
 
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::ErrorFormula;
@@ -18,80 +19,82 @@ use crate::choose::Case;
 use crate::grammar::Dropped;
 use crate::large;
 
-/// All markings of an instance are looked at, if they are at most so many.
+/// The maximum number of markings of an instance that is enumerated.
 pub(crate) const MAX_MARKINGS: usize = 1 << 19;
-/// In an instance of no more markings, looking at each is quicker than a search.
+/// Up to this number of markings, enumeration is faster than a SAT search.
 const MAX_LISTED: usize = 1 << 10;
 
-/// What must not be reached.
+/// A condition that must be unreachable.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Goal<'a> {
-    /// An error of the model.
+    /// An error condition of the model.
     Error(&'a ErrorFormula),
-    /// That this transition is enabled, somewhere.
+    /// Some occurrence of this transition is enabled.
     Fires(&'a Dropped),
-    /// Any marking: to show what a proof says where none is an error.
+    /// Every marking. This goal serves to show a proof's invariants if no error marking was found.
     Anything,
 }
 
-/// Whether `transition` of an instance is one that `dropped` stands for.
+/// Whether `transition` is an occurrence of `dropped`.
 pub(crate) fn is_dropped(net: &Net, transition: &NetTransition, dropped: &Dropped) -> bool {
     if let Some(firing) = &dropped.quantified_interaction {
-        let is_it = |one: &&QuantifiedInteraction| {
-            (one.node, Some(one.interaction)) == (transition.node, transition.interaction)
+        let is_it = |quantified: &&QuantifiedInteraction| {
+            (quantified.node, Some(quantified.interaction)) == (transition.node, transition.interaction)
         };
         return net
             .quantified_interactions()
             .iter()
             .find(is_it)
-            .is_some_and(|one| firing.has(net, one, &transition.moves));
+            .is_some_and(|quantified| firing.has(net, quantified, &transition.moves));
     }
     transition.rule == dropped.rule
         && transition.interaction == Some(dropped.interaction)
         && transition.moves.len() == dropped.moves.len()
-        && transition.moves.iter().zip(&dropped.moves).all(|(one, (component, from, to))| {
-            (net.components()[one.component].component_type, one.from, one.to) == (*component, *from, *to)
+        && transition.moves.iter().zip(&dropped.moves).all(|(step, (component, from, to))| {
+            (net.components()[step.component].component_type, step.from, step.to) == (*component, *from, *to)
         })
 }
 
-/// Whether a transition that `dropped` stands for is enabled in `marking`.
+/// Whether `marking` enables an occurrence of `dropped`.
 pub(crate) fn enables(net: &Net, marking: &Marking, dropped: &Dropped) -> bool {
     if let Some(firing) = &dropped.quantified_interaction {
-        let own = net
-            .quantified_interactions()
-            .iter()
-            .filter(|one| (one.rule, one.interaction) == (firing.rule, firing.interaction));
-        return own.cloned().any(|mut one| {
-            let menus =
-                one.named.iter_mut().chain(one.quantified.iter_mut().flat_map(|all| &mut all.members));
+        let own = net.quantified_interactions().iter().filter(|quantified| {
+            (quantified.rule, quantified.interaction) == (firing.rule, firing.interaction)
+        });
+        return own.cloned().any(|mut quantified| {
+            let menus = quantified
+                .named
+                .iter_mut()
+                .chain(quantified.quantified.iter_mut().flat_map(|all| &mut all.members));
             menus.for_each(|menu| menu.moves.retain(|step| marking[step.component] == step.from));
-            one.choices().any(|moves| firing.has(net, &one, &moves))
+            quantified.choices().any(|moves| firing.has(net, &quantified, &moves))
         });
     }
     net.enabled(marking).any(|id| is_dropped(net, &net.transitions()[id], dropped))
 }
 
-/// How many markings an instance has.
+/// The number of markings of an instance, reachable or not. It saturates at `usize::MAX`.
 pub(crate) fn marking_count(net: &Net) -> usize {
-    net.components().iter().map(|one| one.state_count).fold(1, usize::saturating_mul)
+    net.components().iter().map(|component| component.state_count).fold(1, usize::saturating_mul)
 }
 
-/// As long as looking at so many markings takes, work is counted once.
-pub(crate) const MARKINGS_PER_LOOK: usize = 1 << 10;
+/// The number of markings whose evaluation counts as one work unit of the budget.
+pub(crate) const MARKINGS_PER_WORK_UNIT: usize = 1 << 10;
 
-/// All markings of `net` in the goal; `None` where that is too much work.
+/// Returns all markings of `net` that satisfy the goal, or `None` if the formula is too expensive to
+/// evaluate.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 fn errors(
     system: &System,
     net: &Net,
     goal: Goal<'_>,
     budget: &Budget,
 ) -> Result<Option<Vec<Marking>>, NotExplained> {
-    let looks = marking_count(net) / MARKINGS_PER_LOOK;
-    budget.spend(u64::try_from(looks).unwrap_or(u64::MAX))?;
-    // A marking takes far longer then.
+    let work = marking_count(net) / MARKINGS_PER_WORK_UNIT;
+    budget.spend(u64::try_from(work).unwrap_or(u64::MAX))?;
+    // A structural formula takes much longer per marking, so check the budget more often.
     let mut pace = matches!(goal, Goal::Error(error) if error.has_structure()).then(|| budget.pace());
     let check = match goal {
         Goal::Error(formula) => Some(ErrorCheck::new(system, net, formula)),
@@ -125,10 +128,10 @@ fn errors(
     }
 }
 
-/// Whether an instance has a marking in the error; `None` where that is not found out.
+/// Returns whether an instance has an error marking, or `None` if that could not be decided.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(crate) fn has_error(
     system: &System,
     net: &Net,
@@ -148,7 +151,7 @@ pub(crate) fn has_error(
     Ok(found.map(|markings| !markings.is_empty()))
 }
 
-/// The instances with their markings in the goal.
+/// Pairs each instance with its markings that satisfy the goal.
 pub(crate) fn cases(
     system: &System,
     instances: &[(RewritingTree, Net)],

@@ -1,11 +1,13 @@
 //! The sets of places that a proof may use, as a regular tree grammar.
 //!
-//! A proof of a certificate goes in. Its [`Shape`]s are what a set shows at the parameters of a predicate; a
-//! [`Production`] says how a rule puts one together: what the set contains of each component that the rule
-//! creates, and the shapes below. Every production has been held against all transitions of its rule. So a
-//! derivation over a rewriting tree is a set of places of that instance which every transition keeps (but
-//! those that never fire, [`Production::needs`]); it is an invariant where it also starts as its kind
-//! demands, which the shape at the root says.
+//! The input is one proof of a certificate. A [`Shape`] is the projection of a set onto the parameters of a
+//! predicate. A [`Production`] describes how a rule builds a shape, from the weights of the components that
+//! it creates and the shapes of its children.
+//!
+//! Every production has been checked against all transitions of its rule, except for the dead ones in
+//! [`Production::needs`]. So a derivation over a rewriting tree yields a set that every transition of the
+//! instance preserves. The set is an invariant if it also satisfies the initial condition of its kind, which
+//! the shape at the root records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,7 +23,7 @@ use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
 use self::join::{Join, Steps};
-use self::parts::{Parts, also_nothing, also_of_like_types, content};
+use self::parts::{Parts, add_empty_parts, add_parts_of_similar_types, content};
 use self::quantified_interaction::QuantifiedInteractions;
 pub(crate) use self::symmetric_group::SymmetricGroup;
 use crate::NotExplained;
@@ -33,32 +35,33 @@ mod parts;
 mod quantified_interaction;
 mod symmetric_group;
 
-/// Per state of a component type its weight in a set; 0: outside.
+/// The weight of each state of a component type in a set. States outside the set have weight 0.
 pub(crate) type Weights = Vec<i64>;
 
-/// What a set shows at one variable.
+/// The projection of a set onto one variable: the type and the weights of its component.
 pub(crate) type Content = (TypeId, Weights);
 
-/// What a set shows at the parameters of a predicate.
+/// The projection of a set onto the parameters of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Shape {
-    /// Its kind.
+    /// The kind of invariant.
     pub kind: InvariantKind,
     /// The predicate.
     pub predicate: PredicateId,
     contents: Vec<Content>,
-    /// How much of the set is marked at the start below, saturated; 0 for kinds that compare with the start.
+    /// The saturated initial weight of the subtree. It is 0 for kinds that compare with the initial marking.
     pub initial: i64,
-    /// Of kinds whose sets fall into parts, whether there is nothing of the set at all.
+    /// Whether the set is empty. This is tracked only for decomposable kinds.
     pub is_empty: bool,
-    /// At most what collectives do to it.
+    /// An upper bound on the effects of quantified interactions on the set.
     summary: Summary,
-    /// Whether every derivation of it from the root is a set that all steps keep.
+    /// Whether all steps preserve every set that is derived with this shape at the root.
     pub is_whole: bool,
 }
 
 impl Shape {
-    /// A shape of a crowd. It stands for itself, and no other family is made of it.
+    /// A shape that the certificate does not list, as for a symmetric group. No other family is built from
+    /// it.
     fn unlisted(kind: InvariantKind, predicate: PredicateId) -> Shape {
         Shape {
             kind,
@@ -71,97 +74,97 @@ impl Shape {
         }
     }
 
-    /// Whether nothing of the set can be seen from above.
+    /// Whether the set has no places at the parameters.
     pub(crate) fn is_hidden(&self) -> bool {
         self.contents.iter().all(|(_, weights)| is_nothing(weights))
     }
 
-    /// The same with nothing of the set.
+    /// The corresponding shape of the empty set.
     fn emptied(&self) -> Shape {
         let contents = self.contents.iter().map(|(component, weights)| (*component, vec![0; weights.len()]));
         Shape { contents: contents.collect(), initial: 0, is_empty: true, ..self.clone() }
     }
 
-    /// The same with a set below of which nothing can be seen.
+    /// The corresponding shape of a non-empty set without places at the parameters.
     fn hidden(&self) -> Shape {
         let initial = i64::from(!is_relative(self.kind));
         Shape { initial, is_empty: false, ..self.emptied() }
     }
 }
 
-/// Whether no state is in the set.
+/// Whether all weights are 0.
 pub(crate) fn is_nothing(weights: &Weights) -> bool {
     weights.iter().all(|weight| *weight == 0)
 }
 
-/// How a rule makes a set of a shape.
+/// The construction of a shape by one rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Production {
-    /// What it shows.
+    /// The index of the resulting shape.
     pub shape: usize,
     /// The rule.
     pub rule: RuleId,
-    /// Per instance atom what the set contains of its component.
+    /// For each instance atom, the weights of its component.
     pub places: Vec<Weights>,
-    /// Per instance atom where the component may start for this production, of all states where it may.
+    /// For each instance atom, the subset of its initial states to which this production applies.
     pub starts: Vec<Vec<StateId>>,
-    /// Per predicate atom the shape below.
+    /// For each predicate atom, the shape of the child.
     pub children: Vec<usize>,
-    /// The dropped interactions that would break it, by their position in the certificate.
+    /// The dead transitions that would violate the invariant, as indices into the certificate's list.
     pub needs: BTreeSet<usize>,
-    /// Whether every transition of the rule leaves the weight of the set as it is.
+    /// Whether no transition of the rule changes the weight of the set.
     pub is_constant: bool,
 }
 
 impl Production {
-    /// Whether a node whose components start so may have this production.
+    /// Whether the production applies to a node whose components have these initial states.
     pub(crate) fn allows(&self, initial: &[StateId]) -> bool {
         self.starts.iter().zip(initial).all(|(starts, state)| starts.contains(state))
     }
 
-    /// Whether the set contains nothing of what the rule creates.
+    /// Whether the components that the rule creates contribute no places.
     pub(crate) fn is_empty(&self) -> bool {
         self.places.iter().all(is_nothing)
     }
 }
 
-/// See the module's text.
+/// A regular tree grammar whose derivations are sets of places.
 #[derive(Clone, Debug)]
 pub(crate) struct Grammar {
-    /// The shapes, by kind from cheap to dear, as the proof lists them.
+    /// The shapes in the order of the proof, which lists cheaper kinds first.
     pub shapes: Vec<Shape>,
     /// The productions.
     pub productions: Vec<Production>,
-    /// Per rule its productions.
+    /// The indices of the productions of each rule.
     pub of_rule: IndexVec<RuleId, Vec<usize>>,
-    /// Families that can be said without rules and nodes.
+    /// The families that can be described without reference to rules and nodes.
     pub symmetric_groups: Vec<(SymmetricGroup, Family)>,
 }
 
-/// No more ways to start are told apart at one node.
+/// The maximum number of combinations of initial states that are distinguished at one node.
 const MAX_STARTS: usize = 64;
 
-/// A net transition that never fires: its rule, interaction and the participants' moves.
+/// A dead transition, which the proof drops: its rule, its interaction and the moves of the participants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Dropped {
     /// The rule.
     pub rule: RuleId,
     /// The interaction.
     pub interaction: InteractionId,
-    /// Per participant its type, the state left and the state entered.
+    /// The type, source state and target state of each participant.
     pub moves: Vec<(TypeId, StateId, StateId)>,
-    /// The same as the engine has it, if it is of a collective.
+    /// The engine's representation, if the interaction is quantified.
     pub quantified_interaction: Option<InteractionFiring>,
 }
 
 impl Dropped {
-    /// What `dropped` names in `system`.
+    /// Resolves the names in `dropped`. Returns `None` if `system` lacks one of them.
     pub(crate) fn resolve(system: &System, dropped: &DroppedInteraction) -> Option<Dropped> {
         let choice = dropped.choice.iter().map(|choice| &choice.transition);
-        let moves = dropped.combination.iter().chain(&dropped.picked).chain(choice).map(|one| {
-            let component = type_named(system, &one.component)?;
+        let moves = dropped.combination.iter().chain(&dropped.picked).chain(choice).map(|named| {
+            let component = type_named(system, &named.component)?;
             let state = |name: &str| system.types[component].state_named(name);
-            Some((component, state(&one.from)?, state(&one.to)?))
+            Some((component, state(&named.from)?, state(&named.to)?))
         });
         let moves: Vec<(TypeId, StateId, StateId)> = moves.collect::<Option<_>>()?;
         let (rule, interaction) =
@@ -171,7 +174,7 @@ impl Dropped {
         let transitions = movers.iter().zip(&moves).map(|((port, _), &(component, from, to))| {
             let found = system.types[component]
                 .transitions_on(*port)
-                .find(|(_, one)| (one.from, one.to) == (from, to));
+                .find(|(_, transition)| (transition.from, transition.to) == (from, to));
             Some((component, found?.0))
         });
         let mut combination: Vec<_> = transitions.collect::<Option<_>>()?;
@@ -185,7 +188,8 @@ impl Dropped {
     }
 }
 
-/// The port and the name of those who move in a dropped interaction: somebody of `all`, or else the named and picked.
+/// The port and a name for each component that moves in a dead transition. These are one participant of the
+/// quantifier with index `all` if that is given, and otherwise the named and picked participants.
 pub(crate) fn movers(
     system: &System,
     rule: RuleId,
@@ -209,9 +213,9 @@ fn is_relative(kind: InvariantKind) -> bool {
     kind.is_weighted() || kind == InvariantKind::Parity
 }
 
-/// Whether of a set that consists of two, with no step in which both take part, one alone is as good: what excludes a
-/// marking by both excludes it by one of them.
-pub(crate) fn falls_into_parts(kind: InvariantKind) -> bool {
+/// Whether sets of this kind are decomposable. Suppose that a set has two parts and no step involves both.
+/// For a decomposable kind, any marking that the set excludes is excluded by one part alone.
+pub(crate) fn is_decomposable(kind: InvariantKind) -> bool {
     is_relative(kind) || kind == InvariantKind::TRAP
 }
 
@@ -221,7 +225,7 @@ pub(crate) fn rule_named(system: &System, label: &str) -> Option<RuleId> {
 }
 
 fn type_named(system: &System, name: &str) -> Option<TypeId> {
-    system.types.enumerate().find(|(_, one)| one.name == name).map(|(id, _)| id)
+    system.types.enumerate().find(|(_, component)| component.name == name).map(|(id, _)| id)
 }
 
 impl Grammar {
@@ -231,8 +235,8 @@ impl Grammar {
         Grammar { shapes: vec![], productions: vec![], of_rule, symmetric_groups: vec![] }
     }
 
-    /// Adds the sets of `other`, which has no crowds. Its shapes stay separate: combining the shapes of several
-    /// cases would give exponentially many productions.
+    /// Adds the sets of `other`, which has no symmetric groups. Its shapes stay separate, because combining
+    /// the shapes of several proof cases would give exponentially many productions.
     pub(crate) fn append(&mut self, other: Grammar) {
         let offset = self.shapes.len();
         for mut production in other.productions {
@@ -244,10 +248,10 @@ impl Grammar {
         self.shapes.extend(other.shapes);
     }
 
-    /// The grammar of `proof`, in which the interactions of `dropped` never fire.
+    /// Builds the grammar of `proof`, assuming that the transitions in `dropped` never fire.
     ///
     /// # Errors
-    /// The proof does not fit the system, has too many sets, or the budget ended.
+    /// The proof does not match the system, it has too many sets, or the budget is exhausted.
     pub(crate) fn new(
         system: &System,
         proof: &Proof,
@@ -260,7 +264,7 @@ impl Grammar {
             let shape = (|| {
                 let predicates = &mut system.predicates.enumerate();
                 let kind = set.kind.parse().ok()?;
-                let predicate = predicates.find(|(_, one)| one.name == set.predicate)?.0;
+                let predicate = predicates.find(|(_, predicate)| predicate.name == set.predicate)?.0;
                 let summary = quantified_interactions.listed(kind, predicate, set);
                 Some(Shape {
                     kind,
@@ -268,19 +272,28 @@ impl Grammar {
                     is_whole: predicate != system.root || quantified_interactions.is_whole(&summary),
                     summary,
                     contents: (set.parameters.iter())
-                        .map(|one| content(system, kind, &one.component, &one.states, one.weights.as_deref()))
+                        .map(|parameter| {
+                            content(
+                                system,
+                                kind,
+                                &parameter.component,
+                                &parameter.states,
+                                parameter.weights.as_deref(),
+                            )
+                        })
                         .collect::<Option<_>>()?,
                     initial: i64::try_from(set.initial).ok()?,
                     is_empty: false,
                 })
             })();
             let shape = shape.ok_or(NotExplained::Foreign)?;
-            // What can't be seen from above, and may stand alone where the certificate has more beside it.
-            let alone = (quantified_interactions.is_empty() && falls_into_parts(shape.kind))
+            // Add the empty and the hidden shape, so that a part can be used without the rest of a listed
+            // set.
+            let alone = (quantified_interactions.is_empty() && is_decomposable(shape.kind))
                 .then(|| [shape.emptied(), shape.hidden()]);
-            for one in [shape].into_iter().chain(alone.into_iter().flatten()) {
-                if !shapes.contains(&one) {
-                    shapes.push(one);
+            for variant in [shape].into_iter().chain(alone.into_iter().flatten()) {
+                if !shapes.contains(&variant) {
+                    shapes.push(variant);
                 }
             }
         }
@@ -289,7 +302,7 @@ impl Grammar {
             let found = (|| {
                 let rule = rule_named(system, &part.rule)?;
                 let mut variables = system.rules[rule].variables.enumerate();
-                let variable = variables.find(|(_, one)| one.name == part.variable)?.0;
+                let variable = variables.find(|(_, variable)| variable.name == part.variable)?.0;
                 let (kind, weights) = (part.kind.parse().ok()?, part.weights.as_deref());
                 let content = content(system, kind, &part.component, &part.states, weights)?;
                 Some(((kind, rule, variable), content))
@@ -300,8 +313,8 @@ impl Grammar {
                 known.push(content);
             }
         }
-        also_of_like_types(system, &mut parts);
-        also_nothing(system, &shapes, &mut parts);
+        add_parts_of_similar_types(system, &mut parts);
+        add_empty_parts(system, &shapes, &mut parts);
         let mut grammar = Grammar { shapes, ..Grammar::empty(system) };
         let kinds: BTreeSet<InvariantKind> = grammar.shapes.iter().map(|shape| shape.kind).collect();
         let mut attempts = 0;
@@ -328,32 +341,33 @@ impl Grammar {
         Ok(grammar)
     }
 
-    /// The ways in which the components that a rule creates may start, as far as productions tell them apart.
+    /// The combinations of initial states of a rule's components, as far as the productions distinguish them.
     pub(crate) fn starts(&self, system: &System, rule: RuleId) -> Vec<Vec<StateId>> {
         let distinct = system.rules[rule].instance_atoms().enumerate().map(|(position, atom)| {
-            // One state of those that no production distinguishes.
-            let mut told_apart: BTreeMap<Vec<bool>, StateId> = BTreeMap::new();
+            // Keep one representative of the states that no production distinguishes.
+            let mut representatives: BTreeMap<Vec<bool>, StateId> = BTreeMap::new();
             for state in &atom.initial {
                 let of_rule = self.of_rule[rule].iter();
                 let key = of_rule.map(|id| self.productions[*id].starts[position].contains(state)).collect();
-                told_apart.entry(key).or_insert(*state);
+                representatives.entry(key).or_insert(*state);
             }
-            told_apart.into_values().collect_vec()
+            representatives.into_values().collect_vec()
         });
         distinct.multi_cartesian_product().take(MAX_STARTS).collect()
     }
 
-    /// The shapes with a derivation that has no place at all.
+    /// The shapes that can derive the empty set.
     pub(crate) fn nothing(&self) -> BTreeSet<usize> {
         iterate(BTreeSet::new(), |nothing| {
-            let empty = self.productions.iter().filter(|one| one.is_empty());
-            let ready = empty.filter(|one| one.children.iter().all(|child| nothing.contains(child)));
-            ready.map(|one| one.shape).collect()
+            let empty = self.productions.iter().filter(|production| production.is_empty());
+            let ready =
+                empty.filter(|production| production.children.iter().all(|child| nothing.contains(child)));
+            ready.map(|production| production.shape).collect()
         })
     }
 
     /// The productions of `shape` for `rule`.
     pub(crate) fn of(&self, shape: usize, rule: RuleId) -> impl Iterator<Item = usize> {
-        self.of_rule[rule].iter().copied().filter(move |one| self.productions[*one].shape == shape)
+        self.of_rule[rule].iter().copied().filter(move |id| self.productions[*id].shape == shape)
     }
 }

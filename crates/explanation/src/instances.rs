@@ -1,8 +1,8 @@
-//! The instances that the sets of a proof are held against.
+//! The small instances on which the invariants of a proof are selected and checked.
 //!
-//! In: a system. Out: the first of them is the one that sets are spelled out in, unless `telling` finds a better one;
-//! the others are the smallest there are, so many as there is room for. Sets are chosen for some of these (`choose`);
-//! the rest are looked at afterwards, and what they need beside is added (`writer`).
+//! The first instance serves as the example, unless `representative` finds a better one. The others are the
+//! smallest instances of the system, up to some limits. Families are selected on some of them (`choose`). The
+//! rest are checked afterwards, and may cause further families to be added (`writer`).
 
 use std::collections::BTreeSet;
 
@@ -16,62 +16,62 @@ use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 use crate::goal::{MAX_MARKINGS, marking_count};
-use crate::kinds::Kind;
+use crate::profiles::Profile;
 
-/// No instance with more components is looked at.
+/// The maximum number of components of an instance.
 const MAX_SIZE: usize = 24;
-/// No more instances are looked at to find a telling one.
+/// The maximum number of trees that are enumerated in search of a representative one.
 pub(crate) const MAX_TREES: usize = 2_000;
-/// For no more instances sets are chosen from the start.
+/// The maximum number of further instances on which families are selected initially.
 const MAX_CASES: usize = 12;
-/// No instance with more transitions is looked at.
+/// The maximum number of transitions of an instance.
 pub(crate) const MAX_TRANSITIONS: usize = 20_000;
-/// Beside the first instance, those that have at most so many markings together.
+/// The maximum total number of markings of the instances for the selection, not counting the first.
 const MAX_FURTHER: usize = 1 << 17;
-/// No more instances are held against sets that were chosen for others.
+/// The maximum number of instances that are checked after the selection.
 const MAX_CHECKED: usize = 200;
-/// These have at most so many markings together.
+/// The maximum total number of markings of the instances that are checked after the selection.
 const MAX_CHECKED_MARKINGS: usize = 1 << 16;
 
-/// An instance.
+/// A rewriting tree and its net.
 pub(crate) type Instance = (RewritingTree, Net);
 
-/// See the module's text.
+/// The small instances of a system, by purpose.
 pub(crate) struct Instances {
-    /// Those that sets are chosen for.
+    /// The instances on which families are selected.
     pub(crate) chosen_for: Vec<Instance>,
-    /// Those that the sets are held against afterwards, by size.
+    /// The instances that are checked afterwards, in ascending order of size.
     pub(crate) checked: Vec<Instance>,
 }
 
-/// The instances in which a proof of `system` is shown: first the smallest telling one, or else the largest there is;
-/// then the smallest others, as far as there is room.
+/// Enumerates the small instances of `system`. The first is the smallest representative one, or else the
+/// largest one for the selection. The others follow in ascending order of size.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, NotExplained> {
-    let made = |tree: &RewritingTree| {
+    let build = |tree: &RewritingTree| {
         unfold_within(system, tree, MAX_TRANSITIONS).filter(|net| marking_count(net) <= MAX_MARKINGS)
     };
     let mut first = None;
     let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
     let (mut others, mut checked): (Vec<Instance>, Vec<Instance>) = (Vec::new(), Vec::new());
-    let (mut looked_at, mut room, mut room_to_check) = (0, MAX_FURTHER, MAX_CHECKED_MARKINGS);
+    let (mut examined, mut room, mut room_to_check) = (0, MAX_FURTHER, MAX_CHECKED_MARKINGS);
     'sizes: for size in smallest..=MAX_SIZE {
         let mut trees = trees_within(system, size, budget)?;
         while let Some(tree) = trees.next_within(budget)? {
-            looked_at += 1;
+            examined += 1;
             let is_full = others.len() >= MAX_CASES && (checked.len() >= MAX_CHECKED || room_to_check == 0);
-            if looked_at > MAX_TREES || first.is_some() && is_full {
+            if examined > MAX_TREES || first.is_some() && is_full {
                 break 'sizes;
             }
-            let Some(net) = made(&tree) else {
-                // What comes later is larger.
+            let Some(net) = build(&tree) else {
+                // Later instances are only larger.
                 room_to_check = 0;
                 continue;
             };
             let count = marking_count(&net);
-            if first.is_none() && Kind::of(system, &tree).is_telling() {
+            if first.is_none() && Profile::of(system, &tree).is_representative() {
                 first = Some((tree, net));
             } else if others.len() < MAX_CASES && count <= room {
                 room -= count;
@@ -88,13 +88,13 @@ pub(crate) fn instances(system: &System, budget: &Budget) -> Result<Instances, N
     Ok(Instances { chosen_for: first.into_iter().chain(others).collect(), checked })
 }
 
-/// The rules that some tree has a node by.
+/// The rules that are reachable from the root.
 pub(crate) fn used_rules(system: &System) -> BTreeSet<RuleId> {
     let reachable = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
     reachable.map(|(id, _)| id).collect()
 }
 
-/// The rules by which no node of the trees is.
+/// The reachable rules that none of `trees` uses.
 pub(crate) fn missing_rules<'a>(
     system: &System,
     trees: impl Iterator<Item = &'a RewritingTree>,

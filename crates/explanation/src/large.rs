@@ -1,9 +1,9 @@
-//! An instance that has too many markings to look at each, as a case: some of its error markings stand for all.
+//! Instances with too many markings to enumerate, represented by a sample of their error markings.
 //!
-//! A [`Search`] finds an error marking; the sets of a family that excludes it are added, and the next one is
-//! searched for, until there is none. What excludes those that were found then need not exclude all: what is
-//! chosen for them is held against the instance by another search, and what that finds is added
-//! ([`left_open`]). So it is known in the end whether the sets that are shown are enough for this instance.
+//! A [`Search`] finds an error marking, the sets of a family that excludes it are added as constraints, and
+//! this repeats until no error marking remains. Families that exclude the sample need not exclude every error
+//! marking. So another search checks the selected families against the whole instance, and extends the sample
+//! if it finds more markings ([`left_open`]).
 
 use paramcheck_invariants::pairs::view::{Layout, Owner, View};
 use paramcheck_model::error::ErrorFormula;
@@ -17,33 +17,34 @@ use crate::choose::{Chosen, one_family};
 use crate::family::{Family, Set, weight};
 use crate::goal::{Goal, is_dropped};
 use crate::grammar::{Dropped, Grammar};
-use crate::search::{Search, Together};
+use crate::search::{Conjunction, Search};
 
-/// No more error markings of one instance are looked at.
+/// The maximum number of error markings that one search enumerates.
 const MAX_FOUND: usize = 300;
-/// Of those that what was chosen leaves open, so many are added to what is chosen for next.
+/// The maximum number of unexcluded markings that are added to the sample in one round.
 const MAX_OPEN: usize = 24;
-/// No more sets of one family are added at once.
+/// The maximum number of sets of one family that are added as constraints at once.
 const MAX_SETS: usize = 64;
 
-/// An instance, and what excludes markings of it beside sets: each by places that are never marked together.
-pub(crate) struct Subject<'a> {
+/// A large instance. For each reason other than a family, `others` has the combinations of places that the
+/// reason excludes.
+pub(crate) struct LargeInstance<'a> {
     pub(crate) system: &'a System,
     pub(crate) grammar: &'a Grammar,
     pub(crate) tree: &'a RewritingTree,
     pub(crate) net: &'a Net,
-    pub(crate) others: &'a [Vec<Together>],
+    pub(crate) others: &'a [Vec<Conjunction>],
     pub(crate) budget: &'a Budget,
 }
 
-/// The places that make a transition enabled which `dropped` stands for, per such transition.
-pub(crate) fn enabling(net: &Net, dropped: &Dropped) -> Vec<Together> {
+/// The input places of each occurrence of `dropped`.
+pub(crate) fn enabling(net: &Net, dropped: &Dropped) -> Vec<Conjunction> {
     let own = net.transitions().iter().filter(|transition| is_dropped(net, transition, dropped));
-    own.map(|transition| transition.moves.iter().map(|one| (one.component, one.from)).collect()).collect()
+    own.map(|transition| transition.moves.iter().map(|step| (step.component, step.from)).collect()).collect()
 }
 
-/// The places of a view, wherever components stand as it says.
-pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view: &View) -> Vec<Together> {
+/// The places of each occurrence of `view` in an instance.
+pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view: &View) -> Vec<Conjunction> {
     let places = |owners: Vec<Owner>| {
         let all = owners.into_iter().zip(&view.places);
         all.map(|(Owner { node, atom }, (_, state))| Some((net.component_at(node, atom)?, *state))).collect()
@@ -52,14 +53,14 @@ pub(crate) fn occurrences(system: &System, tree: &RewritingTree, net: &Net, view
 }
 
 /// Whether `marking` has all places of one of these combinations.
-pub(crate) fn is_any_marked(combinations: &[Together], marking: &Marking) -> bool {
+pub(crate) fn is_any_marked(combinations: &[Conjunction], marking: &Marking) -> bool {
     combinations.iter().any(|places| places.iter().all(|(id, state)| marking[*id] == *state))
 }
 
-/// Whether the instance has a marking in the error; `None` where that is not found out.
+/// Returns whether the instance has an error marking, or `None` if that could not be decided.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(crate) fn has_error(
     system: &System,
     net: &Net,
@@ -74,23 +75,23 @@ pub(crate) fn has_error(
     }
 }
 
-impl Subject<'_> {
+impl LargeInstance<'_> {
     fn kept(&self, search: &mut Search<'_>, sets: &[Set], (family, is_exact): (&Family, bool)) -> bool {
         let (kind, initial) = (self.grammar.shapes[family.root].kind, self.net.initial());
         let mut sets = sets.iter();
         sets.all(|set| search.keep(set, kind, weight(set, &initial), is_exact))
     }
 
-    /// The other reason that excludes a marking, if one does.
-    fn other_reason(&self, marking: &Marking) -> Option<&[Together]> {
+    /// The first of the other reasons that excludes `marking`.
+    fn other_reason(&self, marking: &Marking) -> Option<&[Conjunction]> {
         self.others.iter().map(Vec::as_slice).find(|all| is_any_marked(all, marking))
     }
 
-    /// Markings in the goal: what excludes them most often excludes all there are. `None` where they can't be
-    /// searched for.
+    /// Returns a sample of the markings that satisfy the goal. Families that exclude the sample usually
+    /// exclude all such markings. Returns `None` if the goal has no SAT encoding.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted, or the encoding grows too large.
     pub(crate) fn markings(&self, goal: Goal<'_>) -> Result<Option<Vec<Marking>>, NotExplained> {
         let Some(mut search) = Search::new(self.system, self.net, goal, self.budget) else { return Ok(None) };
         let mut found = Vec::new();
@@ -102,9 +103,9 @@ impl Subject<'_> {
         Ok(Some(found))
     }
 
-    /// Adds to the search what excludes a marking.
+    /// Adds constraints to the search that exclude `marking`.
     fn exclude(&self, search: &mut Search<'_>, marking: &Marking) -> Result<(), NotExplained> {
-        // Whatever comes, the marking itself is not found again.
+        // Block the marking itself, in case no reason or family excludes it.
         search.forbid(&marking.enumerate().map(|(id, state)| (id, *state)).collect());
         if let Some(reason) = self.other_reason(marking) {
             reason.iter().for_each(|together| search.forbid(together));
@@ -121,11 +122,11 @@ impl Subject<'_> {
         Ok(())
     }
 
-    /// Markings in the goal that neither the families nor the other reasons at these positions exclude: none, or some
-    /// of them.
+    /// Returns some markings that satisfy the goal and are excluded neither by `families` nor by the other
+    /// reasons with the given indices. The result is empty only if there is no such marking.
     ///
     /// # Errors
-    /// The budget ended, or that is not found out.
+    /// The budget is exhausted, or the search is too large to finish.
     pub(crate) fn left_open(
         &self,
         goal: Goal<'_>,
@@ -153,7 +154,7 @@ impl Subject<'_> {
         let mut open = Vec::new();
         for _ in 0..MAX_FOUND {
             let Some(marking) = search.next()? else { return Ok(open) };
-            // Of a family with too many sets to list, another set may exclude it.
+            // If a family has too many sets to list, an unlisted set may exclude the marking.
             let refutes = |family: &&Family| family.refutes(self.grammar, (self.tree, self.net), &marking);
             if are_more.iter().any(refutes) {
                 search.forbid(&marking.enumerate().map(|(id, state)| (id, *state)).collect());

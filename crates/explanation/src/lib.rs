@@ -1,17 +1,15 @@
-//! Why a proof holds, in terms of the model.
+//! Explanations of proofs for all sizes, in terms of the model.
 //!
-//! A system, an error and the certificate of a proof come in; an [`Explanation`] goes out: the sets of places
-//! that the proof rests on, each by rule and variable ([`pattern`]), in a sentence, and spelled out in one
-//! instance; what they say about the error there; and what never happens for reasons of its own. Everything
-//! is plain data with names.
+//! [`explain`] takes a system, an error condition and a certificate, and returns an [`Explanation`]: the invariants and lemmas that the proof rests on, the dead transitions that it assumes, and a conclusion for one example instance. Each invariant comes as a sentence or formula, and as data ([`pattern`]). [`live`] explains liveness proofs.
 //!
-//! A certificate describes its sets by shapes, and lists more than it needs. Here its grammar is read
-//! (`grammar`), instances are made (`instances`, `telling`), and few families of sets are chosen that exclude every
-//! error marking of these (`choose`, `family`). So an explanation says less than the certificate: that these
-//! sets suffice is shown only for the instances that were looked at. That each set is
-//! an invariant in *every* instance is checked again here, rule by rule. That the error is never reached,
-//! whatever the size, is what the checker of the certificate has accepted. Nothing is proved here, and nothing
-//! is printed.
+//! A certificate describes its invariants by shapes, and lists more than it needs. This crate converts it to
+//! a tree grammar (`grammar`), builds small instances (`instances`, `representative`), and selects a few
+//! families of invariants that exclude every error marking of these instances (`choose`, `family`).
+//!
+//! An explanation therefore claims less than the certificate. Each invariant is rechecked here, rule by rule,
+//! and holds in *every* instance. But the selected invariants are only known to exclude the error in the
+//! examined instances. For all sizes, that follows from the certificate, which the checker has accepted. This
+//! crate decides no property and prints nothing.
 
 mod choose;
 mod family;
@@ -19,16 +17,16 @@ mod fixpoint;
 mod goal;
 mod grammar;
 mod instances;
-mod kinds;
 mod large;
 pub mod live;
 pub mod pattern;
 mod possible;
+mod profiles;
+mod representative;
 mod search;
 mod sentence;
 mod shown;
 mod starts;
-mod telling;
 mod writer;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,14 +50,14 @@ use grammar::Dropped;
 use instances::Instance;
 use writer::{Writer, used_views};
 
-/// Why there is no explanation.
+/// The reason why there is no explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotExplained {
     /// The certificate is about another system.
     Foreign,
-    /// No instance is small enough to look at all its markings, or the proof has too many sets.
+    /// No instance is small enough to examine, or the proof has too many sets.
     TooLarge,
-    /// A limit ended it.
+    /// A limit was reached.
     Stopped(Stop),
 }
 
@@ -81,34 +79,36 @@ impl From<Stop> for NotExplained {
     }
 }
 
-/// An explanation, and the instance that it is spelled out in.
+/// An explanation, and its example instance.
 #[derive(Clone, Debug)]
 pub struct Explained {
     /// The explanation.
     pub explanation: Explanation,
-    /// The instance's tree.
+    /// The rewriting tree of the instance.
     pub tree: RewritingTree,
-    /// The instance.
+    /// The net of the instance.
     pub net: Net,
 }
 
-/// How much work may be spent on an explanation, in looks at the budget. So what is said of a proof does not depend on
-/// how quick a machine is; only a time limit of the caller ends it before.
+/// The maximum work for an explanation, in work units of the budget. With a work limit, the explanation does
+/// not depend on the speed of the machine, unless the caller's time limit is reached first.
 const MAX_WORK: u64 = 400_000;
 
-/// The explanation of `certificate`, which the checker has accepted as a proof of `error`, in the smallest
-/// instance that has nodes by all rules, if it can be read; or else in a small one.
+/// Explains `certificate`, which the checker must have accepted as a proof that `error` is unreachable. The
+/// example is the smallest instance that uses all rules if that is small enough to read, and otherwise
+/// another small instance.
 ///
 /// # Errors
-/// Why there is none.
+/// The certificate does not match `system`, the proof or the instances are too large, or the budget is
+/// exhausted.
 pub fn explain(
     system: &System,
     error: &NamedError,
     certificate: &Certificate,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
-    // An instance that is too large to look at all its markings may take long: then smaller ones must do. Of the
-    // time that is left it takes half, so that they have the other.
+    // An instance with too many markings to enumerate may take long. Give it half of the remaining time, and
+    // keep the other half for a second attempt with small instances.
     let left = budget.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
     let half = left.map_or_else(|| budget.clone(), |left| budget.within(left / 2));
     let query = (system, error, certificate);
@@ -120,24 +120,24 @@ pub fn explain(
     }
 }
 
-/// In which instances a proof is looked at.
-struct LookedAt {
+/// The instances on which a proof is examined.
+struct Examined {
     instances: Vec<Instance>,
     checked: Vec<Instance>,
-    /// The instance that sets are shown in, if it has too many markings to look at each.
+    /// The example instance, if it has too many markings to enumerate.
     large: Option<Instance>,
-    /// Whether one of them has a marking in the error.
+    /// Whether one of the instances has an error marking.
     has_error: bool,
 }
 
-/// See [`LookedAt`]: those that are small, the most telling one first, and a larger one where these
-/// show too little.
-fn looked_at(
+/// Collects the small instances, with the most representative one first. Adds a large instance if the small
+/// ones have no error marking or miss a rule.
+fn examined(
     system: &System,
     error: &NamedError,
     may_be_large: bool,
     budget: &Budget,
-) -> Result<LookedAt, NotExplained> {
+) -> Result<Examined, NotExplained> {
     let error = &error.formula;
     let found = instances::instances(system, budget)?;
     let (mut instances, mut checked) = (found.chosen_for, found.checked);
@@ -147,18 +147,18 @@ fn looked_at(
         instances.insert(0, shown);
     };
     let (mut large, mut has_error) = (None, true);
-    if let Some(shown) = telling::with_all_rules(system, error, budget)? {
+    if let Some(shown) = representative::with_all_rules(system, error, budget)? {
         put_first(shown, &mut instances);
     } else {
-        has_error = telling::put_telling_first(system, error, &mut instances, budget)?
-            || telling::have_error(system, &instances, error, budget)?;
+        has_error = representative::put_representative_first(system, error, &mut instances, budget)?
+            || representative::have_error(system, &instances, error, budget)?;
         let missing = instances::missing_rules(system, instances.iter().map(|(tree, _)| tree));
         if may_be_large && (!has_error || !missing.is_empty()) {
-            large = telling::telling_large(system, error, budget)?;
+            large = representative::large_representative(system, error, budget)?;
             has_error |= large.is_some();
         }
     }
-    if !has_error && let Some(shown) = telling::smallest_with_error(system, error, budget)? {
+    if !has_error && let Some(shown) = representative::smallest_with_error(system, error, budget)? {
         match goal::marking_count(&shown.1) <= goal::MAX_MARKINGS {
             true => put_first(shown, &mut instances),
             false if may_be_large => large = Some(shown),
@@ -169,21 +169,21 @@ fn looked_at(
     if instances.is_empty() && large.is_none() {
         return Err(NotExplained::TooLarge);
     }
-    Ok(LookedAt { instances, checked, large, has_error })
+    Ok(Examined { instances, checked, large, has_error })
 }
 
-/// As [`explain`]; `may_be_large` is whether the instance may have too many markings to look at each.
+/// Like [`explain`]. Unless `may_be_large`, the example must be small enough to enumerate its markings.
 fn explained(
     (system, error, certificate): (&System, &NamedError, &Certificate),
     may_be_large: bool,
     budget: &Budget,
 ) -> Result<Explained, NotExplained> {
-    let dropped = certificate.dropped.iter().map(|one| Dropped::resolve(system, one));
-    let LookedAt { mut instances, checked, large, has_error } =
-        looked_at(system, error, may_be_large, budget)?;
+    let dropped = certificate.dropped.iter().map(|dead| Dropped::resolve(system, dead));
+    let Examined { mut instances, checked, large, has_error } =
+        examined(system, error, may_be_large, budget)?;
     let goal = match has_error {
         true => Goal::Error(&error.formula),
-        // What the proof says is shown in one instance that is small enough to look at everything.
+        // Without an error marking, show the invariants of the proof in one small instance.
         false => {
             instances.truncate(1);
             Goal::Anything
@@ -213,7 +213,7 @@ fn explained(
     if is_trivial {
         main.contradiction = vec![sentence::nowhere_an_error()];
     }
-    // What never fires may rest on others that never fire: those before it.
+    // The proof that a transition is dead may rely on the dead transitions that precede it.
     let mut needed: BTreeSet<usize> = main.needs();
     let mut open: Vec<usize> = needed.iter().copied().collect();
     let mut never_fires = BTreeMap::new();
@@ -222,7 +222,7 @@ fn explained(
         else {
             return Err(NotExplained::Foreign);
         };
-        let table = certificate.dropped[..=position].iter().rev().find_map(|one| one.pairs.as_ref());
+        let table = certificate.dropped[..=position].iter().rev().find_map(|dead| dead.pairs.as_ref());
         let table = table.map_or(&[][..], |table| &table.exclusive);
         let views = claim.views.iter().map(|&at| View::resolve(system, table.get(at)?));
         writer.pairs = views.collect::<Option<_>>().ok_or(NotExplained::Foreign)?;
@@ -230,22 +230,22 @@ fn explained(
         let goal = Goal::Fires(suspect);
         let found = writer.choice(goal, &[(&claim.proof, position)], position)?;
         let reason = writer.reason(goal, found, position)?;
-        open.extend(reason.needs().into_iter().filter(|one| needed.insert(*one)));
+        open.extend(reason.needs().into_iter().filter(|needs| needed.insert(*needs)));
         let (rule, text) = (claim.rule.clone(), sentence::interaction(system, suspect));
         never_fires.insert(position, NeverFires { rule, text, reason });
     }
-    let looked_at = writer.instances.iter().map(|(tree, _)| tree).chain(&covered);
-    let has_large = main.is_enough == Some(true);
+    let examined = writer.instances.iter().map(|(tree, _)| tree).chain(&covered);
+    let has_large = main.is_sufficient == Some(true);
     let large = writer.large.as_ref().filter(|_| has_large).map(|(tree, _)| tree);
-    let missing = instances::missing_rules(system, looked_at.chain(large));
+    let missing = instances::missing_rules(system, examined.chain(large));
     let missing = if is_trivial { BTreeSet::new() } else { missing };
-    let all = if missing.is_empty() { None } else { telling::smallest_with_all(system, budget)? };
+    let all = if missing.is_empty() { None } else { representative::smallest_with_all(system, budget)? };
     let (tree, net) =
         writer.large.or_else(|| writer.instances.into_iter().next()).ok_or(NotExplained::TooLarge)?;
     let views = certificate.tables().last().into_iter().flat_map(|pairs| &pairs.exclusive);
     let explanation = Explanation {
         missing_rules: missing.iter().map(|rule| system.rules[*rule].label.clone()).collect(),
-        no_error_up_to: (!has_error && !is_trivial).then_some(telling::MAX_FAR),
+        no_error_up_to: (!has_error && !is_trivial).then_some(representative::MAX_SEARCH_SIZE),
         smallest_with_all: all.map(|tree| print_term(system, &tree)),
         reason: main,
         never_fires: never_fires.into_values().collect(),

@@ -1,13 +1,14 @@
-//! Why a live property holds, in terms of the model.
+//! Explanations of liveness proofs, in terms of the model.
 //!
-//! A system, a property and its certificate come in. What goes out has two halves. What the certificate says of
-//! every size is told by rule and variable (`general`). And the argument is spelled out in one instance
-//! (`argument`): suppose that somebody waits forever; then these weights can only fall, so these steps stop, …
-//! Nothing is proved here for more than that instance, and nothing is printed.
+//! The input is a system, a liveness property and its certificate. The explanation has two parts. `general`
+//! reports the certificate's claims about all sizes, by rule and variable. `argument` gives a proof by
+//! contradiction for one instance: suppose that some component waits forever; then a ranking can only
+//! decrease, so some steps stop, and so on. That argument covers only its instance. This module prints
+//! nothing.
 
 mod argument;
 mod general;
-mod late;
+mod suffix;
 
 use paramcheck_certificate::data::live::LivenessCertificate;
 use paramcheck_model::live::{Fairness, Liveness, Strength};
@@ -18,46 +19,47 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::instance::unfold::unfold_within;
 use paramcheck_text::limits::{Budget, Stop};
 
-use late::Instance;
+use suffix::Instance;
 
-/// The most components and transitions of an instance that an argument is spelled out in.
+/// The maximum number of components, and of transitions, of the example instance.
 const MAX_NET: usize = 400;
-/// So many sizes, and so many trees of each, are looked through for an instance in which somebody can wait.
+/// The number of sizes, and of trees per size, that are searched for an instance in which a component can
+/// wait.
 const MAX_TRIED: usize = 6;
 
-/// A proof of a live property, in sentences.
+/// The proof of a liveness property, in sentences.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LivenessExplanation {
-    /// Why no run ends in violation; none for `terminates`.
+    /// The reason why no finite run violates the property. It is absent for `terminates`.
     pub ending: Option<String>,
-    /// Places that are never marked together, by rule and variable.
+    /// The lemmas: combinations of states that are unreachable, by rule and variable.
     pub never: Vec<String>,
-    /// The weights that rankings over several components give, by rule and variable.
+    /// The weights in the rankings that span several components, by rule and variable.
     pub rankings: Vec<String>,
-    /// What the subtrees of each predicate can do forever in a run that violates the property.
+    /// For each predicate, the long-run behavior of its subtrees in a run that violates the property.
     pub subtrees: Vec<String>,
-    /// The term of the instance that the argument is spelled out in; none if all are too large.
+    /// The rewriting tree of the example instance, as a term. It is absent if all instances are too large.
     pub instance: Option<String>,
-    /// The argument there.
+    /// The argument for the example instance.
     pub argument: Vec<Sentence>,
-    /// Whether it has all its cases.
+    /// Whether the argument covers all cases.
     pub is_whole: bool,
 }
 
 /// A sentence of an argument.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sentence {
-    /// Within how many suppositions it stands.
+    /// The number of enclosing assumptions.
     pub depth: usize,
-    /// What it says.
+    /// The text.
     pub text: String,
 }
 
-/// Explains the proof of `form` under `fairness`, in the instance of `wanted` or else in the smallest one in which
-/// somebody can wait.
+/// Explains the proof of `form` under `fairness`. The example is the instance of `wanted`, or else the
+/// smallest instance in which a component can wait.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn explain(
     system: &System,
     (form, fairness): (&Liveness, &Fairness),
@@ -76,14 +78,14 @@ pub fn explain(
     for tree in &trees {
         let Some(net) = unfold_within(system, tree, MAX_NET) else { break };
         let Some(instance) = Instance::new(system, (tree, &net), fairness, budget)? else { break };
-        let suppositions = instance.violations(form);
-        if suppositions.is_empty() && explanation.instance.is_some() {
+        let assumptions = instance.violations(form);
+        if assumptions.is_empty() && explanation.instance.is_some() {
             continue;
         }
-        let is_telling = !suppositions.is_empty();
-        (explanation.argument, explanation.is_whole) = argument::refute(&instance, suppositions, budget)?;
+        let is_representative = !assumptions.is_empty();
+        (explanation.argument, explanation.is_whole) = argument::refute(&instance, assumptions, budget)?;
         explanation.instance = Some(print_term(system, tree));
-        if is_telling {
+        if is_representative {
             break;
         }
     }

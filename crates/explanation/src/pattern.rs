@@ -1,10 +1,12 @@
-//! A family of sets in terms of the model: which states of which components, by rule and variable.
+//! A family of invariants in terms of the model: states of components, by rule and variable.
 //!
-//! A family comes in; a [`Pattern`] goes out, by names alone. It reads a rewriting tree from the root downwards: a
-//! node has a [`Role`], and a role says per rule which states of the components that the rule creates are in
-//! the set, and which roles the nodes below have. Shapes of the certificate that come to the same are one
-//! role, and where nothing below a node is in the set, its role is left out. A pattern has exactly the sets of
-//! its family ([`Pattern::sets_in`] evaluates it; a test compares the two).
+//! This module converts a family into a [`Pattern`], a top-down tree automaton that uses only names. Each
+//! node of a rewriting tree gets a [`Role`]. For each rule, the role determines which states of the node's
+//! components are in the set, and the roles of the children. Equivalent shapes of the certificate become one
+//! role, and a subtree that contributes no places gets no role.
+//!
+//! A pattern has exactly the sets of its family. [`Pattern::sets_in`] evaluates it, and a test compares the
+//! two.
 
 mod simple;
 
@@ -24,62 +26,63 @@ use crate::grammar::{Grammar, Production, Weights, rule_named};
 
 pub(crate) use simple::rules_of;
 
-/// See the module's text.
+/// A top-down tree automaton that selects weighted states in a rewriting tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pattern {
-    /// The roles; the root of a tree has the first.
+    /// The roles. The root of a tree has the first.
     pub roles: Vec<Role>,
 }
 
-/// What a set contains at a node and below it.
+/// A state of the automaton, which describes the set in a subtree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Role {
     /// The predicate that the node rewrites.
     pub predicate: String,
-    /// The ways to go on, by rule. A node whose rule has none is in no set; where one has several, there are
-    /// several sets.
-    pub ways: Vec<Way>,
+    /// The transitions of the automaton. A node whose rule has no variant matches no set, and a node whose
+    /// rule has several matches several sets.
+    pub variants: Vec<Variant>,
 }
 
-/// What a set contains at a node with some rule.
+/// One choice of places and child roles for a node with a given rule.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Way {
+pub struct Variant {
     /// The rule's label, as in `Chain.2`.
     pub rule: String,
-    /// Where components created here must start for it; only those of which the model leaves it open.
+    /// The required initial states, for the components whose initial state is restricted further than in the
+    /// model.
     pub starts: Vec<Start>,
-    /// The components created here of which states are in the set.
+    /// The components of the node that have states in the set.
     pub places: Vec<Places>,
-    /// Per predicate atom the role of the node that rewrites it; `None`: nothing below is in the set.
+    /// For each predicate atom, the role of the child, or `None` if its subtree contributes no places.
     pub below: Vec<Option<usize>>,
 }
 
-/// Where the component that a rule creates for a variable must start.
+/// A condition on the initial state of a component that a rule creates.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Start {
-    /// The variable.
+    /// The variable of the component.
     pub variable: String,
-    /// In one of these states.
+    /// The allowed initial states.
     pub states: Vec<String>,
 }
 
-/// States of the component that a rule creates for a variable.
+/// The states in the set of one component that a rule creates.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Places {
-    /// The variable.
+    /// The variable of the component.
     pub variable: String,
     /// The component type.
     pub component: String,
-    /// Its states that are in the set, in the order of the type.
+    /// The states in the set, in the order of their declaration.
     pub states: Vec<Weighted>,
 }
 
-/// A state, and how much it weighs in the sum of a weighted kind; 1 for others.
+/// A state with its weight.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Weighted {
     /// The state.
     pub state: String,
-    /// Its weight.
+    /// The weight. It is 1 unless the kind of invariant is weighted.
     pub weight: i64,
 }
 
@@ -89,9 +92,9 @@ pub(crate) fn weighted_states(system: &System, component: TypeId, weights: &Weig
     states.map(|(state, &weight)| Weighted { state: state.name.clone(), weight }).collect()
 }
 
-impl Way {
-    /// A production by names. The role of a shape is its position in `shapes`.
-    fn of(system: &System, production: &Production, shapes: &[usize]) -> Way {
+impl Variant {
+    /// Converts a production to names. The role of a shape is its position in `shapes`.
+    fn of(system: &System, production: &Production, shapes: &[usize]) -> Variant {
         let rule = &system.rules[production.rule];
         let (mut starts, mut places) = (Vec::new(), Vec::new());
         for (atom, initial, weights) in izip!(rule.instance_atoms(), &production.starts, &production.places) {
@@ -106,15 +109,15 @@ impl Way {
             }
         }
         let below = production.children.iter().map(|child| shapes.iter().position(|shape| shape == child));
-        Way { rule: rule.label.clone(), starts, places, below: below.collect() }
+        Variant { rule: rule.label.clone(), starts, places, below: below.collect() }
     }
 
-    /// The roles of the nodes below that have one.
+    /// The roles of the children that have one.
     pub(crate) fn roles(&self) -> impl Iterator<Item = usize> {
         self.below.iter().flatten().copied()
     }
 
-    /// Whether it only hands on to one node below.
+    /// Whether this is a pass-through, which has no places and continues at exactly one child.
     pub(crate) fn is_pass(&self) -> bool {
         self.places.is_empty() && self.roles().count() == 1
     }
@@ -124,24 +127,24 @@ impl Pattern {
     /// The pattern of `family`.
     pub(crate) fn of(system: &System, grammar: &Grammar, family: &Family) -> Pattern {
         let productions = family.productions.iter().map(|id| &grammar.productions[*id]);
-        let children = productions.clone().flat_map(|one| &one.children).copied();
+        let children = productions.clone().flat_map(|production| &production.children).copied();
         // Each shape starts as a role of its own.
         let shapes = [family.root].into_iter().chain(children).unique().collect_vec();
         let roles = shapes.iter().map(|&shape| {
-            let own = productions.clone().filter(|one| one.shape == shape);
+            let own = productions.clone().filter(|production| production.shape == shape);
             Role {
                 predicate: system.predicates[grammar.shapes[shape].predicate].name.clone(),
-                ways: own.map(|production| Way::of(system, production, &shapes)).collect(),
+                variants: own.map(|production| Variant::of(system, production, &shapes)).collect(),
             }
         });
-        simple::without_references(roles.collect()).simplified(system)
+        simple::minimized(roles.collect()).simplified(system)
     }
 
-    /// The sets of the pattern in an instance: per component the weights of its states. That is, before its
-    /// kind is looked at, which may demand something of the start.
+    /// Returns the sets of the pattern in an instance, each indexed by component and then by state. The
+    /// result includes sets that violate the initial condition of their kind.
     pub fn sets_in(&self, system: &System, tree: &RewritingTree, net: &Net) -> BTreeSet<Vec<Vec<i64>>> {
-        let nothing: Set = net.components().iter().map(|one| vec![0; one.state_count]).collect();
-        // The nodes that are still to be read with their roles, and the set so far.
+        let nothing: Set = net.components().iter().map(|component| vec![0; component.state_count]).collect();
+        // Each entry has the nodes that remain to be visited, with their roles, and the set so far.
         let mut open: Vec<(Vec<(usize, usize)>, Set)> = vec![(vec![(0, 0)], nothing)];
         let mut sets = BTreeSet::new();
         while let Some((mut nodes, set)) = open.pop() {
@@ -151,8 +154,8 @@ impl Pattern {
             };
             let node = &tree.nodes[position];
             let rule = &system.rules[node.rule];
-            for way in self.roles[role].ways.iter().filter(|way| way.rule == rule.label) {
-                let starts_so = way.starts.iter().all(|start| {
+            for variant in self.roles[role].variants.iter().filter(|variant| variant.rule == rule.label) {
+                let starts_so = variant.starts.iter().all(|start| {
                     let mut atoms = rule.instance_atoms().zip(&node.initial);
                     atoms.any(|(atom, state)| {
                         rule.variables[atom.variable].name == start.variable
@@ -165,7 +168,7 @@ impl Pattern {
                 let mut set = set.clone();
                 for (atom, instance) in rule.instance_atoms().enumerate() {
                     let name = &rule.variables[instance.variable].name;
-                    let places = way.places.iter().find(|places| places.variable == *name);
+                    let places = variant.places.iter().find(|places| places.variable == *name);
                     let component = net.component_at(position, atom);
                     if let (Some(places), Some(component)) = (places, component) {
                         for Weighted { state, weight } in &places.states {
@@ -175,7 +178,7 @@ impl Pattern {
                         }
                     }
                 }
-                let below = node.children.iter().zip(&way.below);
+                let below = node.children.iter().zip(&variant.below);
                 let below = below.filter_map(|(child, role)| Some((*child, (*role)?)));
                 open.push((nodes.iter().copied().chain(below).collect(), set));
             }
@@ -188,50 +191,53 @@ impl Pattern {
         // The count for each node and role. Children come after their parent.
         let mut counts: Vec<Vec<u64>> = vec![Vec::new(); tree.nodes.len()];
         for (position, node) in tree.nodes.iter().enumerate().rev() {
-            let of_way = |way: &Way| {
-                let below = node.children.iter().zip(&way.below);
+            let of_variant = |variant: &Variant| {
+                let below = node.children.iter().zip(&variant.below);
                 below.filter_map(|(&child, &role)| Some(counts[child][role?])).fold(1, u64::saturating_mul)
             };
             let of_roles = self.roles.iter().map(|role| {
-                let ways = role.ways.iter().filter(|way| way.rule == system.rules[node.rule].label);
-                ways.map(of_way).fold(0, u64::saturating_add).max(1)
+                let variants =
+                    role.variants.iter().filter(|variant| variant.rule == system.rules[node.rule].label);
+                variants.map(of_variant).fold(0, u64::saturating_add).max(1)
             });
             counts[position] = of_roles.collect();
         }
         counts[0].first().copied().unwrap_or(0)
     }
 
-    /// The ways of all roles.
-    pub(crate) fn ways(&self) -> impl Iterator<Item = &Way> + Clone {
-        self.roles.iter().flat_map(|role| &role.ways)
+    /// The variants of all roles.
+    pub(crate) fn variants(&self) -> impl Iterator<Item = &Variant> + Clone {
+        self.roles.iter().flat_map(|role| &role.variants)
     }
 
-    /// The numbers of roles and of ways.
+    /// The numbers of roles and of variants.
     pub(crate) fn size(&self) -> (usize, usize) {
-        (self.roles.len(), self.ways().count())
+        (self.roles.len(), self.variants().count())
     }
 
-    /// Whether no node leaves a choice.
+    /// Whether the pattern is deterministic: no role has two variants for the same rule and initial states.
     pub(crate) fn is_single(&self) -> bool {
         self.roles.iter().all(|role| {
-            let rules: BTreeSet<_> = role.ways.iter().map(|way| (way.rule.as_str(), &way.starts)).collect();
-            rules.len() == role.ways.len()
+            let rules: BTreeSet<_> =
+                role.variants.iter().map(|variant| (variant.rule.as_str(), &variant.starts)).collect();
+            rules.len() == role.variants.len()
         })
     }
 
-    /// Per rule what the set contains of its components, if that is the same wherever the rule is applied.
+    /// Returns the places of each rule, if the rule contributes the same places wherever it is applied.
     pub(crate) fn uniform(&self, system: &System) -> Option<BTreeMap<&str, &[Places]>> {
         let mut by_rule: BTreeMap<&str, &[Places]> = BTreeMap::new();
-        for way in self.ways() {
-            let known = by_rule.entry(&way.rule).or_insert(&way.places);
-            if *known != way.places.as_slice() {
+        for variant in self.variants() {
+            let known = by_rule.entry(&variant.rule).or_insert(&variant.places);
+            if *known != variant.places.as_slice() {
                 return None;
             }
         }
-        // Where nothing below is in the set, no rule used there may have something in it.
+        // A subtree without a role must not use a rule that contributes places elsewhere.
         let mut left_out = Vec::new();
-        for way in self.ways() {
-            let calls = system.rules[rule_named(system, &way.rule)?].predicate_atoms().zip(&way.below);
+        for variant in self.variants() {
+            let calls =
+                system.rules[rule_named(system, &variant.rule)?].predicate_atoms().zip(&variant.below);
             left_out.extend(calls.filter(|(_, role)| role.is_none()).map(|(call, _)| call.predicate));
         }
         let rules =

@@ -1,7 +1,8 @@
-//! Whether an instance may have a marking in an error, by how many components of each type it has.
+//! A cheap necessary condition for an instance to have an error marking.
 //!
-//! A formula and counts come in. "No" is certain; "perhaps" is found out by a search in the instance itself. So
-//! instances that are too small for an error are passed over without making their nets.
+//! The test uses only the number of components of each type. A negative result is definite, while a positive
+//! one must be confirmed by a search in the instance. Instances that are too small for an error can thus be
+//! skipped without building their nets.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +11,7 @@ use paramcheck_model::error::{Comparison, Count, ErrorFormula};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// Which of its values a formula may have, over all markings.
+/// The truth values that a formula may take over all markings.
 #[derive(Clone, Copy)]
 struct Truth {
     may_hold: bool,
@@ -19,7 +20,7 @@ struct Truth {
 
 const ANY: Truth = Truth { may_hold: true, may_fail: true };
 
-/// Whether some marking of an instance may be in the error, given its number of components of each type.
+/// Whether an instance with `counts` components of each type may have an error marking.
 pub(crate) fn may_have_error(system: &System, counts: &[usize], error: &ErrorFormula) -> bool {
     truth(system, counts, error).may_hold
 }
@@ -41,27 +42,27 @@ fn truth(system: &System, counts: &[usize], error: &ErrorFormula) -> Truth {
         ErrorFormula::And(all) => {
             let all = parts(all);
             Truth {
-                may_hold: all.iter().all(|one| one.may_hold),
-                may_fail: all.iter().any(|one| one.may_fail),
+                may_hold: all.iter().all(|part| part.may_hold),
+                may_fail: all.iter().any(|part| part.may_fail),
             }
         }
         ErrorFormula::Or(all) => {
             let all = parts(all);
             Truth {
-                may_hold: all.iter().any(|one| one.may_hold),
-                may_fail: all.iter().all(|one| one.may_fail),
+                may_hold: all.iter().any(|part| part.may_hold),
+                may_fail: all.iter().all(|part| part.may_fail),
             }
         }
     }
 }
 
-/// A sum lies between what it is where each component is in its lightest state, and in its heaviest.
+/// Bounds a sum by putting every component into its lightest state, and into its heaviest.
 fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
     let (mut least, mut most) = (0_u64, 0_u64);
     for (id, component) in system.types.enumerate() {
         let weight = |state| {
-            let mut own = count.weights.iter().filter(|one| (one.0, one.1) == (id, state));
-            own.next().map_or(0, |one| one.2)
+            let mut own = count.weights.iter().filter(|term| (term.0, term.1) == (id, state));
+            own.next().map_or(0, |term| term.2)
         };
         let weights = || component.states.enumerate().map(|(state, _)| weight(state));
         let number = u64::try_from(counts[id.index()]).unwrap_or(u64::MAX);
@@ -84,7 +85,7 @@ fn compared(system: &System, counts: &[usize], count: &Count) -> Truth {
 /// The types whose components the error counts.
 pub(crate) fn counted(error: &ErrorFormula) -> BTreeSet<TypeId> {
     match error {
-        ErrorFormula::Count(count) => count.weights.iter().map(|one| one.0).collect(),
+        ErrorFormula::Count(count) => count.weights.iter().map(|term| term.0).collect(),
         ErrorFormula::Deadlock
         | ErrorFormula::Pattern(_)
         | ErrorFormula::Components(_)

@@ -1,8 +1,8 @@
-//! Markings of an instance that has too many to look at each: found by a SAT solver.
+//! A SAT search for markings of an instance that is too large to enumerate.
 //!
-//! In: an instance and a goal. Out: one marking after the other that is in the goal, and that nothing excludes of
-//! what was added; or that there is none. A variable per place says whether it is marked; sums of weights go
-//! through the components one by one ([`Search::keep`]).
+//! Given an instance and a goal, the search yields markings that satisfy the goal and all constraints added
+//! so far, until none remains. Each place has a variable that is true if the place is marked. Weighted sums
+//! are encoded as partial sums, component by component ([`Search::keep`]).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,15 +21,15 @@ use crate::NotExplained;
 use crate::family::{Set, breaks, saturate};
 use crate::goal::{Goal, is_dropped};
 
-/// No more values of one sum are told apart.
+/// The maximum number of distinct values of one sum.
 const MAX_VALUES: usize = 2_000;
-/// No more clauses are made.
+/// The maximum number of clauses.
 const MAX_CLAUSES: usize = 4_000_000;
 
-/// Places that are marked together.
-pub(crate) type Together = Vec<(ComponentId, StateId)>;
+/// A conjunction of marked places.
+pub(crate) type Conjunction = Vec<(ComponentId, StateId)>;
 
-/// Ends the solver when the budget does.
+/// Interrupts the solver when the budget is exhausted.
 struct Watch<'a>(&'a Budget);
 
 impl Callbacks for Watch<'_> {
@@ -38,13 +38,13 @@ impl Callbacks for Watch<'_> {
     }
 }
 
-/// See the module's text.
+/// An incremental search for markings that satisfy a goal.
 pub(crate) struct Search<'a> {
     system: &'a System,
     net: &'a Net,
     budget: &'a Budget,
     solver: Solver<Watch<'a>>,
-    /// Per place whether it is marked.
+    /// For each place, the literal that is true if the place is marked.
     places: Vec<Lit>,
     always: Lit,
     clauses: usize,
@@ -52,8 +52,8 @@ pub(crate) struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// A search for markings of `net` in the goal; `None` where that can't be written down: the goal is a formula
-    /// over components, or too large.
+    /// Starts a search for markings of `net` that satisfy the goal. Returns `None` if the goal has no
+    /// encoding, as for a formula over components, or if the encoding is too large.
     pub(crate) fn new(
         system: &'a System,
         net: &'a Net,
@@ -70,8 +70,8 @@ impl<'a> Search<'a> {
             let own: Vec<Lit> =
                 (0..component.state_count).map(|state| search.place((id, StateId::new(state)))).collect();
             search.clause(own.iter().copied());
-            for (at, one) in own.iter().enumerate() {
-                own[..at].iter().for_each(|other| search.clause([!*one, !*other]));
+            for (at, place) in own.iter().enumerate() {
+                own[..at].iter().for_each(|other| search.clause([!*place, !*other]));
             }
         }
         let found = match goal {
@@ -84,8 +84,8 @@ impl<'a> Search<'a> {
         (search.clauses <= MAX_CLAUSES).then_some(search)
     }
 
-    /// From now on, only markings are found in which `set`, of which `start` is marked at the start, holds what its
-    /// kind says; where `is_exact`, in which its sum is as at the start. Whether that could be written down.
+    /// Restricts the search to markings that satisfy the invariant `set`, whose initial weight is `start`. If
+    /// `is_exact`, the weight must equal `start`. Returns `false` if the encoding is too large.
     pub(crate) fn keep(&mut self, set: &Set, kind: InvariantKind, start: i64, is_exact: bool) -> bool {
         let clamp = |sum| saturate(kind, sum);
         let Some(sums) = self.sums(|id, state| set[id.index()][state.index()], clamp) else { return false };
@@ -97,16 +97,16 @@ impl<'a> Search<'a> {
         true
     }
 
-    /// From now on, these places are not marked together in what is found.
-    pub(crate) fn forbid(&mut self, together: &Together) {
+    /// Restricts the search to markings in which these places are not all marked.
+    pub(crate) fn forbid(&mut self, together: &Conjunction) {
         let literals: Vec<Lit> = together.iter().map(|place| !self.place(*place)).collect();
         self.clause(literals);
     }
 
-    /// A marking that is left, if there is one.
+    /// Returns a marking that satisfies all constraints, if there is one.
     ///
     /// # Errors
-    /// The budget ended, or there are too many clauses.
+    /// The budget is exhausted, or there are too many clauses.
     pub(crate) fn next(&mut self) -> Result<Option<Marking>, NotExplained> {
         self.budget.check()?;
         if self.clauses > MAX_CLAUSES {
@@ -145,11 +145,11 @@ impl<'a> Search<'a> {
         Lit::new(self.solver.new_var_default(), true)
     }
 
-    /// True iff all of `parts` are.
+    /// Returns a literal for the conjunction of `parts`.
     fn all(&mut self, parts: &[Lit]) -> Lit {
         match parts {
             [] => self.always,
-            [one] => *one,
+            [only] => *only,
             _ => {
                 let all = self.fresh();
                 parts.iter().for_each(|part| self.clause([!all, *part]));
@@ -159,20 +159,20 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// True iff one of `parts` is.
+    /// Returns a literal for the disjunction of `parts`.
     fn any(&mut self, parts: &[Lit]) -> Lit {
         let none: Vec<Lit> = parts.iter().map(|part| !*part).collect();
         !self.all(&none)
     }
 
-    /// True iff a component is in one of `states`.
+    /// Returns a literal that is true iff the component is in one of `states`.
     fn is_in<'s>(&mut self, id: ComponentId, states: impl IntoIterator<Item = &'s StateId>) -> Lit {
         let places: Vec<Lit> = states.into_iter().map(|state| self.place((id, *state))).collect();
         self.any(&places)
     }
 
-    /// Per value that the sum of the marked places' weights may have, as far as `clamp` tells values apart, a
-    /// literal that is true if it has it. (Where it has another, the literal may be either.)
+    /// Encodes the total weight of the marked places. For each value that `clamp` distinguishes, returns a
+    /// literal that is true if the sum has that value, and unconstrained otherwise.
     fn sums(
         &mut self,
         weight: impl Fn(ComponentId, StateId) -> i64,
@@ -209,12 +209,12 @@ impl<'a> Search<'a> {
         Some(sums)
     }
 
-    /// True iff one of the transitions for which `counts` is enabled.
+    /// Returns a literal that is true iff some transition that satisfies `counts` is enabled.
     fn some_enabled(&mut self, counts: impl Fn(&NetTransition) -> bool) -> Lit {
         let net = self.net;
         let needed: BTreeSet<Vec<(ComponentId, StateId)>> = (net.transitions().iter())
             .filter(|transition| counts(transition))
-            .map(|transition| transition.moves.iter().map(|one| (one.component, one.from)).collect())
+            .map(|transition| transition.moves.iter().map(|step| (step.component, step.from)).collect())
             .collect();
         let enabled: Vec<Lit> = (needed.into_iter())
             .map(|needed| {
@@ -225,7 +225,7 @@ impl<'a> Search<'a> {
         self.any(&enabled)
     }
 
-    /// True iff the marking satisfies `formula`.
+    /// Returns a literal that is true iff the marking satisfies `formula`.
     fn ground(&mut self, formula: &Ground) -> Lit {
         let parts: Vec<Lit> = match formula {
             Ground::Constant(value) => return if *value { self.always } else { !self.always },
@@ -235,21 +235,21 @@ impl<'a> Search<'a> {
         if matches!(formula, Ground::And(_)) { self.all(&parts) } else { self.any(&parts) }
     }
 
-    /// True iff the marking is in `formula`.
+    /// Returns a literal that is true iff the marking satisfies `formula`, or `None` if there is no encoding.
     fn formula(&mut self, formula: &ErrorFormula) -> Option<Lit> {
         let (net, system) = (self.net, self.system);
         let parts = |search: &mut Self, parts: &[ErrorFormula]| -> Option<Vec<Lit>> {
             parts.iter().map(|part| search.formula(part)).collect()
         };
         Some(match formula {
-            // There are no clauses for collectives.
+            // Quantified interactions have no encoding.
             ErrorFormula::Deadlock if !net.quantified_interactions().is_empty() => return None,
             ErrorFormula::Deadlock => {
                 let mut open = Vec::new();
                 for (id, component) in net.components().enumerate() {
                     let states = system.types[component.component_type].states.enumerate();
                     open.extend(
-                        states.filter(|(_, one)| !one.is_final).map(|(state, _)| self.place((id, state))),
+                        states.filter(|(_, state)| !state.is_final).map(|(state, _)| self.place((id, state))),
                     );
                 }
                 let (is_open, can_move) = (self.any(&open), self.some_enabled(|_| true));
@@ -260,8 +260,8 @@ impl<'a> Search<'a> {
                 let weight = |id: ComponentId, state: StateId| {
                     let component_type = net.components()[id].component_type;
                     let mut own =
-                        count.weights.iter().filter(|one| (one.0, one.1) == (component_type, state));
-                    own.next().map_or(0, |one| i64::try_from(one.2).unwrap_or(i64::MAX))
+                        count.weights.iter().filter(|term| (term.0, term.1) == (component_type, state));
+                    own.next().map_or(0, |term| i64::try_from(term.2).unwrap_or(i64::MAX))
                 };
                 let sums = self.sums(weight, |sum| sum.min(most))?;
                 let holds = self.fresh();

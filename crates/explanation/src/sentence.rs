@@ -58,7 +58,7 @@ pub(crate) fn summary(
     let Some(subject) = &words.subject else {
         return format!("{}: {}", says(kind, scope, is_constant, sides), words.places.join("; "));
     };
-    let places = pattern.ways().flat_map(|way| &way.places);
+    let places = pattern.variants().flat_map(|variant| &variant.places);
     let states =
         places.clone().flat_map(|places| &places.states).map(|one| &one.state).unique().collect_vec();
     let mut of_types: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();

@@ -1,6 +1,6 @@
-//! What an explanation consists of: plain data with names.
+//! The data types of an explanation.
 //!
-//! Made by [`explain`](crate::explain); put into words for a terminal by who prints it. Nothing is found out here.
+//! [`explain`](crate::explain) builds them, and the caller lays them out for a terminal or a web page.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -17,61 +17,65 @@ use crate::family::{Set, weight};
 use crate::grammar::{Grammar, is_nothing};
 use crate::pattern::Pattern;
 
-/// The maximum number of ways in which a pattern is matched with a tree.
+/// The maximum number of matches of a pattern with a tree.
 const MAX_MATCHES: u64 = 20_000;
 
-/// See the crate's text.
+/// The explanation of a safety proof for all sizes.
 #[derive(Clone, Debug)]
 pub struct Explanation {
-    /// The rules by which no node of any of these instances is.
+    /// The labels of the rules that no examined instance uses.
     pub missing_rules: Vec<String>,
-    /// If there are such rules: the term of the smallest instance that has all rules, where it was found.
+    /// If some rules are missing, the term of the smallest instance that uses all rules, provided that it was
+    /// found.
     pub smallest_with_all: Option<String>,
-    /// Where no marking in the error was found, of whatever instance: up to how many components it was searched for.
-    /// Then the sets are only what the proof says of the instance.
+    /// If no error marking was found in any instance, the size limit of the search, in components. The
+    /// invariants then only illustrate the proof.
     pub no_error_up_to: Option<usize>,
-    /// Why the error is not reached.
+    /// The reason why the error is unreachable.
     pub reason: Reason,
-    /// The interactions that never fire and are needed for that, each with its own reason.
+    /// The dead transitions that `reason` relies on, each with its own reason.
     pub never_fires: Vec<NeverFires>,
     /// Of a proof by pairs: all that is proved together, in sentences.
     pub facts: Vec<String>,
-    /// Where this is not the proof that was found first, but one that is easier to follow: by which kinds of sets.
+    /// The kinds of invariants, if this explains a simpler proof than the one that was found first.
     pub instead: Option<String>,
 }
 
-/// Why some markings are not reached.
+/// The invariants, lemmas and dead transitions that make a goal unreachable.
 #[derive(Clone, Debug)]
 pub struct Reason {
-    /// The sets.
+    /// The families of invariants.
     pub sets: Vec<ShownSet>,
     /// Pairs of states that exclude each other.
     pub exclusive: Vec<ShownPair>,
-    /// The dead interactions that would have to be enabled, by their position in the certificate.
+    /// The dead transitions that some markings of the goal would enable, as indices into the certificate's
+    /// list.
     pub enabled: Vec<usize>,
-    /// Where the instance has too many markings to look at each: whether what is said here excludes all that are
-    /// errors, if a search found that out.
-    pub is_enough: Option<bool>,
-    /// How many of them nothing that is here excludes: 0, unless something was too large to be looked at.
+    /// For an instance with too many markings to enumerate, whether this reason excludes all markings of the
+    /// goal. It is absent for a small instance, and if the search was inconclusive.
+    pub is_sufficient: Option<bool>,
+    /// The number of examined markings of the goal that remain unexcluded. It is 0 unless a size limit was
+    /// reached.
     pub open: usize,
     /// Why they are not, in a sentence.
     pub contradiction: Vec<String>,
 }
 
-/// A set of places, in every instance.
+/// A family of invariants, with its description.
 #[derive(Clone, Debug)]
 pub struct ShownSet {
-    /// Its kind.
+    /// The kind of invariant.
     pub kind: InvariantKind,
     /// What always holds, and of what, in a sentence that one can say to someone who knows the model.
     pub summary: String,
-    /// Whether it is a sum that never changes: then less than at the start is excluded too.
+    /// Whether the invariant is a linear sum that never changes. If so, a sum below the initial one is
+    /// excluded too.
     pub is_exact: bool,
     /// What always holds, in a sentence that ends before the places.
     pub says: String,
-    /// Why it always holds.
+    /// The reason why the invariant is inductive.
     pub because: String,
-    /// Of a sum: which steps change it, and how, a line each.
+    /// For a weighted sum, the steps that change its terms, one per line.
     pub steps: Vec<String>,
     /// The places by rule and variable, a line each.
     pub places: Vec<String>,
@@ -79,11 +83,11 @@ pub struct ShownSet {
     pub nodes: Vec<String>,
     /// The places by rule and variable, as data.
     pub pattern: Pattern,
-    /// The term of an instance that needs the set, if the instance of the explanation does not.
+    /// The term of an instance that needs the family, if the example instance does not.
     pub elsewhere: Option<String>,
-    /// Further sets of the same kind and the same states, but at other nodes.
+    /// Further families of the same kind and with the same states, but at other nodes.
     pub alike: Vec<ShownSet>,
-    /// The dead interactions that would break it, by their position in the certificate.
+    /// The dead transitions that would violate the invariant, as indices into the certificate's list.
     pub(crate) needs: BTreeSet<usize>,
     pub(crate) grammar: Rc<Grammar>,
     pub(crate) chosen: Chosen,
@@ -100,24 +104,24 @@ pub struct ShownPair {
     pub because: String,
 }
 
-/// An interaction that never fires, in one combination of transitions.
+/// A dead transition: an interaction that never fires with one combination of moves.
 #[derive(Clone, Debug)]
 pub struct NeverFires {
-    /// The rule.
+    /// The label of the rule.
     pub rule: String,
-    /// Who would do what: `out(x) busy -> idle, in(y) idle -> busy`.
+    /// The moves, as in `out(x) Node busy -> idle, in(y) Node idle -> busy`.
     pub text: String,
-    /// Why it never fires; its error markings are those in which it is enabled.
+    /// The reason why no marking that enables the transition is reachable.
     pub reason: Reason,
 }
 
 impl ShownSet {
-    /// This set, then those of [`ShownSet::alike`].
+    /// This family, followed by those of [`ShownSet::alike`].
     pub fn with_alike(&self) -> impl Iterator<Item = &ShownSet> {
         std::iter::once(self).chain(&self.alike)
     }
 
-    /// The non-empty members of [`ShownSet::with_alike`] in an instance, those about the first components first.
+    /// The non-empty members of [`ShownSet::with_alike`] in an instance, ordered by their first components.
     /// Returns `None` if there are too many.
     pub fn members(&self, system: &System, tree: &RewritingTree, net: &Net) -> Option<Vec<Set>> {
         let mut all = BTreeSet::new();
@@ -141,7 +145,7 @@ impl ShownSet {
 }
 
 impl Reason {
-    /// The dropped interactions that it rests on, by their position in the certificate.
+    /// The dead transitions that this reason relies on, as indices into the certificate's list.
     pub(crate) fn needs(&self) -> BTreeSet<usize> {
         let sets = self.sets.iter().flat_map(ShownSet::with_alike);
         sets.flat_map(|set| &set.needs).chain(&self.enabled).copied().collect()

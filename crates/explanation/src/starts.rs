@@ -1,4 +1,4 @@
-//! How much of a family's sets is marked at the start, over all instances.
+//! The initial weights of a family's sets, and the instances in which the family has a set.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,11 +9,11 @@ use paramcheck_text::index::Idx;
 use crate::family::{Family, saturate};
 use crate::grammar::Grammar;
 
-/// More sums are not told apart: then they are as good as arbitrary.
+/// The maximum number of distinct sums. Beyond it, the initial weight is treated as arbitrary.
 const MAX_SUMS: usize = 64;
 
-/// The weights that sets of the family can have initially, saturated where the kind does not tell them apart;
-/// `None` where there are too many.
+/// The possible initial weights of the family's sets over all instances, saturated for its kind. Returns
+/// `None` if there are too many.
 pub(crate) fn starts(grammar: &Grammar, family: &Family) -> Option<BTreeSet<i64>> {
     let kind = grammar.shapes[family.root].kind;
     let add = |left: &BTreeSet<i64>, right: &BTreeSet<i64>| -> BTreeSet<i64> {
@@ -48,7 +48,7 @@ pub(crate) fn starts(grammar: &Grammar, family: &Family) -> Option<BTreeSet<i64>
     }
 }
 
-/// Whether the family has a set in every instance: whatever rule a node has, there is a way to go on.
+/// Whether the family has a set in every instance, because it has a production for every rule at every node.
 pub(crate) fn is_everywhere(system: &System, grammar: &Grammar, family: &Family) -> bool {
     let shapes: BTreeSet<usize> = (family.productions.iter())
         .flat_map(|id| &grammar.productions[*id].children)

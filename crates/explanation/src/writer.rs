@@ -1,6 +1,7 @@
-//! From chosen families of sets to what is said of them: the reasons of an explanation, in terms of the model.
+//! Construction of the reasons of an explanation.
 //!
-//! In: the cases that were looked at, and the families chosen for them. Out: a [`Reason`].
+//! For each goal, [`Writer::choice`] selects families on the examined instances, and [`Writer::reason`]
+//! describes them in terms of the model, as a [`Reason`].
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -17,54 +18,53 @@ use crate::choose::{Case, Choice, Chosen, Excluded, choose};
 use crate::goal::{self, Goal};
 use crate::grammar::{Dropped, Grammar};
 use crate::instances::Instance;
-use crate::large::{self, Subject};
+use crate::large::{self, LargeInstance};
 use crate::pattern::Weighted;
 use crate::sentence::{Sides, Steps};
 use crate::{NotExplained, Reason, ShownSet, sentence, starts};
 
-/// What was chosen for a goal, and where.
+/// The selection for a goal, and the instances on which it was made.
 pub(crate) struct Found {
     pub(crate) grammar: Grammar,
-    /// The instances; first the one that sets are shown in.
+    /// The instances. The first is the example.
     pub(crate) cases: Vec<Case>,
     pub(crate) choice: Choice,
-    /// Of an instance with too many markings to look at each ([`Writer::large`]): whether what was chosen is enough
-    /// there, where that was found out.
-    pub(crate) is_enough: Option<bool>,
-    /// Positions in [`Writer::checked`] of instances that were added to `cases`.
+    /// For an instance that is too large to enumerate ([`Writer::large`]), whether the selection excludes the
+    /// goal there, if that was decided.
+    pub(crate) is_sufficient: Option<bool>,
+    /// The indices in [`Writer::checked`] of the instances that were added to `cases`.
     pub(crate) added: Vec<usize>,
-    /// Positions there of others in which what was chosen excludes the goal.
+    /// The indices in [`Writer::checked`] of other instances in which the selection excludes the goal.
     pub(crate) covered: Vec<usize>,
 }
 
-/// What was chosen for a large instance is held against it so often at most, and what is then open is added.
+/// The maximum number of rounds that check the selection against a large instance and extend its sample.
 const MAX_ROUNDS: usize = 12;
 
-/// To the cases that sets are chosen for, no more are added in which these are not enough.
+/// The maximum number of instances that are added to the cases because the selection is insufficient there.
 const MAX_ADDED: usize = 4;
-/// How much work may be spent on that, in looks at the budget.
+/// The maximum work for checking and adding these instances, in work units of the budget.
 const MAX_WIDENING: u64 = 20_000;
 
-/// The steps of no more sets of one instance are looked at.
+/// The maximum number of sets per instance whose steps are examined.
 const MAX_STEPPED: usize = 32;
 
-/// What all proofs of a certificate have in common.
+/// The context that all proofs of a certificate share.
 pub(crate) struct Writer<'a> {
     pub(crate) system: &'a System,
-    /// The instance that sets are shown in, if it is none of `instances`: one with too many markings to look at
-    /// each.
+    /// The example instance, if it is too large to enumerate and therefore not in `instances`.
     pub(crate) large: Option<Instance>,
     pub(crate) dropped: Vec<Dropped>,
-    /// The exclusive views that the proof at hand uses, and how many are proved together with them.
+    /// The exclusive views (lemmas) that the current proof uses.
     pub(crate) pairs: Vec<View>,
     pub(crate) all_pairs: usize,
     pub(crate) instances: Vec<Instance>,
-    /// Further instances, against which what is chosen for those is held.
+    /// Further instances, against which the selection is checked.
     pub(crate) checked: Vec<Instance>,
     pub(crate) budget: &'a Budget,
 }
 
-/// The exclusive views that the proof of the error uses.
+/// The exclusive views that the proof of the error condition uses.
 pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<Vec<View>> {
     let used = certificate.pairs.iter().flat_map(|pairs| &pairs.exclusive).filter(|view| view.used);
     let (mut used, mut table): (Vec<_>, &[_]) = (used.collect(), &[]);
@@ -81,16 +81,17 @@ pub(crate) fn used_views(system: &System, certificate: &Certificate) -> Option<V
 }
 
 impl Writer<'_> {
-    /// What is needed to exclude the goal, by `proofs`, if the first `gone` interactions never fire. Each proof
-    /// comes with the number of these that it assumes.
+    /// Selects the parts of `proofs` that are needed to exclude the goal, assuming that the first
+    /// `dead_count` transitions of `dropped` never fire. Each proof comes with the number of these
+    /// transitions that it assumes.
     pub(crate) fn choice(
         &self,
         goal: Goal<'_>,
         proofs: &[(&Proof, usize)],
-        gone: usize,
+        dead_count: usize,
     ) -> Result<Found, NotExplained> {
         let (system, budget) = (self.system, self.budget);
-        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
+        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
         let mut grammar = Grammar::empty(system);
         for &(proof, assumed) in proofs {
             let dropped = dropped.get(..assumed).ok_or(NotExplained::Foreign)?;
@@ -99,33 +100,33 @@ impl Writer<'_> {
         let mut cases = goal::cases(system, &self.instances, goal, budget)?;
         grammar.add_symmetric_groups(system, dropped, &cases, budget)?;
         let Some((tree, net)) = &self.large else {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, gone), budget)?;
+            let choice = choose(system, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
             let found =
-                Found { grammar, cases, choice, is_enough: None, added: Vec::new(), covered: Vec::new() };
-            return self.widened(found, goal, gone);
+                Found { grammar, cases, choice, is_sufficient: None, added: Vec::new(), covered: Vec::new() };
+            return self.widened(found, goal, dead_count);
         };
-        let others: Vec<_> = (dropped.iter().map(|one| large::enabling(net, one)))
+        let others: Vec<_> = (dropped.iter().map(|dead| large::enabling(net, dead)))
             .chain(pairs.iter().map(|pair| large::occurrences(system, tree, net, pair)))
             .collect();
-        let subject = Subject { system, grammar: &grammar, tree, net, others: &others, budget };
-        let found = match subject.markings(goal) {
+        let large = LargeInstance { system, grammar: &grammar, tree, net, others: &others, budget };
+        let found = match large.markings(goal) {
             Err(NotExplained::Stopped(stop)) => return Err(NotExplained::Stopped(stop)),
             found => found.unwrap_or_default(),
         };
         let can_search = found.is_some();
         cases.insert(0, Case { tree: tree.clone(), net: net.clone(), errors: found.unwrap_or_default() });
         let mut round = 0;
-        let (choice, is_enough) = loop {
-            let choice = choose(system, &grammar, &cases, &self.others(&cases, gone), budget)?;
+        let (choice, is_sufficient) = loop {
+            let choice = choose(system, &grammar, &cases, &self.others(&cases, dead_count), budget)?;
             if !can_search {
                 break (choice, None);
             }
             round += 1;
-            match subject.left_open(goal, &choice.families, &choice.reasons) {
+            match large.left_open(goal, &choice.families, &choice.reasons) {
                 Ok(open) if open.is_empty() => break (choice, Some(true)),
                 Ok(open) => {
                     let known = &mut cases[0].errors;
-                    // What nothing excludes even now stays open.
+                    // Give up if a marking of the sample is still not excluded.
                     if round >= MAX_ROUNDS || open.iter().any(|marking| known.contains(marking)) {
                         break (choice, Some(false));
                     }
@@ -135,18 +136,18 @@ impl Writer<'_> {
                 Err(_) => break (choice, None),
             }
         };
-        Ok(Found { grammar, cases, choice, is_enough, added: Vec::new(), covered: Vec::new() })
+        Ok(Found { grammar, cases, choice, is_sufficient, added: Vec::new(), covered: Vec::new() })
     }
 
-    /// What was found, held against further instances; one in which it is not enough is added to the cases, and it
-    /// is chosen again. What that would cost beyond [`MAX_WIDENING`] is left.
-    fn widened(&self, mut found: Found, goal: Goal<'_>, gone: usize) -> Result<Found, NotExplained> {
+    /// Checks the selection against further instances. If it is insufficient in one, adds that instance to
+    /// the cases and selects again. Stops after [`MAX_WIDENING`] work units.
+    fn widened(&self, mut found: Found, goal: Goal<'_>, dead_count: usize) -> Result<Found, NotExplained> {
         let budget = self.budget.with_work(MAX_WIDENING);
         if matches!(goal, Goal::Anything) {
             return Ok(found);
         }
         loop {
-            match self.held_against_others(&mut found, goal, gone, &budget) {
+            match self.first_uncovered(&mut found, goal, dead_count, &budget) {
                 Ok(None) | Err(NotExplained::Stopped(Stop::Work) | NotExplained::TooLarge) => {
                     return Ok(found);
                 }
@@ -155,13 +156,13 @@ impl Writer<'_> {
                 Ok(Some((at, case))) => {
                     let mut cases = found.cases.clone();
                     cases.push(case);
-                    let others = self.others(&cases, gone);
+                    let others = self.others(&cases, dead_count);
                     let choice = match choose(self.system, &found.grammar, &cases, &others, &budget) {
                         Ok(choice) => choice,
                         Err(NotExplained::Stopped(Stop::Work)) => return Ok(found),
                         Err(reason) => return Err(reason),
                     };
-                    // What nothing excludes stays as it was.
+                    // Keep the old selection if the new one leaves more markings unexcluded.
                     if choice.open > found.choice.open {
                         return Ok(found);
                     }
@@ -172,12 +173,13 @@ impl Writer<'_> {
         }
     }
 
-    /// The first of the further instances in which what was chosen is not enough; those before it are covered.
-    fn held_against_others(
+    /// Returns the first further instance in which the selection is insufficient, and records the earlier
+    /// ones as covered.
+    fn first_uncovered(
         &self,
         found: &mut Found,
         goal: Goal<'_>,
-        gone: usize,
+        dead_count: usize,
         budget: &Budget,
     ) -> Result<Option<(usize, Case)>, NotExplained> {
         found.covered.clear();
@@ -186,7 +188,7 @@ impl Writer<'_> {
                 continue;
             }
             let cases = goal::cases(self.system, std::slice::from_ref(instance), goal, budget)?;
-            let others = self.others(&cases, gone);
+            let others = self.others(&cases, dead_count);
             let Some(case) = cases.into_iter().next() else { continue };
             let others: Vec<&[bool]> = (found.choice.reasons.iter())
                 .filter_map(|reason| others.get(*reason)?.first().map(Vec::as_slice))
@@ -199,15 +201,15 @@ impl Writer<'_> {
         Ok(None)
     }
 
-    /// Per reason that is no set, per case and marking, whether it excludes it.
-    fn others(&self, cases: &[Case], gone: usize) -> Vec<Excluded> {
-        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
+    /// The markings that each dead transition and each lemma excludes.
+    fn others(&self, cases: &[Case], dead_count: usize) -> Vec<Excluded> {
+        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
         let per_marking = |holds: &dyn Fn(&Case, &Marking) -> bool| -> Excluded {
             let of_case = |case: &Case| case.errors.iter().map(|marking| holds(case, marking)).collect();
             cases.iter().map(of_case).collect()
         };
         let enabled =
-            dropped.iter().map(|one| per_marking(&|case, marking| goal::enables(&case.net, marking, one)));
+            dropped.iter().map(|dead| per_marking(&|case, marking| goal::enables(&case.net, marking, dead)));
         let excluded = pairs.iter().map(|pair| {
             let of_case = |case: &Case| {
                 let all = large::occurrences(self.system, &case.tree, &case.net, pair);
@@ -218,10 +220,15 @@ impl Writer<'_> {
         enabled.chain(excluded).collect()
     }
 
-    /// Why no marking of the goal is reached, by what was chosen.
-    pub(crate) fn reason(&self, goal: Goal<'_>, found: Found, gone: usize) -> Result<Reason, NotExplained> {
-        let Found { grammar, cases, choice, is_enough, .. } = found;
-        let (dropped, pairs) = (&self.dropped[..gone], &self.pairs);
+    /// Describes the selection that excludes the goal.
+    pub(crate) fn reason(
+        &self,
+        goal: Goal<'_>,
+        found: Found,
+        dead_count: usize,
+    ) -> Result<Reason, NotExplained> {
+        let Found { grammar, cases, choice, is_sufficient, .. } = found;
+        let (dropped, pairs) = (&self.dropped[..dead_count], &self.pairs);
         let first = cases.first().ok_or(NotExplained::TooLarge)?;
         let sets = self.sets(&Rc::new(grammar), &cases, choice.families);
         let (mut enabled, mut exclusive) = (Vec::new(), Vec::new());
@@ -236,7 +243,7 @@ impl Writer<'_> {
             sets,
             exclusive,
             enabled,
-            is_enough,
+            is_sufficient,
             open: if matches!(goal, Goal::Anything) { 0 } else { choice.open },
             contradiction: Vec::new(),
         };
@@ -244,15 +251,15 @@ impl Writer<'_> {
         reason.contradiction = match self.large {
             Some(_) => {
                 let sizes = self.instances.iter().map(|(tree, _)| tree.size()).max();
-                vec![sentence::in_large(&term, goal, is_enough, sizes)]
+                vec![sentence::in_large(&term, goal, is_sufficient, sizes)]
             }
             None => sentence::contradiction(&reason, (&term, first), goal),
         };
         Ok(reason)
     }
 
-    /// The families in terms of the model, spelled out in the first case; those that are alike once, by the one with
-    /// most sets there.
+    /// Describes the families. Similar families are grouped under the one that has the most sets in the first
+    /// case.
     fn sets(&self, grammar: &Rc<Grammar>, cases: &[Case], families: Vec<Chosen>) -> Vec<ShownSet> {
         let mut groups: Vec<Vec<ShownSet>> = Vec::new();
         for set in families.into_iter().map(|chosen| self.set(grammar, cases, chosen)) {
@@ -268,12 +275,13 @@ impl Writer<'_> {
             ShownSet { alike, elsewhere, ..first }
         });
         let mut merged: Vec<ShownSet> = merged.collect();
-        // First what the instance needs.
+        // The families that the example needs come first.
         merged.sort_by_key(|set| set.elsewhere.is_some());
         merged
     }
 
-    /// The term of the smallest case in which one of these excludes an error marking, unless they do in the first.
+    /// The term of the smallest case in which `group` excludes an error marking, unless it excludes one in
+    /// the first case.
     fn elsewhere(&self, cases: &[Case], group: &[ShownSet]) -> Option<String> {
         let excludes = |at: &usize| group.iter().any(|set| set.chosen.excludes_some(*at));
         let smallest =
@@ -286,8 +294,9 @@ impl Writer<'_> {
         let kind = grammar.shapes[family.root].kind;
         let pattern = chosen.pattern.clone();
         let productions = family.productions.iter().map(|id| &grammar.productions[*id]);
-        let is_constant = productions.clone().all(|one| one.is_constant);
-        let needs: BTreeSet<usize> = productions.flat_map(|one| one.needs.iter().copied()).collect();
+        let is_constant = productions.clone().all(|production| production.is_constant);
+        let needs: BTreeSet<usize> =
+            productions.flat_map(|production| production.needs.iter().copied()).collect();
         let starts = starts::starts(grammar, family);
         let scope = sentence::Scope {
             is_everywhere: !chosen.is_part
@@ -296,7 +305,7 @@ impl Writer<'_> {
             start: starts.filter(|all| all.len() == 1).and_then(|all| all.into_iter().next()),
         };
         let sides = Sides::of(&pattern);
-        // Remainders may change either way.
+        // A sum modulo a number may both increase and decrease.
         let is_exact = family.is_exact(grammar) || matches!(kind, InvariantKind::Modulo(_));
         let words = sentence::words(system, &pattern, scope.is_everywhere, kind.is_weighted());
         let symmetric_group = grammar.symmetric_groups.iter().find(|(_, of)| of == family);
@@ -326,7 +335,7 @@ impl Writer<'_> {
         }
     }
 
-    /// Which steps change a sum, in all cases; those of `needs` never happen.
+    /// Describes the steps that change a sum in any of the cases, except for the dead transitions in `needs`.
     fn steps(
         &self,
         cases: &[Case],
@@ -334,12 +343,13 @@ impl Writer<'_> {
         needs: &BTreeSet<usize>,
         (sides, is_exact): (Sides, bool),
     ) -> Vec<String> {
-        let dropped: Vec<&Dropped> = needs.iter().filter_map(|one| self.dropped.get(*one)).collect();
+        let dropped: Vec<&Dropped> = needs.iter().filter_map(|at| self.dropped.get(*at)).collect();
         let mut steps = Steps::default();
         for (case, sets) in cases.iter().zip(&chosen.sets) {
             for set in sets.iter().take(MAX_STEPPED) {
-                let happens =
-                    |one: &_| !dropped.iter().any(|dropped| goal::is_dropped(&case.net, one, dropped));
+                let happens = |transition: &_| {
+                    !dropped.iter().any(|dropped| goal::is_dropped(&case.net, transition, dropped))
+                };
                 steps.add(self.system, &case.net, set, happens);
             }
         }
@@ -347,8 +357,8 @@ impl Writer<'_> {
     }
 }
 
-/// What families that differ only in where they lie have in common: their kind, and what their sets consist of.
+/// A key that is equal for families that differ only in their position: their kind and their weighted states.
 fn likeness(set: &ShownSet) -> (InvariantKind, BTreeSet<(&str, &[Weighted])>) {
-    let places = set.pattern.ways().flat_map(|way| &way.places);
-    (set.kind, places.map(|one| (one.component.as_str(), one.states.as_slice())).collect())
+    let places = set.pattern.variants().flat_map(|variant| &variant.places);
+    (set.kind, places.map(|places| (places.component.as_str(), places.states.as_slice())).collect())
 }

@@ -1,9 +1,10 @@
-//! `--why` on generated models, and pictures of proofs. `tests/transcripts/why.md` has the text.
+//! Tests of `--why` on generated models, and of pictures of proofs. `tests/transcripts/why.md` has complete
+//! outputs.
 
 use super::{run, run_with};
 
-/// A ring in which an error needs three nodes, each with clocks: where it has a marking, there are more than can be
-/// counted.
+/// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
+/// too large to enumerate.
 fn clocks() -> String {
     let names = |separator: &str, item: &dyn Fn(usize) -> String| -> String {
         (0..30).map(item).collect::<Vec<_>>().join(separator)
@@ -22,7 +23,7 @@ fn clocks() -> String {
 }
 
 #[test]
-fn sets_are_shown_though_no_instance_with_an_error_is_small() {
+fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     let of = |call: &[&str]| {
         let output = run_with(&[&["-", "--why", "--error"], call].concat(), clocks()).output_of(0);
         output.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -33,7 +34,7 @@ fn sets_are_shown_though_no_instance_with_an_error_is_small() {
         assert!(output.contains("a search through all its markings finds none"), "{output}");
         assert!(output.contains("here: "), "{output}");
     }
-    // A formula over components is not searched for: then nothing is claimed.
+    // A formula over components has no SAT encoding, so the explanation must claim nothing about it.
     let open = of(&["here"]);
     assert!(open.contains("no marking that is an error was found") && !open.contains("finds none"), "{open}");
     let folder = super::folder("why-large");
@@ -48,8 +49,8 @@ fn sets_are_shown_though_no_instance_with_an_error_is_small() {
 }
 
 #[test]
-fn a_set_is_drawn() {
-    let drawn = run(&["draw", "examples/ring.rs", "--what", "proof", "--error", "exclusion"]).output_of(0);
+fn an_invariant_is_drawn() {
+    let drawn = run(&["draw", "examples/ring.rs", "--what", "proof", "--error", "two_tokens"]).output_of(0);
     assert!(drawn.contains("exactly one of these places is always marked"), "{drawn}");
     let document = roxmltree::Document::parse(&drawn).unwrap();
     let places = document.descendants().filter(|node| node.attribute("class") == Some("place"));
@@ -59,7 +60,7 @@ fn a_set_is_drawn() {
             (text.text().unwrap(), text.attribute("font-weight") == Some("bold"))
         })
         .collect();
-    // The third node is busy at the start.
+    // The third node is initially busy.
     assert_eq!(places, [("busy", false), ("busy", false), ("busy", true)]);
 }
 

@@ -1,4 +1,4 @@
-//! What an explanation says first holds of all trees, not of a few.
+//! The first invariant of an explanation applies to all trees, or states its restrictions.
 
 use std::path::Path;
 
@@ -6,11 +6,11 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, trees};
 use paramcheck_nets::instance::unfold::unfold;
 
-use super::{explained_within_reason, is_wide, models};
+use super::{explained_if_small, is_wide, models};
 use crate::suite::support;
 use crate::suite::support::scale::{assert_enough, every};
 
-/// A leader is elected in a binary tree: for each error one set is the whole argument.
+/// Leader election in a binary tree. One invariant excludes each error.
 const ELECTION: &str = "tests/cases/found/tree-election.rs";
 
 fn system_of(path: &Path) -> System {
@@ -18,12 +18,13 @@ fn system_of(path: &Path) -> System {
     paramcheck_model::lower::load(&text).system.expect("a system")
 }
 
-/// What is said first is the argument: it has places in every instance that was looked at, or says where it has.
+/// The first invariant is the main argument. It must have places in every examined instance, or name the
+/// nodes that it needs.
 #[test]
-fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
+fn the_first_invariant_applies_to_every_tree_or_states_its_restrictions() {
     let mut models = models(&Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/trees"));
     models.push(Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION));
-    let mut said = 0;
+    let mut checked = 0;
     for path in every(5, 1, models) {
         let system = system_of(&path);
         if is_wide(&system) {
@@ -31,7 +32,7 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
         }
         for error in support::errors(&system) {
             let what = format!("{}: {}", path.display(), error.name);
-            let Some(explained) = explained_within_reason(&system, &error) else { continue };
+            let Some(explained) = explained_if_small(&system, &error) else { continue };
             let reason = &explained.explanation.reason;
             let Some(first) = reason.sets.first() else { continue };
             let is_partial = ["only", "each", "any ", "some"].iter().any(|word| first.summary.contains(word));
@@ -44,17 +45,17 @@ fn the_first_set_is_there_in_every_tree_or_says_that_it_is_not() {
                 let has_places = sets.iter().flatten().flatten().any(|weight| *weight != 0);
                 assert!(has_places || is_partial, "{what}: {}", first.summary);
             }
-            said += 1;
+            checked += 1;
         }
     }
-    assert_enough!(said > 0, "{said}");
+    assert_enough!(checked > 0, "{checked}");
 }
 
 #[test]
-fn an_election_in_trees_is_explained_by_one_set() {
+fn an_election_in_trees_is_explained_by_one_invariant() {
     let system = system_of(&Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION));
     for error in support::errors(&system).iter().filter(|error| error.name != "deadlock") {
-        let sets = explained_within_reason(&system, error).expect("it is proved").explanation.reason.sets;
+        let sets = explained_if_small(&system, error).expect("it is proved").explanation.reason.sets;
         let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
         assert!(matches!(summaries[..], [only] if only.starts_with("the Root, ")), "{summaries:#?}");
     }

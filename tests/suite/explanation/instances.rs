@@ -1,30 +1,31 @@
-//! In which instances a proof is looked at: that the one shown can be in the error, and that what is claimed of the
-//! others is true.
+//! The instances on which a proof is examined: the example has an error marking, and the claims about the
+//! others are true.
 
 use super::*;
 use crate::suite::support::scale::assert_enough;
 
-/// The number of instances, from the smallest on, for which sets are chosen if they are small.
+/// The number of smallest instances on which invariants are selected, provided that they have few markings.
 const CHOSEN_FOR: usize = 12;
 /// The maximum number of markings of a small instance.
-const MOST_MARKINGS: usize = 1 << 12;
+const MAX_MARKINGS: usize = 1 << 12;
 
-/// The sets exclude every error marking of the smallest instances. Returns the number of these instances.
+/// Asserts that the invariants exclude every error marking of the smallest instances. Returns the number of
+/// these instances.
 pub(super) fn assert_claim(system: &System, error: &NamedError, explained: &Explained, what: &str) -> usize {
     let (explanation, reason) = (&explained.explanation, &explained.explanation.reason);
-    // What rests on more than sets, or excludes not everything, is looked at elsewhere.
+    // Other tests cover explanations that are incomplete or need more than invariants.
     let has_others = !reason.enabled.is_empty() || !reason.exclusive.is_empty();
     if explanation.no_error_up_to.is_some() || reason.open > 0 || has_others {
         return 0;
     }
     let smallest = usize::try_from(smallest_size(system)).expect("small");
-    let mut looked_at = 0;
+    let mut examined = 0;
     for tree in (smallest..=smallest + 6).flat_map(|size| trees(system, size)).take(CHOSEN_FOR) {
         let net = unfold(system, &tree);
-        if marking_count(&net) > MOST_MARKINGS {
+        if marking_count(&net) > MAX_MARKINGS {
             break;
         }
-        looked_at += 1;
+        examined += 1;
         let sets = members(system, (&tree, &net), &reason.sets);
         let check = ErrorCheck::new(system, &net, &error.formula);
         for_each_marking(&net, |marking| {
@@ -33,11 +34,11 @@ pub(super) fn assert_claim(system: &System, error: &NamedError, explained: &Expl
             }
         });
     }
-    looked_at
+    examined
 }
 
-/// A lock for `writers` kinds of clients that write, and for `others` kinds that do nothing of interest; the error is
-/// that so many write at once.
+/// A lock with `writers` types of clients that write, and `others` types that are irrelevant. The error is
+/// that `many` clients write at once.
 pub(super) fn lock(writers: usize, others: usize, many: usize) -> String {
     let mut text =
         "component Permit { states free, held; init free; free -get-> held; held -put-> free; }\n".to_owned();
@@ -64,10 +65,10 @@ pub(super) fn lock(writers: usize, others: usize, many: usize) -> String {
     )
 }
 
-/// However many kinds of clients there are, and however many of them an error asks for: an instance that can be in the
-/// error is shown, and the sets are there.
+/// The example has an error marking and invariants, for any number of client types and any threshold of the
+/// error.
 #[test]
-fn the_instance_shown_can_be_in_the_error() {
+fn the_example_instance_has_an_error_marking() {
     let mut sizes = Vec::new();
     for (writers, others, many) in
         [(1, 1, 2), (2, 0, 2), (1, 4, 2), (3, 3, 2), (2, 2, 4), (1, 0, 20), (1, 3, 9)]
@@ -78,11 +79,11 @@ fn the_instance_shown_can_be_in_the_error() {
         let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
         let explanation = &found.explanation;
         assert_eq!(explanation.no_error_up_to, None, "{what}");
-        let has_error =
-            assert_excludes(&system, &error, &found, &what) > 0 || explanation.reason.is_enough == Some(true);
+        let has_error = assert_excludes(&system, &error, &found, &what) > 0
+            || explanation.reason.is_sufficient == Some(true);
         assert!(has_error, "{what}: {explanation:?}");
         assert!(!explanation.reason.sets.is_empty(), "{what}");
-        // No smaller instance has so many writers beside the permit.
+        // The error needs `many` writers and the permit.
         assert!(found.tree.size() > many, "{what}");
         assert_true(&system, &found, &what);
         assert_claim(&system, &error, &found, &what);
@@ -91,9 +92,9 @@ fn the_instance_shown_can_be_in_the_error() {
     assert!(sizes.iter().all(|size| *size <= 24), "{sizes:?}");
 }
 
-/// Where no instance that is looked at can be in the error, that is said, and the sets are there all the same.
+/// If no examined instance has an error marking, the explanation reports that, and still has invariants.
 #[test]
-fn an_error_that_no_instance_has_is_said_to_be_one() {
+fn an_error_without_markings_is_reported() {
     let system = support::system(&lock(1, 0, 200));
     let error = system.error_named("many").expect("it is defined");
     let found =
@@ -102,18 +103,18 @@ fn an_error_that_no_instance_has_is_said_to_be_one() {
     assert!(explanation.no_error_up_to.is_some(), "{explanation:?}");
     assert!(!explanation.reason.sets.is_empty(), "{explanation:?}");
     assert_true(&system, &found, "two hundred");
-    // One that contradicts itself has none at all.
+    // A contradictory error condition has no marking in any instance.
     let system = support::system(&format!("{}\nerror never = #writing >= 1 & #writing == 0;", lock(1, 1, 2)));
     let error = system.error_named("never").expect("it is defined");
     let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-    let said = found.explanation.reason.contradiction.join(" ");
-    assert!(said.contains("whatever the instance"), "{said}");
+    let explanation = found.explanation.reason.contradiction.join(" ");
+    assert!(explanation.contains("whatever the instance"), "{explanation}");
     assert!(found.explanation.missing_rules.is_empty() && found.explanation.no_error_up_to.is_none());
 }
 
-/// Counting components never passes over an instance that has a marking in the error.
+/// The test by component counts never skips an instance that has an error marking.
 #[test]
-fn instances_that_are_passed_over_have_no_error() {
+fn skipped_instances_have_no_error_marking() {
     let (mut errors, mut without) = (0, 0);
     for seed in support::seeds(20, 120) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -127,8 +128,7 @@ fn instances_that_are_passed_over_have_no_error() {
             }
             without += 1;
             let smallest = usize::try_from(smallest_size(&system)).expect("small");
-            for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(&system, size).take(MOST_TREES))
-            {
+            for tree in (smallest..=smallest + BEYOND).flat_map(|size| trees(&system, size).take(MAX_TREES)) {
                 let net = unfold(&system, &tree);
                 let check = ErrorCheck::new(&system, &net, &error.formula);
                 for_each_marking(&net, |marking| {

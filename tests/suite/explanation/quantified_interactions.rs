@@ -1,4 +1,5 @@
-//! What is said of proofs about collectives is true in every reachable marking, and excludes the errors.
+//! Explanations of proofs with quantified interactions are true in every reachable marking, and exclude the
+//! errors.
 
 use paramcheck_explanation::explain;
 use paramcheck_invariants::direct::{Direct, Outcome};
@@ -11,7 +12,8 @@ use super::assert_true;
 use crate::suite::support::scale::{assert_enough, every};
 use crate::suite::support::{self, NoExplorer, random};
 
-/// Explains what sets prove of a system; how many sets were evaluated.
+/// Explains and checks the proofs of a system that need no lemmas. Returns the number of invariants that were
+/// evaluated.
 fn evaluated(system: &System, what: &str) -> usize {
     let choice = InvariantChoice::only([InvariantKind::TRAP, InvariantKind::MUTEX, InvariantKind::Parity]);
     let proofs = support::errors(system).into_iter().filter_map(|error| {
@@ -29,7 +31,7 @@ fn evaluated(system: &System, what: &str) -> usize {
 }
 
 #[test]
-fn sets_of_classic_systems_hold() {
+fn invariants_of_classic_systems_hold() {
     for name in
         every(3, 1, ["bakery", "mesi", "named-borrowed", "clusters", "parity-flip", "herd", "tree-wave"])
     {
@@ -38,7 +40,7 @@ fn sets_of_classic_systems_hold() {
 }
 
 #[test]
-fn sets_of_random_systems_hold() {
+fn invariants_of_random_systems_hold() {
     // Few systems have a proof that needs invariants. That of seed 11 does.
     let systems = support::seeds(8, 60).chain([11]).map(random::quantified_interaction::system);
     let sets: usize = systems.map(|(text, system)| evaluated(&system, &text)).sum();

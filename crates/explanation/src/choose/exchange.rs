@@ -1,8 +1,9 @@
-//! Fewer sets: a family in place of which another one makes more than one needless.
+//! Local search for a smaller selection of families.
 //!
-//! Families that exclude all error markings come in, each needed; as many or fewer go out. The choice before looks at
-//! one family at a time. Here each is tried against others that exclude what only it does, derived without one of
-//! its productions: for of two families that exclude the same marking, one may exclude what a third is there for.
+//! The input is an irredundant list of families that excludes all error markings, and the output is such a
+//! list that is no longer. The greedy selection considers one family at a time. Here, each family is compared
+//! with replacements that are derived without one of its productions and exclude the markings that only this
+//! family excludes. A replacement may make a third family redundant.
 
 use itertools::Itertools;
 use paramcheck_model::system::System;
@@ -12,17 +13,17 @@ use super::{Case, Chosen, Excluded, one_family, retain_marked};
 use crate::NotExplained;
 use crate::grammar::Grammar;
 
-/// No more other families are tried, in all.
+/// The maximum total number of replacements that are tried.
 const MAX_TRIED: usize = 60;
-/// Of the markings that only one family excludes, so many are looked at.
+/// The number of markings, among those that only one family excludes, from which replacements are derived.
 const MAX_MARKINGS: usize = 2;
-/// Where families and error markings are more, multiplied, nothing is tried.
+/// The search is skipped if the number of families times the number of error markings exceeds this.
 const MAX_SIZE: usize = 1 << 20;
 
-/// Which of these are needed to exclude what all exclude together: first those are dropped that stand first in
-/// `order`.
+/// Flags the entries of `all` that are needed to exclude the same markings as all of them together. Redundant
+/// entries are dropped in the given `order`.
 pub(super) fn needed(cases: &[Case], all: &[&Excluded], order: &[usize]) -> Vec<bool> {
-    // The number of those that exclude each marking, of all cases in a row.
+    // For each marking of each case, the number of entries that exclude it.
     let mut counts = vec![0_u32; cases.iter().map(|case| case.errors.len()).sum()];
     let excluded_by = |at: usize| all[at].iter().flatten().positions(|is_excluded| *is_excluded);
     (0..all.len()).flat_map(excluded_by).for_each(|marking| counts[marking] += 1);
@@ -36,15 +37,18 @@ pub(super) fn needed(cases: &[Case], all: &[&Excluded], order: &[usize]) -> Vec<
     kept
 }
 
-/// How much there is to say: families, then what they take.
+/// The size of the description: the number of families, then the total size of their patterns.
 fn effort(families: &[&Chosen]) -> (usize, usize) {
-    (families.len(), families.iter().map(|one| one.pattern.size()).map(|(nodes, ways)| nodes + ways).sum())
+    (
+        families.len(),
+        families.iter().map(|chosen| chosen.pattern.size()).map(|(nodes, variants)| nodes + variants).sum(),
+    )
 }
 
-/// See the module's text. `reasons` are there beside the families, and stay.
+/// Replaces families as long as that shortens the description. All of `reasons` are kept.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(super) fn exchange(
     system: &System,
     grammar: &Grammar,
@@ -71,8 +75,8 @@ pub(super) fn exchange(
             .filter(|(case, marking)| is_own(*case, *marking))
             .collect();
         let productions: Vec<usize> = families[at].family.productions.iter().copied().collect();
-        let told = productions.into_iter().filter(|id| !grammar.productions[*id].is_empty());
-        for without in told.collect::<Vec<_>>() {
+        let non_empty = productions.into_iter().filter(|id| !grammar.productions[*id].is_empty());
+        for without in non_empty.collect::<Vec<_>>() {
             for (case, marking) in own.iter().take(MAX_MARKINGS) {
                 if tried >= MAX_TRIED {
                     return Ok(());
@@ -82,7 +86,7 @@ pub(super) fn exchange(
                 let instance = &cases[*case];
                 let place = (&instance.tree, &instance.net, &instance.errors[*marking]);
                 let Some(family) = one_family(system, grammar, place, |id| id != without) else { continue };
-                if families.iter().any(|one| one.family == family) {
+                if families.iter().any(|chosen| chosen.family == family) {
                     continue;
                 }
                 let new = Chosen::new(system, grammar, cases, family);
@@ -90,16 +94,17 @@ pub(super) fn exchange(
                 if !own.iter().all(|(case, marking)| new.excluded[*case][*marking]) {
                     continue;
                 }
-                // The new one stays; of the others those go first that say least.
+                // Keep the new family, and drop the weakest of the others first.
                 let all: Vec<&Chosen> = others.iter().copied().chain([&new]).collect();
                 let excluded: Vec<&Excluded> =
-                    all.iter().map(|one| &one.excluded).chain(reasons.iter().copied()).collect();
-                let count = |one: &usize| excluded[*one].iter().flatten().filter(|one| **one).count();
+                    all.iter().map(|chosen| &chosen.excluded).chain(reasons.iter().copied()).collect();
+                let count =
+                    |at: &usize| excluded[*at].iter().flatten().filter(|is_excluded| **is_excluded).count();
                 let mut order: Vec<usize> = (0..all.len() - 1).collect();
                 order.sort_by_key(count);
                 let kept = needed(cases, &excluded, &order);
                 let left: Vec<&Chosen> =
-                    all.iter().zip(&kept).filter(|(_, kept)| **kept).map(|(one, _)| *one).collect();
+                    all.iter().zip(&kept).filter(|(_, kept)| **kept).map(|(chosen, _)| *chosen).collect();
                 let before: Vec<&Chosen> = families.iter().collect();
                 if effort(&left) < effort(&before) {
                     let place = kept.iter().take(at).filter(|kept| **kept).count();

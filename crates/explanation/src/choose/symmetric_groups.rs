@@ -1,4 +1,4 @@
-//! Crowds come before all other families: they are the easiest to say.
+//! The entry point of the selection. It prefers symmetric groups, which are the easiest families to describe.
 
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
@@ -7,10 +7,11 @@ use super::{Case, Choice, Chosen, Excluded, by_rule_and_node};
 use crate::NotExplained;
 use crate::grammar::Grammar;
 
-/// As [`by_rule_and_node`], for what the crowds of the grammar leave open; with those crowds that are needed.
+/// Selects the symmetric groups that are needed, and applies [`by_rule_and_node`] to the markings that they
+/// do not exclude.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(crate) fn choose(
     system: &System,
     grammar: &Grammar,

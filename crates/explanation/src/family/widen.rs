@@ -1,7 +1,8 @@
-//! Families made wider: from one derivation over one tree to as many trees, and as many places, as there are.
+//! Generalization of a family from one derivation over one tree to as many trees and positions as possible.
 //!
-//! Every production of the grammar may be added, for all are sound; those are that let a set be anywhere, that go
-//! on whatever a tree has below, and that put nothing in the set which is not needed.
+//! Every production of the grammar is sound, so any of them may be added. This module adds those that move a
+//! set to other positions or continue it through other subtrees, and avoids those that add unnecessary
+//! places.
 
 use std::collections::BTreeSet;
 
@@ -16,65 +17,69 @@ use crate::grammar::{Grammar, Production};
 use crate::pattern::{Weighted, weighted_states};
 
 impl Family {
-    /// Whether a production rests on nothing that never fires but what the family rests on anyway.
+    /// Returns a test of whether a production relies only on dead transitions that the family already relies
+    /// on.
     fn needs_no_more<'g>(&self, grammar: &'g Grammar) -> impl Fn(usize) -> bool + use<'g> {
         let own = self.productions.iter().flat_map(|id| &grammar.productions[*id].needs);
         let own: BTreeSet<usize> = own.copied().collect();
         move |id| grammar.productions[id].needs.is_subset(&own)
     }
 
-    /// The shapes below which the family has no place: those of which it has productions, and others that the
-    /// grammar lets have none.
+    /// The shapes that can derive the empty set, and below which no production of the family has a place.
     fn idle(&self, grammar: &Grammar) -> BTreeSet<usize> {
         let known: Vec<&Production> = self.productions.iter().map(|id| &grammar.productions[*id]).collect();
         iterate(grammar.nothing(), |idle| {
             let is_idle = |shape: &usize| {
-                let mut own = known.iter().filter(|one| one.shape == *shape);
-                own.all(|one| one.is_empty() && one.children.iter().all(|child| idle.contains(child)))
+                let mut own = known.iter().filter(|production| production.shape == *shape);
+                own.all(|production| {
+                    production.is_empty() && production.children.iter().all(|child| idle.contains(child))
+                })
             };
             idle.iter().copied().filter(is_idle).collect()
         })
     }
 
-    /// Adds productions for trees that the family says nothing of, though it has some that differ in one node
-    /// below only: where a set goes on with a leaf, say, that it may go on with an inner node.
+    /// Adds productions that differ from one of the family in a single child, to cover further trees. For
+    /// example, a set that continues at a leaf may also continue at an inner node.
     pub(crate) fn vary(&mut self, grammar: &Grammar, system: &System) {
         let nothing = grammar.nothing();
         let needs_no_more = self.needs_no_more(grammar);
         let mut open: Vec<usize> = self.productions.iter().copied().collect();
         while let Some(id) = open.pop() {
-            let one = &grammar.productions[id];
-            // The ways down to a set are for `lead_down`.
-            if one.is_empty() {
+            let production = &grammar.productions[id];
+            // Productions that only lead down to a set are handled by `add_paths`.
+            if production.is_empty() {
                 continue;
             }
-            for position in 0..one.children.len() {
+            for position in 0..production.children.len() {
                 let differs_there = |other: &Production| {
-                    let mut children = one.children.iter().zip(&other.children).enumerate();
-                    (other.shape, &other.places, &other.starts) == (one.shape, &one.places, &one.starts)
+                    let mut children = production.children.iter().zip(&other.children).enumerate();
+                    (other.shape, &other.places, &other.starts)
+                        == (production.shape, &production.places, &production.starts)
                         && children.all(|(at, (mine, theirs))| at == position || mine == theirs)
                 };
-                let like: Vec<usize> = (grammar.of_rule[one.rule].iter().copied())
+                let like: Vec<usize> = (grammar.of_rule[production.rule].iter().copied())
                     .filter(|other| needs_no_more(*other) && differs_there(&grammar.productions[*other]))
                     .collect();
-                let predicate = grammar.shapes[one.children[position]].predicate;
+                let predicate = grammar.shapes[production.children[position]].predicate;
                 let child = |id: usize| grammar.productions[id].children[position];
-                let own = self.states(grammar, system, one.children[position]);
+                let own = self.states(grammar, system, production.children[position]);
                 for &rule in &system.predicates[predicate].rules {
                     let rank = |id: usize| {
-                        // Of as many places, rather those below which there are none.
-                        let goes_on = |id: usize| {
-                            grammar.productions[id].children.iter().any(|one| !nothing.contains(one))
+                        // Prefer productions below which the set has no further places.
+                        let continues = |id: usize| {
+                            grammar.productions[id].children.iter().any(|child| !nothing.contains(child))
                         };
                         let rank = |id: usize| {
                             let states = named_states(grammar, system, id);
                             let count = grammar.productions[id].places.iter().flatten();
                             let count = count.filter(|weight| **weight != 0).count();
                             let differing = own.symmetric_difference(&states).count();
-                            // Fewer places say more, but of sums: there, terms that are left out may say less.
+                            // Fewer places make a stronger invariant, except that omitting terms may weaken a
+                            // sum.
                             let is_sum = matches!(grammar.shapes[self.root].kind, InvariantKind::Linear(_));
                             let order = if is_sum { [differing, count] } else { [count, differing] };
-                            (goes_on(id), order)
+                            (continues(id), order)
                         };
                         grammar.of(child(id), rule).map(rank).min()
                     };
@@ -91,22 +96,31 @@ impl Family {
         }
     }
 
-    /// The states, with their weights, that the family's nodes of a shape have in the set.
+    /// The weighted states that the family's productions of `shape` contribute.
     fn states(&self, grammar: &Grammar, system: &System, shape: usize) -> BTreeSet<Weighted> {
         let own = self.productions.iter().filter(|id| grammar.productions[**id].shape == shape);
         own.flat_map(|id| named_states(grammar, system, *id)).collect()
     }
 
-    /// Adds all productions by which a node has nothing in the set, and hands on to shapes that the family has or
-    /// below which nothing is: so a set that lies at one place of a tree may lie at any. And those that differ
-    /// from one of the family only in shapes below which nothing is: so it does not matter what is there.
+    /// Adds two classes of productions, up to a fixed point:
+    ///
+    /// - those that contribute no places and lead only to idle shapes or shapes of the family, so that a set
+    ///   may occur at any position in a tree;
+    /// - those that differ from a production of the family only in idle shapes, so that these subtrees are
+    ///   unconstrained.
     pub(crate) fn generalize(&mut self, grammar: &Grammar) {
         loop {
             let idle = self.idle(grammar);
             let free = |child: &usize| if idle.contains(child) { None } else { Some(*child) };
-            let likeness = |one: &Production| {
-                let below: Vec<Option<usize>> = one.children.iter().map(free).collect();
-                (one.shape, one.rule, one.places.clone(), one.starts.clone(), below)
+            let likeness = |production: &Production| {
+                let below: Vec<Option<usize>> = production.children.iter().map(free).collect();
+                (
+                    production.shape,
+                    production.rule,
+                    production.places.clone(),
+                    production.starts.clone(),
+                    below,
+                )
             };
             let own: BTreeSet<_> =
                 self.productions.iter().map(|id| likeness(&grammar.productions[*id])).collect();
@@ -116,13 +130,13 @@ impl Family {
                 .collect();
             let needs_no_more = self.needs_no_more(grammar);
             let new = (0..grammar.productions.len()).filter(|id| {
-                let one = &grammar.productions[*id];
-                let on: Vec<usize> = one.children.iter().filter_map(free).collect();
-                // Two sets in one are a set too, but one that says less.
-                let most = if idle.contains(&one.shape) { 0 } else { 1 };
-                let goes_on = on.len() <= most && on.iter().all(|child| known.contains(child));
-                let leads = one.is_empty() && known.contains(&one.shape) && goes_on;
-                needs_no_more(*id) && (leads || own.contains(&likeness(one)))
+                let production = &grammar.productions[*id];
+                let on: Vec<usize> = production.children.iter().filter_map(free).collect();
+                // The union of two sets is an invariant too, but a weaker one.
+                let most = if idle.contains(&production.shape) { 0 } else { 1 };
+                let continues = on.len() <= most && on.iter().all(|child| known.contains(child));
+                let leads = production.is_empty() && known.contains(&production.shape) && continues;
+                needs_no_more(*id) && (leads || own.contains(&likeness(production)))
             });
             let new: Vec<usize> = new.collect();
             let before = self.productions.len();
@@ -133,21 +147,23 @@ impl Family {
         }
     }
 
-    /// Adds all ways down from the root to where the family has its first places, over nodes with nothing in the
-    /// set: so the set may lie anywhere.
-    pub(crate) fn lead_down(&mut self, grammar: &Grammar) {
+    /// Adds all paths of empty productions from the root to the family's first places, so that the set may
+    /// start at any node.
+    pub(crate) fn add_paths(&mut self, grammar: &Grammar) {
         let (nothing, idle) = (grammar.nothing(), self.idle(grammar));
         let own: BTreeSet<usize> = self.productions.iter().map(|id| grammar.productions[*id].shape).collect();
         let needs_no_more = self.needs_no_more(grammar);
-        // A production that leads on to one node only, and its shape there.
+        // For an empty production that leads to a single child: its shape and the shape of that child.
         let leads = |id: usize| {
-            let one = &grammar.productions[id];
-            let mut on = one.children.iter().copied().filter(|child| !idle.contains(child));
-            // Where there may be nothing too, one could not tell whether there is.
-            let is_way = one.is_empty() && !idle.contains(&one.shape);
-            let is_way = is_way && (own.contains(&one.shape) || !nothing.contains(&one.shape));
-            match (is_way, on.next(), on.next()) {
-                (true, Some(child), None) => Some((one.shape, child)),
+            let production = &grammar.productions[id];
+            let mut on = production.children.iter().copied().filter(|child| !idle.contains(child));
+            // Skip new shapes that can also derive the empty set, because their description would be
+            // ambiguous.
+            let is_path = production.is_empty() && !idle.contains(&production.shape);
+            let is_path =
+                is_path && (own.contains(&production.shape) || !nothing.contains(&production.shape));
+            match (is_path, on.next(), on.next()) {
+                (true, Some(child), None) => Some((production.shape, child)),
                 _ => None,
             }
         };
@@ -172,7 +188,7 @@ impl Family {
         }
     }
 
-    /// Adds productions, where the grammar has them, for the rules that the family can't be continued by.
+    /// Adds a production, if the grammar has one, for each rule at which the family cannot continue yet.
     pub(crate) fn complete(&mut self, grammar: &Grammar, system: &System) {
         let mut open = vec![self.root];
         let mut seen = BTreeSet::from([self.root]);
@@ -195,7 +211,7 @@ impl Family {
         }
     }
 
-    /// The production that looks most like what the family has already.
+    /// Returns the production that most resembles those of the family.
     fn best(
         &self,
         grammar: &Grammar,
@@ -204,31 +220,35 @@ impl Family {
         seen: &BTreeSet<usize>,
     ) -> Option<usize> {
         let known = || self.productions.iter().map(|id| &grammar.productions[*id]);
-        // Where nothing is in the set so far, nothing is to come; where nothing is known, rather nothing.
+        // An idle shape should stay idle. For a new shape, an empty production is only a tie-breaker.
         let idle = self.idle(grammar);
-        let (is_idle, is_known) = (idle.contains(&shape), known().any(|one| one.shape == shape));
+        let (is_idle, is_known) =
+            (idle.contains(&shape), known().any(|production| production.shape == shape));
         let alike = |id: &usize| {
             let production = &grammar.productions[*id];
             let new = production.children.iter().filter(|child| !seen.contains(child)).count();
             let differs = known().filter(|known| known.rule == rule && known.places != production.places);
             let is_something = is_idle
-                && !(production.is_empty() && production.children.iter().all(|one| idle.contains(one)));
+                && !(production.is_empty() && production.children.iter().all(|child| idle.contains(child)));
             (is_known && is_something, differs.count(), is_something, new, production.needs.len(), *id)
         };
         grammar.of(shape, rule).filter(|id| grammar.productions[*id].allows(initial)).min_by_key(alike)
     }
 
-    /// The productions that occur in derivations from the root.
+    /// Removes the productions that are unreachable from the root.
     pub(crate) fn trim(&mut self, grammar: &Grammar) {
         let shapes = reachable([self.root], |shape| {
             let productions = self.productions.iter().map(|id| &grammar.productions[*id]);
-            productions.filter(move |one| one.shape == shape).flat_map(|one| &one.children).copied()
+            productions
+                .filter(move |production| production.shape == shape)
+                .flat_map(|production| &production.children)
+                .copied()
         });
         self.productions.retain(|id| shapes.contains(&grammar.productions[*id].shape));
     }
 }
 
-/// The states, with their weights, that a production puts in the set.
+/// The weighted states that a production contributes.
 fn named_states(grammar: &Grammar, system: &System, production: usize) -> BTreeSet<Weighted> {
     let production = &grammar.productions[production];
     let atoms = system.rules[production.rule].instance_atoms().zip(&production.places);

@@ -1,5 +1,7 @@
-//! All productions of one rule for one kind: what is listed is put together atom by atom, and held against all
-//! transitions of the rule.
+//! Enumeration of the productions of one rule for one kind of invariant.
+//!
+//! The parts and shapes that the certificate lists are combined atom by atom, and each combination is checked
+//! against all transitions of the rule.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,15 +15,15 @@ use paramcheck_text::limits::Budget;
 use super::parts::Parts;
 use super::quantified_interaction::QuantifiedInteractions;
 use super::{
-    Content, Dropped, Grammar, Production, Shape, Weights, falls_into_parts, is_nothing, is_relative,
+    Content, Dropped, Grammar, Production, Shape, Weights, is_decomposable, is_nothing, is_relative,
 };
 use crate::NotExplained;
 
-/// More productions, or attempts to make one, are not looked at.
+/// The limits on the number of productions, and on the number of attempts to build one.
 const MAX_PRODUCTIONS: usize = 20_000;
 const MAX_ATTEMPTS: usize = 2_000_000;
 
-/// All productions of one rule for one kind, atom by atom.
+/// The state of the backtracking search for productions.
 pub(super) struct Join<'a, 's> {
     pub(super) steps: Steps<'a>,
     pub(super) quantified_interactions: &'a mut QuantifiedInteractions<'s>,
@@ -29,17 +31,17 @@ pub(super) struct Join<'a, 's> {
     pub(super) budget: &'a Budget,
     pub(super) attempts: &'a mut usize,
     pub(super) grammar: &'a mut Grammar,
-    /// Per variable what the set contains of it, as far as that is known.
+    /// The content of each variable, if it has been chosen.
     pub(super) bound: Vec<Option<Content>>,
-    /// Per instance atom so far where its component starts.
+    /// The initial states of each instance atom so far.
     pub(super) starts: Vec<Vec<StateId>>,
-    /// What that, and the shapes below, have marked at the start.
+    /// The initial weight of the instance atoms and children so far.
     pub(super) initial: i64,
     pub(super) children: Vec<usize>,
 }
 
 impl Join<'_, '_> {
-    /// Chooses for the atoms from `position` on.
+    /// Enumerates the choices for the atoms from `position` on.
     pub(super) fn atoms(&mut self, position: usize) -> Result<(), NotExplained> {
         *self.attempts += 1;
         if *self.attempts > MAX_ATTEMPTS {
@@ -88,7 +90,7 @@ impl Join<'_, '_> {
         }
     }
 
-    /// Chooses for the parameters that no atom knows, from `position` on.
+    /// Enumerates the contents of the parameters that occur in no atom, from `position` on.
     fn borrowed(&mut self, position: usize) -> Result<(), NotExplained> {
         let (id, rule) = self.steps.rule;
         if position >= rule.parameter_count {
@@ -105,7 +107,8 @@ impl Join<'_, '_> {
         Ok(())
     }
 
-    /// Goes on with the variables bound so, where that agrees with what is known of them.
+    /// Binds `variables` to `contents` and calls `next`, unless that conflicts with their types or earlier
+    /// bindings.
     fn bind(
         &mut self,
         variables: &[VariableId],
@@ -126,8 +129,8 @@ impl Join<'_, '_> {
         result
     }
 
-    /// Where a component may start, by how much of the set is then marked. Where only changes count it does not
-    /// matter.
+    /// Groups the initial states of a component by weight. For kinds that count only changes, there is one
+    /// group.
     fn classes(&self, weights: &Weights, initial: &[StateId]) -> BTreeMap<i64, Vec<StateId>> {
         let mut classes: BTreeMap<i64, Vec<StateId>> = BTreeMap::new();
         for state in initial {
@@ -137,10 +140,11 @@ impl Join<'_, '_> {
         classes
     }
 
-    /// Of kinds whose sets fall into parts: whether what was chosen has nothing in the set. `None` where it has a part
-    /// below that can't be seen from here, so that no step changes it together with the rest, beside something else.
+    /// For decomposable kinds, returns whether the chosen set is empty, and `None` if the set decomposes.
+    /// That is the case if a hidden part in a child, which shares no step with the rest, is combined with
+    /// further places.
     fn is_empty(&self, bound: &[Content]) -> Option<bool> {
-        if !falls_into_parts(self.steps.kind) || !self.quantified_interactions.is_empty() {
+        if !is_decomposable(self.steps.kind) || !self.quantified_interactions.is_empty() {
             return Some(false);
         }
         let children = || self.children.iter().map(|child| &self.grammar.shapes[*child]);
@@ -149,7 +153,7 @@ impl Join<'_, '_> {
         (hidden == 0 || hidden + seen == 1).then_some(hidden + seen == 0)
     }
 
-    /// Adds the production that was chosen, if its shape is listed and every transition keeps the set.
+    /// Adds the chosen production if its shape is listed and every transition preserves the set.
     fn finish(&mut self) -> Result<(), NotExplained> {
         let (id, rule) = self.steps.rule;
         let Some(bound) = self.bound.iter().cloned().collect::<Option<Vec<Content>>>() else { return Ok(()) };
@@ -171,7 +175,8 @@ impl Join<'_, '_> {
             rule.instance_atoms().map(|atom| bound[atom.variable.index()].1.clone()).collect();
         for (atom, weights) in rule.instance_atoms().zip(&places) {
             let mut alone = self.steps.system.types[atom.component].internal_transitions();
-            is_constant &= alone.all(|(_, one)| weights[one.from.index()] == weights[one.to.index()]);
+            is_constant &= alone
+                .all(|(_, transition)| weights[transition.from.index()] == weights[transition.to.index()]);
         }
         let children = self.children.clone();
         let production = Production {
@@ -186,10 +191,11 @@ impl Join<'_, '_> {
         shapes.into_iter().try_for_each(|shape| self.add(Production { shape, ..production.clone() }))
     }
 
-    /// The listed shapes that the set counts as: like `outline`, with the least summaries that have its values.
+    /// The listed shapes that match `outline` and have a minimal summary among those that cover the set's
+    /// own.
     fn listed_as(&mut self, outline: &Shape, bound: &[Content]) -> Vec<usize> {
         let shapes = &self.grammar.shapes;
-        let head = |one: &Shape| (one.kind, one.predicate, one.initial, one.is_empty);
+        let head = |shape: &Shape| (shape.kind, shape.predicate, shape.initial, shape.is_empty);
         let below: Vec<_> = self.children.iter().map(|child| &shapes[*child].summary).collect();
         let (summary, is_kept) =
             self.quantified_interactions.at_node(outline.kind, self.steps.rule.0, bound, &below);
@@ -201,7 +207,9 @@ impl Join<'_, '_> {
         let all: Vec<usize> = alike.filter(|at| is_kept && covers(*at, &summary)).collect();
         all.iter()
             .copied()
-            .filter(|one| !all.iter().any(|other| other != one && covers(*one, &shapes[*other].summary)))
+            .filter(|shape| {
+                !all.iter().any(|other| other != shape && covers(*shape, &shapes[*other].summary))
+            })
             .collect()
     }
 
@@ -220,7 +228,7 @@ impl Join<'_, '_> {
     }
 }
 
-/// The transitions of one rule, but those of its collectives, held against sets of one kind.
+/// A check of sets of one kind against the transitions of one rule, except for quantified interactions.
 pub(super) struct Steps<'a> {
     pub(super) system: &'a System,
     pub(super) rule: (RuleId, &'a Rule),
@@ -231,14 +239,17 @@ pub(super) struct Steps<'a> {
 impl Steps<'_> {
     pub(super) fn keeps_internal(&self, (component, weights): &Content) -> bool {
         let mut transitions = self.system.types[*component].internal_transitions();
-        transitions
-            .all(|(_, one)| self.kind.admits_transition(weights[one.from.index()], weights[one.to.index()]))
+        transitions.all(|(_, transition)| {
+            self.kind.admits_transition(weights[transition.from.index()], weights[transition.to.index()])
+        })
     }
 
-    /// As [`Steps::keeps`], for all interactions.
+    /// Applies [`Steps::keeps`] to all interactions that are not quantified.
     pub(super) fn all_keep(&self, bound: &[Content]) -> Option<(BTreeSet<usize>, bool)> {
         let (mut needs, mut is_constant) = (BTreeSet::new(), true);
-        for (interaction, _) in self.rule.1.interactions.enumerate().filter(|(_, one)| !one.is_quantified()) {
+        for (interaction, _) in
+            self.rule.1.interactions.enumerate().filter(|(_, interaction)| !interaction.is_quantified())
+        {
             let (broken_without, constant) = self.keeps(interaction, bound)?;
             needs.extend(broken_without);
             is_constant &= constant;
@@ -246,28 +257,30 @@ impl Steps<'_> {
         Some((needs, is_constant))
     }
 
-    /// Whether all transitions of an interaction keep the set: then the dropped ones that would not, and
-    /// whether the others leave its weight as it is.
+    /// Returns `None` unless all live transitions of an interaction preserve the set. Otherwise, returns the
+    /// dead transitions that would not, and whether the live ones leave the weight unchanged.
     fn keeps(&self, interaction: InteractionId, bound: &[Content]) -> Option<(Vec<usize>, bool)> {
         let (id, rule) = self.rule;
         let participants = &rule.interactions[interaction].participants;
-        // How many transitions have which weight before and after: few sums, where transitions are many.
-        let mut ways: BTreeMap<(i64, i64), u128> = BTreeMap::from([((0, 0), 1)]);
+        // Count the transitions by their weights before and after. There are far fewer such pairs than
+        // transitions.
+        let mut counts: BTreeMap<(i64, i64), u128> = BTreeMap::from([((0, 0), 1)]);
         for (port, variable) in participants {
             let (component, weights) = &bound[variable.index()];
             let mut next: BTreeMap<(i64, i64), u128> = BTreeMap::new();
-            for (_, one) in self.system.types[*component].transitions_on(*port) {
-                for ((pre, post), count) in &ways {
-                    let sums = (pre + weights[one.from.index()], post + weights[one.to.index()]);
+            for (_, transition) in self.system.types[*component].transitions_on(*port) {
+                for ((pre, post), count) in &counts {
+                    let sums =
+                        (pre + weights[transition.from.index()], post + weights[transition.to.index()]);
                     let sum = next.entry(sums).or_default();
                     *sum = sum.saturating_add(*count);
                 }
             }
-            ways = next;
+            counts = next;
         }
         let mut broken = Vec::new();
         for (position, dropped) in self.dropped.iter().enumerate() {
-            let types = dropped.moves.iter().map(|one| one.0);
+            let types = dropped.moves.iter().map(|step| step.0);
             let is_here = (dropped.rule, dropped.interaction) == (id, interaction)
                 && types.eq(participants.iter().map(|(_, variable)| bound[variable.index()].0));
             if !is_here {
@@ -279,15 +292,15 @@ impl Steps<'_> {
                 pre += weights[from.index()];
                 post += weights[to.index()];
             }
-            if let Some(count) = ways.get_mut(&(pre, post)) {
+            if let Some(count) = counts.get_mut(&(pre, post)) {
                 *count = count.saturating_sub(1);
             }
             if !self.kind.admits_transition(pre, post) {
                 broken.push(position);
             }
         }
-        ways.retain(|_, count| *count > 0);
-        let keeps = ways.keys().all(|(pre, post)| self.kind.admits_transition(*pre, *post));
-        keeps.then(|| (broken, ways.keys().all(|(pre, post)| pre == post)))
+        counts.retain(|_, count| *count > 0);
+        let keeps = counts.keys().all(|(pre, post)| self.kind.admits_transition(*pre, *post));
+        keeps.then(|| (broken, counts.keys().all(|(pre, post)| pre == post)))
     }
 }

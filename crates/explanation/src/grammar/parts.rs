@@ -1,7 +1,7 @@
-//! What a set may have of the component at a variable: what the certificate lists, and what follows from it.
+//! The possible contents of a set at each variable: those that the certificate lists, and some variations.
 //!
-//! Names and weights of a document go in, weights per state come out. Whether a rule keeps them is not decided here:
-//! [`join`](super::join) holds every combination against the transitions.
+//! This module converts the names and weights of a certificate into weights per state. It does not decide
+//! whether a rule preserves them: [`join`](super::join) checks every combination against the transitions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,13 +10,13 @@ use paramcheck_model::rule::{RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-use super::{Content, Shape, Weights, falls_into_parts, is_nothing, type_named};
+use super::{Content, Shape, Weights, is_decomposable, is_nothing, type_named};
 use crate::pattern::weighted_states;
 
-/// Per kind, rule and variable what a set may have of its component.
+/// The possible contents for each kind, rule and variable.
 pub(super) type Parts = BTreeMap<(InvariantKind, RuleId, VariableId), Vec<Content>>;
 
-/// The weights that a part of a document gives to the states of a type.
+/// Resolves a part of a certificate to a type and the weights of its states.
 pub(super) fn content(
     system: &System,
     kind: InvariantKind,
@@ -32,38 +32,42 @@ pub(super) fn content(
     }
     if matches!(kind, InvariantKind::Linear(_)) {
         let initial = system.types[id].initial.first().map_or(0, |state| all[state.index()]);
-        all = levelled(&all, initial);
+        all = normalized(&all, initial);
     }
     Some((id, all))
 }
 
-/// How many states more may have a weight, for the sake of an initial state that has none.
+/// The number of additional non-zero weights that are accepted in order to give the initial state weight 0.
 const MORE_STATES: usize = 2;
 
-/// Weights that differ as these do: a component is in one state, so all of them may be more or less by the same, if
-/// only changes of a sum count. The initial state weighs nothing, unless few other states would have to weigh
-/// something then. So what is said counts what happens, and begins at 0.
-fn levelled(weights: &Weights, initial: i64) -> Weights {
+/// Shifts all weights by a constant. A component is always in exactly one state, so this does not affect the
+/// changes of a sum. The initial state gets weight 0, so that the sum starts at 0, unless another shift
+/// leaves far fewer non-zero weights.
+fn normalized(weights: &Weights, initial: i64) -> Weights {
     let by = |level: i64| -> Weights { weights.iter().map(|weight| weight - level).collect() };
     let nonzero = |weights: &Weights| weights.iter().filter(|weight| **weight != 0).count();
     let total = |weights: &Weights| weights.iter().map(|weight| weight.abs()).sum::<i64>();
     let from_start = by(initial);
     let others = weights.iter().map(|level| by(*level));
-    let best = others.min_by_key(|one| (nonzero(one), total(one), one.clone()));
+    let best = others.min_by_key(|shifted| (nonzero(shifted), total(shifted), shifted.clone()));
     match best {
         Some(best) if nonzero(&best) + MORE_STATES < nonzero(&from_start) => best,
         _ => from_start,
     }
 }
 
-/// Adds to the parts of each variable what the certificate lists of variables of other types, where the states
-/// have the same names: what holds of an inner node, say, may hold of the root too. Every production is checked.
-pub(super) fn also_of_like_types(system: &System, parts: &mut Parts) {
+/// Copies each listed part to the variables of other types that have states of the same names. For example,
+/// an invariant of an inner node may also hold for the root. This is sound, because every production is
+/// checked.
+pub(super) fn add_parts_of_similar_types(system: &System, parts: &mut Parts) {
     let mut listed: BTreeSet<(InvariantKind, BTreeMap<String, i64>)> = BTreeSet::new();
     for ((kind, ..), contents) in parts.iter() {
         for (component, weights) in contents.iter().filter(|(_, weights)| !is_nothing(weights)) {
             let states = weighted_states(system, *component, weights);
-            listed.insert((*kind, states.into_iter().map(|one| (one.state, one.weight)).collect()));
+            listed.insert((
+                *kind,
+                states.into_iter().map(|weighted| (weighted.state, weighted.weight)).collect(),
+            ));
         }
     }
     for ((kind, rule, variable), known) in parts.iter_mut() {
@@ -85,10 +89,10 @@ pub(super) fn also_of_like_types(system: &System, parts: &mut Parts) {
     }
 }
 
-/// Adds to the parts of each variable that it may have nothing in the set, where sets fall into parts.
-pub(super) fn also_nothing(system: &System, shapes: &[Shape], parts: &mut Parts) {
+/// Allows the empty content at every variable, for decomposable kinds.
+pub(super) fn add_empty_parts(system: &System, shapes: &[Shape], parts: &mut Parts) {
     let kinds: BTreeSet<InvariantKind> = shapes.iter().map(|shape| shape.kind).collect();
-    for kind in kinds.into_iter().filter(|kind| falls_into_parts(*kind)) {
+    for kind in kinds.into_iter().filter(|kind| is_decomposable(*kind)) {
         for (id, rule) in system.rules.enumerate() {
             for (variable, declared) in rule.variables.enumerate() {
                 let known = parts.entry((kind, id, variable)).or_default();

@@ -1,7 +1,8 @@
-//! What the choices of collectives do to a set of places, rule by rule.
+//! The effects of quantified interactions on a set of places, computed rule by rule.
 //!
-//! What a set contains of a rule's variables, and the summaries below, go in. The summary of the head comes out,
-//! and whether a choice breaks the set. The arithmetic is the engine's ([`paramcheck_invariants::summary`]).
+//! From the contents of a rule's variables and the summaries of its children, this module computes the
+//! summary of the head, and whether some choice of participants violates the invariant. It uses the engine's
+//! algebra ([`paramcheck_invariants::summary`]).
 
 use std::collections::BTreeSet;
 
@@ -16,12 +17,12 @@ use paramcheck_text::limits::Budget;
 use super::{Content, Dropped};
 use crate::NotExplained;
 
-/// The collectives of a system, without what is dropped.
+/// The quantified interactions of a system, without their dead transitions.
 pub(super) struct QuantifiedInteractions<'a> {
     system: &'a System,
     plan: Option<Plan<'a>>,
     pub algebra: Algebra,
-    /// The positions of what is dropped of them. Summaries do not tell which of these a set needs.
+    /// The indices of these dead transitions. Summaries do not record which of them a set relies on.
     pub needs: BTreeSet<usize>,
 }
 
@@ -31,13 +32,13 @@ impl<'a> QuantifiedInteractions<'a> {
         dropped: &[Dropped],
         budget: &Budget,
     ) -> Result<Self, NotExplained> {
-        let firings: Vec<_> = dropped.iter().filter_map(|one| one.quantified_interaction.clone()).collect();
+        let firings: Vec<_> = dropped.iter().filter_map(|dead| dead.quantified_interaction.clone()).collect();
         let plan = Plan::of_steps(system, &firings, budget)?;
         let needs = (0..dropped.len()).filter(|at| dropped[*at].quantified_interaction.is_some()).collect();
         Ok(QuantifiedInteractions { system, plan, algebra: Algebra::default(), needs })
     }
 
-    /// Whether there is none.
+    /// Whether the system has no quantified interactions.
     pub(super) fn is_empty(&self) -> bool {
         self.plan.is_none()
     }
@@ -52,12 +53,12 @@ impl<'a> QuantifiedInteractions<'a> {
         self.plan.as_ref().map(|plan| plan.read(&mut self.algebra, kind, predicate, set)).unwrap_or_default()
     }
 
-    /// Whether a set of a whole instance with this summary survives the collectives that are pending.
+    /// Whether the interactions that are still pending at the root preserve a set with this summary.
     pub(super) fn is_whole(&self, summary: &Summary) -> bool {
         self.plan.as_ref().is_none_or(|plan| plan.at_root(&self.algebra, summary).next().is_none())
     }
 
-    /// The summary of a node, and whether the collectives that end there keep the set.
+    /// Returns the summary of a node, and whether the interactions whose region ends there preserve the set.
     pub(super) fn at_node(
         &mut self,
         kind: InvariantKind,
@@ -68,7 +69,7 @@ impl<'a> QuantifiedInteractions<'a> {
         let Some(plan) = &self.plan else { return (Summary::default(), true) };
         let (rule, measure, algebra) = (&self.system.rules[id], Measure::Set(kind), &mut self.algebra);
         let weights: Vec<Vec<i8>> =
-            bound.iter().map(|(_, all)| all.iter().map(|one| *one as i8).collect()).collect();
+            bound.iter().map(|(_, all)| all.iter().map(|weight| *weight as i8).collect()).collect();
         let member = |variable: usize| Member::Weighted(bound[variable].0, &weights[variable]);
         let (mut below, mut factors) = (below.iter(), Vec::new());
         for (at, atom) in rule.atoms.iter().enumerate() {
@@ -79,7 +80,7 @@ impl<'a> QuantifiedInteractions<'a> {
                 measure,
                 id,
                 Site::Atom(at),
-                below.map_or(&[], |one| one),
+                below.map_or(&[], |summary| summary),
                 &members,
             ));
         }

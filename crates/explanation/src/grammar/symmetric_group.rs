@@ -1,8 +1,9 @@
-//! Sets that do not care where components are: "of any two, these states; of everybody else, those".
+//! Invariants that ignore the structure of the tree: some states of any two components, say, and some states
+//! of all the others.
 //!
-//! Where everybody takes part, the tree rarely matters, and a set that is said by rule and node can't be followed.
-//! So a set that excludes one marking is generalized to a [`SymmetricGroup`], which is kept if it is an invariant in every
-//! instance and for every choice of its components ([`holds`]). It then becomes a family of the grammar.
+//! With quantified interactions the tree rarely matters, and a description by rule and node is hard to
+//! follow. So a set that excludes one marking is generalized to a [`SymmetricGroup`]. If that is an invariant
+//! for every instance and every choice of components ([`holds`]), it becomes a family of the grammar.
 
 mod holds;
 
@@ -23,32 +24,33 @@ use crate::choose::Case;
 use crate::family::{Family, Set, refuting, weight};
 use crate::{NotExplained, starts};
 
-/// How many components a crowd may single out.
+/// The maximum number of components that a group singles out.
 const MAX_CHOSEN: usize = 3;
-/// So many markings of one instance may turn out to have no crowd.
+/// The maximum number of markings per instance for which the search for a group may fail.
 const MAX_FAILURES: usize = 6;
-/// So many ways to read one set as a crowd are looked at.
+/// The maximum number of generalizations of one set that are tried.
 const MAX_READINGS: usize = 64;
-/// A rule may have so many ways to share the chosen components among its atoms.
+/// The maximum number of distributions of the chosen components among the atoms of a rule.
 const MAX_SHARES: usize = 512;
 
-/// For any different components of the types of `chosen`, a set of places.
+/// A family with one set of places for each choice of distinct components of the types in `chosen`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct SymmetricGroup {
     pub kind: InvariantKind,
-    /// What it contains of each of them.
+    /// The type and weights of each chosen component.
     pub chosen: Vec<Content>,
-    /// Whether they must stand in this order, from left to right.
+    /// Whether the chosen components must appear in this order, from left to right.
     pub is_ordered: bool,
-    /// What it contains of every other component.
+    /// The weights of all other components, by type.
     pub others: IndexVec<TypeId, Weights>,
 }
 
 impl Grammar {
-    /// Adds crowds that exclude error markings of `cases`, if the system has collectives.
+    /// Adds symmetric groups that exclude error markings of `cases`, if the system has quantified
+    /// interactions.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn add_symmetric_groups(
         &mut self,
         system: &System,
@@ -103,7 +105,7 @@ impl Grammar {
             .collect()
     }
 
-    /// The ways to read a set that excludes `marking` as a crowd, the most general first.
+    /// Finds a set that excludes `marking`, and returns its generalizations, the most general first.
     fn symmetric_groups_against(
         &self,
         system: &System,
@@ -114,7 +116,7 @@ impl Grammar {
         let mut sets = family.iter().flat_map(|family| self.sets_in(family, case));
         let Some((kind, _, set)) = sets.find(|set| excludes(set, marking)) else { return Vec::new() };
         let contents: Vec<Content> =
-            case.net.components().iter().map(|one| one.component_type).zip(set).collect();
+            case.net.components().iter().map(|component| component.component_type).zip(set).collect();
         let defaults = system.types.enumerate().map(|(id, component)| {
             let own = contents.iter().filter(|content| content.0 == id).map(|content| content.1.clone());
             std::iter::once(vec![0; component.states.len()]).chain(own).unique().collect_vec()
@@ -149,7 +151,7 @@ impl Grammar {
         symmetric_groups
     }
 
-    /// Adds the shapes and productions of `crowd`, if it is an invariant.
+    /// Adds the shapes and productions of `symmetric_group`, and returns its family if it is an invariant.
     fn add_symmetric_group(
         &mut self,
         system: &System,
@@ -196,8 +198,9 @@ fn excludes((kind, start, set): &Started, marking: &Marking) -> bool {
 }
 
 impl SymmetricGroup {
-    /// The predicates of its shapes, numbered from `root`, and its productions. A shape says which of the chosen are
-    /// below. `None` if a rule has too many atoms.
+    /// Returns the predicates of the group's shapes, which are numbered from `root`, and its productions. A
+    /// shape records which of the chosen components are in the subtree. Returns `None` if a rule has too many
+    /// atoms.
     fn productions(&self, system: &System, root: usize) -> Option<(Vec<PredicateId>, Vec<Production>)> {
         let mut shapes = vec![(system.root, self.chosen.clone())];
         let mut numbers = BTreeMap::from([(shapes[0].clone(), root)]);
@@ -210,8 +213,8 @@ impl SymmetricGroup {
                     let (mut places, mut children) = (Vec::new(), Vec::new());
                     for (atom, share) in rule.atoms.iter().zip(shares) {
                         match atom {
-                            Atom::Instance(one) => places.push(
-                                share.first().map_or(&self.others[one.component], |own| &own.1).clone(),
+                            Atom::Instance(instance) => places.push(
+                                share.first().map_or(&self.others[instance.component], |own| &own.1).clone(),
                             ),
                             Atom::Predicate(call) => children.push(
                                 *numbers.entry((call.predicate, share)).or_insert_with_key(|new| {
@@ -237,19 +240,21 @@ impl SymmetricGroup {
         Some((shapes.into_iter().map(|(predicate, _)| predicate).collect(), productions))
     }
 
-    /// All ways to give each of `chosen` to an atom of `rule`.
+    /// All distributions of `chosen` among the atoms of `rule`, or `None` if there are too many.
     fn shares(&self, rule: &Rule, chosen: &[Content]) -> Option<BTreeSet<Vec<Vec<Content>>>> {
-        rule.atoms.len().checked_pow(chosen.len() as u32).filter(|ways| *ways <= MAX_SHARES)?;
-        let ways = chosen.iter().map(|_| 0..rule.atoms.len()).multi_cartesian_product();
-        let ways = ways.filter(|atoms| !self.is_ordered || atoms.is_sorted()).map(|atoms| {
+        rule.atoms.len().checked_pow(chosen.len() as u32).filter(|assignments| *assignments <= MAX_SHARES)?;
+        let assignments = chosen.iter().map(|_| 0..rule.atoms.len()).multi_cartesian_product();
+        let assignments = assignments.filter(|atoms| !self.is_ordered || atoms.is_sorted()).map(|atoms| {
             let mut shares = vec![Vec::new(); rule.atoms.len()];
             atoms.into_iter().zip(chosen).for_each(|(atom, content)| shares[atom].push(content.clone()));
             shares
         });
         let fits = |(atom, share): (&Atom, &Vec<Content>)| match atom {
-            Atom::Instance(one) => share.len() <= 1 && share.iter().all(|content| content.0 == one.component),
+            Atom::Instance(instance) => {
+                share.len() <= 1 && share.iter().all(|content| content.0 == instance.component)
+            }
             Atom::Predicate(_) => true,
         };
-        Some(ways.filter(|shares| rule.atoms.iter().zip(shares).all(fits)).collect())
+        Some(assignments.filter(|shares| rule.atoms.iter().zip(shares).all(fits)).collect())
     }
 }

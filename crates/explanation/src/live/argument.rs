@@ -1,7 +1,7 @@
-//! The argument in one instance: from the supposition that a run violates the property to a contradiction.
+//! The argument for one instance, which derives a contradiction from a run that violates the property.
 //!
-//! Each sentence stops some steps for good. The reasons that are easiest to follow are tried first; where none
-//! applies, cases are told apart.
+//! Each sentence shows that some steps eventually stop firing. The simplest reasons are tried first. If none
+//! applies, the argument splits into cases.
 
 use itertools::Itertools;
 
@@ -12,57 +12,57 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::Sentence;
-use super::late::{Instance, Late};
+use super::suffix::{Instance, Suffix};
 
-/// An argument is given up beyond so many sentences.
+/// The maximum number of sentences, after which no further case is started.
 const MAX_SENTENCES: usize = 300;
-/// No more steps are named in one sentence.
+/// The maximum number of steps that one sentence names.
 const MAX_NAMED: usize = 3;
 
-/// The sentences that refute these suppositions, and whether they do.
+/// Returns sentences that refute the assumptions, and whether the refutation is complete.
 pub(super) fn refute(
     instance: &Instance<'_>,
-    suppositions: Vec<(String, Late)>,
+    assumptions: Vec<(String, Suffix)>,
     budget: &Budget,
 ) -> Result<(Vec<Sentence>, bool), Stop> {
-    if suppositions.is_empty() {
+    if assumptions.is_empty() {
         return Ok((vec![Sentence { depth: 0, text: "nobody ever has to wait here".to_owned() }], true));
     }
-    let (mut said, mut is_whole) = (Vec::new(), true);
-    let mut open = suppositions
+    let (mut sentences, mut is_whole) = (Vec::new(), true);
+    let mut open = assumptions
         .into_iter()
         .rev()
-        .map(|(words, late)| (0, format!("suppose that {words}:"), late))
+        .map(|(words, suffix)| (0, format!("suppose that {words}:"), suffix))
         .collect_vec();
-    while let Some((depth, text, late)) = open.pop() {
-        if said.len() >= MAX_SENTENCES {
-            return Ok((said, false));
+    while let Some((depth, text, suffix)) = open.pop() {
+        if sentences.len() >= MAX_SENTENCES {
+            return Ok((sentences, false));
         }
-        said.push(Sentence { depth, text });
-        let (mut case, depth) = (Case { instance, late }, depth + 1);
+        sentences.push(Sentence { depth, text });
+        let (mut case, depth) = (Case { instance, suffix }, depth + 1);
         loop {
             budget.check()?;
             if let Some(text) = case.contradiction() {
-                said.push(Sentence { depth, text });
+                sentences.push(Sentence { depth, text });
                 break;
             }
             let Some(text) = case.progress(budget)? else {
                 let cases = case.cases();
                 is_whole &= !cases.is_empty();
                 open.extend(
-                    cases.into_iter().rev().map(|(words, late)| (depth, format!("if {words}:"), late)),
+                    cases.into_iter().rev().map(|(words, suffix)| (depth, format!("if {words}:"), suffix)),
                 );
                 break;
             };
-            said.push(Sentence { depth, text });
+            sentences.push(Sentence { depth, text });
         }
     }
-    Ok((said, is_whole))
+    Ok((sentences, is_whole))
 }
 
 struct Case<'a> {
     instance: &'a Instance<'a>,
-    late: Late,
+    suffix: Suffix,
 }
 
 impl<'a> Case<'a> {
@@ -70,28 +70,28 @@ impl<'a> Case<'a> {
         &self.instance.net.transitions()[id].moves
     }
 
-    /// The transitions of at least this strength that have stopped.
+    /// The stopped transitions whose fairness is at least `least`.
     fn stopped(&self, least: Strength) -> Vec<NetTransitionId> {
         let all = self.instance.strengths.enumerate();
-        all.filter(|(id, strength)| **strength >= least && self.late.left.binary_search(id).is_err())
+        all.filter(|(id, strength)| **strength >= least && self.suffix.left.binary_search(id).is_err())
             .map(|it| it.0)
             .collect()
     }
 
-    /// The reachable markings in which everybody is where it may still be.
+    /// The reachable markings in which every component is in one of its remaining states.
     fn markings(&self) -> Vec<&'a Marking> {
         let fits = |marking: &&Marking| {
-            marking.iter().zip(&self.late.states).all(|(state, all)| all.contains(state))
+            marking.iter().zip(&self.suffix.states).all(|(state, all)| all.contains(state))
         };
         self.instance.reachable.iter().filter(fits).collect()
     }
 
     fn contradiction(&self) -> Option<String> {
         let (instance, markings) = (self.instance, self.markings());
-        if let Some(&id) = self.late.supposed.iter().find(|id| !self.late.left.contains(id)) {
+        if let Some(&id) = self.suffix.recurring.iter().find(|id| !self.suffix.left.contains(id)) {
             return Some(format!("but {} was to go on", instance.step(id)));
         }
-        if self.late.left.is_empty() {
+        if self.suffix.left.is_empty() {
             return Some("no step is left, so the run ends".to_owned());
         }
         if markings.is_empty() {
@@ -105,10 +105,11 @@ impl<'a> Case<'a> {
         ))
     }
 
-    /// Stops the transitions for which `has_stopped`, and says so; `None` if there are none.
+    /// Stops the transitions that satisfy `has_stopped`, and returns a phrase that names them, if there are
+    /// any.
     fn stop(&mut self, has_stopped: impl Fn(&Self, NetTransitionId) -> bool) -> Option<String> {
         let stopped: Vec<_>;
-        (stopped, self.late.left) = self.late.left.iter().partition(|&&id| has_stopped(self, id));
+        (stopped, self.suffix.left) = self.suffix.left.iter().partition(|&&id| has_stopped(self, id));
         let names = stopped.iter().take(MAX_NAMED).map(|&id| self.instance.step(id)).join("; ");
         match stopped.len() {
             0 => None,
@@ -121,9 +122,9 @@ impl<'a> Case<'a> {
     /// Draws one more conclusion.
     fn progress(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
         let is_outside = |case: &Self, id| {
-            case.moves(id)
-                .iter()
-                .any(|one| [one.from, one.to].iter().any(|it| !case.late.states[one.component].contains(it)))
+            case.moves(id).iter().any(|step| {
+                [step.from, step.to].iter().any(|it| !case.suffix.states[step.component].contains(it))
+            })
         };
         if let Some(text) =
             self.stop(is_outside).map(|stops| format!("then {stops}")).or_else(|| self.by_strong_fairness())
@@ -133,28 +134,33 @@ impl<'a> Case<'a> {
         Ok(self.by_ranking(budget)?.or_else(|| self.by_markings()))
     }
 
-    /// A stopped step of which all participants but one are ready forever keeps that one away.
+    /// Applies strong fairness to a stopped step. If all its participants but one are ready forever, the last
+    /// one must avoid its source state.
     fn by_strong_fairness(&mut self) -> Option<String> {
-        let (id, one) = self.stopped(Strength::Strong).into_iter().find_map(|id| {
-            let states = |one: &Move| &self.late.states[one.component];
-            let one =
-                self.moves(id).iter().filter(|one| !states(one).iter().eq([&one.from])).exactly_one().ok()?;
-            states(one).contains(&one.from).then_some((id, one))
+        let (id, step) = self.stopped(Strength::Strong).into_iter().find_map(|id| {
+            let states = |step: &Move| &self.suffix.states[step.component];
+            let step = self
+                .moves(id)
+                .iter()
+                .filter(|step| !states(step).iter().eq([&step.from]))
+                .exactly_one()
+                .ok()?;
+            states(step).contains(&step.from).then_some((id, step))
         })?;
-        self.late.states[one.component].remove(&one.from);
-        let (who, state) =
-            (self.instance.name(one.component), self.instance.either(one.component, [&one.from]));
+        self.suffix.states[step.component].remove(&step.from);
+        let (name, state) =
+            (self.instance.name(step.component), self.instance.either(step.component, [&step.from]));
         Some(format!(
-            "{who} keeps out of {state}, or strong fairness would make {} fire",
+            "{name} keeps out of {state}, or strong fairness would make {} fire",
             self.instance.step(id)
         ))
     }
 
     fn by_ranking(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
         let (instance, net) = (self.instance, self.instance.net);
-        let Some(weights) = ranking(net, &self.late.left, budget)? else { return Ok(None) };
+        let Some(weights) = ranking(net, &self.suffix.left, budget)? else { return Ok(None) };
         let weight = |id, state| i64::from(weights[net.place(id, state).index()]);
-        let terms = self.late.states.enumerate().flat_map(|(id, states)| {
+        let terms = self.suffix.states.enumerate().flat_map(|(id, states)| {
             let by_weight = states.iter().into_group_map_by(|&&state| weight(id, state)).into_iter().sorted();
             by_weight.filter(|it| it.0 > 0).map(move |(weight, states)| {
                 format!(
@@ -166,12 +172,12 @@ impl<'a> Case<'a> {
             })
         });
         let terms = terms.format(", plus ").to_string();
-        let change = |one: &Move| weight(one.component, one.to) - weight(one.component, one.from);
+        let change = |step: &Move| weight(step.component, step.to) - weight(step.component, step.from);
         let stops = self.stop(|case, id| case.moves(id).iter().map(change).sum::<i64>() < 0);
         Ok(stops.map(|stops| format!("this weight can only fall: {terms}. So {stops}")))
     }
 
-    /// What invariants do in the proof for every size.
+    /// Reasons about the reachable markings. The proof for all sizes uses invariants instead.
     fn by_markings(&mut self) -> Option<String> {
         let (net, markings) = (self.instance.net, self.markings());
         let enabling = |id| markings.iter().filter(move |marking| net.is_enabled(id, marking));
@@ -188,25 +194,28 @@ impl<'a> Case<'a> {
         Some(format!("strong fairness rules out the markings that enable a stopped step. So {stops}"))
     }
 
-    /// By where a component ends up; or else by whether a step goes on.
-    fn cases(&self) -> Vec<(String, Late)> {
-        let Case { instance, late } = self;
-        let classes = late.states.enumerate().map(|(id, states)| {
+    /// Splits by the strongly connected states in which a component ends up, or else by whether a step keeps
+    /// firing.
+    fn cases(&self) -> Vec<(String, Suffix)> {
+        let Case { instance, suffix } = self;
+        let classes = suffix.states.enumerate().map(|(id, states)| {
             let classes =
-                states.iter().copied().into_group_map_by(|&state| late.reach(instance.net, id, [state]));
+                states.iter().copied().into_group_map_by(|&state| suffix.reach(instance.net, id, [state]));
             (id, classes.into_values().sorted().collect_vec())
         });
         if let Some((id, classes)) = classes.filter(|it| it.1.len() > 1).min_by_key(|it| it.1.len()) {
             let case = |states: Vec<_>| {
                 let words = format!("{} ends up in {}", instance.name(id), instance.either(id, &states));
-                (words, late.keeping(id, states.into_iter().collect()))
+                (words, suffix.keeping(id, states.into_iter().collect()))
             };
             return classes.into_iter().map(case).collect();
         }
-        let Some(&id) = late.left.iter().find(|id| !late.supposed.contains(id)) else { return Vec::new() };
-        let (mut stops, mut goes_on, name) = (late.clone(), late.clone(), instance.step(id));
+        let Some(&id) = suffix.left.iter().find(|id| !suffix.recurring.contains(id)) else {
+            return Vec::new();
+        };
+        let (mut stops, mut continues, name) = (suffix.clone(), suffix.clone(), instance.step(id));
         stops.left.retain(|&other| other != id);
-        goes_on.supposed.push(id);
-        vec![(format!("{name} stops"), stops), (format!("{name} goes on"), goes_on)]
+        continues.recurring.push(id);
+        vec![(format!("{name} stops"), stops), (format!("{name} goes on"), continues)]
     }
 }

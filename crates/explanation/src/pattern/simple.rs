@@ -1,10 +1,10 @@
-//! A pattern with the same sets and as few roles and ways as can be found.
+//! Simplification of a pattern to an equivalent one with fewer roles and variants.
 //!
-//! A pattern is a tree automaton. Shapes of a certificate tell component types apart, so one place of a tree may
-//! be reached by many roles that together accept every tree there with nothing in the set. Here roles that a node
-//! may have by turns are put together (a subset construction from the root downwards), roles that come to the
-//! same are one, and those that accept every tree and have nothing in the set are left out. That is decided
-//! exactly: `classes` are the sets of roles that accept some tree, over all trees there are.
+//! The shapes of a certificate distinguish component types. So one position in a tree may have many roles
+//! that together accept every subtree and contribute no places. This module merges the alternative roles of a
+//! node by a top-down subset construction, merges equivalent roles, and removes roles that accept every tree
+//! without contributing places. The last test is exact: for every tree, `classes` has the set of roles that
+//! accept it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,28 +12,28 @@ use itertools::Itertools;
 use paramcheck_model::rule::Rule;
 use paramcheck_model::system::System;
 
-use super::{Pattern, Role, Start, Way};
+use super::{Pattern, Role, Start, Variant};
 use crate::fixpoint::iterate;
 use crate::grammar::rule_named;
 
-/// More roles are not put together: the pattern stays as it is.
+/// The maximum number of roles in the subset construction. Beyond it, the pattern stays unchanged.
 const MAX_ROLES: usize = 200;
-/// No more classes of trees are told apart, and no more ways to put them together are tried.
+/// The limits on the number of classes of trees, and on their combinations at one rule.
 const MAX_CLASSES: usize = 64;
 const MAX_TUPLES: usize = 20_000;
-/// No more ways to start are told apart at one node.
+/// The maximum number of combinations of initial states at one node.
 const MAX_STARTS: usize = 256;
-/// Putting together may allow for more of it: so often at most.
+/// The maximum number of rounds. One round of merging may enable another.
 const MAX_ROUNDS: usize = 8;
 
-/// Roles that a node may have by turns.
+/// The alternative roles of a node.
 type Any = BTreeSet<usize>;
 
-/// A way in which the roles below are sets of roles.
-type Wide = (Way, Vec<Any>);
+/// A variant whose children have sets of alternative roles.
+type Wide = (Variant, Vec<Any>);
 
 impl Pattern {
-    /// See the module's text.
+    /// Returns a pattern with the same sets, simplified as far as the limits allow.
     pub(crate) fn simplified(mut self, system: &System) -> Pattern {
         for _ in 0..MAX_ROUNDS {
             let Some(next) = round(system, &self) else { break };
@@ -51,7 +51,8 @@ pub(crate) fn rules_of<'a>(system: &'a System, predicate: &str) -> Vec<&'a Rule>
     system.rules.iter().filter(|rule| system.predicates[rule.head].name == predicate).collect()
 }
 
-/// The ways in which the components of a rule may start, as states by variable; `None` where there are too many.
+/// The combinations of initial states of a rule's components, as pairs of a variable and a state. Returns
+/// `None` if there are too many.
 fn starts_of<'a>(system: &'a System, rule: &'a Rule) -> Option<Vec<Vec<(&'a str, &'a str)>>> {
     let starts = rule.instance_atoms().map(|atom| {
         let (variable, states) = (&rule.variables[atom.variable].name, &system.types[atom.component].states);
@@ -61,25 +62,27 @@ fn starts_of<'a>(system: &'a System, rule: &'a Rule) -> Option<Vec<Vec<(&'a str,
     (all.len() <= MAX_STARTS).then_some(all)
 }
 
-impl Way {
+impl Variant {
     fn allows(&self, starts: &[(&str, &str)]) -> bool {
-        self.starts.iter().all(|one| {
-            let mut own = starts.iter().filter(|(variable, _)| *variable == one.variable);
-            own.all(|(_, state)| one.states.iter().any(|known| known == state))
+        self.starts.iter().all(|start| {
+            let mut own = starts.iter().filter(|(variable, _)| *variable == start.variable);
+            own.all(|(_, state)| start.states.iter().any(|known| known == state))
         })
     }
 }
 
-/// The roles with nothing in the set at the node and below, whatever way is taken.
+/// The roles whose subtrees contribute no places, whichever variants are chosen.
 fn without_places(roles: &[Role]) -> Any {
     iterate((0..roles.len()).collect(), |empty| {
-        let is_empty = |way: &Way| way.places.is_empty() && way.roles().all(|role| empty.contains(&role));
-        roles.iter().positions(|role| role.ways.iter().all(is_empty)).collect()
+        let is_empty = |variant: &Variant| {
+            variant.places.is_empty() && variant.roles().all(|role| empty.contains(&role))
+        };
+        roles.iter().positions(|role| role.variants.iter().all(is_empty)).collect()
     })
 }
 
-/// Per predicate, for each tree of it that there is, the roles of `among` that accept it; `None` where there are
-/// too many.
+/// For each predicate, the subsets of `among` that are exactly the accepting roles of some tree. Returns
+/// `None` if there are too many.
 fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeMap<&'a str, BTreeSet<Any>>> {
     let mut classes: BTreeMap<&str, BTreeSet<Any>> = BTreeMap::new();
     loop {
@@ -97,13 +100,14 @@ fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeM
             for starts in starts_of(system, rule)? {
                 for below in &below {
                     let accepts = |role: &usize| {
-                        let ways = &roles[*role].ways;
+                        let variants = &roles[*role].variants;
                         roles[*role].predicate == head
-                            && ways.iter().any(|way| {
-                                let mut pairs = way.below.iter().zip(below);
-                                way.rule == rule.label
-                                    && way.allows(&starts)
-                                    && pairs.all(|(role, class)| role.is_none_or(|one| class.contains(&one)))
+                            && variants.iter().any(|variant| {
+                                let mut pairs = variant.below.iter().zip(below);
+                                variant.rule == rule.label
+                                    && variant.allows(&starts)
+                                    && pairs
+                                        .all(|(role, class)| role.is_none_or(|role| class.contains(&role)))
                             })
                     };
                     new.insert(among.iter().copied().filter(accepts).collect::<Any>());
@@ -121,27 +125,27 @@ fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeM
     }
 }
 
-/// Drops ways that no tree can take to its leaves.
+/// Drops the variants that accept no finite tree.
 fn productive(roles: &[Role]) -> Vec<Role> {
-    let leads_to = |way: &Way, ends: &Any| way.roles().all(|role| ends.contains(&role));
+    let leads_to = |variant: &Variant, ends: &Any| variant.roles().all(|role| ends.contains(&role));
     let ends = iterate(Any::new(), |ends| {
-        roles.iter().positions(|role| role.ways.iter().any(|way| leads_to(way, ends))).collect()
+        roles.iter().positions(|role| role.variants.iter().any(|variant| leads_to(variant, ends))).collect()
     });
     let mut roles = roles.to_vec();
     for role in &mut roles {
-        role.ways.retain(|way| leads_to(way, &ends));
+        role.variants.retain(|variant| leads_to(variant, &ends));
     }
     roles
 }
 
 fn round(system: &System, pattern: &Pattern) -> Option<Pattern> {
     let mut roles = productive(&pattern.roles);
-    // What is left out becomes a role of its own, so that it can be put together with others.
+    // Give omitted subtrees an explicit role, so that it can be merged with others.
     let mut nothing: BTreeMap<&str, usize> = BTreeMap::new();
     let count = roles.len();
     for predicate in system.predicates.iter() {
         nothing.insert(&predicate.name, roles.len());
-        roles.push(Role { predicate: predicate.name.clone(), ways: Vec::new() });
+        roles.push(Role { predicate: predicate.name.clone(), variants: Vec::new() });
     }
     let below = |rule: &Rule| -> Vec<usize> {
         let calls = rule.predicate_atoms();
@@ -149,18 +153,18 @@ fn round(system: &System, pattern: &Pattern) -> Option<Pattern> {
         names.filter_map(|name| nothing.get(name).copied()).collect()
     };
     for role in &mut roles[..count] {
-        for way in &mut role.ways {
-            let default = below(&system.rules[rule_named(system, &way.rule)?]);
-            for (one, default) in way.below.iter_mut().zip(default) {
-                one.get_or_insert(default);
+        for variant in &mut role.variants {
+            let default = below(&system.rules[rule_named(system, &variant.rule)?]);
+            for (child, default) in variant.below.iter_mut().zip(default) {
+                child.get_or_insert(default);
             }
         }
     }
     for rule in system.rules.iter() {
         let role = *nothing.get(system.predicates[rule.head].name.as_str())?;
         let below = below(rule).into_iter().map(Some).collect();
-        let way = Way { rule: rule.label.clone(), starts: Vec::new(), places: Vec::new(), below };
-        roles[role].ways.push(way);
+        let variant = Variant { rule: rule.label.clone(), starts: Vec::new(), places: Vec::new(), below };
+        roles[role].variants.push(variant);
     }
     let empty = without_places(&roles);
     let classes = classes(system, &roles, &empty)?;
@@ -175,68 +179,68 @@ fn round(system: &System, pattern: &Pattern) -> Option<Pattern> {
         }
     };
     let mut order = vec![BTreeSet::from([0])];
-    let mut ways: Vec<Vec<Wide>> = Vec::new();
-    while let Some(any) = order.get(ways.len()) {
-        let own = any.iter().flat_map(|role| &roles[*role].ways).map(|way| {
-            let below = way.below.iter().flatten().map(|role| canonical(BTreeSet::from([*role])));
-            (Way { below: Vec::new(), ..way.clone() }, below.collect())
+    let mut variants: Vec<Vec<Wide>> = Vec::new();
+    while let Some(any) = order.get(variants.len()) {
+        let own = any.iter().flat_map(|role| &roles[*role].variants).map(|variant| {
+            let below = variant.below.iter().flatten().map(|role| canonical(BTreeSet::from([*role])));
+            (Variant { below: Vec::new(), ..variant.clone() }, below.collect())
         });
-        let own = put_together(system, own.collect(), &canonical);
-        for one in own.iter().flat_map(|(_, below)| below) {
-            if !order.contains(one) {
-                order.push(one.clone());
+        let own = merge_variants(system, own.collect(), &canonical);
+        for child in own.iter().flat_map(|(_, below)| below) {
+            if !order.contains(child) {
+                order.push(child.clone());
             }
         }
-        ways.push(own);
+        variants.push(own);
         if order.len() > MAX_ROLES {
             return None;
         }
     }
     let is_nothing = |any: &Any| any.len() == 1 && any.iter().all(|role| *role >= count);
-    let new = order.iter().zip(ways).map(|(any, ways)| {
-        let ways = ways.into_iter().map(|(way, below)| {
+    let new = order.iter().zip(variants).map(|(any, variants)| {
+        let variants = variants.into_iter().map(|(variant, below)| {
             let number = |any: &Any| {
                 if is_nothing(any) { None } else { order.iter().position(|known| known == any) }
             };
-            Way { below: below.iter().map(number).collect(), ..way }
+            Variant { below: below.iter().map(number).collect(), ..variant }
         });
         let predicate = any.first().map_or_else(String::new, |role| roles[*role].predicate.clone());
-        Role { predicate, ways: ways.collect() }
+        Role { predicate, variants: variants.collect() }
     });
-    Some(without_references(new.collect()))
+    Some(minimized(new.collect()))
 }
 
-/// The ways, as few as can be: two that differ in one thing are one.
-fn put_together(system: &System, mut ways: Vec<Wide>, canonical: &impl Fn(Any) -> Any) -> Vec<Wide> {
-    ways.sort();
-    ways.dedup();
+/// Merges variants that differ in one child or in one initial condition, until no more can be merged.
+fn merge_variants(system: &System, mut variants: Vec<Wide>, canonical: &impl Fn(Any) -> Any) -> Vec<Wide> {
+    variants.sort();
+    variants.dedup();
     'again: loop {
-        for one in 0..ways.len() {
-            for other in one + 1..ways.len() {
-                if let Some(both) = both(system, &ways[one], &ways[other], canonical) {
-                    ways[one] = both;
-                    ways.remove(other);
+        for first in 0..variants.len() {
+            for other in first + 1..variants.len() {
+                if let Some(both) = both(system, &variants[first], &variants[other], canonical) {
+                    variants[first] = both;
+                    variants.remove(other);
                     continue 'again;
                 }
             }
         }
-        ways.sort();
-        return ways;
+        variants.sort();
+        return variants;
     }
 }
 
-/// One way that allows for what two do, and for no more.
-fn both(system: &System, one: &Wide, other: &Wide, canonical: &impl Fn(Any) -> Any) -> Option<Wide> {
-    if (&one.0.rule, &one.0.places) != (&other.0.rule, &other.0.places) {
+/// Returns a variant that is exactly the union of two, if there is one.
+fn both(system: &System, first: &Wide, other: &Wide, canonical: &impl Fn(Any) -> Any) -> Option<Wide> {
+    if (&first.0.rule, &first.0.places) != (&other.0.rule, &other.0.places) {
         return None;
     }
-    let differs: Vec<usize> = (0..one.1.len()).filter(|at| one.1[*at] != other.1[*at]).collect();
-    if one.0.starts == other.0.starts {
+    let differs: Vec<usize> = (0..first.1.len()).filter(|at| first.1[*at] != other.1[*at]).collect();
+    if first.0.starts == other.0.starts {
         return match differs[..] {
-            [] => Some(one.clone()),
+            [] => Some(first.clone()),
             [at] => {
-                let mut both = one.clone();
-                both.1[at] = canonical(one.1[at].union(&other.1[at]).copied().collect());
+                let mut both = first.clone();
+                both.1[at] = canonical(first.1[at].union(&other.1[at]).copied().collect());
                 Some(both)
             }
             _ => None,
@@ -245,37 +249,37 @@ fn both(system: &System, one: &Wide, other: &Wide, canonical: &impl Fn(Any) -> A
     if !differs.is_empty() {
         return None;
     }
-    let rule = &system.rules[rule_named(system, &one.0.rule)?];
-    let all = |way: &Way| -> Vec<Start> {
+    let rule = &system.rules[rule_named(system, &first.0.rule)?];
+    let all = |variant: &Variant| -> Vec<Start> {
         let start = |atom: &paramcheck_model::rule::InstanceAtom| {
             let variable = rule.variables[atom.variable].name.clone();
-            let known = way.starts.iter().find(|start| start.variable == variable);
+            let known = variant.starts.iter().find(|start| start.variable == variable);
             let states = &system.types[atom.component].states;
             let free = || atom.initial.iter().map(|state| states[*state].name.clone()).collect();
             Start { states: known.map_or_else(free, |start| start.states.clone()), variable }
         };
         rule.instance_atoms().map(start).collect()
     };
-    let free = all(&Way { starts: Vec::new(), ..one.0.clone() });
-    let (mut mine, theirs) = (all(&one.0), all(&other.0));
+    let free = all(&Variant { starts: Vec::new(), ..first.0.clone() });
+    let (mut mine, theirs) = (all(&first.0), all(&other.0));
     let positions: Vec<usize> = (0..mine.len()).filter(|at| mine[*at] != theirs[*at]).collect();
     let [at] = positions[..] else { return None };
     let is_in = |state: &String| mine[at].states.contains(state) || theirs[at].states.contains(state);
     mine[at].states = free[at].states.iter().filter(|state| is_in(state)).cloned().collect();
     let starts = mine.into_iter().zip(free).filter(|(start, free)| start != free).map(|(start, _)| start);
-    Some((Way { starts: starts.collect(), ..one.0.clone() }, one.1.clone()))
+    Some((Variant { starts: starts.collect(), ..first.0.clone() }, first.1.clone()))
 }
 
-/// Roles that come to the same are one (partition refinement); those that nothing leads to are dropped.
-pub(super) fn without_references(roles: Vec<Role>) -> Pattern {
-    let renumbered = |role: &Role, number: &dyn Fn(usize) -> Option<usize>| -> BTreeSet<Way> {
-        let below = |way: &Way| way.below.iter().map(|role| role.and_then(number)).collect();
-        role.ways.iter().map(|way| Way { below: below(way), ..way.clone() }).collect()
+/// Merges equivalent roles by partition refinement, and drops unreachable ones.
+pub(super) fn minimized(roles: Vec<Role>) -> Pattern {
+    let renumbered = |role: &Role, number: &dyn Fn(usize) -> Option<usize>| -> BTreeSet<Variant> {
+        let below = |variant: &Variant| variant.below.iter().map(|role| role.and_then(number)).collect();
+        role.variants.iter().map(|variant| Variant { below: below(variant), ..variant.clone() }).collect()
     };
     let mut class: Vec<usize> = vec![0; roles.len()];
     let mut count = 1;
     loop {
-        let mut numbers: BTreeMap<(&str, BTreeSet<Way>), usize> = BTreeMap::new();
+        let mut numbers: BTreeMap<(&str, BTreeSet<Variant>), usize> = BTreeMap::new();
         let next = roles.iter().map(|role| {
             let number = numbers.len();
             *numbers.entry((&role.predicate, renumbered(role, &|below| Some(class[below])))).or_insert(number)
@@ -286,21 +290,21 @@ pub(super) fn without_references(roles: Vec<Role>) -> Pattern {
         }
         count = numbers.len();
     }
-    let member = |number: usize| class.iter().position(|one| *one == number);
+    let member = |number: usize| class.iter().position(|known| *known == number);
     let mut order: Vec<usize> = class.first().copied().into_iter().collect();
     let mut position = 0;
     while let Some(role) = order.get(position).and_then(|number| member(*number)) {
         position += 1;
-        for below in roles[role].ways.iter().flat_map(|way| &way.below).flatten() {
+        for below in roles[role].variants.iter().flat_map(|variant| &variant.below).flatten() {
             if !order.contains(&class[*below]) {
                 order.push(class[*below]);
             }
         }
     }
-    let number = |role: usize| order.iter().position(|one| *one == class[role]);
+    let number = |role: usize| order.iter().position(|known| *known == class[role]);
     let kept = order.iter().filter_map(|number| member(*number)).map(|role| {
-        let ways = renumbered(&roles[role], &number);
-        Role { predicate: roles[role].predicate.clone(), ways: ways.into_iter().collect() }
+        let variants = renumbered(&roles[role], &number);
+        Role { predicate: roles[role].predicate.clone(), variants: variants.into_iter().collect() }
     });
     Pattern { roles: kept.collect() }
 }

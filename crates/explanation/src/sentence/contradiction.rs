@@ -8,7 +8,7 @@ use super::Sides;
 use crate::choose::Case;
 use crate::family::{breaks, weight};
 use crate::goal::{Goal, MAX_MARKINGS};
-use crate::telling::MAX_FAR;
+use crate::representative::MAX_SEARCH_SIZE;
 use crate::{Reason, ShownSet};
 
 /// More values are given as a range.
@@ -19,7 +19,7 @@ pub(crate) fn contradiction(reason: &Reason, (term, case): (&str, &Case), goal: 
     if let Goal::Anything = goal {
         return vec![format!(
             "no marking that is an error was found, reachable or not, in the instances that were looked at, of up \
-             to {MAX_FAR} components. So the sets are those by which the proof excludes other markings of {term}"
+             to {MAX_SEARCH_SIZE} components. So the sets are those by which the proof excludes other markings of {term}"
         )];
     }
     let count = case.errors.len();
@@ -83,12 +83,17 @@ pub(crate) fn nowhere_an_error() -> String {
 
 /// What is known of an instance that has too many markings to look at each, where others were of up to `sizes`
 /// components.
-pub(crate) fn in_large(term: &str, goal: Goal<'_>, is_enough: Option<bool>, sizes: Option<usize>) -> String {
+pub(crate) fn in_large(
+    term: &str,
+    goal: Goal<'_>,
+    is_sufficient: Option<bool>,
+    sizes: Option<usize>,
+) -> String {
     let what = match goal {
         Goal::Error(_) => "is an error",
         Goal::Fires(_) | Goal::Anything => "is one in which it is enabled",
     };
-    match (is_enough, sizes) {
+    match (is_sufficient, sizes) {
         (Some(true), _) => format!(
             "no marking of {term} in which all of this holds {what}: a search through all its markings finds \
              none"

@@ -1,8 +1,8 @@
-//! The nodes of a pattern that are named, each told from those before it.
+//! Names for the nodes of a pattern, each defined in terms of earlier names.
 //!
-//! A way that has nothing in the set and goes on at one node below only leads the way down: it needs no name. The
-//! roles that have other ways get letters, in an order in which every node is reached from one with an earlier
-//! letter, or from the root; where a way leads back to an earlier one, that is said at the later.
+//! A pass-through variant only leads down the tree, and needs no name. The roles that have other variants get
+//! letters, ordered so that every node is reached from the root or from a node with an earlier letter. An
+//! edge back to an earlier letter is described in the definition of the later one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,35 +10,36 @@ use itertools::Itertools;
 use paramcheck_model::system::System;
 
 use crate::fixpoint::reachable;
-use crate::pattern::{Pattern, Way, rules_of};
+use crate::pattern::{Pattern, Variant, rules_of};
 
-/// See the module's text.
+/// The named roles of a pattern.
 pub(super) struct Nodes<'a> {
     pub(super) system: &'a System,
     pub(super) pattern: &'a Pattern,
-    /// The roles with a name, in the order of their letters.
+    /// The named roles, in the order of their letters.
     pub(super) order: Vec<usize>,
 }
 
-/// How a node is reached from one with an earlier letter, from the root, or from itself.
+/// The position of a node relative to the root or to a named node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Reached {
-    /// It is the root.
+    /// The root itself.
     Root,
-    /// It lies directly below the root, which has nothing in the set; positions are as for `Below`.
+    /// A child of the root, which has no places. The fields are the positions and number of children, as for
+    /// `Below`.
     BelowRoot(Vec<usize>, usize),
-    /// It lies directly below a role's node, at these positions (none: at one of them, whichever) out of so many,
-    /// where that node is by these rules (none: by any that it can have).
+    /// A child of a named node. The fields are the parent's role, the positions of the child (empty for any
+    /// one), the number of children, and the parent's rules (empty for any).
     Below(usize, Vec<usize>, usize, Vec<String>),
-    /// It is that, or any further down; or any node at all, seen from the root. Where not all ways lead there, by
-    /// which they do.
+    /// The given node or any of its descendants; without a node, any node of the tree. The text lists the
+    /// rules that the path must use, if it is restricted.
     Down(Option<Box<Reached>>, Option<String>),
 }
 
 impl<'a> Nodes<'a> {
     pub(super) fn of(system: &'a System, pattern: &'a Pattern) -> Nodes<'a> {
         let mut nodes = Nodes { system, pattern, order: Vec::new() };
-        // Reverse postorder: but for ways that lead back, what is reached comes after what it is reached from.
+        // In reverse postorder, every role follows its predecessors, except along back edges.
         let (mut seen, mut post) = (BTreeSet::new(), Vec::new());
         let mut open: Vec<(usize, Vec<usize>)> = Vec::new();
         let mut roots: Vec<usize> = nodes.targets(0).into_iter().rev().collect();
@@ -60,37 +61,39 @@ impl<'a> Nodes<'a> {
         nodes
     }
 
-    /// The ways of a role that do more than lead on.
-    pub(super) fn stops(&self, role: usize) -> impl Iterator<Item = &'a Way> + Clone + use<'a> {
-        self.pattern.roles[role].ways.iter().filter(|way| !way.is_pass())
+    /// The variants of a role that are not pass-throughs.
+    pub(super) fn named_variants(&self, role: usize) -> impl Iterator<Item = &'a Variant> + Clone + use<'a> {
+        self.pattern.roles[role].variants.iter().filter(|variant| !variant.is_pass())
     }
 
-    fn passes(&self, role: usize) -> impl Iterator<Item = &'a Way> + Clone + use<'a> {
-        self.pattern.roles[role].ways.iter().filter(|way| way.is_pass())
+    fn passes(&self, role: usize) -> impl Iterator<Item = &'a Variant> + Clone + use<'a> {
+        self.pattern.roles[role].variants.iter().filter(|variant| variant.is_pass())
     }
 
-    /// The named roles that a node with `role` is, or leads to without a name between.
+    /// The named roles among `role` and the roles that it reaches through pass-throughs.
     fn targets(&self, role: usize) -> BTreeSet<usize> {
-        let seen = reachable([role], |role| self.passes(role).flat_map(Way::roles));
-        seen.into_iter().filter(|role| self.stops(*role).next().is_some()).collect()
+        let seen = reachable([role], |role| self.passes(role).flat_map(Variant::roles));
+        seen.into_iter().filter(|role| self.named_variants(*role).next().is_some()).collect()
     }
 
     /// The named roles next below one that are there whichever of its ways a node has.
     pub(super) fn needed_below(&self, role: usize) -> BTreeSet<usize> {
-        let ways = self.stops(role).map(|way| -> BTreeSet<usize> {
-            let below = way.below.iter().flatten().map(|below| self.targets(*below));
+        let variants = self.named_variants(role).map(|variant| -> BTreeSet<usize> {
+            let below = variant.below.iter().flatten().map(|below| self.targets(*below));
             below.filter(|targets| targets.len() == 1).flatten().collect()
         });
-        ways.reduce(|one, other| one.intersection(&other).copied().collect()).unwrap_or_default()
+        variants.reduce(|first, other| first.intersection(&other).copied().collect()).unwrap_or_default()
     }
 
     /// Whether some nodes that a role lies directly below have no child, so that it need not be there.
     pub(super) fn may_lack(&self, role: usize) -> bool {
         let (forward, _) = self.reached(role);
-        let is_direct = forward.iter().all(|one| matches!(one, Reached::Below(..)));
+        let is_direct = forward.iter().all(|reached| matches!(reached, Reached::Below(..)));
         is_direct
-            && forward.iter().any(|one| match one {
-                Reached::Below(from, ..) => self.stops(*from).any(|way| way.below.is_empty()),
+            && forward.iter().any(|reached| match reached {
+                Reached::Below(from, ..) => {
+                    self.named_variants(*from).any(|variant| variant.below.is_empty())
+                }
                 _ => false,
             })
     }
@@ -99,51 +102,54 @@ impl<'a> Nodes<'a> {
     pub(super) fn is_the_only(&self, role: usize) -> bool {
         let predicate = &self.pattern.roles[role].predicate;
         let like = self.pattern.roles.iter().enumerate();
-        let beside: BTreeSet<&str> = (like.filter(|(_, one)| one.predicate == *predicate))
+        let beside: BTreeSet<&str> = (like.filter(|(_, other)| other.predicate == *predicate))
             .filter(|(other, _)| self.is_beside(role, *other))
-            .flat_map(|(_, one)| one.ways.iter().map(|way| way.rule.as_str()))
+            .flat_map(|(_, other)| other.variants.iter().map(|variant| variant.rule.as_str()))
             .collect();
         rules_of(self.system, predicate).iter().any(|rule| !beside.contains(rule.label.as_str()))
     }
 
     /// Whether what may have a role below it may have another there instead.
     fn is_beside(&self, role: usize, other: usize) -> bool {
-        let mut ways = self
-            .pattern
-            .roles
-            .iter()
-            .flat_map(|one| one.ways.iter().map(move |way| (one.ways.as_slice(), way)));
+        let mut variants =
+            self.pattern.roles.iter().flat_map(|owner| {
+                owner.variants.iter().map(move |variant| (owner.variants.as_slice(), variant))
+            });
         role == other
-            || ways.any(|(all, way)| {
-                let at = way.below.iter().position(|below| *below == Some(role));
+            || variants.any(|(all, variant)| {
+                let at = variant.below.iter().position(|below| *below == Some(role));
                 at.is_some_and(|at| {
-                    all.iter().any(|one| one.rule == way.rule && one.below.get(at) == Some(&Some(other)))
+                    all.iter().any(|sibling| {
+                        sibling.rule == variant.rule && sibling.below.get(at) == Some(&Some(other))
+                    })
                 })
             })
     }
 
-    /// The named roles next below one, the last first.
+    /// The nearest named roles below `role`, in reverse order.
     fn next(&self, role: usize) -> Vec<usize> {
-        let below = self.stops(role).flat_map(Way::roles);
+        let below = self.named_variants(role).flat_map(Variant::roles);
         let mut all = below.flat_map(|below| self.targets(below)).unique().collect_vec();
         all.reverse();
         all
     }
 
-    /// The position of a named role in `order`. Every role that `targets` gives for the root, or below a named role,
-    /// is there.
+    /// The position of a named role in `order`, which has every role that `targets` returns for the root or
+    /// below a named role.
     fn position(&self, role: usize) -> usize {
-        let position = self.order.iter().position(|one| *one == role);
+        let position = self.order.iter().position(|named| *named == role);
         position.unwrap_or_else(|| unreachable!("role {role} has no name"))
     }
 
-    /// The name of a node. Names of component types are passed over: nobody could read "the A of A".
+    /// The name of a node. Letters that are names of component types are skipped, to avoid "A at A".
     pub(super) fn letter(&self, role: usize) -> String {
-        let mut free = (0..).map(letter).filter(|name| self.system.types.iter().all(|one| one.name != *name));
+        let mut free = (0..)
+            .map(letter)
+            .filter(|name| self.system.types.iter().all(|component| component.name != *name));
         free.nth(self.position(role)).unwrap_or_else(|| unreachable!("there are infinitely many letters"))
     }
 
-    /// The letters of what a node with `role` is or leads to: `B`, `B or C`.
+    /// The letters of the targets of `role`, as in `B` or `B or C`.
     pub(super) fn letters(&self, role: usize) -> String {
         let mut letters: Vec<String> =
             self.targets(role).into_iter().map(|target| self.letter(target)).collect();
@@ -151,12 +157,12 @@ impl<'a> Nodes<'a> {
         letters.join(" or ")
     }
 
-    /// How `role` is reached from `from`, directly or over nodes without a name.
+    /// The positions of `role` relative to `from`, directly or through unnamed nodes.
     fn reached_from(&self, from: usize, role: usize) -> BTreeSet<Reached> {
         let mut rules: BTreeMap<(Vec<usize>, usize, bool, usize), BTreeSet<&str>> = BTreeMap::new();
-        for way in self.stops(from) {
+        for variant in self.named_variants(from) {
             let mut positions: BTreeMap<(bool, usize), Vec<usize>> = BTreeMap::new();
-            for (position, below) in way.below.iter().enumerate() {
+            for (position, below) in variant.below.iter().enumerate() {
                 let Some(below) = below.filter(|below| self.targets(*below).contains(&role)) else {
                     continue;
                 };
@@ -164,16 +170,16 @@ impl<'a> Nodes<'a> {
                 positions.entry((is_direct, below)).or_default().push(position);
             }
             for ((is_direct, below), positions) in positions {
-                let key = (positions, way.below.len(), is_direct, below);
-                rules.entry(key).or_default().insert(&way.rule);
+                let key = (positions, variant.below.len(), is_direct, below);
+                rules.entry(key).or_default().insert(&variant.rule);
             }
         }
-        let all: BTreeSet<&str> = self.stops(from).map(|way| way.rule.as_str()).collect();
+        let all: BTreeSet<&str> = self.named_variants(from).map(|variant| variant.rule.as_str()).collect();
         let found = rules.into_iter().map(|((positions, count, is_direct, below), rules)| {
-            // Rules below which there is no node need not be left out.
+            // Rules without children need not be ruled out explicitly.
             let can_lead = |rule: &&&str| {
-                let mut known = self.system.rules.iter().filter(|one| one.label == ***rule);
-                known.any(|one| one.predicate_atoms().count() > 0)
+                let mut known = self.system.rules.iter().filter(|known| known.label == ***rule);
+                known.any(|known| known.predicate_atoms().count() > 0)
             };
             let is_all = all.iter().filter(can_lead).all(|rule| rules.contains(rule));
             let rules = if is_all { Vec::new() } else { rules.into_iter().map(str::to_owned).collect() };
@@ -183,24 +189,27 @@ impl<'a> Nodes<'a> {
         one_of(found.collect())
     }
 
-    /// How a role is reached: from the root and earlier letters, then from itself and later ones.
+    /// The positions of `role` relative to the root and earlier letters, and its positions relative to
+    /// itself.
     pub(super) fn reached(&self, role: usize) -> (BTreeSet<Reached>, BTreeSet<Reached>) {
         let mut forward = BTreeSet::new();
         if self.targets(0).contains(&role) {
-            let is_short = self.stops(0).next().is_none()
+            let is_short = self.named_variants(0).next().is_none()
                 && self
                     .passes(0)
-                    .flat_map(|way| way.below.iter().flatten())
-                    .all(|one| self.passes(*one).next().is_none());
+                    .flat_map(|variant| variant.below.iter().flatten())
+                    .all(|child| self.passes(*child).next().is_none());
             match self.passes(0).next() {
                 None => {
                     forward.insert(Reached::Root);
                 }
                 Some(_) if is_short => {
-                    for way in self.passes(0) {
-                        let positions = way.below.iter().enumerate().filter(|(_, one)| **one == Some(role));
-                        forward
-                            .extend(positions.map(|(at, _)| Reached::BelowRoot(vec![at], way.below.len())));
+                    for variant in self.passes(0) {
+                        let positions =
+                            variant.below.iter().enumerate().filter(|(_, child)| **child == Some(role));
+                        forward.extend(
+                            positions.map(|(at, _)| Reached::BelowRoot(vec![at], variant.below.len())),
+                        );
                     }
                 }
                 Some(_) => {
@@ -215,15 +224,15 @@ impl<'a> Nodes<'a> {
         (forward, self.reached_from(role, role))
     }
 
-    /// The earlier roles that a role leads back to, and how.
+    /// The earlier roles that recur below `role`, with their positions.
     fn leads_back(&self, role: usize) -> Vec<(usize, BTreeSet<Reached>)> {
-        let earlier = self.order.iter().copied().take_while(|one| *one != role);
-        let all = earlier.map(|one| (one, self.reached_from(role, one)));
+        let earlier = self.order.iter().copied().take_while(|earlier| *earlier != role);
+        let all = earlier.map(|earlier| (earlier, self.reached_from(role, earlier)));
         all.filter(|(_, reached)| !reached.is_empty()).collect()
     }
 
-    /// By which rules a way leads down from a node with `role`, unless all ways do: that is, unless from every node
-    /// on, the same roles with names can be reached for each predicate.
+    /// Lists the rules that a path down from `role` may use. Returns `None` if the path is unrestricted,
+    /// which means that all nodes of one predicate can take the same named roles.
     fn only_by(&self, role: usize) -> Option<String> {
         let start = (self.pattern.roles[role].predicate.as_str(), BTreeSet::from([role]));
         let mut known = vec![start];
@@ -232,17 +241,20 @@ impl<'a> Nodes<'a> {
         let mut used: BTreeSet<(&str, usize, usize)> = BTreeSet::new();
         while let Some((predicate, roles)) = known.get(position).cloned() {
             position += 1;
-            let own = roles.iter().flat_map(|one| self.stops(*one).map(move |way| (*one, way.rule.as_str())));
+            let own = roles.iter().flat_map(|from| {
+                self.named_variants(*from).map(move |variant| (*from, variant.rule.as_str()))
+            });
             let own: BTreeSet<(usize, &str)> = own.collect();
             is_free &= *offers.entry(predicate).or_insert_with(|| own.clone()) == own;
             for rule in rules_of(self.system, predicate) {
                 let calls: Vec<_> = rule.predicate_atoms().collect();
                 for (at, call) in calls.iter().enumerate() {
-                    let passes = roles.iter().flat_map(|one| self.passes(*one));
-                    let passes = passes.filter(|way| way.rule == rule.label);
-                    let free = passes.clone().filter(|way| way.starts.is_empty());
-                    let next: BTreeSet<usize> = free.filter_map(|way| way.below.get(at).copied()?).collect();
-                    if passes.filter_map(|way| way.below.get(at).copied()?).next().is_some() {
+                    let passes = roles.iter().flat_map(|from| self.passes(*from));
+                    let passes = passes.filter(|variant| variant.rule == rule.label);
+                    let free = passes.clone().filter(|variant| variant.starts.is_empty());
+                    let next: BTreeSet<usize> =
+                        free.filter_map(|variant| variant.below.get(at).copied()?).collect();
+                    if passes.filter_map(|variant| variant.below.get(at).copied()?).next().is_some() {
                         used.insert((&rule.label, at, calls.len()));
                     }
                     let next = (self.system.predicates[call.predicate].name.as_str(), next);
@@ -259,7 +271,7 @@ impl<'a> Nodes<'a> {
         (!is_free).then(|| words.collect::<Vec<_>>().join(" or "))
     }
 
-    /// Each named node: where it is.
+    /// The definition of each named node, one per line.
     pub(super) fn lines(&self) -> Vec<String> {
         let mut lines: Vec<String> = (self.order.iter())
             .map(|role| format!("{}: {}", self.letter(*role), self.where_is(*role)))
@@ -278,30 +290,30 @@ impl<'a> Nodes<'a> {
             Some(Reached::Down(None, _)) => Some(self.rules(role)),
             _ => self.by(role),
         };
-        // "Any node by R", where nothing else is to be said.
+        // If the position is unrestricted, the rules go into the phrase "any node".
         let is_any = matches!(Vec::from_iter(&forward)[..], [Reached::Down(..)]);
-        let places = forward.iter().map(|one| self.phrase(one)).join(" or ");
+        let places = forward.iter().map(|position| self.phrase(position)).join(" or ");
         let mut text = match by {
             Some(by) if is_any => places.replacen("any node", &format!("any node by {by}"), 1),
-            // Where other nodes have conditions, its own rules come first: one could take them for another's.
+            // If other nodes have conditions, put this node's rules first, so that the two are not confused.
             Some(by) if places.contains(" is by ") => format!("a node by {by}, namely {places}"),
             Some(by) => format!("{places}, by {by}"),
             None => places,
         };
-        let own: Vec<String> = own.iter().map(|one| self.below_it(one)).collect();
+        let own: Vec<String> = own.iter().map(|position| self.below_it(position)).collect();
         if !own.is_empty() {
             text = format!("{text}; then {}, and so on down", own.join(" or "));
         }
         for (earlier, reached) in self.leads_back(role) {
-            let reached: Vec<String> = reached.iter().map(|one| self.below_it(one)).collect();
+            let reached: Vec<String> = reached.iter().map(|position| self.below_it(position)).collect();
             text = format!("{text}; {} may be as {} again", reached.join(" or "), self.letter(earlier));
         }
         text
     }
 
-    /// The rules of a named node, unless it may have any.
+    /// The rules of a named node, unless it may use any rule of its predicate.
     pub(super) fn by(&self, role: usize) -> Option<String> {
-        let words: BTreeSet<String> = self.stops(role).map(with_starts).collect();
+        let words: BTreeSet<String> = self.named_variants(role).map(with_starts).collect();
         let all = rules_of(self.system, &self.pattern.roles[role].predicate);
         let is_free = all.iter().all(|rule| words.contains(&rule.label));
         (!is_free).then(|| self.rules(role))
@@ -309,7 +321,7 @@ impl<'a> Nodes<'a> {
 
     /// The rules of a named node.
     pub(super) fn rules(&self, role: usize) -> String {
-        let words: BTreeSet<String> = self.stops(role).map(with_starts).collect();
+        let words: BTreeSet<String> = self.named_variants(role).map(with_starts).collect();
         Vec::from_iter(words).join(" or ")
     }
 
@@ -333,7 +345,7 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// As [`Nodes::phrase`], seen from the node itself.
+    /// Like [`Nodes::phrase`], relative to the node that is being defined.
     fn below_it(&self, reached: &Reached) -> String {
         match reached {
             Reached::Root | Reached::BelowRoot(..) => "the root".to_owned(),
@@ -348,43 +360,45 @@ impl<'a> Nodes<'a> {
         }
     }
 
-    /// Whether a tree has one such set at most: no node has two ways to go on.
+    /// Whether a tree has at most one set of the pattern, because no node matches two variants.
     pub(super) fn is_one_set(&self) -> bool {
-        let excludes = |one: &Way, other: &Way| {
-            let mut starts = one.starts.iter();
+        let excludes = |first: &Variant, other: &Variant| {
+            let mut starts = first.starts.iter();
             starts.any(|start| {
                 let same = other.starts.iter().find(|other| other.variable == start.variable);
                 same.is_some_and(|same| !same.states.iter().any(|state| start.states.contains(state)))
             })
         };
         self.pattern.roles.iter().all(|role| {
-            let later = |at: usize| role.ways[at + 1..].iter();
-            let mut ways = role.ways.iter().enumerate();
-            ways.all(|(at, one)| later(at).all(|other| one.rule != other.rule || excludes(one, other)))
+            let later = |at: usize| role.variants[at + 1..].iter();
+            let mut variants = role.variants.iter().enumerate();
+            variants
+                .all(|(at, first)| later(at).all(|other| first.rule != other.rule || excludes(first, other)))
         })
     }
 
-    /// Whether more is left open than where the first node is.
+    /// Whether the pattern has choices other than the position of its first node.
     fn is_ambiguous(&self) -> bool {
         let reached = self.order.iter().flat_map(|role| {
             let (forward, own) = self.reached(*role);
             forward.into_iter().chain(own)
         });
-        let far = reached.filter(|one| matches!(one, Reached::Down(..))).count();
+        let far = reached.filter(|position| matches!(position, Reached::Down(..))).count();
         let chooses = |role: &usize| {
-            let rules: BTreeSet<_> = self.stops(*role).map(|way| (&way.rule, &way.starts)).collect();
-            rules.len() < self.stops(*role).count()
+            let rules: BTreeSet<_> =
+                self.named_variants(*role).map(|variant| (&variant.rule, &variant.starts)).collect();
+            rules.len() < self.named_variants(*role).count()
         };
         let near = self.order.iter().flat_map(|role| self.reached(*role).0);
-        let near: Vec<_> = near.filter(|one| matches!(one, Reached::BelowRoot(..))).collect();
+        let near: Vec<_> = near.filter(|position| matches!(position, Reached::BelowRoot(..))).collect();
         let is_one_of = matches!(&near[..], [Reached::BelowRoot(positions, 2..)] if positions.is_empty());
         far > 1 || near.len() > 1 || is_one_of || self.order.iter().any(chooses)
     }
 }
 
-/// Where a node may be at each of the positions by turns, that is said at once.
+/// Replaces a complete list of alternative child positions by "one of the children".
 fn one_of(reached: BTreeSet<Reached>) -> BTreeSet<Reached> {
-    let any = |one: &Reached| match one {
+    let any = |position: &Reached| match position {
         Reached::BelowRoot(positions, count) if positions.len() == 1 => {
             Some(Reached::BelowRoot(Vec::new(), *count))
         }
@@ -393,37 +407,39 @@ fn one_of(reached: BTreeSet<Reached>) -> BTreeSet<Reached> {
         }
         _ => None,
     };
-    let merged = reached.iter().map(|one| match (any(one), one) {
+    let merged = reached.iter().map(|position| match (any(position), position) {
         (Some(any_of), Reached::BelowRoot(_, count) | Reached::Below(_, _, count, _)) => {
             let like = reached.iter().filter(|other| any(other).as_ref() == Some(&any_of)).count();
-            if *count > 1 && like == *count { any_of } else { one.clone() }
+            if *count > 1 && like == *count { any_of } else { position.clone() }
         }
-        _ => one.clone(),
+        _ => position.clone(),
     });
     merged.collect()
 }
 
-/// A rule, and where its components start if that matters.
-pub(super) fn with_starts(way: &Way) -> String {
-    let starts =
-        way.starts.iter().map(|one| format!("{} starts in {}", one.variable, one.states.join(" or ")));
+/// The rule of a variant, followed by its conditions on initial states.
+pub(super) fn with_starts(variant: &Variant) -> String {
+    let starts = variant
+        .starts
+        .iter()
+        .map(|start| format!("{} starts in {}", start.variable, start.states.join(" or ")));
     let starts: Vec<String> = starts.collect();
     match starts.is_empty() {
-        true => way.rule.clone(),
-        false => format!("{} where {}", way.rule, starts.join(" and ")),
+        true => variant.rule.clone(),
+        false => format!("{} where {}", variant.rule, starts.join(" and ")),
     }
 }
 
-/// `the first node`, `both nodes`.
+/// Describes child positions, as in `the first child` or `both children`.
 fn which(positions: &[usize], count: usize) -> String {
     match (positions, count) {
         (_, 1) => "the node".to_owned(),
         ([], _) => "one of the nodes".to_owned(),
-        ([one], _) => format!("the {} node", ordinal(*one)),
+        ([position], _) => format!("the {} node", ordinal(*position)),
         (all, 2) if all.len() == 2 => "both nodes".to_owned(),
         (all, count) if all.len() == count => "all nodes".to_owned(),
         (all, _) => {
-            let words: Vec<String> = all.iter().map(|one| ordinal(*one)).collect();
+            let words: Vec<String> = all.iter().map(|position| ordinal(*position)).collect();
             format!("the {} node", words.join(" and the "))
         }
     }
@@ -436,7 +452,7 @@ pub(super) fn ordinal(position: usize) -> String {
     }
 }
 
-/// The name of a node: `A`, `B` …
+/// The name of the node with this number: `A`, `B` and so on.
 fn letter(number: usize) -> String {
     match u8::try_from(number) {
         Ok(number @ 0..26) => char::from(b'A' + number).to_string(),

@@ -11,7 +11,7 @@ use paramcheck_model::system::System;
 use super::enumeration;
 use super::nodes::{Nodes, ordinal, with_starts};
 use super::sums::Sides;
-use crate::pattern::{Pattern, Places, Way, Weighted};
+use crate::pattern::{Pattern, Places, Variant, Weighted};
 
 /// A rule and a variable for which it makes a component.
 type Made<'a> = (&'a str, &'a str);
@@ -46,10 +46,10 @@ pub(crate) fn words(system: &System, pattern: &Pattern, is_everywhere: bool, is_
             continue;
         }
         let mut lines: BTreeMap<(&str, &[Weighted]), BTreeSet<BTreeSet<Made<'_>>>> = BTreeMap::new();
-        for way in nodes.stops(*role) {
+        for variant in nodes.named_variants(*role) {
             let mut own: BTreeMap<(&str, &[Weighted]), BTreeSet<Made<'_>>> = BTreeMap::new();
-            for Places { variable, component, states } in &way.places {
-                own.entry((component, states)).or_default().insert((&way.rule, variable));
+            for Places { variable, component, states } in &variant.places {
+                own.entry((component, states)).or_default().insert((&variant.rule, variable));
             }
             for (key, made) in own {
                 lines.entry(key).or_default().insert(made);
@@ -89,24 +89,24 @@ pub(crate) fn words(system: &System, pattern: &Pattern, is_everywhere: bool, is_
 /// Where ways of a node by one rule can't be told by the nodes that come next: a line per way, with its
 /// condition; where that is the same for several, `either …`, `or …`.
 fn alternatives(nodes: &Nodes<'_>, role: usize, sides: Option<Sides>) -> Vec<String> {
-    let ways: Vec<&Way> = nodes.stops(role).collect();
-    let key = |way: &Way| (way.rule.clone(), letters_below(nodes, way));
-    let is_told = |(at, one): (usize, &&Way)| {
-        ways[..at].iter().all(|other| key(other) != key(one) || other.places == one.places)
+    let variants: Vec<&Variant> = nodes.named_variants(role).collect();
+    let key = |variant: &Variant| (variant.rule.clone(), letters_below(nodes, variant));
+    let is_told = |(at, one): (usize, &&Variant)| {
+        variants[..at].iter().all(|other| key(other) != key(one) || other.places == one.places)
     };
-    if ways.iter().enumerate().all(is_told) {
+    if variants.iter().enumerate().all(is_told) {
         return Vec::new();
     }
     // What a node has under a condition, in the order of the rules; where it may have several, each gives a set.
     let mut by_condition: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for way in &ways {
-        let own = way.places.iter().flat_map(|Places { variable, component, states }| {
+    for variant in &variants {
+        let own = variant.places.iter().flat_map(|Places { variable, component, states }| {
             let states = states_of(states, sides).into_iter();
             states.map(move |states| format!("{states} of the {component} {variable}"))
         });
         let own: Vec<String> = own.collect();
         let own = if own.is_empty() { "nothing".to_owned() } else { own.join("; ") };
-        by_condition.entry(condition(nodes, role, way, &ways)).or_default().insert(own);
+        by_condition.entry(condition(nodes, role, variant, &variants)).or_default().insert(own);
     }
     let lines = by_condition.into_iter().flat_map(|(condition, all)| {
         let count = all.len();
@@ -120,18 +120,18 @@ fn alternatives(nodes: &Nodes<'_>, role: usize, sides: Option<Sides>) -> Vec<Str
 }
 
 /// The positions at which a way continues, each with the letters of the nodes there.
-fn letters_below(nodes: &Nodes<'_>, way: &Way) -> Vec<(usize, String)> {
-    way.below.iter().enumerate().filter_map(|(at, role)| Some((at, nodes.letters((*role)?)))).collect()
+fn letters_below(nodes: &Nodes<'_>, variant: &Variant) -> Vec<(usize, String)> {
+    variant.below.iter().enumerate().filter_map(|(at, role)| Some((at, nodes.letters((*role)?)))).collect()
 }
 
 /// `C by Chain.1`, and where another way by this rule goes on elsewhere, where this one does.
-fn condition(nodes: &Nodes<'_>, role: usize, way: &Way, ways: &[&Way]) -> String {
-    let own = letters_below(nodes, way);
-    let by = format!("{} by {}", nodes.letter(role), with_starts(way));
-    if ways.iter().all(|other| other.rule != way.rule || letters_below(nodes, other) == own) {
+fn condition(nodes: &Nodes<'_>, role: usize, variant: &Variant, variants: &[&Variant]) -> String {
+    let own = letters_below(nodes, variant);
+    let by = format!("{} by {}", nodes.letter(role), with_starts(variant));
+    if variants.iter().all(|other| other.rule != variant.rule || letters_below(nodes, other) == own) {
         return by;
     }
-    format!("{by}, where {}", goes_on(way.below.len(), &own))
+    format!("{by}, where {}", continues(variant.below.len(), &own))
 }
 
 /// `the Inner`, `the Inner or Leaf`, `the End, Inner or Leaf x`.
@@ -150,30 +150,31 @@ fn in_which(
     (component, states): (&str, &[Weighted]),
     made: &BTreeSet<Made<'_>>,
 ) -> String {
-    let ways = nodes.stops(role).filter(|way| made.iter().any(|(rule, _)| way.rule == **rule));
+    let variants =
+        nodes.named_variants(role).filter(|variant| made.iter().any(|(rule, _)| variant.rule == **rule));
     let (mut with, mut without) = (BTreeSet::new(), BTreeSet::new());
-    for way in ways {
-        let own = way.places.iter().filter(|one| one.component == component && one.states == states);
-        let own: BTreeSet<Made<'_>> = own.map(|one| (way.rule.as_str(), one.variable.as_str())).collect();
+    for variant in variants {
+        let own = variant.places.iter().filter(|one| one.component == component && one.states == states);
+        let own: BTreeSet<Made<'_>> = own.map(|one| (variant.rule.as_str(), one.variable.as_str())).collect();
         let has = own.is_subset(made) && !own.is_empty();
-        let on = letters_below(nodes, way);
+        let on = letters_below(nodes, variant);
         if has {
-            with.insert((way.below.len(), on));
+            with.insert((variant.below.len(), on));
         } else {
-            without.insert((way.below.len(), on));
+            without.insert((variant.below.len(), on));
         }
     }
     match without.is_empty() {
         true => String::new(),
         false => {
-            let words: Vec<String> = with.iter().map(|(count, on)| goes_on(*count, on)).collect();
+            let words: Vec<String> = with.iter().map(|(count, on)| continues(*count, on)).collect();
             format!(", where {}", words.join(", or "))
         }
     }
 }
 
 /// `the first node below is B`, of so many below.
-fn goes_on(count: usize, on: &[(usize, String)]) -> String {
+fn continues(count: usize, on: &[(usize, String)]) -> String {
     if on.is_empty() {
         return "the set ends there".to_owned();
     }
@@ -198,7 +199,7 @@ fn component_of(
         let atoms = rules.flat_map(|rule| rule.instance_atoms());
         atoms.filter(|atom| system.types[atom.component].name == component).count()
     };
-    let rules: BTreeSet<&str> = nodes.stops(role).map(|way| way.rule.as_str()).collect();
+    let rules: BTreeSet<&str> = nodes.named_variants(role).map(|variant| variant.rule.as_str()).collect();
     let makers: BTreeSet<&str> = rules.into_iter().filter(|rule| makes(rule) > 0).collect();
     let used: BTreeSet<&str> = made.iter().map(|(rule, _)| *rule).collect();
     let per_rule = |rule: &str| -> Vec<&str> {

@@ -55,7 +55,7 @@ pub(super) fn subject(nodes: &Nodes<'_>) -> String {
     // The first node is any of its rules, the others may restrict what is below it.
     let is_restricted = |role: &usize| {
         let is_any = matches!(nodes.reached(*role).0.first(), Some(Reached::Down(None, _)));
-        let has_starts = nodes.stops(*role).any(|way| !way.starts.is_empty());
+        let has_starts = nodes.named_variants(*role).any(|variant| !variant.starts.is_empty());
         has_starts || !is_any && nodes.by(*role).is_some()
     };
     // Nodes below which the set may end, or go on elsewhere, need not be there.
@@ -89,7 +89,7 @@ fn if_there(part: &str) -> String {
 
 /// The types of which a node has components in the set.
 fn types<'a>(nodes: &Nodes<'a>, role: usize) -> Vec<&'a str> {
-    let places = nodes.stops(role).flat_map(|way| &way.places);
+    let places = nodes.named_variants(role).flat_map(|variant| &variant.places);
     places.map(|places| places.component.as_str()).unique().collect()
 }
 
@@ -125,7 +125,7 @@ fn is_below_named(reached: &Reached) -> bool {
 fn part(nodes: &Nodes<'_>, role: usize, types: &[&str], last: Option<(usize, &str)>) -> String {
     let (forward, own) = nodes.reached(role);
     // Several rules make one component each, one rule may make several.
-    let is_choice = nodes.stops(role).all(|way| way.places.len() <= 1);
+    let is_choice = nodes.named_variants(role).all(|variant| variant.places.len() <= 1);
     let listed = |word: &str| types.join(&format!(" {word} "));
     let some = listed(if is_choice { "or" } else { "and" });
     let all = listed("and");
@@ -168,7 +168,8 @@ fn part(nodes: &Nodes<'_>, role: usize, types: &[&str], last: Option<(usize, &st
     let first = match (forward.first(), &below[..]) {
         (Some(Reached::Root), _) => format!("the {all}"),
         (Some(Reached::Down(None, None)), _) => {
-            let rules: BTreeSet<&str> = nodes.stops(role).map(|way| way.rule.as_str()).collect();
+            let rules: BTreeSet<&str> =
+                nodes.named_variants(role).map(|variant| variant.rule.as_str()).collect();
             let makers = nodes.system.rules.iter().filter(|rule| !rules.contains(rule.label.as_str()));
             let mut others = makers.flat_map(|rule| rule.instance_atoms());
             let is_all = !others.any(|one| types.contains(&nodes.system.types[one.component].name.as_str()));

@@ -88,10 +88,10 @@ impl Sides {
     /// The states of one component, a text per side: ``left: [`w1`] + 2·[`all` or `ready`]``.
     pub(super) fn terms(self, states: &[Weighted]) -> Vec<String> {
         let of_side = |is_left: bool| {
-            let own = states.iter().filter(|one| (one.weight > 0) == is_left);
+            let own = states.iter().filter(|weighted| (weighted.weight > 0) == is_left);
             let mut by_weight: BTreeMap<i64, Vec<String>> = BTreeMap::new();
-            for one in own {
-                by_weight.entry(one.weight.abs()).or_default().push(format!("`{}`", one.state));
+            for weighted in own {
+                by_weight.entry(weighted.weight.abs()).or_default().push(format!("`{}`", weighted.state));
             }
             let terms: Vec<String> =
                 by_weight.into_iter().map(|(weight, states)| term(weight, &states.join(" or "))).collect();
@@ -133,9 +133,14 @@ impl Steps {
         set: &Set,
         happens: impl Fn(&NetTransition) -> bool,
     ) {
-        let choices = net.quantified_interactions().iter().flat_map(|one| {
-            let (node, rule, interaction) = (one.node, one.rule, Some(one.interaction));
-            one.choices().take(MAX_CHOICES).map(move |moves| NetTransition { node, rule, interaction, moves })
+        let choices = net.quantified_interactions().iter().flat_map(|quantified| {
+            let (node, rule, interaction) = (quantified.node, quantified.rule, Some(quantified.interaction));
+            quantified.choices().take(MAX_CHOICES).map(move |moves| NetTransition {
+                node,
+                rule,
+                interaction,
+                moves,
+            })
         });
         for transition in net.transitions().iter().cloned().chain(choices).filter(happens) {
             let mut changes: Vec<(Change, String)> = Vec::new();
@@ -207,12 +212,13 @@ impl Steps {
 
 /// `adds 1 on the left and takes 2 on the right`.
 fn adds(left: i64, right: i64, sides: Sides) -> String {
-    let one = |change: i64, side: &str| match change {
+    let phrase = |change: i64, side: &str| match change {
         0 => None,
         1.. => Some(format!("adds {change}{side}")),
         _ => Some(format!("takes {}{side}", -change)),
     };
     let names = if sides.are_two() { [" on the left", " on the right"] } else { [""; 2] };
-    let parts: Vec<String> = [one(left, names[0]), one(right, names[1])].into_iter().flatten().collect();
+    let parts: Vec<String> =
+        [phrase(left, names[0]), phrase(right, names[1])].into_iter().flatten().collect();
     parts.join(" and ")
 }

@@ -23,7 +23,7 @@ use super::instance::Instance;
 use super::pictures::{self, Scene};
 use super::{Evidence, words};
 
-/// Kinds of invariants that may give a proof that is easier to follow, the clearest first.
+/// Kinds of invariants that may give a simpler proof, in order of preference.
 const CLEAR: [&[InvariantKind]; 3] =
     [&[InvariantKind::MUTEX], &[InvariantKind::SIPHON], &[InvariantKind::TRAP, InvariantKind::MUTEX]];
 
@@ -115,8 +115,9 @@ impl Explainer<'_> {
                 pictures::framed(Scene { system, tree, net, marking }, differing)
             })
         };
-        let reachable =
-            nearest.as_ref().and_then(|one| picture("The most similar reachable state", &one.marking));
+        let reachable = nearest
+            .as_ref()
+            .and_then(|nearest| picture("The most similar reachable state", &nearest.marking));
         let pictures =
             picture("The potential counterexample", &candidate.marking).into_iter().chain(reachable);
         Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
@@ -134,7 +135,8 @@ impl Explainer<'_> {
             }
             _ => return Ok(Explanation::default()),
         };
-        let (claim, tree) = ((&verdict.live.form, &proved.fairness), chosen.as_ref().map(|one| &one.tree));
+        let (claim, tree) =
+            ((&verdict.live.form, &proved.fairness), chosen.as_ref().map(|instance| &instance.tree));
         let explained = live::explain(system, claim, &proved.certificate, tree, budget)?;
         let remarks = liveness_argument(&explained);
         let instance = match (chosen, explained.instance) {
@@ -213,7 +215,8 @@ fn liveness_argument(explained: &LivenessExplanation) -> Vec<String> {
         remarks.push("the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let mut sentences = argument.iter().map(|one| format!("\n{}{}", "- ".repeat(one.depth + 1), one.text));
+    let mut sentences =
+        argument.iter().map(|sentence| format!("\n{}{}", "- ".repeat(sentence.depth + 1), sentence.text));
     if !argument.is_empty() {
         remarks.push(format!("for example, in {instance}:{}", sentences.join("")));
     }

@@ -1,7 +1,8 @@
-//! Whether every step keeps every set that the productions of a crowd derive, over all rewriting trees.
+//! A check that every step preserves every set of a symmetric group, over all rewriting trees.
 //!
-//! From the leaves up, each shape collects what its sets can show. A set that some step breaks is followed on, for
-//! it may be a part of no whole set; it counts if it arrives at the root.
+//! The projections of each shape's sets are collected bottom-up. A partial set that some step does not
+//! preserve is still propagated, because it may not extend to a complete set. The check fails only if such a
+//! set reaches the root.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,21 +19,22 @@ use crate::grammar::join::Steps;
 use crate::grammar::quantified_interaction::QuantifiedInteractions;
 use crate::grammar::{Content, Dropped, Production};
 
-/// With more nodes to be looked at, a crowd is given up.
+/// The maximum number of combinations of a production and its children. Beyond it, the group is rejected.
 const MAX_NODES: usize = 20_000;
 
-/// What a set shows at a node.
+/// The information about a partial set that is visible at the root of its subtree.
 #[derive(Clone, PartialEq)]
-struct Shown {
+struct Interface {
     parameters: Vec<Content>,
     summary: Summary,
     is_kept: bool,
 }
 
-/// If all sets are kept: the dropped interactions that this may rest on.
+/// Returns the dead transitions that the group may rely on, or `None` unless all its sets are shown to be
+/// preserved.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(super) fn holds(
     system: &System,
     dropped: &[Dropped],
@@ -42,7 +44,7 @@ pub(super) fn holds(
     budget: &Budget,
 ) -> Result<Option<BTreeSet<usize>>, NotExplained> {
     let mut needs = quantified_interactions.needs.clone();
-    let mut shown: BTreeMap<usize, Vec<Shown>> = BTreeMap::new();
+    let mut interfaces: BTreeMap<usize, Vec<Interface>> = BTreeMap::new();
     let mut done = BTreeSet::new();
     loop {
         budget.check()?;
@@ -50,7 +52,7 @@ pub(super) fn holds(
         for (number, production) in productions.iter().enumerate() {
             let rule = &system.rules[production.rule];
             let steps = Steps { system, rule: (production.rule, rule), kind: symmetric_group.kind, dropped };
-            let counts = production.children.iter().map(|child| 0..shown.get(child).map_or(0, Vec::len));
+            let counts = production.children.iter().map(|child| 0..interfaces.get(child).map_or(0, Vec::len));
             for positions in counts.collect_vec().into_iter().multi_cartesian_product() {
                 if done.len() > MAX_NODES {
                     return Ok(None);
@@ -61,7 +63,7 @@ pub(super) fn holds(
                     .children
                     .iter()
                     .zip(positions)
-                    .map(|(child, at)| shown[child][at].clone())
+                    .map(|(child, at)| interfaces[child][at].clone())
                     .collect_vec();
                 let Some(bindings) = bindings(symmetric_group, rule, production, &below) else {
                     return Ok(None);
@@ -73,13 +75,13 @@ pub(super) fn holds(
                     {
                         return Ok(None);
                     }
-                    let known = shown.entry(production.shape).or_default();
+                    let known = interfaces.entry(production.shape).or_default();
                     known.extend((!known.contains(&new)).then_some(new));
                 }
             }
         }
         if done.len() == before {
-            return Ok(shown.contains_key(&root).then_some(needs));
+            return Ok(interfaces.contains_key(&root).then_some(needs));
         }
     }
 }
@@ -88,32 +90,32 @@ fn at_node(
     steps: &Steps<'_>,
     quantified_interactions: &mut QuantifiedInteractions<'_>,
     mut bound: Vec<Content>,
-    below: &[Shown],
+    below: &[Interface],
     needs: &mut BTreeSet<usize>,
-) -> Shown {
+) -> Interface {
     let (id, rule) = steps.rule;
-    let summaries = below.iter().map(|one| &one.summary).collect_vec();
+    let summaries = below.iter().map(|child| &child.summary).collect_vec();
     let (summary, by_quantified_interactions) =
         quantified_interactions.at_node(steps.kind, id, &bound, &summaries);
     let by_interactions = steps.all_keep(&bound).map(|(needed, _)| needs.extend(needed)).is_some();
     let alone = rule.instance_atoms().all(|atom| steps.keeps_internal(&bound[atom.variable.index()]));
     bound.truncate(rule.parameter_count);
-    Shown {
+    Interface {
         parameters: bound,
         summary,
         is_kept: by_quantified_interactions
             && by_interactions
             && alone
-            && below.iter().all(|one| one.is_kept),
+            && below.iter().all(|child| child.is_kept),
     }
 }
 
-/// What the set may contain of the variables of a rule, so that all atoms agree; `None` if the ways are too many.
+/// The contents of a rule's variables that are consistent with all atoms, or `None` if there are too many.
 fn bindings(
     symmetric_group: &SymmetricGroup,
     rule: &Rule,
     production: &Production,
-    below: &[Shown],
+    below: &[Interface],
 ) -> Option<Vec<Vec<Content>>> {
     let all = symmetric_group
         .others
@@ -121,19 +123,18 @@ fn bindings(
         .map(|(id, weights)| (id, weights.clone()))
         .chain(symmetric_group.chosen.iter().cloned());
     let all = all.unique().collect_vec();
-    let possible = rule
-        .variables
-        .iter()
-        .map(|variable| all.iter().filter(|one| variable.types.contains(&one.0)).cloned().collect_vec());
+    let possible = rule.variables.iter().map(|variable| {
+        all.iter().filter(|content| variable.types.contains(&content.0)).cloned().collect_vec()
+    });
     let mut possible = possible.collect_vec();
     for (atom, weights) in rule.instance_atoms().zip(&production.places) {
         possible[atom.variable.index()] = vec![(atom.component, weights.clone())];
     }
-    for (call, shown) in rule.predicate_atoms().zip(below) {
-        for (variable, content) in call.arguments.iter().zip(&shown.parameters) {
-            possible[variable.index()].retain(|one| one == content);
+    for (call, interfaces) in rule.predicate_atoms().zip(below) {
+        for (variable, content) in call.arguments.iter().zip(&interfaces.parameters) {
+            possible[variable.index()].retain(|known| known == content);
         }
     }
-    let ways = possible.iter().map(Vec::len).fold(1, usize::saturating_mul);
-    (ways <= super::MAX_SHARES).then(|| possible.into_iter().multi_cartesian_product().collect())
+    let count = possible.iter().map(Vec::len).fold(1, usize::saturating_mul);
+    (count <= super::MAX_SHARES).then(|| possible.into_iter().multi_cartesian_product().collect())
 }

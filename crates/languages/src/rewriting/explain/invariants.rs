@@ -35,8 +35,8 @@ pub(in crate::rewriting) fn families(explanation: &explanation::Explanation) -> 
 
 /// The number of a family, from 1.
 fn number(all: &[&ShownSet], set: &ShownSet) -> Option<usize> {
-    let patterns = |set: &ShownSet| set.with_alike().map(|one| one.pattern.clone()).collect_vec();
-    let is_same = |one: &&ShownSet| one.kind == set.kind && patterns(one) == patterns(set);
+    let patterns = |set: &ShownSet| set.with_alike().map(|family| family.pattern.clone()).collect_vec();
+    let is_same = |family: &&ShownSet| family.kind == set.kind && patterns(family) == patterns(set);
     all.iter().position(is_same).map(|position| position + 1)
 }
 
@@ -77,7 +77,7 @@ impl Explainer<'_> {
             result.invariants.push(Invariant {
                 kind: set.kind.to_string(),
                 summary: with_list(head, set.nodes.iter().chain(&set.places)),
-                alike: alike.cloned().collect(),
+                similar: alike.cloned().collect(),
                 because: with_list(&set.because, &set.steps),
                 members: members.collect(),
             });

@@ -1,4 +1,4 @@
-//! One instance with its reachable markings, and what is known of a run of it from some point on: *late*.
+//! An instance with its reachable markings, and the facts that are known about a suffix of one of its runs.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use crate::fixpoint::reachable;
 
-/// The most markings of an instance that an argument is spelled out in.
+/// The maximum number of reachable markings of the example instance.
 const MAX_MARKINGS: usize = 20_000;
 
 pub(super) type States = BTreeSet<StateId>;
@@ -28,43 +28,43 @@ pub(super) struct Instance<'a> {
     pub(super) reachable: Vec<Marking>,
 }
 
-/// What is known of a run from some point on.
+/// The facts that are known about a run from some point on.
 #[derive(Clone)]
-pub(super) struct Late {
-    /// Where each component may still be.
+pub(super) struct Suffix {
+    /// The states that each component may still visit.
     pub(super) states: IndexVec<ComponentId, States>,
-    /// What may still fire; ascending.
+    /// The transitions that may still fire, in ascending order.
     pub(super) left: Vec<NetTransitionId>,
-    /// What is supposed to fire again and again.
-    pub(super) supposed: Vec<NetTransitionId>,
+    /// The transitions that are assumed to fire infinitely often.
+    pub(super) recurring: Vec<NetTransitionId>,
 }
 
-impl Late {
-    /// The same, with a component kept to some states.
-    pub(super) fn keeping(&self, id: ComponentId, states: States) -> Late {
-        let mut late = self.clone();
-        late.states[id] = states;
-        late
+impl Suffix {
+    /// Returns a copy in which a component is restricted to `states`.
+    pub(super) fn keeping(&self, id: ComponentId, states: States) -> Suffix {
+        let mut suffix = self.clone();
+        suffix.states[id] = states;
+        suffix
     }
 
-    /// The states to which what is left can take a component from `start`.
+    /// The states that a component can reach from `start` by the remaining transitions.
     pub(super) fn reach(
         &self,
         net: &Net,
         id: ComponentId,
         start: impl IntoIterator<Item = StateId>,
     ) -> States {
-        let moves = self.left.iter().flat_map(|&one| &net.transitions()[one].moves);
-        let moves = moves.filter(|one| one.component == id).collect_vec();
+        let moves = self.left.iter().flat_map(|&transition| &net.transitions()[transition].moves);
+        let moves = moves.filter(|step| step.component == id).collect_vec();
         let is_possible = |state: &StateId| self.states[id].contains(state);
         reachable(start.into_iter().filter(is_possible), |state| {
-            moves.iter().filter(move |one| one.from == state).map(|one| one.to).filter(is_possible)
+            moves.iter().filter(move |step| step.from == state).map(|step| step.to).filter(is_possible)
         })
     }
 }
 
 impl<'a> Instance<'a> {
-    /// `None` if it has too many markings.
+    /// Explores the instance. Returns `None` if it has too many reachable markings.
     pub(super) fn new(
         system: &'a System,
         (tree, net): (&'a RewritingTree, &'a Net),
@@ -78,34 +78,35 @@ impl<'a> Instance<'a> {
         Ok(has_all.then(|| Instance { system, tree, net, strengths: strengths.collect(), reachable }))
     }
 
-    /// The ways in which an infinite run could violate the property, each with its words.
-    pub(super) fn violations(&self, form: &Liveness) -> Vec<(String, Late)> {
+    /// The cases in which an infinite run could violate the property, each with a description.
+    pub(super) fn violations(&self, form: &Liveness) -> Vec<(String, Suffix)> {
         let (net, ids) = (self.net, || self.net.components().indices());
         let states = ids().map(|id| self.reachable.iter().map(|marking| marking[id]).collect()).collect();
-        let mut late = Late { states, left: net.transitions().indices().collect(), supposed: Vec::new() };
+        let mut suffix =
+            Suffix { states, left: net.transitions().indices().collect(), recurring: Vec::new() };
         let own = |id: ComponentId, places: &Places| -> States {
             places.iter().filter(|it| it.0 == net.components()[id].component_type).map(|it| it.1).collect()
         };
         let each = |from: Option<&Places>, to: &Places| {
             let waiting = ids().filter(|&id| !own(id, from.unwrap_or(to)).is_empty()).filter_map(|id| {
-                let unserved = late.keeping(id, &late.states[id] - &own(id, to));
+                let unserved = suffix.keeping(id, &suffix.states[id] - &own(id, to));
                 let states =
-                    unserved.reach(net, id, from.map_or(late.states[id].clone(), |from| own(id, from)));
+                    unserved.reach(net, id, from.map_or(suffix.states[id].clone(), |from| own(id, from)));
                 let words = format!("{} waits forever, in {}", self.name(id), self.either(id, &states));
-                (!states.is_empty()).then(|| (words, late.keeping(id, states)))
+                (!states.is_empty()).then(|| (words, suffix.keeping(id, states)))
             });
             waiting.collect()
         };
         let goal = match form {
-            Liveness::Terminates => return vec![("a run goes on forever".to_owned(), late)],
+            Liveness::Terminates => return vec![("a run goes on forever".to_owned(), suffix)],
             Liveness::Response { from, to } => return each(Some(from), to),
             Liveness::PossibleEach(to) => return each(None, to),
             Liveness::Recurs(goal) | Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => goal,
         };
         for id in ids() {
-            late.states[id] = &late.states[id] - &own(id, goal);
+            suffix.states[id] = &suffix.states[id] - &own(id, goal);
             if matches!(form, Liveness::Eventually(_)) {
-                late.states[id] = late.reach(net, id, [net.components()[id].initial]);
+                suffix.states[id] = suffix.reach(net, id, [net.components()[id].initial]);
             }
         }
         let when = if matches!(form, Liveness::Eventually(_)) {
@@ -116,7 +117,11 @@ impl<'a> Instance<'a> {
         let goal =
             goal.iter().map(|&(component, state)| self.system.state_name(component, state)).join(" or ");
         Vec::from_iter(
-            late.states.iter().all(|states| !states.is_empty()).then(|| (format!("{when} in {goal}"), late)),
+            suffix
+                .states
+                .iter()
+                .all(|states| !states.is_empty())
+                .then(|| (format!("{when} in {goal}"), suffix)),
         )
     }
 
@@ -124,7 +129,7 @@ impl<'a> Instance<'a> {
         &self.net.components()[id].name
     }
 
-    /// `` `a` or `b` ``
+    /// Lists states of a component, as in `` `a` or `b` ``.
     pub(super) fn either<'s>(
         &self,
         id: ComponentId,
@@ -134,7 +139,7 @@ impl<'a> Instance<'a> {
         states.into_iter().map(|&state| format!("`{}`", all[state].name)).join(" or ")
     }
 
-    /// `x of Chain.2`
+    /// The variable and rule that create a component, as in `x of Chain.2`.
     pub(super) fn origin(&self, id: ComponentId) -> String {
         let component = &self.net.components()[id];
         let rule = &self.system.rules[self.tree.nodes[component.node].rule];
@@ -142,7 +147,7 @@ impl<'a> Instance<'a> {
         format!("{} of {}", variable.map_or("", |variable| &variable.name), rule.label)
     }
 
-    /// The name of a transition, with its states where others have that name too.
+    /// The name of a transition, followed by its moves if the name alone is ambiguous.
     pub(super) fn step(&self, id: NetTransitionId) -> String {
         let (all, name) = (self.net.transitions(), self.net.transition_name(self.system, id));
         let own = &all[id];
@@ -151,8 +156,8 @@ impl<'a> Instance<'a> {
         {
             return name;
         }
-        let mut moves = own.moves.iter().map(|one| {
-            [one.from, one.to].iter().dedup().map(|it| self.either(one.component, [it])).join(" -> ")
+        let mut moves = own.moves.iter().map(|step| {
+            [step.from, step.to].iter().dedup().map(|it| self.either(step.component, [it])).join(" -> ")
         });
         format!("{name} [{}]", moves.join(", ").replace('`', ""))
     }

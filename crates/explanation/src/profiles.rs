@@ -1,10 +1,12 @@
-//! One rewriting tree for each combination of rules and numbers of components, size after size.
+//! Enumeration of one rewriting tree per profile, in ascending order of size.
 //!
-//! A system with many kinds of clients has far more trees of one size than can be listed, but most differ only in
-//! the order of the clients. Here the trees of one size are made from smaller ones, predicate by predicate, and of
-//! those with the same rules and as many components of each type one is kept: so a tree with nodes by all rules,
-//! or with enough components for an error, is met early. Shapes are not all tried: where an error speaks of
-//! neighbors, trees that are listed in full (`instances`) come first.
+//! A system with many types of clients has far too many trees of one size to list, but most of them differ
+//! only in the order of the clients. This module builds trees from smaller ones, predicate by predicate, and
+//! keeps one tree for each set of rules and number of components per type. It therefore soon finds a tree
+//! that uses all rules, or one that has enough components for an error.
+//!
+//! Not every arrangement is tried, which matters if an error condition refers to neighbors. So callers try
+//! the full enumeration first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -17,21 +19,21 @@ use paramcheck_text::limits::Budget;
 
 use crate::NotExplained;
 
-/// Of one predicate and size, no more combinations are kept.
+/// The maximum number of profiles that are kept for one predicate and size.
 const MAX_KEPT: usize = 120;
-/// No more trees are put together in all.
+/// The maximum total number of steps that combine trees.
 const MAX_STEPS: usize = 200_000;
-/// As many of them as take as long as one look at the budget.
-const STEPS_PER_LOOK: usize = 256;
+/// The number of such steps that count as one work unit of the budget.
+const STEPS_PER_WORK_UNIT: usize = 256;
 
-/// Which rules a tree uses, and how many components of each type its instance has.
+/// The rules that a tree uses, and its number of components of each type.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Kind {
+pub(crate) struct Profile {
     pub(crate) rules: BTreeSet<RuleId>,
     pub(crate) counts: Vec<usize>,
 }
 
-/// A tree whose parts are shared.
+/// A tree with shared subtrees.
 #[derive(Debug)]
 struct Part {
     rule: RuleId,
@@ -39,27 +41,27 @@ struct Part {
 }
 
 /// The trees of one size, by predicate.
-type Cells = IndexVec<PredicateId, BTreeMap<Kind, Rc<Part>>>;
+type Cells = IndexVec<PredicateId, BTreeMap<Profile, Rc<Part>>>;
 
-/// See the module's text.
-pub(crate) struct Kinds<'a> {
+/// An enumerator of trees with distinct profiles.
+pub(crate) struct Profiles<'a> {
     system: &'a System,
-    /// What is kept where there are too many: the larger, the better.
-    worth: &'a dyn Fn(&Kind) -> usize,
+    /// The priority of a profile. If there are too many, those with the highest values are kept.
+    worth: &'a dyn Fn(&Profile) -> usize,
     by_size: Vec<Cells>,
     steps: usize,
 }
 
-impl Kind {
-    fn empty(system: &System) -> Kind {
-        Kind { rules: BTreeSet::new(), counts: vec![0; system.types.len()] }
+impl Profile {
+    fn empty(system: &System) -> Profile {
+        Profile { rules: BTreeSet::new(), counts: vec![0; system.types.len()] }
     }
 
-    /// The kind of a tree.
-    pub(crate) fn of(system: &System, tree: &RewritingTree) -> Kind {
-        let mut kind = Kind::empty(system);
-        tree.nodes.iter().for_each(|node| kind.add(system, node.rule));
-        kind
+    /// The profile of a tree.
+    pub(crate) fn of(system: &System, tree: &RewritingTree) -> Profile {
+        let mut profile = Profile::empty(system);
+        tree.nodes.iter().for_each(|node| profile.add(system, node.rule));
+        profile
     }
 
     fn add(&mut self, system: &System, rule: RuleId) {
@@ -69,52 +71,53 @@ impl Kind {
         }
     }
 
-    fn join(&self, other: &Kind) -> Kind {
-        Kind {
+    fn join(&self, other: &Profile) -> Profile {
+        Profile {
             rules: self.rules.union(&other.rules).copied().collect(),
-            counts: self.counts.iter().zip(&other.counts).map(|(one, other)| one + other).collect(),
+            counts: self.counts.iter().zip(&other.counts).map(|(own, other)| own + other).collect(),
         }
     }
 
-    /// How many markings such an instance has.
+    /// The number of markings of an instance with this profile.
     pub(crate) fn markings(&self, system: &System) -> usize {
         let types = system.types.iter().zip(&self.counts);
         types
-            .flat_map(|(one, count)| std::iter::repeat_n(one.states.len(), *count))
+            .flat_map(|(component, count)| std::iter::repeat_n(component.states.len(), *count))
             .fold(1, usize::saturating_mul)
     }
 
     /// Whether some type has enough components for one to have neighbors on both sides.
-    pub(crate) fn is_telling(&self) -> bool {
+    pub(crate) fn is_representative(&self) -> bool {
         self.counts.iter().any(|count| *count >= 3)
     }
 }
 
-impl<'a> Kinds<'a> {
-    /// Trees of `system`; where there are too many combinations, those of greater `worth` are kept.
-    pub(crate) fn new(system: &'a System, worth: &'a dyn Fn(&Kind) -> usize) -> Kinds<'a> {
-        Kinds { system, worth, by_size: Vec::new(), steps: 0 }
+impl<'a> Profiles<'a> {
+    /// Starts an enumeration of the trees of `system`. If there are too many profiles, those of greater
+    /// `worth` are kept.
+    pub(crate) fn new(system: &'a System, worth: &'a dyn Fn(&Profile) -> usize) -> Profiles<'a> {
+        Profiles { system, worth, by_size: Vec::new(), steps: 0 }
     }
 
-    /// The trees of the next size, from no components on; `None` where that is too much work.
+    /// Returns the trees of the next size, starting from 0, or `None` if the step limit is exceeded.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn next_size(
         &mut self,
         budget: &Budget,
-    ) -> Result<Option<Vec<(Kind, RewritingTree)>>, NotExplained> {
+    ) -> Result<Option<Vec<(Profile, RewritingTree)>>, NotExplained> {
         let system = self.system;
         let before = self.steps;
         self.by_size.push(system.predicates.iter().map(|_| BTreeMap::new()).collect());
-        // A rule that makes no component, and leads to one predicate, uses trees of this very size.
+        // Iterate, because a rule with one predicate atom and no component builds on trees of the same size.
         loop {
             let mut has_grown = false;
             for (id, rule) in system.rules.enumerate() {
-                for (kind, part) in self.by_rule(id) {
+                for (profile, part) in self.by_rule(id) {
                     let cell = &mut self.by_size.last_mut().ok_or(NotExplained::TooLarge)?[rule.head];
-                    if !cell.contains_key(&kind) && cell.len() < 2 * MAX_KEPT {
-                        cell.insert(kind, part);
+                    if !cell.contains_key(&profile) && cell.len() < 2 * MAX_KEPT {
+                        cell.insert(profile, part);
                         has_grown = true;
                     }
                 }
@@ -122,8 +125,8 @@ impl<'a> Kinds<'a> {
                     return Ok(None);
                 }
             }
-            let looks = (self.steps - before) / STEPS_PER_LOOK;
-            budget.spend(u64::try_from(looks).unwrap_or(u64::MAX))?;
+            let work = (self.steps - before) / STEPS_PER_WORK_UNIT;
+            budget.spend(u64::try_from(work).unwrap_or(u64::MAX))?;
             if !has_grown {
                 break;
             }
@@ -132,28 +135,29 @@ impl<'a> Kinds<'a> {
         let cells = self.by_size.last_mut().ok_or(NotExplained::TooLarge)?;
         for cell in cells.iter_mut().filter(|cell| cell.len() > MAX_KEPT) {
             let mut all: Vec<_> = std::mem::take(cell).into_iter().collect();
-            all.sort_by_key(|(kind, _)| std::cmp::Reverse((worth(kind), kind.rules.len())));
+            all.sort_by_key(|(profile, _)| std::cmp::Reverse((worth(profile), profile.rules.len())));
             all.truncate(MAX_KEPT);
             cell.extend(all);
         }
         let roots = cells[system.root].iter();
-        Ok(Some(roots.map(|(kind, part)| (kind.clone(), tree(system, part))).collect()))
+        Ok(Some(roots.map(|(profile, part)| (profile.clone(), tree(system, part))).collect()))
     }
 
-    /// The trees of the newest size whose first node is by this rule.
-    fn by_rule(&mut self, id: RuleId) -> Vec<(Kind, Rc<Part>)> {
+    /// The trees of the current size that have this rule at the root.
+    fn by_rule(&mut self, id: RuleId) -> Vec<(Profile, Rc<Part>)> {
         let rule = &self.system.rules[id];
         let size = self.by_size.len() - 1;
         let Some(rest) = size.checked_sub(rule.instance_atoms().count()) else { return Vec::new() };
-        let mut own = Kind::empty(self.system);
+        let mut own = Profile::empty(self.system);
         own.add(self.system, id);
-        // By how many components are left for further nodes.
-        let mut begun: BTreeMap<(usize, Kind), Vec<Rc<Part>>> = BTreeMap::from([((rest, own), Vec::new())]);
+        // Partial trees, keyed by the number of components that remain for further children.
+        let mut begun: BTreeMap<(usize, Profile), Vec<Rc<Part>>> =
+            BTreeMap::from([((rest, own), Vec::new())]);
         let calls: Vec<PredicateId> = rule.predicate_atoms().map(|call| call.predicate).collect();
         for (position, predicate) in calls.iter().enumerate() {
             let is_last = position + 1 == calls.len();
-            let mut next: BTreeMap<(usize, Kind), Vec<Rc<Part>>> = BTreeMap::new();
-            for ((rest, kind), children) in &begun {
+            let mut next: BTreeMap<(usize, Profile), Vec<Rc<Part>>> = BTreeMap::new();
+            for ((rest, profile), children) in &begun {
                 // Every tree has a component.
                 let sizes = if is_last { *rest..=*rest } else { 1..=*rest };
                 for taken in sizes {
@@ -163,7 +167,7 @@ impl<'a> Kinds<'a> {
                         if self.steps > MAX_STEPS {
                             return Vec::new();
                         }
-                        next.entry((rest - taken, kind.join(other)))
+                        next.entry((rest - taken, profile.join(other)))
                             .or_insert_with(|| children.iter().cloned().chain([Rc::clone(part)]).collect());
                     }
                 }
@@ -171,11 +175,11 @@ impl<'a> Kinds<'a> {
             begun = next;
         }
         let whole = begun.into_iter().filter(|((rest, _), _)| *rest == 0);
-        whole.map(|((_, kind), children)| (kind, Rc::new(Part { rule: id, children }))).collect()
+        whole.map(|((_, profile), children)| (profile, Rc::new(Part { rule: id, children }))).collect()
     }
 }
 
-/// The tree, its nodes as they are written in a term; every component starts in the first state allowed.
+/// Expands `root` to a tree in preorder. Every component starts in the first of its initial states.
 fn tree(system: &System, root: &Rc<Part>) -> RewritingTree {
     let mut open: Vec<(&Rc<Part>, Option<usize>)> = vec![(root, None)];
     let mut nodes: Vec<TreeNode> = Vec::new();

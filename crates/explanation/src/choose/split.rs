@@ -1,8 +1,8 @@
-//! Families that hold several descriptions, taken apart: so that each can be said on its own.
+//! Splitting of families into parts that are easier to describe.
 //!
-//! A node of a pattern may go on in several ways by one rule. Where these ways put the same in the set, and lead to
-//! nodes that are said alike, that is one description ("one of the nodes below"). Where they do not, and no way
-//! leads back to that node, each way is made a pattern of its own.
+//! A role of a pattern may have several variants for one rule. If these variants contribute the same places
+//! and lead to the same roles, one description covers them ("one of the children"). Otherwise each variant
+//! becomes a pattern of its own, unless the role is recursive.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,14 +11,14 @@ use paramcheck_model::system::System;
 use super::{Case, Chosen, retain_marked};
 use crate::fixpoint::reachable;
 use crate::grammar::Grammar;
-use crate::pattern::{Pattern, Places, Start, Way};
+use crate::pattern::{Pattern, Places, Start, Variant};
 
-/// No pattern is taken apart into more.
+/// The maximum number of parts of a pattern.
 const MAX_PARTS: usize = 6;
 
-/// Takes the families apart that hold several descriptions, where the parts exclude what the whole did; whether some
-/// were.
-pub(super) fn take_apart(
+/// Splits each family that needs several descriptions, provided that its parts exclude the same markings.
+/// Returns whether any family was split.
+pub(super) fn split_families(
     system: &System,
     grammar: &Grammar,
     cases: &[Case],
@@ -47,7 +47,7 @@ pub(super) fn take_apart(
 fn parts(system: &System, whole: &Pattern) -> Vec<Pattern> {
     let (mut done, mut open) = (Vec::new(), vec![whole.clone()]);
     while let Some(pattern) = open.pop() {
-        let Some((role, groups)) = differing_ways(&pattern) else {
+        let Some((role, groups)) = differing_variants(&pattern) else {
             done.push(pattern);
             continue;
         };
@@ -57,8 +57,8 @@ fn parts(system: &System, whole: &Pattern) -> Vec<Pattern> {
         for kept in &groups {
             let is_other = |at: usize| groups.iter().any(|group| group != kept && group.contains(&at));
             let mut part = pattern.clone();
-            let is_kept: Vec<bool> = (0..part.roles[role].ways.len()).map(|at| !is_other(at)).collect();
-            retain_marked(&mut part.roles[role].ways, &is_kept);
+            let is_kept: Vec<bool> = (0..part.roles[role].variants.len()).map(|at| !is_other(at)).collect();
+            retain_marked(&mut part.roles[role].variants, &is_kept);
             open.push(part.simplified(system));
         }
     }
@@ -66,31 +66,32 @@ fn parts(system: &System, whole: &Pattern) -> Vec<Pattern> {
     done
 }
 
-/// Positions of ways, by what they put in the set and where they lead.
+/// Indices of variants, grouped by the places that they contribute and the roles that they lead to.
 type Alike<'a> = BTreeMap<(&'a [Places], Vec<Option<usize>>), Vec<usize>>;
 
-/// A role and positions of its ways, those together that are said alike, if it has several by one rule that are not.
-fn differing_ways(pattern: &Pattern) -> Option<(usize, Vec<Vec<usize>>)> {
+/// Finds a role whose variants for one rule need different descriptions. Returns the role, and the indices of
+/// these variants grouped by description.
+fn differing_variants(pattern: &Pattern) -> Option<(usize, Vec<Vec<usize>>)> {
     for (number, role) in pattern.roles.iter().enumerate() {
         if leads_back(pattern, number) {
             continue;
         }
         let mut by_rule: BTreeMap<(&str, &[Start]), Alike<'_>> = BTreeMap::new();
-        // Ways that only lead down to a set say nothing of it.
-        for (at, way) in role.ways.iter().enumerate().filter(|(_, way)| !way.is_pass()) {
-            let mut below = way.below.clone();
+        // A pass-through variant contributes nothing to the description.
+        for (at, variant) in role.variants.iter().enumerate().filter(|(_, variant)| !variant.is_pass()) {
+            let mut below = variant.below.clone();
             below.sort_unstable();
-            let own = by_rule.entry((&way.rule, &way.starts)).or_default();
-            own.entry((&way.places, below)).or_default().push(at);
+            let own = by_rule.entry((&variant.rule, &variant.starts)).or_default();
+            own.entry((&variant.places, below)).or_default().push(at);
         }
-        // Where a set begins either here or, as another one, further down, these are two descriptions.
+        // A set that starts here and a different one that starts further down need two descriptions.
         for ((rule, starts), groups) in &mut by_rule {
-            let stops = groups.values().flatten().map(|at| &role.ways[*at]);
-            let next = reached(pattern, stops.flat_map(Way::roles));
-            let passes = role.ways.iter().enumerate().filter(|(_, way)| {
-                let mut below = way.below.iter().flatten();
-                let leads_apart = below.all(|below| *below != number && !next.contains(below));
-                way.is_pass() && (way.rule == **rule && way.starts == **starts) && leads_apart
+            let named_variants = groups.values().flatten().map(|at| &role.variants[*at]);
+            let next = reached(pattern, named_variants.flat_map(Variant::roles));
+            let passes = role.variants.iter().enumerate().filter(|(_, variant)| {
+                let mut below = variant.below.iter().flatten();
+                let diverges = below.all(|below| *below != number && !next.contains(below));
+                variant.is_pass() && (variant.rule == **rule && variant.starts == **starts) && diverges
             });
             let passes: Vec<usize> = passes.map(|(at, _)| at).collect();
             if !passes.is_empty() {
@@ -104,13 +105,13 @@ fn differing_ways(pattern: &Pattern) -> Option<(usize, Vec<Vec<usize>>)> {
     None
 }
 
-/// The roles that are reached from these, and they themselves.
+/// The roles that are reachable from `from`, including these.
 fn reached(pattern: &Pattern, from: impl Iterator<Item = usize>) -> BTreeSet<usize> {
-    reachable(from, |role| pattern.roles[role].ways.iter().flat_map(Way::roles))
+    reachable(from, |role| pattern.roles[role].variants.iter().flat_map(Variant::roles))
 }
 
-/// Whether a node with this role, where the set begins to have something, may have another one below it.
+/// Whether `role` can recur below one of its variants that is not a pass-through.
 fn leads_back(pattern: &Pattern, role: usize) -> bool {
-    let stops = pattern.roles[role].ways.iter().filter(|way| !way.is_pass());
-    reached(pattern, stops.flat_map(Way::roles)).contains(&role)
+    let named_variants = pattern.roles[role].variants.iter().filter(|variant| !variant.is_pass());
+    reached(pattern, named_variants.flat_map(Variant::roles)).contains(&role)
 }
