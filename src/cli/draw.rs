@@ -50,13 +50,13 @@ struct Arguments {
     scope: ScopeOptions,
     #[command(flatten)]
     limits: Limits,
-    /// The picture. By default, it shows the trace or the instance if one is given, and otherwise the automata
+    /// The picture to draw. The default is the trace or instance if one is given, or else the automata
     #[arg(long, value_name = "PICTURE", help_heading = OUTPUT)]
     what: Option<String>,
     /// Draw the state after the first K steps of the trace
     #[arg(long, value_name = "K", requires = "trace", allow_negative_numbers = true, help_heading = OUTPUT)]
     step: Option<usize>,
-    /// The invariant of a proof, as numbered by --why: 2, its third member 2.3, or all
+    /// The invariant to draw, as numbered by --why: 2, 2.3 for its third member, or all
     #[arg(long, value_name = "K", help_heading = OUTPUT)]
     set: Option<String>,
     #[command(flatten)]
@@ -119,7 +119,8 @@ impl Arguments {
             (None, Needs::Instance) => "picture of an instance or a state".to_owned(),
             (None, _) => "picture of the model".to_owned(),
         };
-        let help = format!("the pictures are {}", pictures().map(|picture| picture.name).join(", "));
+        let help =
+            format!("the available pictures are {}", pictures().map(|picture| picture.name).join(", "));
         Err(Failure::unsupported(format!("there is no {subject} for {}", info.title), help).into())
     }
 
@@ -187,7 +188,7 @@ impl Arguments {
             if self.properties.is_given() { subject.select(session, &self.properties)? } else { Vec::new() };
         if properties.len() > 1 || (properties.is_empty() && picture.needs == Needs::CheckResult) {
             return Err(Error::usage(format!(
-                "the picture `{}` is about one property: give one --property",
+                "the picture `{}` shows one property: give one --property",
                 picture.name
             )));
         }

@@ -2,7 +2,8 @@
 //!
 //! Topics, order and descriptions come from an index in Markdown, such as `examples/README.md`. It has a table under
 //! each heading, whose rows begin with a link to a model and its description. A model that is not listed has its
-//! folder as topic, and the first sentence of its opening comment as description.
+//! folder as topic, and the first sentence of its opening comment as description. If that comment has a `Source:`
+//! line, as in the examples, then its first line is the title and the description follows.
 
 use itertools::Itertools;
 use schemars::JsonSchema;
@@ -22,6 +23,8 @@ pub struct Example {
     pub path: String,
     /// The heading under which the model appears.
     pub topic: String,
+    /// The title in words, if the opening comment has one.
+    pub title: Option<String>,
     /// A one-line description; may be empty.
     pub description: String,
     /// The model. Its name is the file name, without folders.
@@ -49,7 +52,8 @@ impl Example {
         let path = model.name.clone();
         let (topic, name) = path.rsplit_once('/').unwrap_or(("Models", &path));
         let (topic, name) = (topic.to_owned(), name.to_owned());
-        Example { topic, description: first_sentence(&model.text), model: ModelText { name, ..model }, path }
+        let (title, description) = title_and_description(&model.text);
+        Example { topic, title, description, model: ModelText { name, ..model }, path }
     }
 }
 
@@ -79,18 +83,29 @@ fn row(line: &str) -> Option<(&str, &str)> {
     Some((link.split_once("](")?.1.trim().strip_suffix(')')?, description.trim()))
 }
 
-/// Returns the first sentence of the opening comment.
-fn first_sentence(text: &str) -> String {
+/// Returns the title of the opening comment, if it has one, and the first sentence after the title.
+fn title_and_description(text: &str) -> (Option<String>, String) {
     let comment =
         line::split(text).map_while(|line| line.strip_prefix("//").or_else(|| line.strip_prefix('#')));
-    let paragraph = comment.map(str::trim).take_while(|line| !line.is_empty()).join(" ");
+    let comment = comment.map(str::trim).collect_vec();
+    let has_title = comment.iter().skip(1).any(|line| line.starts_with("Source:"));
+    let mut lines = comment.into_iter().skip_while(|line| line.is_empty());
+    let title = if has_title { lines.next().map(str::to_owned) } else { None };
+    let paragraph = lines.skip_while(|line| line.is_empty()).take_while(|line| !line.is_empty()).join(" ");
     let sentence = paragraph.split(". ").next().unwrap_or_default();
-    sentence.trim_end_matches('.').chars().take(MAX_DESCRIPTION).collect()
+    (title, sentence.trim_end_matches('.').chars().take(MAX_DESCRIPTION).collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_header_with_a_source_has_a_title() {
+        let header = "// Token ring\n//\n// One token. More.\n// Source: a book.\n";
+        assert_eq!(title_and_description(header), (Some("Token ring".to_owned()), "One token".to_owned()));
+        assert_eq!(title_and_description("// My ring\n"), (None, "My ring".to_owned()));
+    }
 
     #[test]
     fn indexed_models_come_first_and_others_use_their_opening_comment() {

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use paramcheck_interface::{Crosscheck, Explanation, Failure, Picture, Selection, Verdict};
+use paramcheck_interface::{Crosscheck, Explanation, Failure, Kind, Picture, Selection, Verdict};
 use paramcheck_text::diagnostic::{Diagnostic, Severity};
 use paramcheck_text::limits::Budget;
 
@@ -80,6 +80,7 @@ pub struct Card {
     /// The model's path relative to its folder.
     pub path: String,
     topic: String,
+    title: Option<String>,
     description: String,
     /// The link to the model's page.
     pub href: String,
@@ -91,6 +92,7 @@ pub struct Card {
 #[schemars(inline)]
 struct NamedVerdict {
     property: String,
+    kind: Kind,
     verdict: Verdict,
 }
 
@@ -184,11 +186,14 @@ impl Reported {
 
     /// Returns the model's card, which links to `href`.
     pub fn card(&self, href: String) -> Card {
-        let Example { path, topic, description, .. } = self.example.clone();
+        let Example { path, topic, title, description, .. } = self.example.clone();
         let picture = self.about.pictures.iter().find(|picture| picture.svg.is_some()).cloned();
         let results = self.results.iter().map(|result| &result.outcome.result);
-        let verdicts = results
-            .map(|result| NamedVerdict { property: result.property.name.clone(), verdict: result.verdict() });
-        Card { path, topic, description, href, picture, verdicts: verdicts.collect() }
+        let verdicts = results.map(|result| NamedVerdict {
+            property: result.property.name.clone(),
+            kind: result.property.kind,
+            verdict: result.verdict(),
+        });
+        Card { path, topic, title, description, href, picture, verdicts: verdicts.collect() }
     }
 }

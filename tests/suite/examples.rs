@@ -1,31 +1,38 @@
-//! The rewriting systems under `examples/`: they are tidy, and together they show the whole language. The conformance
-//! suite compares their verdicts with `expected.toml`.
+//! The style of the models under `examples/`. The rewriting systems must also cover the whole language between them.
+//! The conformance suite compares the verdicts with `expected.toml`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use paramcheck::page::{Example, ModelText};
 use paramcheck_model::lower::lower;
 use paramcheck_model::syntax::parse;
 use paramcheck_model::syntax::print::format;
 use paramcheck_model::system::System;
 use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 
+use super::support::corpus;
+
 mod constructs;
 mod index;
+
+/// The maximum length of a line, in characters.
+const MAX_COLUMNS: usize = 80;
+/// The maximum number of lines of an example.
+const MAX_LINES: usize = 80;
 
 fn examples() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("examples")
 }
 
-/// `examples/` and the folders of rewriting systems in it, one per family.
+/// Returns `examples/` and its subfolders of rewriting systems, one per family.
 fn folders() -> Vec<PathBuf> {
     let mut folders = vec![examples()];
     for entry in fs::read_dir(examples()).unwrap() {
         let path = entry.unwrap().path();
-        // Processes, choreographies and agents are looked at elsewhere.
-        let is_of_others = ["ccs", "chor", "labs", "rcheck"].iter().any(|name| path.ends_with(name));
-        if path.is_dir() && !is_of_others {
+        let is_other_language = ["ccs", "chor", "labs", "rcheck"].iter().any(|name| path.ends_with(name));
+        if path.is_dir() && !is_other_language {
             folders.push(path);
         }
     }
@@ -33,7 +40,7 @@ fn folders() -> Vec<PathBuf> {
     folders
 }
 
-/// The models in a folder.
+/// Returns the file names of the rewriting systems in a folder.
 fn models(folder: &Path) -> BTreeSet<String> {
     let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name());
     names
@@ -42,7 +49,7 @@ fn models(folder: &Path) -> BTreeSet<String> {
         .collect()
 }
 
-/// All models with their text, by their path below `examples/`.
+/// Returns the text of every rewriting system, keyed by its path relative to `examples/`.
 fn texts() -> BTreeMap<String, String> {
     let mut texts = BTreeMap::new();
     for folder in folders() {
@@ -56,7 +63,15 @@ fn texts() -> BTreeMap<String, String> {
     texts
 }
 
-/// The system that a model means; not even a warning is accepted.
+/// Returns the path and the text of every example, in any language.
+fn examples_of_all_languages() -> Vec<(String, String)> {
+    let paths = corpus::folders("examples")
+        .into_iter()
+        .flat_map(|folder| corpus::models(&folder).into_iter().map(move |model| format!("{folder}/{model}")));
+    paths.map(|path| (path.clone(), corpus::read(&path).text)).collect()
+}
+
+/// Parses and lowers a model, and asserts that it has no diagnostics, not even warnings.
 fn system(name: &str, text: &str) -> System {
     let parsed = parse(text);
     let lowered = lower(&parsed.model);
@@ -103,7 +118,7 @@ fn models_are_in_canonical_form() {
     for (name, text) in texts() {
         let canonical = format(&text).unwrap();
         if name == "rings/paper-spelling.rws" {
-            assert_ne!(text, canonical, "{name} is there to show the other spelling");
+            assert_ne!(text, canonical, "{name} must keep its mathematical notation");
         } else {
             pretty_assertions::assert_eq!(text, canonical, "{name}");
         }
@@ -111,16 +126,34 @@ fn models_are_in_canonical_form() {
 }
 
 #[test]
-fn every_model_explains_itself_and_is_short() {
+fn every_example_has_a_unique_title_and_a_source() {
+    let mut titles = BTreeSet::new();
+    for (name, text) in examples_of_all_languages() {
+        // The gallery recognizes a title only in a header that has a `Source:` line.
+        let title = Example::of(ModelText::new(&name, text)).title;
+        let title = title.unwrap_or_else(|| panic!("{name}: the header needs a title and a `Source:` line"));
+        let file_name = name.rsplit('/').next().unwrap();
+        assert!(!title.ends_with('.') && !title.contains(file_name), "{name}: `{title}` is not a title");
+        assert!(titles.insert(title), "{name}: another example has the same title");
+    }
+}
+
+#[test]
+fn every_rewriting_system_states_its_result() {
     for (name, text) in texts() {
-        assert!(text.starts_with("//") || text.starts_with("/*"), "{name} has no header");
-        assert!(text.contains("Answer: "), "{name} does not say the answer");
-        for (number, line) in text.lines().enumerate() {
-            assert!(line.chars().count() <= 100, "{name}:{}: longer than 100 characters", number + 1);
-            assert_eq!(line, line.trim_end(), "{name}:{}: space at the end", number + 1);
+        assert!(text.contains("\n// Result: "), "{name}: the header needs a `Result:` line");
+    }
+}
+
+#[test]
+fn every_example_is_short_and_narrow() {
+    for (name, text) in examples_of_all_languages() {
+        for (number, line) in (1..).zip(text.lines()) {
+            assert!(line.chars().count() <= MAX_COLUMNS, "{name}:{number}: more than {MAX_COLUMNS} columns");
+            assert_eq!(line, line.trim_end(), "{name}:{number}: trailing whitespace");
         }
         let lines = text.lines().count();
-        assert!(lines <= 60, "{name}: {lines} lines");
+        assert!(lines <= MAX_LINES, "{name}: {lines} lines");
     }
 }
 

@@ -222,9 +222,9 @@ fn a_trace_from_an_unreachable_state_is_no_counterexample() {
         |marking| ring.family().unwrap().select(&Selection::Sizes(3..=3), Some(marking), &budget).unwrap();
     let mut marked = select("Node#1=busy, Node#2=busy");
     assert_eq!(check(&mut *marked, "marking").verdict(), Verdict::Proved);
-    let exclusion = marked.properties().iter().find(|property| property.name == "exclusion");
+    let two_tokens = marked.properties().iter().find(|property| property.name == "two_tokens");
     let saved =
-        paramcheck_driver::with_simulator(&*marked, &budget, |simulator| simulator.save(exclusion, &budget));
+        paramcheck_driver::with_simulator(&*marked, &budget, |simulator| simulator.save(two_tokens, &budget));
     let trace = saved.unwrap().unwrap();
     assert_eq!(replayed(&text, &trace), None);
     assert!(matches!(replay_on(&*marked, &trace, &budget).unwrap().truth, Some(Truth::NotViolated(_))));

@@ -236,8 +236,10 @@ export type Card = {
   /** The model's path below its folder. */
   path: string;
   picture: Picture | null;
+  title: string | null;
   topic: string;
   verdicts: Array<{
+    kind: "error" | "invariant" | "liveness" | "ltl";
     property: string;
     verdict: Verdict;
   }>;
@@ -549,6 +551,8 @@ export type Example = {
   model: ModelText;
   /** Its path below the folder, with `/` as separator. */
   path: string;
+  /** The title in words, if the opening comment has one. */
+  title: string | null;
   /** The heading under which it appears. */
   topic: string;
 };

@@ -99,12 +99,12 @@ scenario("the chosen theme survives a reload", async (page) => {
   const ground = () => page.evaluate("getComputedStyle(document.body).backgroundColor");
   await visit(page, "ring.rs");
   const light = await ground();
-  await press(page, "Light or dark");
+  await press(page, "Switch theme");
   const dark = await ground();
   assert.notEqual(dark, light);
   await page.reload();
   assert.equal(await ground(), dark);
-  await press(page, "Light or dark");
+  await press(page, "Switch theme");
   assert.equal(await ground(), light);
 });
 

@@ -23,7 +23,7 @@ scenario("a hostile name and source are escaped on the page, in a report and in 
   async function enter(address: string) {
     await page.goto(address);
     await isHarmless();
-    await page.getByRole("link", { name: NAME }).click();
+    await page.locator(".card", { hasText: NAME }).getByRole("link").click();
     await property(page, "two_tokens", "proved").waitFor();
     await isHarmless();
   }

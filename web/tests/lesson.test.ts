@@ -30,7 +30,7 @@ scenario("the gallery fills the visible cards and links to a model", async (page
   await see(page, ".card:has(img):has(.proved, .violated, .unknown)", "alt-philo-sym.rws");
   assert.ok((await count(page, ".card")) < 10);
   await audit(page, "gallery");
-  await page.getByRole("link", { name: "alt-philo-sym.rws" }).click();
+  await page.getByRole("link", { name: "Dining philosophers, all left-handed" }).click();
   await property(page, "deadlock", "violated").waitFor();
   await page.goBack();
   await button(page, "New model").click();
@@ -52,29 +52,32 @@ scenario("a proof can be shown with 12 components and certified", async (page) =
   assert.match(run("certify", "examples/ring.rs", await saved(page, "Download certificate")), /two_tokens/);
 });
 
-scenario("the edits of the lesson in docs/guides/web.md break the ring and fix the philosophers", async (page) => {
-  async function edit(path: string, from: string, to: string) {
-    await editor(page).press("Control+a");
-    await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));
-  }
-  await visit(page, "ring.rs");
-  await see(page, "[data-verdict=proved] .claim", "never #Node.busy >= 2");
-  await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
-  await property(page, "two_tokens", "violated").waitFor();
+scenario(
+  "the edits of the lesson in docs/guides/web.md break the ring and fix the philosophers",
+  async (page) => {
+    async function edit(path: string, from: string, to: string) {
+      await editor(page).press("Control+a");
+      await page.keyboard.insertText(read(`examples/${path}`).replace(from, to));
+    }
+    await visit(page, "ring.rs");
+    await see(page, "[data-verdict=proved] .claim", "never #Node.busy >= 2");
+    await edit("ring.rs", "(Node(x),", "(Node[busy](x),");
+    await property(page, "two_tokens", "violated").waitFor();
 
-  const table = "philosophers/alt-philo-sym.rws";
-  await visit(page, table);
-  await property(page, "forbidden", "proved").waitFor();
-  await open(page, "deadlock", "violated");
-  await slider(page, "Step").press("End");
-  await see(page, ".violation", "deadlock");
-  await page.setViewportSize({ width: 1680, height: 940 });
-  await page.evaluate("document.activeElement.blur(); document.querySelector('.results').scrollTo(0, 0)");
-  // This is docs/pictures/page.png.
-  await shoot(page, "page");
-  await edit(table, "seat(r, z, l)", "seat(l, z, r)");
-  await property(page, "deadlock", "proved").waitFor();
-});
+    const table = "philosophers/alt-philo-sym.rws";
+    await visit(page, table);
+    await property(page, "forbidden", "proved").waitFor();
+    await open(page, "deadlock", "violated");
+    await slider(page, "Step").press("End");
+    await see(page, ".violation", "deadlock");
+    await page.setViewportSize({ width: 1680, height: 940 });
+    await page.evaluate("document.activeElement.blur(); document.querySelector('.results').scrollTo(0, 0)");
+    // This is docs/pictures/page.png.
+    await shoot(page, "page");
+    await edit(table, "seat(r, z, l)", "seat(l, z, r)");
+    await property(page, "deadlock", "proved").waitFor();
+  },
+);
 
 scenario("a lasso names and highlights the starving component", async (page) => {
   const text = read("examples/philosophers/everybody-eats.rws").replaceAll("fair strong", "fair weak");
@@ -96,7 +99,7 @@ scenario("a lasso repeats its cycle and can be printed", async (page) => {
   assert.equal(await slider(page, "Step").inputValue(), first);
   await see(page, ".last-step", "→");
   assert.ok(await count(page, ".interaction.is-lit"));
-  await press(page, "Hide text");
+  await press(page, "Hide editor");
   await audit(page, "lasso");
   await page.emulateMedia({ media: "print", colorScheme: "dark" });
   assert.equal(await count(page, ".controls:visible"), 0);

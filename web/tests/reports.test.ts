@@ -10,7 +10,13 @@ import { read, run, SCRATCH, LONG_TIME_LIMIT } from "./support/program";
 import { scenario } from "./support/session";
 
 async function openReport(page: Page, paths: string[], output: string, first = "") {
-  run("report", ...LONG_TIME_LIMIT, ...paths.map((path) => `examples/${path}`), "--output", join(SCRATCH, output));
+  run(
+    "report",
+    ...LONG_TIME_LIMIT,
+    ...paths.map((path) => `examples/${path}`),
+    "--output",
+    join(SCRATCH, output),
+  );
   const file = join(SCRATCH, output, first);
   assert.ok(statSync(file).size < 1e6);
   await page.context().setOffline(true);
@@ -53,7 +59,7 @@ scenario("a site links from its cards to a model and back", async (page) => {
   await openReport(page, ["chor"], "site", "index.html");
   await see(page, ".card:has(img):has(.violated)", "meeting.chor");
   await audit(page, "site");
-  await page.getByRole("link", { name: "meeting.chor" }).click();
+  await page.locator(".card", { hasText: "meeting.chor" }).getByRole("link").click();
   await open(page, "both_first", "violated");
   await page.getByRole("link", { name: "All models" }).click();
   await see(page, ".card", "relay.chor");

@@ -303,7 +303,7 @@ fn all_engines_agree() {
         (&["check", "examples/chor/stock.chor"], 1),
         (&["check", "examples/ccs/flags-only.ccs", "--fairness=strong", "-p", "somebody"], 1),
         (&["check", PHILOSOPHERS, "--size", "6"], 1),
-        (&["check", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "exclusion"], 0),
+        (&["check", "examples/ring.rs", "--tree", "Ring(Chain.2(Chain.1))", "--error", "two_tokens"], 0),
     ];
     for (arguments, code) in cases.into_iter().step_by(count(2, 1) as usize) {
         let with = |backend: &str, code| {

@@ -29,7 +29,7 @@ fn row(model: &str) -> String {
     }
     let proved = proved.into_iter().into_group_map().into_iter().sorted();
     let proved = proved.map(|(by, errors)| format!("{} by {by}", errors.join(", "))).join("; ");
-    format!("| [{model}](../../{path}) | {proved} | {} |", open.join(", "))
+    format!("| [`{model}`](../../{path}) | {proved} | {} |", open.join(", "))
 }
 
 #[test]

@@ -27,7 +27,7 @@ const SLOW: [&str; 8] = [
     "observer.rws --error wrongorder --quiet",
     "observer.rws --error wrongorder --invariants trap --quiet",
     "ghost.rws --why",
-    "raymond.rws --why -p tokens",
+    "raymond.rws --why -p not_one_token",
     "dijkstra3.rs --what limit",
     "system (a.0) ^ 2000",
 ];

@@ -1,5 +1,5 @@
-//! Which constructs of the language a model uses: what the syntax tree contains, and for the spelling what
-//! the text contains.
+//! Collects the language constructs that a model uses. Most are found in the syntax tree; alternative notations
+//! are found in the text.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use paramcheck_model::syntax::ast::{
 };
 use paramcheck_model::syntax::parse;
 
-/// Every construct that some example must show: all of the language.
+/// All constructs of the language. Each must appear in some example.
 pub(super) const ALL: &[&str] = &[
     "/* comment */",
     "// comment",
@@ -113,7 +113,7 @@ pub(super) const ALL: &[&str] = &[
     "unfair",
 ];
 
-/// The constructs that `text` uses.
+/// Returns the constructs that `text` uses.
 pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
     let mut found = Found::default();
     found.spelling(text);
@@ -136,7 +136,9 @@ pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
             Item::Error(error) => found.formula(&error.body),
             Item::Critical(_) => critical += 1,
             Item::Liveness(live) => found.note(true, live.form.words()),
-            Item::Fairness(one) => found.note(true, paramcheck_model::live::print::declaration(one.strength)),
+            Item::Fairness(fair) => {
+                found.note(true, paramcheck_model::live::print::declaration(fair.strength))
+            }
             Item::System(_) => found.note(true, "system P"),
         }
     }
@@ -179,7 +181,7 @@ impl Found {
         self.note(code.contains("& (") || code.contains("| ("), "error: (…)");
     }
 
-    /// Returns the component type's ports.
+    /// Records the constructs of a component type, and returns its ports.
     fn component<'a>(&mut self, component: &'a Component) -> BTreeSet<&'a str> {
         let mut ports = BTreeSet::new();
         for item in &component.items {
@@ -231,13 +233,13 @@ impl Found {
 
     fn interactions(&mut self, interactions: &[Interaction]) {
         self.note(interactions.len() > 1, "several interactions");
-        for quantified in interactions.iter().flat_map(|one| &one.quantified) {
+        for quantified in interactions.iter().flat_map(|interaction| &interaction.quantified) {
             self.note(true, quantified.quantifier.word());
             self.note(matches!(quantified.region, Region::In { .. }), "in");
             self.note(matches!(quantified.region, Region::Around { side: Some(_), .. }), "left or right of");
             self.note(matches!(quantified.region, Region::Around { within: Some(_), .. }), "within");
         }
-        for interaction in interactions.iter().filter(|one| one.quantified.is_empty()) {
+        for interaction in interactions.iter().filter(|interaction| interaction.quantified.is_empty()) {
             match interaction.atoms.len() {
                 1 => self.note(interaction.atoms[0].arguments.len() == 1, "interaction of one"),
                 2 => self.note(true, "interaction of two"),
@@ -296,7 +298,7 @@ impl Found {
             WsksFormula::Constant(..) => {}
             WsksFormula::Structural(atom) => {
                 let word = Some(atom.position.word());
-                self.note(true, ALL.iter().find(|one| one.strip_prefix("wsks: ") == word).unwrap());
+                self.note(true, ALL.iter().find(|name| name.strip_prefix("wsks: ") == word).unwrap());
             }
             WsksFormula::Atom(atom) => {
                 self.note(
@@ -348,7 +350,7 @@ impl Found {
         }
     }
 
-    /// Names in errors, which may be of errors or of groups of patterns.
+    /// Records references to other errors and to pattern groups in error conditions.
     fn names(&mut self, items: &[Item]) {
         let errors: BTreeSet<_> = items
             .iter()

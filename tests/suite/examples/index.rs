@@ -1,5 +1,5 @@
-//! The index `examples/README.md` against the models and their `expected.toml`: it lists each model exactly
-//! once, and names the errors and checks that are not proved. Its descriptions of models are for readers.
+//! Checks the index `examples/README.md` against the `expected.toml` files. It must list each model exactly once,
+//! with the properties that are not proved. The descriptions are not checked.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,7 +11,7 @@ use paramcheck::{Fairness, Verdict};
 use super::examples;
 use crate::suite::support::corpus;
 
-/// The errors and checks that the index lists as not proved, per model.
+/// Returns the "not proved" cells of the index, per model.
 fn listed(text: &str) -> BTreeMap<String, Vec<String>> {
     let mut listed: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for row in text.lines().filter(|line| line.starts_with("| [`")) {
@@ -24,7 +24,7 @@ fn listed(text: &str) -> BTreeMap<String, Vec<String>> {
     listed
 }
 
-/// The settings by which a later case differs from the first, if they are its fairness or schedule.
+/// Names the fairness or schedule of `later`, if that is how it differs from `first`.
 fn variant(first: &Case, later: &Case) -> Option<String> {
     let (usual, settings) = (&first.configuration.settings, &later.configuration.settings);
     match settings.fairness {
@@ -34,8 +34,8 @@ fn variant(first: &Case, later: &Case) -> Option<String> {
     }
 }
 
-/// The properties that the first case of a model does not prove, with the size of the smallest counterexample or
-/// the settings under which they are proved.
+/// Builds a model's "not proved" cell from its first case. Each property is followed by the size of its smallest
+/// counterexample, or by the settings under which it is proved.
 fn cell(cases: &[&Case]) -> String {
     let open = cases[0].results.iter().filter(|result| result.outcome.verdict != Verdict::Proved);
     let open =
@@ -55,15 +55,15 @@ fn cell(cases: &[&Case]) -> String {
 }
 
 #[test]
-fn the_index_names_each_model_once_with_what_is_not_proved() {
-    let mut right = BTreeMap::new();
+fn the_index_names_each_model_once_with_its_unproved_properties() {
+    let mut expected = BTreeMap::new();
     for folder in corpus::folders("examples") {
         let cases = corpus::expectations(&folder).cases;
         for (model, cases) in cases.iter().into_group_map_by(|case| &case.file) {
             let path = format!("{folder}/{model}");
-            right.insert(path["examples/".len()..].to_owned(), vec![cell(&cases)]);
+            expected.insert(path["examples/".len()..].to_owned(), vec![cell(&cases)]);
         }
     }
     let index = fs::read_to_string(examples().join("README.md")).unwrap();
-    pretty_assertions::assert_eq!(listed(&index), right);
+    pretty_assertions::assert_eq!(listed(&index), expected);
 }

@@ -85,13 +85,13 @@ fn a_word_half_written_keeps_the_rest() {
         symbols.as_array().unwrap().iter().map(|one| one["name"].as_str().unwrap().to_owned()).collect()
     };
     let whole = names(&mut editor);
-    let offset = model.find("error exclusion").unwrap();
-    // `errorexclusion = …`: only this item is lost.
+    let offset = model.find("error two_tokens").unwrap();
+    // `errortwo_tokens = …`: only this item is lost.
     let space = offset + "error".len();
     editor.change("ring.rws", key(&model, space, " ", ""));
     assert!(editor.diagnostics("ring.rws").iter().any(|one| one["severity"] == 1));
     let broken = names(&mut editor);
-    let kept: Vec<&String> = whole.iter().filter(|name| *name != "exclusion").collect();
+    let kept: Vec<&String> = whole.iter().filter(|name| *name != "two_tokens").collect();
     assert!(kept.len() > 4 && kept.iter().all(|name| broken.contains(name)), "{whole:?} {broken:?}");
     let without = format!("{}{}", &model[..space], &model[space + 1..]);
     editor.change("ring.rws", key(&without, space, "", " "));
@@ -108,7 +108,7 @@ fn a_word_half_written_keeps_the_rest() {
 fn what_is_renamed_means_the_same() {
     let mut editor = Editor::start(&[]);
     for (path, names, fresh) in [
-        (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "exclusion"][..], "fresh"),
+        (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "two_tokens"][..], "fresh"),
         ("examples/philosophers/alt-philo-sym.rws", &["Phil", "Fork", "used", "take", "Chain"], "fresh"),
         ("examples/ccs/2pc.ccs", &["COORD", "WORKER"], "FRESH"),
         ("examples/ccs/2pc.ccs", &["commit", "vote"], "fresh"),

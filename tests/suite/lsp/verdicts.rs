@@ -74,11 +74,11 @@ fn hovering_shows_the_result() {
     let model = text(RING);
     editor.open("ring.rws", &model);
     editor.lenses("ring.rws");
-    let nth = model.matches("error exclusion").count() - 1;
-    let at = place(&model, "error exclusion", nth, 8);
+    let nth = model.matches("error two_tokens").count() - 1;
+    let at = place(&model, "error two_tokens", nth, 8);
     let hover = editor.at("textDocument/hover", "ring.rws", at).unwrap();
     let shown = hover["contents"]["value"].as_str().unwrap();
-    assert!(shown.contains("proved    exclusion is unreachable, for all sizes"), "{shown}");
+    assert!(shown.contains("proved    two_tokens is unreachable, for all sizes"), "{shown}");
     editor.end();
 }
 

@@ -71,7 +71,7 @@ fn proof(path: &str, property: &str, size: usize, set: &str) -> String {
 #[test]
 fn the_states_of_an_invariant_are_listed_in_their_boxes() {
     // Components with listed states are never omitted.
-    let text = proof("examples/ring.rs", "exclusion", 24, "1");
+    let text = proof("examples/ring.rs", "two_tokens", 24, "1");
     let document = Document::parse(&text).unwrap();
     assert_eq!(groups(&document, "place").into_iter().map(title).collect_vec(), ["busy"; 24]);
 }

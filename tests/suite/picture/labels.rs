@@ -85,7 +85,7 @@ fn size(document: &Document) -> (f64, f64) {
 #[test]
 fn the_middle_of_a_repetition_is_omitted() {
     let repetitions = [
-        ("rings/token-ring.rws", 9),
+        ("ring.rs", 9),
         ("stars/star.rws", 9),
         ("chains/fifo.rws", 10),
         ("hierarchies/star-ring.rws", 10),

@@ -8,6 +8,9 @@ import { fileName } from "../util/words";
 /** The maximum number of verdicts listed by name. Above it, only counts are shown. */
 const MAX_NAMED = 5;
 
+/** The verdicts for an error condition. "deadlock: proved" would suggest that there is a deadlock. */
+const REACHABILITY = { proved: "unreachable", violated: "reachable", unknown: "unknown" };
+
 /** A model in a gallery. The picture is an `<img>`, so no script in it can run. */
 export function CardView({
   card,
@@ -24,8 +27,9 @@ export function CardView({
     <li class="card" ref={element}>
       <div class="thumbnail">{image && <img src={image} alt="" loading="lazy" />}</div>
       <h3>
-        <a href={card.href}>{fileName(card.path)}</a>
+        <a href={card.href}>{card.title ?? fileName(card.path)}</a>
       </h3>
+      {card.title && <code class="faint">{fileName(card.path)}</code>}
       <p class="faint">
         <Prose text={card.description} />
       </p>
@@ -33,8 +37,11 @@ export function CardView({
         {card.verdicts.length > MAX_NAMED ? (
           <Tally verdicts={card.verdicts.map((entry) => entry.verdict)} />
         ) : (
-          card.verdicts.map(({ property, verdict }) => (
-            <Badge verdict={verdict} text={`${property}: ${verdict}`} />
+          card.verdicts.map(({ property, kind, verdict }) => (
+            <Badge
+              verdict={verdict}
+              text={`${property}: ${kind === "error" ? REACHABILITY[verdict] : verdict}`}
+            />
           ))
         )}
         {note && <span class="badge stale">{note}</span>}

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import type { Card } from "../api";
 import { capitalized, count } from "../util/words";
 
-type Entry = Pick<Card, "path" | "topic" | "description">;
+type Entry = Pick<Card, "path" | "topic" | "title" | "description">;
 
 const topicsOf = (entries: Entry[]) => [...new Set(entries.map((entry) => entry.topic))];
 const heading = (topic: string) => capitalized(topic) || "Models";
@@ -19,8 +19,8 @@ export function Topics<T extends Entry>({
   const [query, setQuery] = useState("");
   const [only, setOnly] = useState<string | null>(null);
   const words = query.toLowerCase().split(/\s+/);
-  const found = entries.filter(({ path, topic, description }) => {
-    const text = `${path} ${topic} ${description}`.toLowerCase();
+  const found = entries.filter(({ path, topic, title, description }) => {
+    const text = `${path} ${topic} ${title ?? ""} ${description}`.toLowerCase();
     return (only ?? topic) === topic && words.every((word) => text.includes(word));
   });
   function search(query: string) {

@@ -35,8 +35,9 @@ export const ownModels = () => load<Example[]>("own") ?? [];
 export function addOwn(model: ModelText, description: string): string {
   const own = ownModels();
   const path = `/${own.length + 1}/${model.name}`;
-  store("own", [...own, { path, topic: "In this tab", description, model }]);
+  store("own", [...own, { path, topic: "In this tab", title: null, description, model }]);
   return path;
 }
 
-export const isSame = (a: ModelText, b: ModelText) => a.text === b.text && formatSettings(a) === formatSettings(b);
+export const isSame = (a: ModelText, b: ModelText) =>
+  a.text === b.text && formatSettings(a) === formatSettings(b);

@@ -45,7 +45,7 @@ fn scheduler(cells: usize) -> Subject {
 
 /// A small and a large one of each family.
 fn families() -> Vec<[Subject; 2]> {
-    let files = ["examples/philosophers/alt-philo-sym.rws", "examples/rings/token-ring.rws"];
+    let files = ["examples/philosophers/alt-philo-sym.rws", "tests/cases/table1/token-ring.rs"];
     let mut found: Vec<_> = files.map(|file| [12, 192].map(|n| instances(file, n..=n).remove(0))).into();
     found.push([4, 64].map(scheduler));
     found
