@@ -53,10 +53,10 @@ impl From<Failure> for Rejection {
         let message = failure.to_string();
         let help = match failure {
             Failure::Input(diagnostic) => diagnostic.help,
-            Failure::Stopped(_) => {
-                Some("`paramcheck serve` takes --time-limit and --memory-limit".to_owned())
-            }
-            Failure::Bug(_) => Some("please report this, with the model".to_owned()),
+            Failure::Stopped(_) => Some(
+                "`paramcheck serve` accepts --time-limit and --memory-limit to raise the limits".to_owned(),
+            ),
+            Failure::Bug(_) => Some("please report this bug and attach the model".to_owned()),
         };
         Rejection::Rejection { message, help }
     }

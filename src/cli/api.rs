@@ -28,7 +28,7 @@ use crate::page::{
 };
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("api", "Answer one call of the web page's API").hidden();
+    Command::new::<Arguments>("api", "Handle one call of the web API").hidden();
 
 /// The environment variable that makes the process exit when its standard input closes, that is, when the
 /// server is gone.

@@ -19,19 +19,19 @@ pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> D
     let Bug { message, transcript } = bug;
     let mona = if cfg!(feature = "mona") { "with" } else { "without" };
     let command_line = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy())).join(" ");
-    let model = source.map(|source| format!("model `{}`, as it was read:\n\n{}", source.name, source.text));
+    let model = source.map(|source| format!("model `{}`, as read:\n\n{}", source.name, source.text));
     let text = format!(
-        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\ncall: paramcheck {command_line}\n{transcript}\n{}",
+        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\ncommand: paramcheck {command_line}\n{transcript}\n{}",
         env!("PARAMCHECK_BUILD"),
         model.unwrap_or_default()
     );
     let path = std::env::temp_dir().join(format!("paramcheck-bug-{}-{number}.txt", std::process::id()));
     let file = files::name(&path);
     let help = match files::write(&path, Mode::Create, &text) {
-        Ok(()) => format!("please report it, with the file {file}"),
+        Ok(()) => format!("please report it and attach the file {file}"),
         Err(error) => {
             format!(
-                "please report it, with the model and the call (cannot write {file}: {})",
+                "please report it with the model and the command line (cannot write {file}: {})",
                 files::reason(&error)
             )
         }

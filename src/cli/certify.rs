@@ -18,7 +18,7 @@ pub(super) const COMMAND: Command =
     Command::new::<Arguments>("certify", "Check a certificate against a model");
 
 #[derive(Args)]
-#[command(after_help = "Exit codes: 0 the certificate is accepted, 1 it is rejected.
+#[command(after_help = "Exit codes: 0 if the certificate is accepted, 1 if it is rejected.
 
 Example:
   paramcheck ring.rs --error deadlock --certificate proof.json
@@ -69,7 +69,7 @@ impl Run for Arguments {
                 != (&property.name, property.kind, &property.formula)
             {
                 let reason = format!(
-                    "the certificate is about `{}` ({}), not `{}`",
+                    "the certificate is for `{}` ({}), not `{}`",
                     property.name, property.formula, wanted.name
                 );
                 return session.judge(judgment(Acceptance::Rejected, reason));

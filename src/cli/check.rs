@@ -30,7 +30,7 @@ use super::{files, trace, watch};
 use crate::shell;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("check", "Decide the properties of models (the default command)");
+    Command::new::<Arguments>("check", "Check the properties of models (the default command)");
 
 #[derive(Args)]
 struct Arguments {
@@ -53,14 +53,14 @@ struct Arguments {
     search: SearchOptions,
     #[command(flatten)]
     presentation: Presentation,
-    /// Explain proofs for all sizes by their invariants
+    /// Explain each proof for all sizes by showing its invariants
     #[arg(long, conflicts_with = "quiet", help_heading = options::OUTPUT)]
     why: bool,
     #[command(flatten)]
     full: Full,
     #[command(flatten)]
     trace: TraceFile,
-    /// Write the certificate of the proof to this file (for one model and one property)
+    /// Write the proof's certificate to this file (requires one model and one property)
     #[arg(long, value_name = "PATH", value_hint = ValueHint::FilePath, help_heading = options::OUTPUT)]
     certificate: Option<PathBuf>,
     /// Check again whenever a file changes, until Ctrl-C
@@ -79,7 +79,7 @@ impl Run for Arguments {
         self.cluster.exclude("--engine", !self.engines.engine.is_empty())?;
         if self.why && self.scope.is_given() {
             return Err(Error::usage(
-                "--why explains a proof for all sizes: leave out --size, --max-size, --tree and --marking. \
+                "--why explains a proof for all sizes: omit --size, --max-size, --tree and --marking. \
                  `paramcheck draw FILE --what proof --size N` shows an invariant in one instance",
             ));
         }
@@ -176,11 +176,9 @@ impl Arguments {
                 session.recover(written)?;
             }
             let explanation = self.explain(session, &subject, &result, budget)?;
-            let mut lines = text::result(&result, &session.style(self.full.full), &|command| {
-                input.format_command(command)
-            });
-            lines
-                .extend(explanation.iter().map(|explanation| text::explanation(explanation, self.full.full)));
+            let style = session.style(self.full.full);
+            let mut lines = text::result(&result, &style, &|command| input.format_command(command));
+            lines.extend(explanation.iter().map(|explanation| text::explanation(explanation, &style)));
             session.report(&lines, result, explanation)
         })
     }
@@ -216,7 +214,8 @@ impl Arguments {
         let name = files::name(path);
         let Some(text) = subject.family("--certificate")?.certificate(result) else {
             if result.verdict() == Verdict::Proved {
-                let message = format!("no certificate written to {name}: this engine gives none");
+                let message =
+                    format!("no certificate written to {name}: this engine does not produce certificates");
                 return Err(Failure::unsupported(message, "use the default engine").into());
             }
             session.note(&format!("no certificate written to {name}: the property is not proved"));

@@ -25,7 +25,7 @@ use super::supervisor;
 const HEADING: &str = "Cluster (see docs/guides/distributed.md)";
 /// The cluster options, as listed in messages.
 const OPTIONS: &str = "--workers, --hosts and --checkpoint";
-/// The maximum number of workers. Each pair of workers has a channel, so many more would allocate gigabytes
+/// The maximum number of workers. Each pair of workers has a channel; a much larger number would allocate gigabytes
 /// before any limit applies.
 const MAX_WORKERS: usize = 128;
 
@@ -35,26 +35,26 @@ pub(super) type Work<'a> = dyn FnMut(&mut Session, &Input, Option<&dyn Cluster>)
 /// The options for distributed exploration and checkpoints.
 #[derive(Args)]
 pub(super) struct ClusterOptions {
-    /// Divide the states among N workers in each process
+    /// Partition the state space among N workers per process
     #[arg(long, value_name = "N", value_parser = parse_workers, help_heading = HEADING)]
     #[arg(allow_negative_numbers = true)]
     workers: Option<usize>,
-    /// Explore together with other processes: a file with one line HOST:PORT for each
+    /// Distribute the search over the processes in this file, one HOST:PORT per line
     #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, requires = "process")]
     #[arg(help_heading = HEADING)]
     hosts: Option<PathBuf>,
-    /// The position of this process in --hosts, from 0
+    /// The index of this process in --hosts, from 0
     #[arg(long, value_name = "K", value_parser = parse_count, requires = "hosts", help_heading = HEADING)]
     #[arg(allow_negative_numbers = true)]
     process: Option<usize>,
-    /// Give up on a process that is absent or silent for this long (default: 60)
+    /// Give up on a process that is unreachable or silent for this long (default: 60)
     #[arg(long, value_name = "SECONDS", value_parser = parse_patience, requires = "hosts")]
     #[arg(allow_negative_numbers = true, help_heading = HEADING)]
     patience: Option<Duration>,
-    /// Save each finished level of the search in this folder
+    /// Save a checkpoint in this folder after each breadth-first level
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, help_heading = HEADING)]
     checkpoint: Option<PathBuf>,
-    /// Continue from the levels in --checkpoint, if there are any
+    /// Resume from the levels saved in --checkpoint, if there are any
     #[arg(long, requires = "checkpoint", help_heading = HEADING)]
     resume: bool,
 }
@@ -132,7 +132,7 @@ impl fmt::Display for ClusterReport {
         write!(formatter, "cluster: process {process} of {processes}, workers {workers}, ")?;
         write!(formatter, "rounds {rounds}, bytes sent {bytes_sent}, ")?;
         match abort_reason {
-            Some(reason) => write!(formatter, "broke off at level {level}: {reason}"),
+            Some(reason) => write!(formatter, "aborted at level {level}: {reason}"),
             None => write!(formatter, "level {level}"),
         }
     }

@@ -64,7 +64,9 @@ pub fn definition(languages: Languages) -> clap::Command {
     check::COMMAND
         .definition(languages)
         .name("paramcheck")
-        .about("Proves safety and liveness properties of distributed systems, for all sizes at once")
+        .about(
+            "A parameterized model checker: proves safety and liveness of distributed systems for all sizes",
+        )
         .override_usage("paramcheck [OPTIONS] FILE... [k=v]...\n       paramcheck COMMAND ...")
         .after_help(&after_help)
         .version(env!("CARGO_PKG_VERSION"))
@@ -79,8 +81,8 @@ pub fn definition(languages: Languages) -> clap::Command {
 static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
     let with = if cfg!(feature = "distributed") { "with" } else { "without" };
     let mona = if cfg!(feature = "mona") {
-        "with MONA 1.4-18, which is under the GNU General Public License, version 2 or later:\n\
-         so is this program as a whole. Without MONA it is under MIT or Apache-2.0."
+        "with MONA 1.4-18, which is licensed under the GNU General Public License, version 2 or later.\n\
+         That license applies to this whole build. Builds without MONA are under MIT or Apache-2.0."
     } else {
         "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
     };

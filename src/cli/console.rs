@@ -10,6 +10,7 @@ use std::io::{self, IsTerminal, Write};
 
 use anstream::AutoStream;
 use clap::ColorChoice;
+use paramcheck_driver::text::DEFAULT_WIDTH;
 use paramcheck_text::diagnostic::{Diagnostic, Severity, render};
 use paramcheck_text::printable::Color;
 use paramcheck_text::source::SourceFile;
@@ -17,6 +18,9 @@ use paramcheck_text::{line, printable};
 
 use super::supervisor::progress;
 use crate::diagnostic::severity_name;
+
+/// The minimum width at which results are wrapped, in columns. It leaves room for text after the indentation.
+const MIN_WIDTH: usize = 40;
 
 /// Standard output and standard error, each with its color setting.
 #[derive(Clone, Copy)]
@@ -42,6 +46,15 @@ impl Console {
     /// Whether standard output is colored.
     pub(super) fn has_color(&self) -> bool {
         self.output_color == Color::On
+    }
+
+    /// Returns the width at which results are wrapped: the terminal's current width, or [`DEFAULT_WIDTH`] if
+    /// standard output is not a terminal or reports no width.
+    pub(super) fn width(&self) -> usize {
+        match rustix::termios::tcgetwinsize(io::stdout()) {
+            Ok(size) if size.ws_col > 0 => usize::from(size.ws_col).max(MIN_WIDTH),
+            _ => DEFAULT_WIDTH,
+        }
     }
 
     /// Prints `text` to standard output with control characters escaped, and flushes.

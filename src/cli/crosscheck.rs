@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::Args;
 use itertools::Itertools;
 use paramcheck_driver::text;
-use paramcheck_interface::{Bug, CheckResult, Crosscheck, Reason, Status, Verdict};
+use paramcheck_interface::{Bug, CheckResult, Crosscheck, Kind, Reason, Status, Verdict};
 use paramcheck_text::printable;
 
 use super::command::{Command, Run};
@@ -23,21 +23,21 @@ use super::supervisor;
 
 pub(super) const COMMAND: Command = Command::new::<Arguments>(
     "crosscheck",
-    "Compare the verdicts for all sizes with the exploration of small instances",
+    "Compare the verdicts for all sizes with exhaustive search of small instances",
 );
 
 #[derive(Args)]
 #[command(mut_arg("max_size", |argument| argument.required(true)), after_help = "\
-Half of --time-limit is for the verdicts.
+At most half of --time-limit is spent on the verdicts for all sizes.
 
 Exit codes:
-    0  nothing contradicts, up to --max-size
-    3  nothing contradicts, but a limit ended the comparison early
+    0  no contradiction up to --max-size
+    3  no contradiction, but a limit stopped the comparison early
   101  a contradiction, which is a bug in paramcheck
 
 Examples:
   paramcheck crosscheck ring.rs --max-size 8
-  paramcheck crosscheck *.rs --max-size 5 --engine all --time-limit 600")]
+  paramcheck crosscheck *.rws --max-size 5 --engine all --time-limit 600")]
 struct Arguments {
     #[command(flatten)]
     models: ModelOptions,
@@ -86,17 +86,18 @@ impl Arguments {
             Ok(())
         })?;
         let found = session.search(|_, budget| family.crosscheck(&results, max_size, &options, budget));
+        let kinds = results.iter().map(|result| result.property.kind).collect_vec();
         if found.incomplete.is_some() || results.iter().any(is_cut_short) {
             session.raise(Exit::Unknown);
         }
         if !self.presentation.quiet {
-            session.print(&sizes(&found))?;
+            session.print(&sizes(&found, &kinds))?;
         }
         if let Some(unknown) = &found.incomplete {
             session.print_result(&format!("incomplete  {}\n", printable::escape(&unknown.text)))?;
         }
         if results.len() != found.comparisons.len() {
-            return Err(Bug::new("crosscheck has not compared every result").into());
+            return Err(Bug::new("crosscheck did not compare every result").into());
         }
         for (result, comparison) in results.into_iter().zip(&found.comparisons) {
             let word = if comparison.agrees { "agrees    " } else { "DISAGREES " };
@@ -107,7 +108,7 @@ impl Arguments {
                     "the results for `{}` contradict each other: {}",
                     comparison.property, comparison.text
                 );
-                session.recover(Err(Bug { message, transcript: sizes(&found) }.into()))?;
+                session.recover(Err(Bug { message, transcript: sizes(&found, &kinds) }.into()))?;
             }
         }
         session.add(|document| &mut document.crosschecks, found);
@@ -121,17 +122,20 @@ fn is_cut_short(result: &CheckResult) -> bool {
         || matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::EngineFailed)
 }
 
-/// Formats the explored sizes as a table with one column per property.
-fn sizes(found: &Crosscheck) -> String {
+/// Formats the explored sizes as a table with one column per property. `kinds` has the kind of each.
+fn sizes(found: &Crosscheck, kinds: &[Kind]) -> String {
     let names = found.comparisons.iter().map(|comparison| comparison.property.as_str());
     let mut rows =
         vec![["size", "instances", "states"].into_iter().chain(names).map(str::to_owned).collect_vec()];
     for (position, count) in found.sizes.iter().enumerate() {
         let states = count.states.as_deref().map(text::decimal).unwrap_or_default();
-        let verdicts = found.comparisons.iter().map(|comparison| match comparison.by_size.get(position) {
-            Some(Some(Verdict::Proved)) => "holds".to_owned(),
-            Some(Some(verdict)) => verdict.name().to_owned(),
-            _ => String::new(),
+        let verdicts = found.comparisons.iter().zip(kinds).map(|(comparison, kind)| {
+            match comparison.by_size.get(position) {
+                Some(Some(Verdict::Proved)) if *kind == Kind::Error => "unreachable".to_owned(),
+                Some(Some(Verdict::Proved)) => "holds".to_owned(),
+                Some(Some(verdict)) => verdict.name().to_owned(),
+                _ => String::new(),
+            }
         });
         rows.push(
             [count.size.to_string(), text::decimal(&count.instances), states]

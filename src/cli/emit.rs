@@ -20,11 +20,11 @@ use super::supervisor;
 use super::trace::Traced;
 
 pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("emit", "Write a model, a property or a trace for another program");
+    Command::new::<Arguments>("emit", "Export a model, a property or a trace for another tool");
 
 #[derive(Args)]
 #[command(
-    after_help = "Without --as, the formats of the model's language are listed. --engine names the verifier \
+    after_help = "Without --as, lists the formats for the model's language. --engine names the verifier \
 that will read the output.
 
 Examples:
@@ -88,7 +88,7 @@ impl Run for Arguments {
                 return Err(Error::usage(format!("`--as {name}` writes a trace: give --trace")));
             }
             (Some(_), _) => {
-                return Err(Error::usage(format!("`--as {name}` writes no trace: leave out --trace")));
+                return Err(Error::usage(format!("`--as {name}` does not use a trace: omit --trace")));
             }
             (None, _) => {
                 let mut subject = Subject::load(session, &input)?.narrow(&self.scope)?;
@@ -132,7 +132,7 @@ fn find(session: &Session, input: &Input, name: &str) -> Result<&'static Output,
     }
     let help = match nearest(name, names()) {
         Some(near) => format!("did you mean `{near}`?"),
-        None => format!("the formats are {}", names().join(", ")),
+        None => format!("the available formats are {}", names().join(", ")),
     };
     Err(Failure::invalid(format!("there is no format `{name}`"), help))
 }

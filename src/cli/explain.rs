@@ -18,7 +18,7 @@ pub(super) const COMMAND: Command =
 
 #[derive(Args)]
 struct Explain {
-    /// A code such as E0201, or a term such as trap. Without one, all are listed
+    /// A code such as E0201, or a term such as trap. If omitted, all are listed
     #[arg(value_name = "CODE|TERM")]
     words: Vec<String>,
 }

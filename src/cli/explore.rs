@@ -14,17 +14,15 @@ use super::model::{Input, Subject};
 use super::options::{Limits, ListLimit, ModelOptions, Presentation, ScopeOptions, SearchOptions};
 use super::session::Session;
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>(
-    "explore",
-    "Count the states, transitions and deadlocks of a system or of instances",
-);
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("explore", "Count the states, transitions and deadlocks of a model");
 
 #[derive(Args)]
-#[command(after_help = "Exit codes: 0 the counts are exact, 3 a limit was reached.
+#[command(after_help = "Exit codes: 0 if the counts are exact, 3 if a limit was reached.
 
 Examples:
   paramcheck explore ring.rs --max-size 8
-  paramcheck explore philo.rs --size 20 --reduction all")]
+  paramcheck explore philo.rws --size 20 --reduction all")]
 struct Arguments {
     #[command(flatten)]
     models: ModelOptions,

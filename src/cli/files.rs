@@ -103,10 +103,12 @@ pub(super) fn reject_stdin_twice<'a>(paths: impl IntoIterator<Item = &'a Path>) 
 fn unreadable(path: &Path, name: &str, error: &io::Error) -> Diagnostic {
     let help = match error.kind() {
         io::ErrorKind::NotFound => missing(path, name),
-        io::ErrorKind::IsADirectory => "it is a folder: name the files in it".to_owned(),
-        io::ErrorKind::NotADirectory => "each name before a `/` must be a folder".to_owned(),
-        io::ErrorKind::PermissionDenied => "change its permissions, or read a copy of your own".to_owned(),
-        _ => "try it with a copy in another folder".to_owned(),
+        io::ErrorKind::IsADirectory => "this is a folder; name the files in it".to_owned(),
+        io::ErrorKind::NotADirectory => "every path component before a `/` must be a folder".to_owned(),
+        io::ErrorKind::PermissionDenied => {
+            "change the file's permissions, or use a copy that you can read".to_owned()
+        }
+        _ => "try a copy in another folder".to_owned(),
     };
     plain(&codes::UNREADABLE, format!("cannot read `{name}`: {}", reason(error))).help(help)
 }
@@ -155,9 +157,9 @@ pub(super) fn unwritable(what: &str, path: &Path, error: &io::Error) -> Diagnost
     let help = match error.kind() {
         _ if IsInput::caused(error) => "choose another file: inputs are never overwritten",
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory => "create the folder first",
-        io::ErrorKind::IsADirectory => "it is a folder: name a file in it",
-        io::ErrorKind::StorageFull => "make room on the disk, or write to another one",
-        _ => "choose a file in a folder that you may write to",
+        io::ErrorKind::IsADirectory => "this is a folder; name a file in it",
+        io::ErrorKind::StorageFull => "free some disk space, or write to another disk",
+        _ => "choose a file in a writable folder",
     };
     plain(&codes::UNWRITABLE, format!("cannot write {what}`{}`: {}", name(path), reason(error))).help(help)
 }

@@ -20,10 +20,10 @@ pub(super) const COMMAND: Command = Command::new::<Arguments>("fmt", "Format mod
 
 #[derive(Args)]
 struct Arguments {
-    /// The models to print in canonical form; `-` is standard input
+    /// The models to format; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     files: Vec<PathBuf>,
-    /// Replace the files
+    /// Overwrite the files instead of printing the result
     #[arg(long)]
     write: bool,
     /// List the files that are not formatted, and exit with 1 if there are any
@@ -60,8 +60,9 @@ impl Arguments {
             diagnostics.iter().for_each(|diagnostic| session.diagnostic(diagnostic, Some(&source)));
             if !input.is_language_known {
                 let name = language.info().name;
-                session
-                    .note(&format!("note: the text was read as `--language {name}`, which is the default"));
+                session.note(&format!(
+                    "note: the file was parsed with `--language {name}`, which is the default"
+                ));
             }
             Error::Reported
         })?;

@@ -22,8 +22,8 @@ pub(super) fn descendants(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
     while let Some(folder) = open.pop() {
         seen += 1;
         if seen > MAX_FOLDERS {
-            let message = format!("`{}` has more than {MAX_FOLDERS} folders below it", files::name(top));
-            return Err(files::plain(&codes::TOO_LARGE, message).help("name a folder further down"));
+            let message = format!("`{}` has more than {MAX_FOLDERS} subfolders", files::name(top));
+            return Err(files::plain(&codes::TOO_LARGE, message).help("name one of its subfolders"));
         }
         let entries = match fs::read_dir(&folder) {
             Ok(entries) => entries,
@@ -32,7 +32,7 @@ pub(super) fn descendants(top: &Path) -> Result<Vec<PathBuf>, Diagnostic> {
             Err(error) => {
                 let message =
                     format!("cannot read the folder `{}`: {}", files::name(top), files::reason(&error));
-                let help = "name a folder with models in it, as in `paramcheck test models`";
+                let help = "name a folder that contains models, as in `paramcheck test models`";
                 return Err(files::plain(&codes::UNREADABLE, message).help(help));
             }
         };

@@ -80,8 +80,8 @@ fn load_folder(languages: Languages, top: &Path) -> Result<Gallery, Box<Rejected
             }
             if bytes > MAX_BYTES {
                 let message =
-                    format!("the models in `{}` have more than {} MiB", files::name(top), MAX_BYTES >> 20);
-                let diagnostic = files::plain(&codes::TOO_LARGE, message).help("name a folder further down");
+                    format!("the models in `{}` exceed {} MiB in total", files::name(top), MAX_BYTES >> 20);
+                let diagnostic = files::plain(&codes::TOO_LARGE, message).help("name one of its subfolders");
                 return Err(Box::new(Rejected { diagnostic, source: None }));
             }
         }

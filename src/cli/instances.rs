@@ -40,7 +40,9 @@ impl Run for Arguments {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
         if self.scope.marking.is_some() {
-            return Err(Error::usage("`instances` lists no states; `paramcheck FILE --marking` checks one"));
+            return Err(Error::usage(
+                "`instances` does not list states; to check a state, use `paramcheck FILE --marking`",
+            ));
         }
         let input = self.model.single(session)?;
         let subject = Subject::load(session, &input)?;
@@ -54,14 +56,14 @@ impl Run for Arguments {
             session.raise(Exit::Unknown);
         }
         session.header(&subject)?;
-        session.print(&self.describe(&found))?;
+        session.print(&self.describe(&found, &session.style(false)))?;
         session.add(|document| &mut document.instances, found);
         Ok(())
     }
 }
 
 impl Arguments {
-    fn describe(&self, found: &Instances) -> String {
+    fn describe(&self, found: &Instances, style: &text::Style) -> String {
         let mut rows = vec![["size", "instances", "distinct nets"].map(str::to_owned).to_vec()];
         rows.extend(found.counts.iter().map(|count| {
             let nets = count.nets.as_deref().map(text::decimal).unwrap_or_default();
@@ -74,7 +76,7 @@ impl Arguments {
                     if found.listed.len() == 1 { String::new() } else { format!(", instance {number}") };
                 lines += &format!("  size {size}{label}: {}\n", printable::escape(&instance.instance));
                 if !self.presentation.quiet {
-                    lines += &text::details(&instance.details, self.presentation.verbose);
+                    lines += &text::details(&instance.details, style);
                 }
             }
         }

@@ -64,7 +64,7 @@ impl Run for Server {
             glossary: glossary::define,
         };
         serve(BufReader::new(io::stdin()), io::stdout(), configuration).map_err(|reason| {
-            session.console.problem(&format!("the session with the editor has failed: {reason}"));
+            session.console.problem(&format!("the session with the editor failed: {reason}"));
             Error::Reported
         })
     }

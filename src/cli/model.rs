@@ -176,7 +176,7 @@ impl Subject {
                 return Err(Error::Reported);
             }
             budget.check()?;
-            return Err(Bug::new("loading has failed without a reason").into());
+            return Err(Bug::new("loading failed without a diagnostic").into());
         };
         let (info, title) = (input.language.info(), model.summary().title);
         session.describe(|file| (file.language, file.title) = (Some(info.name), Some(title)));
@@ -187,8 +187,10 @@ impl Subject {
     /// `feature` that requires a family.
     pub(super) fn family(&self, feature: &str) -> Result<&dyn Family, Failure> {
         self.model.family().ok_or_else(|| {
-            let message =
-                format!("{feature} needs a parameterized model, but `{}` is one system", self.source.name);
+            let message = format!(
+                "{feature} needs a parameterized model, but `{}` describes a single system",
+                self.source.name
+            );
             let help = match self.info.has_parameters {
                 true => "its size is set by its parameters, as in n=3 or n=2..5",
                 false => {

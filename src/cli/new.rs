@@ -16,14 +16,15 @@ use super::session::Session;
 use super::{Languages, files, folders};
 use crate::shell::{argument, quoted};
 
-pub(super) const COMMAND: Command = Command::new::<Arguments>("new", "Write a commented model to start from");
+pub(super) const COMMAND: Command =
+    Command::new::<Arguments>("new", "Create a commented model from a template");
 
 #[derive(Args)]
 struct Arguments {
-    /// The name of the file; its extension, if it has one, selects the language. `-` prints the model
+    /// The file to create; its extension, if any, selects the language. `-` prints the model instead
     #[arg(value_name = "NAME", value_hint = ValueHint::FilePath)]
     name: PathBuf,
-    /// The template; by default, the first of the language
+    /// The template; by default, the language's first template
     #[arg(long, value_name = "SHAPE")]
     shape: Option<String>,
     #[command(flatten)]
@@ -45,14 +46,14 @@ impl Run for Arguments {
             let diagnostic = files::unwritable("", &path, &error);
             match error.kind() {
                 io::ErrorKind::AlreadyExists => {
-                    diagnostic.help("choose another name; nothing is overwritten")
+                    diagnostic.help("choose another name; existing files are never overwritten")
                 }
                 _ => diagnostic,
             }
         })?;
         let word = quoted(&argument(&file));
         let command_line = ["paramcheck", &word].iter().chain(template.parameters).join(" ");
-        session.print(&format!("{file}: written; `{command_line}` checks it\n"))
+        session.print(&format!("{file}: written; check it with `{command_line}`\n"))
     }
 }
 
@@ -86,7 +87,7 @@ impl Arguments {
                 }
                 "has the extension of another language"
             }
-            _ => "is not the name of a file",
+            _ => "is not a file name",
         };
         Err(Error::usage(format!("`{}` {problem}", files::name(path))))
     }

@@ -57,7 +57,7 @@ pub(super) fn color_of(arguments: &[OsString]) -> ColorChoice {
 /// `FILE... [k=v]...` and the settings. See [`model`](super::model) for its methods.
 #[derive(Args)]
 pub(super) struct ModelOptions {
-    /// The model (`-` is standard input), and the values of its parameters: n=3, or a range n=2..5
+    /// The model (`-` is standard input) and its parameter values, as in n=3 or the range n=2..5
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     pub words: Vec<PathBuf>,
     #[command(flatten)]
@@ -86,7 +86,7 @@ pub(super) struct AssumedFairness(pub Option<Fairness>);
 /// `--language`.
 #[derive(Args)]
 pub(super) struct LanguageName {
-    /// The language of the model, instead of the one that its extension indicates
+    /// The language of the model; by default, it is inferred from the file extension
     #[arg(long = "language", id = "language", value_name = "NAME", help_heading = MODEL)]
     pub name: Option<String>,
 }
@@ -176,7 +176,7 @@ pub(super) fn add_languages(mut command: clap::Command, languages: Languages) ->
 /// `--property` and `--error`.
 #[derive(Args, Clone, Default)]
 pub(super) struct PropertyOptions {
-    /// Select a property by its name, or declare one as in the model (repeatable)
+    /// Select a property by name, or declare one in the model's syntax (repeatable)
     #[arg(long = "property", short = 'p', value_name = "PROPERTY", help_heading = PROPERTIES)]
     pub properties: Vec<String>,
     /// Like --property, for an error condition: `deadlock`, a name, or 'two = #busy >= 2' (repeatable)
@@ -194,17 +194,17 @@ impl PropertyOptions {
 /// The options that select instances of a parameterized model.
 #[derive(Args)]
 pub(super) struct ScopeOptions {
-    /// The instances with N components, or with A to B. A command that needs one takes the most balanced
+    /// Select the instances with N, or A to B, components. Commands that need one use the most balanced
     #[arg(long, value_name = "N|A..B", value_parser = values::parse_sizes, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true, conflicts_with_all = ["max_size", "tree"])]
     size: Option<RangeInclusive<usize>>,
     #[command(flatten)]
     up_to: MaxSize,
-    /// The K-th instance of this --size, as listed by `instances`
+    /// Select the K-th instance of this --size, as listed by `instances`
     #[arg(long, value_name = "K", value_parser = values::parse_instance, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true, requires = "size", conflicts_with_all = ["max_size", "tree"])]
     instance: Option<usize>,
-    /// The instance with this rewriting tree, as in 'Ring.1(Chain.2^3(Chain.1))'
+    /// Select the instance with this rewriting tree, as in 'Ring.1(Chain.2^3(Chain.1))'
     #[arg(long, value_name = "TERM", conflicts_with = "max_size", help_heading = SCOPE)]
     tree: Option<String>,
     /// A state of the instance, as in 'Phil#1=eat, Fork#2=busy'; other components are in their initial state
@@ -237,7 +237,7 @@ impl ScopeOptions {
 /// `--max-size`.
 #[derive(Args)]
 pub(super) struct MaxSize {
-    /// The instances with up to N components
+    /// Select the instances with up to N components
     #[arg(long, value_name = "N", value_parser = values::parse_size, help_heading = SCOPE)]
     #[arg(allow_negative_numbers = true)]
     pub max_size: Option<usize>,
@@ -246,7 +246,7 @@ pub(super) struct MaxSize {
 /// `--engine` and `--invariants`.
 #[derive(Args)]
 pub(super) struct EngineOptions {
-    /// The engine, a list of engines, or `all` that are installed. They must agree
+    /// The engines to run, or `all` for every installed engine. Their verdicts must agree
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = values::parse_engine)]
     #[arg(help_heading = ENGINE)]
     pub engine: Vec<String>,
@@ -319,7 +319,7 @@ impl RandomRuns {
 /// `--seed`.
 #[derive(Args)]
 pub(super) struct Seed {
-    /// The seed of random runs
+    /// The seed for random runs
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = ENGINE)]
     pub seed: u64,
 }
@@ -327,11 +327,11 @@ pub(super) struct Seed {
 /// `--time-limit` and `--memory-limit`. A command passes them to [`supervisor::enforce`].
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub(super) struct Limits {
-    /// Stop after this many seconds; open results are unknown
+    /// Stop after this many seconds; undecided properties are reported as unknown
     #[arg(long, value_name = "SECONDS", value_parser = parse_seconds, help_heading = LIMITS)]
     #[arg(allow_negative_numbers = true)]
     pub time_limit: Option<Duration>,
-    /// Stop at this much memory, in MiB; open results are unknown
+    /// Stop when memory use reaches this many MiB; undecided properties are reported as unknown
     #[arg(long, value_name = "MIB", value_parser = values::parse_mebibytes, help_heading = LIMITS)]
     #[arg(allow_negative_numbers = true)]
     pub memory_limit: Option<u64>,
@@ -367,7 +367,7 @@ pub(super) struct Presentation {
 /// `--full`.
 #[derive(Args)]
 pub(super) struct Full {
-    /// Omit nothing: show whole states in traces, and repetitive parts in pictures
+    /// Omit nothing: show complete states in traces and repetitive parts in pictures
     #[arg(long, help_heading = OUTPUT)]
     pub full: bool,
 }
@@ -392,7 +392,7 @@ pub(super) struct TraceFile {
 /// `--as` and `--output`.
 #[derive(Args)]
 pub(super) struct Destination {
-    /// The format of the output
+    /// The output format
     #[arg(long = "as", value_name = "FORMAT", help_heading = OUTPUT)]
     pub format: Option<String>,
     /// Write to this file instead of standard output

@@ -21,17 +21,19 @@ pub(super) const COMMAND: Command = Command::new::<Arguments>("replay", "Check a
 #[command(
     override_usage = "paramcheck replay [OPTIONS] MODEL [k=v]... TRACE",
     after_help = "\
-The settings, the instance and the property come from the trace.
+The settings, the instance and the property are taken from the trace.
 
-Exit codes: 0 the trace is a run of the model and violates its property, 1 it is not or does not,
-3 the property could not be evaluated.
+Exit codes:
+  0  the trace is a run of the model and violates its property
+  1  the trace is not a run of the model, or does not violate its property
+  3  the property could not be evaluated
 
 Examples:
   paramcheck ring.rs --error deadlock --trace ring.json; paramcheck replay ring.rs ring.json
   paramcheck ring.rs --json | paramcheck replay ring.rs - --error deadlock"
 )]
 struct Arguments {
-    /// The model, and then a file written by --trace or the output of --json; `-` is standard input
+    /// The model, followed by a trace file or the output of --json; `-` is standard input
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     words: Vec<PathBuf>,
     #[command(flatten)]
@@ -51,7 +53,7 @@ impl Run for Arguments {
         supervisor::enforce(self.limits)?;
         session.present(self.presentation);
         let Some((path, model @ [_, ..])) = self.words.split_last() else {
-            return Err(Error::usage("name the model, and then the trace"));
+            return Err(Error::usage("name the model, followed by the trace"));
         };
         let input = self.settings.single(model, session)?;
         let Traced { subject, mut trace, .. } = Traced::open(session, &input, path, &self.properties)?;
@@ -67,7 +69,7 @@ impl Run for Arguments {
         };
         // If even the first step is invalid, the initial state may be invalid too, so print nothing.
         if !self.presentation.quiet && (outcome != Acceptance::Rejected || !trace.steps.is_empty()) {
-            session.print(&text::trace(&trace, self.full.full, 2))?;
+            session.print(&text::trace(&trace, &session.style(self.full.full), 2))?;
         }
         session.judge(Judgment {
             evidence: files::name(path),
@@ -90,7 +92,7 @@ fn judge(Replayed { trace, truth }: &Replayed) -> (Acceptance, String) {
     match truth {
         Truth::Violated => (Acceptance::Accepted, format!("{run}, and a counterexample to {name}")),
         Truth::NotViolated(reason) => {
-            (Acceptance::Rejected, format!("{run}, but no counterexample to {name}: {reason}"))
+            (Acceptance::Rejected, format!("{run}, but not a counterexample to {name}: {reason}"))
         }
         Truth::Undecided(reason) => {
             (Acceptance::Undecided, format!("{run}, but {name} was not evaluated: {reason}"))

@@ -44,16 +44,16 @@ const TIME_PER_PROPERTY: Duration = Duration::from_secs(20);
 
 #[derive(Args)]
 #[command(after_help = "\
-The format is html, or markdown if --output ends in .md. A folder, or a new name without an extension, gets a site.
-The exit code is 0 for all verdicts, and 2 if a model has errors. Without --time-limit, a model gets 20 seconds
-per property.
+The format is html, or markdown if --output ends in .md. If --output is a folder, or a new name without \
+an extension, a static site is written there. The exit code is 0 regardless of the verdicts, and 2 if a \
+model has errors. The default time limit is 20 seconds per property.
 
 Examples:
-  paramcheck report ring.rs -o ring.html       one file to send
-  paramcheck report *.rs --as markdown         for a code review
-  paramcheck report examples -o site           a gallery, and a page for each model")]
+  paramcheck report ring.rs -o ring.html       a single self-contained file
+  paramcheck report *.rws --as markdown        for a code review
+  paramcheck report examples -o site           a gallery with one page per model")]
 struct Arguments {
-    /// Models, folders of models, and the values of parameters: n=3, or a range n=2..5
+    /// Models, folders of models, and parameter values, as in n=3 or the range n=2..5
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::AnyPath)]
     words: Vec<PathBuf>,
     #[command(flatten)]
@@ -160,7 +160,7 @@ impl Arguments {
         }
         if examples.is_empty() {
             return Err(Error::usage(
-                "there is no model to report on: name a file, or a folder with models in it",
+                "there is no model to report on: name a file, or a folder that contains models",
             ));
         }
         let mut entries = Vec::new();

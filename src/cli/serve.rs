@@ -42,18 +42,18 @@ static ASSETS: [Asset; 5] = [
 
 #[derive(Clone, Args)]
 #[command(after_help = "\
-Prints an address to open in a browser. Only this machine is served, and no file is changed.
-The limits apply to each request of the page; without them, it gets 20 seconds and 1024 MiB.
+Prints an address to open in a browser. The server accepts only local connections and never changes a \
+file. The limits apply to each request; the defaults are 20 seconds and 1024 MiB.
 
 Examples:
   paramcheck serve                 the examples, by topic
   paramcheck serve ring.rs         one model
-  paramcheck serve models          the models of a folder")]
+  paramcheck serve models          the models in a folder")]
 struct Arguments {
     /// A model or a folder of models; by default, the examples
     #[arg(value_name = "FILE|FOLDER", value_hint = ValueHint::AnyPath)]
     root: Option<PathBuf>,
-    /// The port; 0 selects a free one
+    /// The port to listen on; 0 selects a free port
     #[arg(long, value_name = "N", default_value_t = 0)]
     port: u16,
     #[command(flatten)]
@@ -82,7 +82,7 @@ impl Run for Arguments {
             Failure::invalid(message, "without --port, a free port is selected")
         })?;
         session.print(&format!("{}\n", server.address()))?;
-        session.note("Open this address in a browser. Ctrl-C ends the server.");
+        session.note("Open this address in a browser. Press Ctrl-C to stop the server.");
         let arguments = self.clone();
         let served = std::env::current_exe()
             .and_then(|program| server.run(&ASSETS, Box::new(move |call| arguments.handler(&program, call))));

@@ -91,7 +91,7 @@ impl Session {
     /// Returns the text style. `full` is the value of `--full`.
     pub(super) fn style(&self, full: bool) -> Style {
         let Presentation { quiet, verbose, .. } = self.presentation;
-        Style { color: self.console.has_color(), quiet, verbose, full }
+        Style { color: self.console.has_color(), quiet, verbose, full, width: self.console.width() }
     }
 
     /// Whether a JSON document is printed instead of text.
@@ -183,7 +183,7 @@ impl Session {
     pub(super) fn header(&self, subject: &Subject) -> Result<(), Error> {
         let summary = subject.model.summary();
         let title = paramcheck_text::printable::escape(&summary.title);
-        let details = text::details(&summary.details, self.presentation.verbose);
+        let details = text::details(&summary.details, &self.style(false));
         if self.presentation.quiet {
             Ok(())
         } else {

@@ -77,6 +77,7 @@ impl Run for Arguments {
         let (model, budget) = (&*subject.model, &supervisor::budget());
         driver::with_simulator(model, budget, |simulator| {
             let mut interpreter = Interpreter::new(simulator, model.properties(), self.seed.seed, budget);
+            interpreter.set_width(session.style(false).width);
             match trace.as_ref().map(|trace| interpreter.load(trace)) {
                 Some(Ok(line)) => session.print(&line)?,
                 Some(Err(Mismatch::Stopped(stop))) => return Err(stop.into()),

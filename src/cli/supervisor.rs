@@ -241,10 +241,10 @@ fn until_late<T>(items: impl IntoIterator<Item = T>, is_late: impl Fn() -> bool)
 /// unknown.
 pub(super) fn diagnostic(stop: Stop) -> Diagnostic {
     files::plain(&TOO_LARGE, format!("{stop}; the result is unknown")).help(match stop {
-        Stop::Time => "allow more with --time-limit",
-        Stop::Memory => "allow more with --memory-limit",
+        Stop::Time => "allow more time with --time-limit",
+        Stop::Memory => "allow more memory with --memory-limit",
         Stop::Interrupted => "run the command again",
-        Stop::Lost => "start all processes again; with --resume, if they keep checkpoints",
+        Stop::Lost => "restart all processes; add --resume if they save checkpoints",
         Stop::Work => "try a smaller system",
     })
 }

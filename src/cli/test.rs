@@ -33,8 +33,10 @@ use super::options::{Limits, Presentation};
 use super::session::Session;
 use super::{Languages, files, folders, supervisor};
 
-pub(super) const COMMAND: Command =
-    Command::new::<Arguments>("test", "Compare the results for a folder of models with its expected.toml");
+pub(super) const COMMAND: Command = Command::new::<Arguments>(
+    "test",
+    "Check a folder of models and compare the results with its expected.toml",
+);
 
 #[derive(Args)]
 #[command(after_help = "The exit code is 1 if a result differs. docs/guides/ci.md describes the file.")]

@@ -69,10 +69,11 @@ pub(super) fn read(path: &Path, input: &Input, property: Option<&str>) -> Result
     }
     let (problem, help) = match traces.pop() {
         Some(trace) if traces.is_empty() => return Ok(trace),
-        Some(_) => {
-            ("several traces", format!("choose with --property or a parameter; it has traces of {names}"))
-        }
-        None if names.is_empty() => ("no trace", "only a violated property has one".to_owned()),
+        Some(_) => (
+            "several traces",
+            format!("select one with --property or a parameter value; it has traces of {names}"),
+        ),
+        None if names.is_empty() => ("no trace", "only violated properties have traces".to_owned()),
         None => ("no such trace", format!("it has traces of {names}")),
     };
     Err(Failure::input(&BAD_TRACE, format!("`{}` has {problem}", source.name), help).into())
@@ -82,7 +83,7 @@ fn malformed(source: &SourceFile, error: &serde_json::Error) -> Error {
     let reason = error.to_string();
     let reason = reason.rsplit_once(" at line ").map_or(reason.as_str(), |(reason, _)| reason);
     let help = match error.classify() {
-        Category::Eof => "the text ends too early",
+        Category::Eof => "the file is incomplete",
         Category::Data => "docs/reference/json.md describes the format",
         _ => "a trace is a JSON document",
     };
@@ -122,8 +123,9 @@ impl Traced {
     ) -> Result<Self, Error> {
         files::reject_stdin_twice([&*input.path, path])?;
         let request = properties.errors.iter().chain(&properties.properties).at_most_one();
-        let request =
-            request.map_err(|_| Error::usage("a trace is about one property"))?.map(|text| text.trim());
+        let request = request
+            .map_err(|_| Error::usage("a trace has one property: give at most one --property or --error"))?
+            .map(|text| text.trim());
         let mut trace = read(path, input, request.and_then(|text| text.split('=').next()).map(str::trim))?;
         let language = match input.is_language_known {
             true => input.language,
@@ -141,8 +143,8 @@ impl Traced {
         }
         if !includes(&trace.settings, &input.settings) {
             return Err(mismatch(
-                "has other settings than the call".into(),
-                "leave them out: they come from the trace",
+                "has different settings from the command line".into(),
+                "omit the settings; they are taken from the trace",
             )
             .into());
         }
@@ -170,9 +172,7 @@ impl Traced {
         scope: &ScopeOptions,
     ) -> Result<Self, Error> {
         if scope.is_given() {
-            return Err(Error::usage(
-                "--trace determines the instance: leave out --size, --tree and --marking",
-            ));
+            return Err(Error::usage("--trace determines the instance: omit --size, --tree and --marking"));
         }
         let Traced { subject, trace, .. } = Traced::open(session, input, path, properties)?;
         match driver::replay_on(&*subject.model, &trace, &supervisor::budget()) {
@@ -183,7 +183,7 @@ impl Traced {
                 Err(Failure::input(
                     &BAD_TRACE,
                     message,
-                    "`paramcheck replay MODEL TRACE` shows the steps that fit",
+                    "`paramcheck replay MODEL TRACE` shows the valid steps",
                 )
                 .into())
             }

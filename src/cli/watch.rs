@@ -45,7 +45,7 @@ pub(super) fn run(
             let names = itertools::join(paths.iter().map(|path| files::name(path)), ", ");
             session
                 .console
-                .note(&format!("{}: waiting for a change of {names}; press Ctrl-C to stop", time()));
+                .note(&format!("{}: waiting for changes to {names}; press Ctrl-C to stop", time()));
         }
         let Some(changed) = change(paths, before) else {
             // Ctrl-C is the usual way to stop watching.

@@ -344,8 +344,10 @@ fn describe(checked_by: CheckedBy) -> &'static str {
         CheckedBy::Certificate => {
             "the certificate was accepted by a checker that shares no code with the search"
         }
-        CheckedBy::ReferenceSemantics => "the proof was repeated on the reference semantics of the language",
-        CheckedBy::None => "the proof was not repeated by a second method",
-        CheckedBy::OtherVerifier => "this is the result of another verifier, and was not checked",
+        CheckedBy::ReferenceSemantics => {
+            "the proof was rechecked against the reference semantics of the language"
+        }
+        CheckedBy::None => "the proof was not rechecked by an independent method",
+        CheckedBy::OtherVerifier => "this result comes from an external verifier and was not rechecked",
     }
 }

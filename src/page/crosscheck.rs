@@ -71,7 +71,7 @@ impl Subject {
             Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
                 consistent("the reference semantics confirms the proof")
             }
-            Status::Proved { .. } => consistent("the proof was not repeated by a second method"),
+            Status::Proved { .. } => consistent("the proof was not rechecked by an independent method"),
             Status::Unknown { .. } => consistent("there is no verdict to compare"),
             Status::Violated { trace } => {
                 match driver::replay_on(&*self.model, trace, budget).map(|replayed| replayed.truth) {

@@ -145,7 +145,7 @@ pub fn step(
     at_most(MAX_LENGTH, given.saturating_add(random.steps), "steps")?;
     if let Some(Trace { settings, .. }) = trace {
         if settings.parameters != text.settings.parameters {
-            return Err(not_a_run("it has other parameters"));
+            return Err(not_a_run("it has different parameter values"));
         }
         text.settings = settings.clone();
     }

@@ -58,7 +58,7 @@ export type CheckResult = ({
   verdict: "unknown";
 });
 
-/** A line of the answer to `ask`. */
+/** A line of the response to `check`. */
 export type StreamEvent = {
   event: "model";
   /** The content of the model. */
@@ -194,7 +194,7 @@ export type Calls = {
     };
   };
   report: {
-    /** The answer to the call `report`. */
+    /** The response to the call `report`. */
     response: {
       /** The report as an HTML document. */
       html: string;
@@ -725,7 +725,7 @@ export type Property = {
   property: string;
 };
 
-/** The reason why a call has no answer. It comes with a status of 400 or more, or as the last event of a stream. */
+/** The reason why a call has no response. It comes with a status of 400 or more, or as the last event of a stream. */
 export type Rejection = {
   event: "rejection";
   /** A possible remedy. */

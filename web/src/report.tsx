@@ -17,5 +17,8 @@ const app = document.getElementById("app")!;
 unpack(document.getElementById("data")?.textContent ?? "").then(
   (report) => render(<ReportView report={report} />, app),
   () =>
-    render(<Failure error={new Error("This report is damaged, or the browser is too old for it.")} />, app),
+    render(
+      <Failure error={new Error("This report is damaged, or the browser is too old to show it.")} />,
+      app,
+    ),
 );

@@ -82,7 +82,7 @@ scenario(
 scenario("a lasso names and highlights the starving component", async (page) => {
   const text = read("examples/philosophers/everybody-eats.rws").replaceAll("fair strong", "fair weak");
   await page.goto(server.address);
-  await upload(page, "Open a file", "weak.rs", text);
+  await upload(page, "Open a file", "weak.rws", text);
   await page.locator("[data-verdict=violated] h2 button").first().click();
   await see(page, ".looping", /Phil#\d starves/);
   await slider(page, "Step").press("End");

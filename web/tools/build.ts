@@ -37,7 +37,8 @@ const files = new Map(outputFiles.map((file) => [relative(".", file.path), file.
 files.set("dist/LICENSES.txt", licenses(metafile));
 
 // A report inlines its script, so these sequences would change where the script element ends.
-if (/<\/?script/i.test(files.get("dist/report.js") ?? "")) throw new Error("report.js cannot be inlined in HTML");
+if (/<\/?script/i.test(files.get("dist/report.js") ?? ""))
+  throw new Error("report.js cannot be inlined in HTML");
 
 for (const [path, text] of files) {
   // Rewriting an unchanged file would make cargo rebuild the program.

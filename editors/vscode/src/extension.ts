@@ -129,8 +129,8 @@ async function start(): Promise<void> {
   try {
     await client.start();
   } catch (error) {
-    const hint = "Is `paramcheck` installed, with `paramcheck lsp`? The setting `paramcheck.path` says where it is.";
-    void vscode.window.showErrorMessage(`paramcheck can't be started: ${String(error)}. ${hint}`);
+    const hint = "Check that `paramcheck` is installed, or set `paramcheck.path` to its location.";
+    void vscode.window.showErrorMessage(`Cannot start paramcheck: ${String(error)}. ${hint}`);
   }
 }
 

@@ -80,7 +80,7 @@ pub(super) fn run(
         Shape { process: options.process.unwrap_or(0), processes, workers: options.workers.unwrap_or(1) };
     if shape.process >= processes {
         return Err(Error::usage(format!(
-            "--process counts the hosts from 0: give at most {}",
+            "--process is an index into --hosts, from 0: give at most {}",
             processes - 1
         )));
     }

@@ -67,7 +67,7 @@ pub(super) fn run(
     let is_over_limit = Arc::new(AtomicBool::new(false));
     let check_output = || match is_over_limit.load(Ordering::Relaxed) {
         true => {
-            Err(HostError::Failed(format!("{} writes more than {} MiB", program.display(), MAX_OUTPUT >> 20)))
+            Err(HostError::Failed(format!("{} wrote more than {} MiB", program.display(), MAX_OUTPUT >> 20)))
         }
         false => Ok(()),
     };

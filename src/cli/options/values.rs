@@ -42,7 +42,7 @@ pub(super) fn parse_denied(text: &str) -> Result<Denied, String> {
     match codes::find(text) {
         _ if text.eq_ignore_ascii_case(ALL) => Ok(Denied::All),
         Some(code) if code.severity == Severity::Warning => Ok(Denied::Kind(code)),
-        Some(code) => Err(format!("{} is an error already", code.id)),
+        Some(code) => Err(format!("{} is already an error", code.id)),
         None => {
             let warnings = codes::all().filter(|code| code.severity == Severity::Warning).map(|code| code.id);
             let hint = match nearest(&text.to_uppercase(), warnings).or_else(|| nearest(text, [ALL])) {
@@ -58,9 +58,9 @@ pub(super) fn parse_denied(text: &str) -> Result<Denied, String> {
 pub(in crate::cli) fn parse_seconds(text: &str) -> Result<Duration, String> {
     let seconds: f64 = text.parse().map_err(|_| "give a number of seconds, as in 30 or 0.5")?;
     if seconds.is_nan() || seconds < 0.0 {
-        return Err("give a number of seconds that is not negative".to_owned());
+        return Err("the number of seconds cannot be negative".to_owned());
     }
-    Duration::try_from_secs_f64(seconds).map_err(|_| "that is too long".to_owned())
+    Duration::try_from_secs_f64(seconds).map_err(|_| "the duration is too long".to_owned())
 }
 
 pub(super) fn parse_mebibytes(text: &str) -> Result<u64, &'static str> {
@@ -70,7 +70,7 @@ pub(super) fn parse_mebibytes(text: &str) -> Result<u64, &'static str> {
 /// Parses a natural number, which may contain underscores.
 pub(in crate::cli) fn parse_count(text: &str) -> Result<usize, String> {
     text.replace('_', "").parse().map_err(|error: ParseIntError| match error.kind() {
-        IntErrorKind::PosOverflow => format!("that is too large: give at most {}", usize::MAX),
+        IntErrorKind::PosOverflow => format!("the number is too large: give at most {}", usize::MAX),
         _ => "give a whole number, as in 1000000".to_owned(),
     })
 }

@@ -12,7 +12,7 @@ export function Difference({ before, now }: { before: string; now: string }) {
       parent: box.current!,
       doc: now,
       extensions: [
-        reading("Changes of the text"),
+        reading("Changes to the model"),
         EditorState.readOnly.of(true),
         EditorView.lineWrapping,
         unifiedMergeView({ original: before, mergeControls: false, collapseUnchanged: { margin: 2 } }),

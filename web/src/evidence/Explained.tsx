@@ -49,7 +49,13 @@ export function Remarks({ remarks }: { remarks: string[] }) {
   );
 }
 
-function InvariantView({ invariant, number }: { invariant: Explanation["invariants"][number]; number: number }) {
+function InvariantView({
+  invariant,
+  number,
+}: {
+  invariant: Explanation["invariants"][number];
+  number: number;
+}) {
   const [chosen, choose] = useState(0);
   const member = invariant.members[chosen] ?? invariant.members[0];
   return (

@@ -52,7 +52,7 @@ export function PropertyView({
               <Prose text={claim(listed)} />
             </span>
             <span class="faint">
-              <Prose text={current?.summary ?? progress ?? "not checked for this text"} />
+              <Prose text={current?.summary ?? progress ?? "not checked for this version"} />
             </span>
           </span>
           {current && <span class="faint small">{duration(current.result.time_ms)}</span>}

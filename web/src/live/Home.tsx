@@ -34,12 +34,12 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
       <main class="sheet stack">
         {missing !== null && (
           <p class="notice failure" role="alert">
-            There is no model <code>{missing}</code> here.
+            There is no model <code>{missing}</code> in this gallery.
           </p>
         )}
         {showsTemplates && (
           <section class="topic">
-            <h2>Begin with a template</h2>
+            <h2>Start from a template</h2>
             <div class="cards templates">
               {gallery.templates.map(({ model, description }) => (
                 <button onClick={() => begin(model, description)}>
@@ -53,9 +53,9 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
           </section>
         )}
         <div class="welcome">
-          <h2>Look, step, prove.</h2>
+          <h2>Parameterized model checking</h2>
           <p class="faint">
-            Choose a model. See why it is safe, or watch it go wrong. Change it, and the verdicts follow.
+            Choose a model to explore its proofs and counterexamples. The verdicts update as you edit.
           </p>
         </div>
         <Topics entries={gallery.models}>
@@ -63,12 +63,12 @@ export function Home({ gallery, missing }: { gallery: Gallery; missing: string |
         </Topics>
         {gallery.skipped.map((reason) => (
           <p class="notice">
-            Left out: <Prose text={reason} />
+            Skipped: <Prose text={reason} />
           </p>
         ))}
       </main>
       <footer class="licenses">
-        <a href="LICENSES.txt">Licenses of the scripts of this page</a>
+        <a href="LICENSES.txt">Third-party licenses</a>
       </footer>
     </>
   );

@@ -1,6 +1,6 @@
 /** A card that requests its picture and verdicts while it is visible. */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Card, Example, ModelText, Verdict } from "../api";
+import type { Card, Example, ModelText } from "../api";
 import { CardView } from "../gallery/CardView";
 import { useWork } from "../util/hooks";
 import { check, call } from "./client";
@@ -57,20 +57,20 @@ async function fill(
     const isOpen = about.parameters.length > Object.keys(model.settings?.parameters ?? {}).length;
     return { picture, verdicts: [], note: isOpen ? "needs parameters" : "has errors" };
   }
-  const found = new Map<string, Verdict>();
+  const found = new Map<string, Card["verdicts"][number]>();
   const order = about.properties.map(({ property }) => property);
   const verdicts = () =>
     [...new Set([...order, ...found.keys()])]
       .filter((property) => found.has(property))
-      .map((property) => ({ property, verdict: found.get(property)! }));
+      .map((property) => found.get(property)!);
   show({ picture, verdicts: [], note: "checking" });
   await enqueue(async () => {
     for await (const update of check({ model, evidence: false, time_limit: SECONDS_PER_PROPERTY }, signal)) {
-      if (update.event === "verdict") found.set(update.outcome.result.property, update.outcome.result.verdict);
+      if (update.event === "verdict") found.set(update.outcome.result.property, update.outcome.result);
       show({ picture, verdicts: verdicts(), note: "checking" });
     }
   });
-  const note = [...found.values()].includes("unknown")
+  const note = verdicts().some(({ verdict }) => verdict === "unknown")
     ? `with ${SECONDS_PER_PROPERTY} s per property`
     : undefined;
   return { picture, verdicts: verdicts(), note };

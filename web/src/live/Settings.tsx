@@ -31,7 +31,9 @@ export function SettingsView({ model, about, onModel }: Props) {
             type="number"
             value={parameters[name] ?? ""}
             onInput={({ currentTarget: { valueAsNumber: value } }) =>
-              set({ parameters: withValue(parameters, name, Number.isSafeInteger(value) ? value : undefined) })
+              set({
+                parameters: withValue(parameters, name, Number.isSafeInteger(value) ? value : undefined),
+              })
             }
           />
         </label>

@@ -32,7 +32,7 @@ export function Workspace({ example, models }: { example: Example; models: Examp
         <Button isDisabled={isSame(model, example.model)} onClick={() => change({ ...example.model })}>
           Revert
         </Button>
-        <button onClick={() => setShowsText(!showsText)}>{showsText ? "Hide text" : "Show text"}</button>
+        <button onClick={() => setShowsText(!showsText)}>{showsText ? "Hide editor" : "Show editor"}</button>
         <button onClick={() => download(fileName(model.name), model.text)}>Download model</button>
         <button onClick={report.toggle}>{report.isPending ? "Cancel report" : "Download report"}</button>
       </Header>
@@ -44,7 +44,7 @@ export function Workspace({ example, models }: { example: Example; models: Examp
         <section class="results" aria-label="Results">
           {!isKept && (
             <p class="notice failure" role="alert">
-              The browser can't store these edits. Download the model before you reload.
+              The browser cannot store these edits. Download the model before you reload.
             </p>
           )}
           <Failure error={report.error} />

@@ -34,7 +34,10 @@ export async function call<Name extends Exclude<keyof Calls, "check">>(
 export type Update = Exclude<StreamEvent, { event: "done" }>;
 
 /** Yields the events of `check` until aborted. A stream that ends before `done` is an error. */
-export async function* check(request: Calls["check"]["request"], signal: AbortSignal): AsyncGenerator<Update> {
+export async function* check(
+  request: Calls["check"]["request"],
+  signal: AbortSignal,
+): AsyncGenerator<Update> {
   let isDone = false;
   for await (const line of lines(await post("check", request, signal))) {
     signal.throwIfAborted();

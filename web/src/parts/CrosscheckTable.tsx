@@ -5,10 +5,14 @@ import { Prose } from "./Prose";
 import { Table } from "./Table";
 
 /** "Proved" is reserved for the verdict, because a cell covers only one size. */
-const WORDS = { proved: "holds", violated: "violated", unknown: "unknown" };
+const WORDS = { proved: "no violation", violated: "violated", unknown: "unknown" };
 
 /** Each verdict next to the results of an independent method. */
-export function CrosscheckTable({ crosscheck: { sizes, comparisons, incomplete } }: { crosscheck: Crosscheck }) {
+export function CrosscheckTable({
+  crosscheck: { sizes, comparisons, incomplete },
+}: {
+  crosscheck: Crosscheck;
+}) {
   const disputed = comparisons.filter((row) => !row.agrees).map((row) => row.property);
   const shown = [...sizes.entries()].filter(([, { instances }]) => instances !== "0");
   const columns = shown.map(

@@ -31,7 +31,7 @@ export function Header({
       <h1>{title}</h1>
       <div class="row controls">
         {children}
-        <Button label="Light or dark" onClick={switchTheme}>
+        <Button label="Switch theme" onClick={switchTheme}>
           ◐
         </Button>
       </div>

@@ -40,7 +40,11 @@ export function Player({ run, position, onPosition }: Positioned) {
       <Button label="Previous step" isDisabled={position === 0} onClick={() => onPosition(position - 1)}>
         ←
       </Button>
-      <Button label="Next step" isDisabled={following === null} onClick={() => onPosition(following ?? position)}>
+      <Button
+        label="Next step"
+        isDisabled={following === null}
+        onClick={() => onPosition(following ?? position)}
+      >
         →
       </Button>
       <div class="track">

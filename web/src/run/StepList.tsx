@@ -25,17 +25,19 @@ export function StepList({ run, position, onPosition }: Positioned) {
   const steps = [undefined, ...run.trace.steps];
   return (
     <ol class="steps" aria-label="Steps" ref={list} onKeyDown={onKeyDown}>
-      {[...steps.entries()].slice(Math.max(0, position - MAX_NEARBY_STEPS), position + MAX_NEARBY_STEPS).map(([index, step]) => (
-        <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
-          <button
-            aria-current={index === position && "step"}
-            tabIndex={index === position ? 0 : -1}
-            onClick={() => onPosition(index)}
-          >
-            <span class="faint">{index}</span> {step ? <StepText step={step} trace={run.trace} /> : "start"}
-          </button>
-        </li>
-      ))}
+      {[...steps.entries()]
+        .slice(Math.max(0, position - MAX_NEARBY_STEPS), position + MAX_NEARBY_STEPS)
+        .map(([index, step]) => (
+          <li key={index} class={isInLoop(run, index) ? "in-loop" : ""}>
+            <button
+              aria-current={index === position && "step"}
+              tabIndex={index === position ? 0 : -1}
+              onClick={() => onPosition(index)}
+            >
+              <span class="faint">{index}</span> {step ? <StepText step={step} trace={run.trace} /> : "start"}
+            </button>
+          </li>
+        ))}
     </ol>
   );
 }

@@ -32,12 +32,10 @@ export function Compare({ model, results, models, before, onBefore }: Props) {
   return (
     <>
       <p>
-        The text in the editor, compared with <b>{before.label}</b>.
+        The model in the editor is compared with <b>{before.label}</b>.
       </p>
       <div class="row controls">
-        <button onClick={() => onBefore({ label: "the version that you kept", model })}>
-          Keep this version
-        </button>
+        <button onClick={() => onBefore({ label: "the version you kept", model })}>Keep this version</button>
         <FileButton
           text="Compare with a file"
           onFile={(name, text) => onBefore({ label: name, model: { ...model, name, text } })}
@@ -62,7 +60,7 @@ export function Compare({ model, results, models, before, onBefore }: Props) {
         <Changes other={before.label} sides={[earlier, results]} />
       )}
       {before.model.text === model.text ? (
-        <p class="faint">The texts are the same. Edit the model to see what changes.</p>
+        <p class="faint">The two versions are identical. Edit the model to see what changes.</p>
       ) : (
         <Difference before={before.model.text} now={model.text} />
       )}
@@ -93,7 +91,7 @@ function Changes({ other, sides }: { other: string; sides: [Results, Results] })
       ) : (
         <p role="status">
           <b>
-            {changed} changed{isWhole ? "." : ", of those that were checked."}
+            {changed} changed{isWhole ? "." : " among those that were checked."}
           </b>
         </p>
       )}
@@ -123,7 +121,7 @@ function Changes({ other, sides }: { other: string; sides: [Results, Results] })
 /** Returns one version's result for a property, or undefined while it is pending. */
 function cellOf(side: Results, name: string) {
   const row = side.rows.find(({ listed }) => listed.property === name);
-  if (!row) return side.status === "done" ? { verdict: null, summary: "has no such property" } : undefined;
+  if (!row) return side.status === "done" ? { verdict: null, summary: "no such property" } : undefined;
   if (row.isStale || !row.outcome) return undefined;
   return { verdict: row.outcome.result.verdict, summary: row.outcome.summary };
 }

@@ -45,7 +45,7 @@ export function Grow({
             <p role="status">
               {is_complete
                 ? `Complete, with ${count(size, "component")}.`
-                : "Choose a rule for each open node. What is pale in the picture is the smallest way to finish."}
+                : "Choose a rule for each open node. The faded part of the picture is the smallest completion."}
             </p>
             <div class="pair">
               <ul class="growth" aria-label="Rewriting tree" onMouseLeave={() => setPointed([])}>

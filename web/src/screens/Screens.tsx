@@ -37,11 +37,15 @@ export function Screens({
   const [simulation, setSimulation] = useStateOf(model, START);
   const [tree, setTree] = useStateOf(model, OPEN);
   const [before, setBefore] = useState<Version>({
-    label: "the model as it was opened",
+    label: "the original model",
     model: example.model,
   });
   const { about } = results;
-  const drawn = useLoad((signal) => call("model", { model }, signal), [model], about ? PICTURES_DELAY_MS : 30);
+  const drawn = useLoad(
+    (signal) => call("model", { model }, signal),
+    [model],
+    about ? PICTURES_DELAY_MS : 30,
+  );
   const sizes = drawn.value?.sizes ?? [];
   const hasErrors = about?.title === null;
 
@@ -85,7 +89,7 @@ export function Screens({
       <Status results={results} />
       <Tabs label="Screens" names={names} chosen={screen} onChoose={setScreen}>
         <Failure error={results.error} />
-        {hasErrors && <p class="notice">The model has errors: they are listed below its text.</p>}
+        {hasErrors && <p class="notice">The model has errors. They are listed below the editor.</p>}
         {(!hasErrors || screen === "Verdicts") && views[screen]}
       </Tabs>
     </div>

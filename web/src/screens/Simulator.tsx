@@ -57,7 +57,8 @@ export function Simulator({
   }
 
   const marks = { enabled: (matching ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
-  const size = simulation.instance?.size ?? (run && new Set(run.trace.variables.map(({ agent }) => agent)).size);
+  const size =
+    simulation.instance?.size ?? (run && new Set(run.trace.variables.map(({ agent }) => agent)).size);
   const choices = (
     <Loaded from={here} doing="Computing the enabled steps">
       {(response) => (
@@ -119,7 +120,13 @@ interface ChoicesProps {
   onAll: () => void;
 }
 
-function Choices({ response: { run, enabled, enabled_count }, matching, onTake, onPoint, onAll }: ChoicesProps) {
+function Choices({
+  response: { run, enabled, enabled_count },
+  matching,
+  onTake,
+  onPoint,
+  onAll,
+}: ChoicesProps) {
   const box = useRef<HTMLDivElement>(null);
   // The pressed button may have been removed after its step.
   const hadFocus = box.current?.contains(document.activeElement);
@@ -133,13 +140,13 @@ function Choices({ response: { run, enabled, enabled_count }, matching, onTake, 
         {enabled_count === 0
           ? "No step is enabled"
           : matching
-            ? "Which of these?"
+            ? "Choose one of these steps"
             : run
               ? "Choose a step"
               : "Choose an initial value"}
       </h3>
       {enabled.some((step) => step.handles.length > 0) && (
-        <p class="faint small">Here, or on a green line of the picture.</p>
+        <p class="faint small">Click a step below, or a green line in the picture.</p>
       )}
       <ul aria-label="Enabled steps" onMouseLeave={() => onPoint(null)}>
         {enabled.map(
@@ -165,7 +172,7 @@ function Choices({ response: { run, enabled, enabled_count }, matching, onTake, 
       )}
       {enabled_count > enabled.length && (
         <p class="faint small">
-          The first {enabled.length} of {enabled_count}. A random step may take any.
+          Showing {enabled.length} of {enabled_count} steps. A random step chooses among all of them.
         </p>
       )}
     </div>

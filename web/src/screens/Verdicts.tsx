@@ -34,7 +34,7 @@ export function Verdicts({
   if (rows.length === 0 && about?.title) return <p class="notice">This model has no properties.</p>;
   return (
     <>
-      {rows.map(({ of = model, progress = "being checked", ...row }) => {
+      {rows.map(({ of = model, progress = "checking", ...row }) => {
         const id = row.listed.property;
         return (
           <PropertyView

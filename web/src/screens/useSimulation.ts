@@ -10,7 +10,11 @@ export const START: Simulation = {};
 const lengthOf = (response: StepResponse | undefined) => response?.run?.trace.steps.length ?? 0;
 
 /** Truncates the run of `response` at `position`. Position -1 also drops the last chosen initial value. */
-export function shortened({ instance, trace }: Simulation, response: StepResponse, position: number): Simulation {
+export function shortened(
+  { instance, trace }: Simulation,
+  response: StepResponse,
+  position: number,
+): Simulation {
   const kept = response.choices.length - (lengthOf(response) - position);
   if (!trace || kept > 0) return { instance, trace, choices: response.choices.slice(0, Math.max(0, kept)) };
   const steps = trace.steps.slice(0, Math.max(0, position));

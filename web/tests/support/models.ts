@@ -1,6 +1,11 @@
 /** A model in each language, with one proved and one violated property. */
 export const MODELS = [
-  { language: "rewriting", path: "philosophers/alt-philo-sym.rws", proved: "forbidden", violated: "deadlock" },
+  {
+    language: "rewriting",
+    path: "philosophers/alt-philo-sym.rws",
+    proved: "forbidden",
+    violated: "deadlock",
+  },
   { language: "ccs", path: "ccs/flags-only.ccs", proved: "mutual_exclusion", violated: "somebody" },
   { language: "chor", path: "chor/meeting.chor", proved: "meets", violated: "both_first" },
   { language: "labs", path: "labs/heaters.labs", proved: "Any", violated: "Load" },
