@@ -12,7 +12,7 @@ use paramcheck_text::printable;
 use paramcheck_text::random::Random;
 
 use crate::select::find;
-use crate::text::{self, plural};
+use crate::text::{self, DEFAULT_WIDTH, Margins, plural};
 
 /// The maximum number of enabled steps that are listed after each step.
 const MAX_LISTED: u64 = 20;
@@ -72,6 +72,8 @@ pub struct Interpreter<'a> {
     seed: u64,
     random: Random,
     budget: &'a Budget,
+    /// The margins of unindented lines.
+    margins: Margins,
 }
 
 impl<'a> Interpreter<'a> {
@@ -83,7 +85,13 @@ impl<'a> Interpreter<'a> {
         seed: u64,
         budget: &'a Budget,
     ) -> Self {
-        Interpreter { simulator, properties, loaded: None, seed, random: Random::new(seed), budget }
+        let margins = Margins { indent: 0, width: DEFAULT_WIDTH };
+        Interpreter { simulator, properties, loaded: None, seed, random: Random::new(seed), budget, margins }
+    }
+
+    /// Sets the width at which steps and states are wrapped, in columns.
+    pub fn set_width(&mut self, width: usize) {
+        self.margins.width = width;
     }
 
     /// Replays a trace and moves to its start. Returns a confirmation line; call [`Interpreter::describe`]
@@ -247,15 +255,20 @@ impl<'a> Interpreter<'a> {
     fn list(&mut self, condition: &str) -> Result<String, Halt> {
         let (numbers, all) = (self.satisfying(condition)?, self.simulator.enabled(0..MAX_EXAMINED)?.steps);
         let steps = numbers.into_iter().filter_map(|number| Some((number + 1, all.get(number as usize)?)));
-        Ok(steps.map(|(number, step)| format!("  {number}. {}\n", printable::escape(&step.label))).join(""))
+        Ok(steps
+            .map(|(number, step)| self.margins.indented(2).wrap(&format!("{number}. {}", step.label)))
+            .join(""))
     }
 
     fn enabled(&mut self, limit: u64) -> Result<String, Halt> {
         let enabled = self.simulator.enabled(0..limit)?;
-        let width = enabled.steps.len().to_string().len();
-        let line = |(number, label): (u64, String)| format!("  {number:>width$}. {label}\n");
-        let text =
-            (1..).zip(enabled.steps.iter().map(|step| printable::escape(&step.label))).map(line).join("");
+        let digits = enabled.steps.len().to_string().len();
+        let mut text = String::new();
+        for (index, step) in enabled.steps.iter().enumerate() {
+            let number = (index + 1).to_string();
+            text +=
+                &self.margins.indented(2 + digits - number.len()).wrap(&format!("{number}. {}", step.label));
+        }
         Ok(match enabled.count {
             u64::MAX => text + "  … and more than can be counted; `random` chooses among the first 2^64\n",
             count if count > limit => format!("{text}  … and {} more\n", count - limit),
@@ -286,7 +299,9 @@ impl<'a> Interpreter<'a> {
 
     fn state(&self, is_full: bool) -> String {
         let values = self.simulator.values();
-        values.map_or_else(String::new, |values| text::state(self.simulator.variables(), &values, is_full, 4))
+        values.map_or_else(String::new, |values| {
+            text::state(self.simulator.variables(), &values, is_full, self.margins.indented(4))
+        })
     }
 
     /// Describes the last step and its effect.
@@ -297,9 +312,9 @@ impl<'a> Interpreter<'a> {
         };
         let effect = match position <= self.simulator.choices() {
             true => self.state(false),
-            false => text::changes(self.simulator.variables(), &step, false, 4),
+            false => text::changes(self.simulator.variables(), &step, false, self.margins.indented(4)),
         };
-        format!("step {position}  {}\n{effect}", printable::escape(&step.event.label))
+        self.margins.wrap(&format!("step {position}  {}", step.event.label)) + &effect
     }
 
     /// Lists the violated properties and the enabled steps, or reports that the run has ended.

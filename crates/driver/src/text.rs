@@ -3,8 +3,11 @@
 //! Functions that return whole lines end each line with a line break. Text from a model is escaped here, so
 //! that it can neither start a line nor control the terminal.
 
+#[cfg(test)]
+mod tests;
 mod trace;
 mod words;
+mod wrap;
 
 use itertools::Itertools;
 use paramcheck_interface::{
@@ -13,27 +16,45 @@ use paramcheck_interface::{
 };
 use paramcheck_text::printable;
 
-pub use trace::{changes, end, length, state, trace};
+pub(crate) use trace::{changes, state};
+pub use trace::{end, length, trace};
 pub use words::{decimal, grouped, plural, progress, time};
+pub use wrap::DEFAULT_WIDTH;
+pub(crate) use wrap::Margins;
 
 /// The indentation of the lines below a verdict.
 const INDENT: usize = 6;
+
+/// The column at which the claim of a verdict starts.
+const CLAIM_INDENT: usize = 12;
+
+/// The columns reserved for the end of a verdict, as in `0.3 ms)`. Shorter times are padded, so that line
+/// breaks do not vary from run to run.
+const TIME_WIDTH: usize = 7;
 
 /// The number of invariants, and of lines for each invariant or remark, that an explanation shows by default.
 const MAX_INVARIANTS: usize = 8;
 const MAX_LINES: usize = 24;
 
 /// The verbosity and appearance of the output.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 pub struct Style {
     /// Whether verdicts are colored.
     pub color: bool,
-    /// Whether only the verdict line is printed.
+    /// Whether only the verdict is printed, on a single line.
     pub quiet: bool,
     /// Whether formulas and verbose details are printed.
     pub verbose: bool,
     /// Whether a trace shows all steps, and the whole state after each.
     pub full: bool,
+    /// The width at which lines are wrapped, in columns.
+    pub width: usize,
+}
+
+impl Default for Style {
+    fn default() -> Self {
+        Style { color: false, quiet: false, verbose: false, full: false, width: DEFAULT_WIDTH }
+    }
 }
 
 /// Formats a result: the verdict, then the trace, remarks, details and advice.
@@ -41,10 +62,11 @@ pub struct Style {
 /// `format_command` turns the command of an [`Advice`](paramcheck_interface::Advice) into a shell command.
 /// Only the first command is shown, unless the style is verbose.
 pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[String]) -> String) -> String {
-    let mut text = format!("  {}\n", verdict_line(result, style.color));
     if style.quiet {
-        return text;
+        return format!("  {}\n", verdict_line(result, style.color));
     }
+    let labeled = |label: &str, text: &str| labeled(label, text, style);
+    let mut text = wrapped_verdict(result, style);
     if style.verbose {
         text += &labeled("formula", &result.property.formula);
     }
@@ -56,9 +78,9 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
                 &labeled(&run.engine, &format!("{}{reason}  ({})", run.verdict.name(), time(run.elapsed)));
         }
     }
-    text.extend(result.trace().map(|found| trace(found, style.full, INDENT)));
+    text.extend(result.trace().map(|found| trace(found, style, INDENT)));
     text.extend(result.remarks.iter().map(|remark| labeled("note", remark)));
-    text += &details(&result.details, style.verbose);
+    text += &details(&result.details, style);
     let mut commands = 0;
     for advice in &result.advice {
         commands += usize::from(!advice.command.is_empty());
@@ -73,15 +95,35 @@ pub fn result(result: &CheckResult, style: &Style, format_command: &dyn Fn(&[Str
 
 /// Formats the verdict with its claim, scope and evidence, as one line without a line break.
 pub fn verdict_line(result: &CheckResult, color: bool) -> String {
-    let evidence = match &result.status {
+    let line = format!("{}  ({}{})", claim(result), method(result), time(result.elapsed));
+    format!("{}  {}", verdict(result.verdict(), color), printable::escape(&line))
+}
+
+/// Like [`verdict_line`], but indented and wrapped. Continuation lines are aligned with the claim.
+fn wrapped_verdict(result: &CheckResult, style: &Style) -> String {
+    let margins = Margins { indent: CLAIM_INDENT, width: style.width };
+    let (claim, method) =
+        (printable::escape(&claim(result)), format!("({}", printable::escape(&method(result))));
+    let time = format!("{:TIME_WIDTH$}", time(result.elapsed) + ")");
+    let evidence = format!(" {method}{time}");
+    let mut pieces = wrap::words(&claim);
+    if margins.fits(&evidence) {
+        pieces.push(&evidence);
+    } else {
+        pieces.extend(method.split_whitespace().chain([time.as_str()]));
+    }
+    format!("  {}  {}\n", verdict(result.verdict(), style.color), margins.fill(pieces, 0).trim())
+}
+
+/// Returns the proof method followed by a comma, or the empty string if the result is not a proof.
+fn method(result: &CheckResult) -> String {
+    match &result.status {
         Status::Proved { proof } if proof.checked_by == CheckedBy::ReferenceSemantics => {
             format!("{}, rechecked, ", proof.method)
         }
         Status::Proved { proof } => format!("{}, ", proof.method),
         _ => String::new(),
-    };
-    let line = format!("{}  ({evidence}{})", claim(result), time(result.elapsed));
-    format!("{}  {}", verdict(result.verdict(), color), printable::escape(&line))
+    }
 }
 
 /// Formats a verdict, padded to the width of the longest verdict.
@@ -159,12 +201,13 @@ pub fn state_space(space: &StateSpace, style: &Style) -> String {
         None => parts.join(", "),
     };
     let line = printable::escape(&format!("{system}: {counts}  ({})", time(space.elapsed)));
-    format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style.verbose) })
+    format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style) })
 }
 
-/// The explanation of a result. Unless it `is_full`, long lists are cut.
-pub fn explanation(explanation: &Explanation, is_full: bool) -> String {
-    let limit = |most| if is_full { usize::MAX } else { most };
+/// The explanation of a result. Unless [`Style::full`] is set, long lists are cut.
+pub fn explanation(explanation: &Explanation, style: &Style) -> String {
+    let labeled = |label: &str, text: &str| labeled(label, text, style);
+    let limit = |most| if style.full { usize::MAX } else { most };
     let omitted = |count, noun| format!("{} omitted; --full shows all", plural(count, noun));
     let paragraph = |label: &str, text: &str| {
         let mut lines = text.lines();
@@ -191,15 +234,16 @@ pub fn explanation(explanation: &Explanation, is_full: bool) -> String {
 }
 
 /// Formats the details that are shown at this verbosity.
-pub fn details(details: &[Detail], verbose: bool) -> String {
-    let shown = details.iter().filter(|detail| verbose || !detail.is_verbose);
-    shown.map(|detail| labeled(&detail.key.replace('-', " "), &detail.text)).join("")
+pub fn details(details: &[Detail], style: &Style) -> String {
+    let shown = details.iter().filter(|detail| style.verbose || !detail.is_verbose);
+    shown.map(|detail| labeled(&detail.key.replace('-', " "), &detail.text, style)).join("")
 }
 
 /// Formats a labeled paragraph below a verdict. Long lines are wrapped, with a hanging indent.
-pub fn labeled(label: &str, text: &str) -> String {
+pub fn labeled(label: &str, text: &str, style: &Style) -> String {
+    let margins = Margins { indent: INDENT, width: style.width };
     let mut lines = text.trim_end().split('\n');
     let first = format!("{label}: {}", lines.next().unwrap_or_default());
-    let further = lines.map(|line| words::wrap(line, INDENT + 2));
-    words::wrap(first.trim_end(), INDENT) + &further.collect::<String>()
+    let further = lines.map(|line| margins.indented(2).wrap(line));
+    margins.wrap(first.trim_end()) + &further.collect::<String>()
 }

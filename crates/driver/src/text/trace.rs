@@ -4,7 +4,9 @@ use itertools::Itertools;
 use paramcheck_interface::{End, Step, Trace, Value, Variable};
 use paramcheck_text::printable;
 
-use super::words::{fill, plural, wrap};
+use super::Style;
+use super::words::plural;
+use super::wrap::{HANGING, Margins, words};
 
 /// The number of steps that are shown at each end of a long trace.
 const SHOWN_STEPS: usize = 30;
@@ -24,39 +26,41 @@ pub fn length(trace: &Trace) -> String {
     }
 }
 
-/// Formats a trace: the initial state, each step with its effect, and the end of the run. Unless `is_full` is
-/// set, internal variables and the middle of a long trace are omitted.
-pub fn trace(trace: &Trace, is_full: bool, indent: usize) -> String {
+/// Formats a trace: the initial state, each step with its effect, and the end of the run. Internal variables and
+/// the middle of a long trace are omitted unless [`Style::full`] is set. `indent` is in columns.
+pub fn trace(trace: &Trace, style: &Style, indent: usize) -> String {
+    let (is_full, margins) = (style.full, Margins { indent, width: style.width });
     let (variables, count) = (&trace.variables, trace.steps.len());
-    let mut text = wrap("initial state:", indent) + &state(variables, &trace.initial, is_full, indent + 2);
-    let width = count.to_string().len();
+    let mut text =
+        margins.wrap("initial state:") + &state(variables, &trace.initial, is_full, margins.indented(2));
+    let digits = count.to_string().len();
     let omitted =
         if is_full || count <= 2 * SHOWN_STEPS + 1 { 0..0 } else { SHOWN_STEPS..count - SHOWN_STEPS };
     let mut values = trace.initial.clone();
     for (position, step) in trace.steps.iter().enumerate() {
         step.apply(&mut values);
         if trace.end == (End::Loop { from: position }) {
-            text += &wrap("cycle, repeated forever:", indent);
+            text += &margins.wrap("cycle, repeated forever:");
         }
         if !omitted.contains(&position) {
             let number = (position + 1).to_string();
-            text += &wrap(&format!("{number}. {}", step.event.label), indent + width - number.len());
+            text += &margins.indented(digits - number.len()).wrap(&format!("{number}. {}", step.event.label));
             text += &match is_full {
-                true => state(variables, &values, true, indent + width + 4),
-                false => changes(variables, step, false, indent + width + 4),
+                true => state(variables, &values, true, margins.indented(digits + 4)),
+                false => changes(variables, step, false, margins.indented(digits + 4)),
             };
         } else if position == omitted.start {
-            text += &wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")), indent);
+            text += &margins.wrap(&format!("… {} (--full shows them)", plural(omitted.len(), "more step")));
         }
     }
     if count > 1 && !is_full && !matches!(trace.end, End::Loop { .. }) {
-        text += &(wrap("final state:", indent) + &state(variables, &values, false, indent + 2));
+        text += &(margins.wrap("final state:") + &state(variables, &values, false, margins.indented(2)));
     }
     if !matches!(trace.end, End::Open | End::Loop { .. }) {
-        text += &wrap(&end(&trace.end), indent);
+        text += &margins.wrap(&end(&trace.end));
     }
     if !trace.witnesses.is_empty() {
-        text += &wrap(&format!("witnesses: {}", trace.witnesses.join(", ")), indent);
+        text += &margins.wrap(&format!("witnesses: {}", trace.witnesses.join(", ")));
     }
     text
 }
@@ -73,26 +77,26 @@ pub fn end(end: &End) -> String {
 }
 
 /// Formats the values of a state, grouped by agent.
-pub fn state(variables: &[Variable], values: &[Value], is_full: bool, indent: usize) -> String {
-    assignments(variables.iter().zip(values), is_full, indent)
+pub(crate) fn state(variables: &[Variable], values: &[Value], is_full: bool, margins: Margins) -> String {
+    assignments(variables.iter().zip(values), is_full, margins)
 }
 
 /// Formats the values that a step changes, grouped by agent.
-pub fn changes(variables: &[Variable], step: &Step, is_full: bool, indent: usize) -> String {
+pub(crate) fn changes(variables: &[Variable], step: &Step, is_full: bool, margins: Margins) -> String {
     let changed =
         step.changes.iter().filter_map(|change| Some((variables.get(change.variable)?, &change.value)));
-    assignments(changed, is_full, indent)
+    assignments(changed, is_full, margins)
 }
 
 /// Formats values with one line per agent. If all values are control states, the agents share lines.
 fn assignments<'a>(
     pairs: impl Iterator<Item = (&'a Variable, &'a Value)>,
     is_full: bool,
-    indent: usize,
+    margins: Margins,
 ) -> String {
     let pairs = pairs.filter(|(variable, _)| is_full || !variable.internal).collect_vec();
     let text = if pairs.iter().all(|(variable, _)| variable.name.is_none()) {
-        list(None, pairs.iter().map(|(variable, value)| format!("{}: {value}", variable.agent)), indent)
+        list(None, pairs.iter().map(|(variable, value)| format!("{}: {value}", variable.agent)), margins)
     } else {
         let line = |pairs: &[(&Variable, &Value)]| {
             let agent = pairs.first().map(|(variable, _)| &variable.agent).filter(|agent| !agent.is_empty());
@@ -100,7 +104,7 @@ fn assignments<'a>(
                 Some(name) => format!("{name} = {value}"),
                 None => value.to_string(),
             });
-            list(agent.map(|agent| format!("{agent}:")), items, indent)
+            list(agent.map(|agent| format!("{agent}:")), items, margins)
         };
         pairs.chunk_by(|(first, _), (second, _)| first.agent == second.agent).map(line).collect()
     };
@@ -108,16 +112,22 @@ fn assignments<'a>(
         return text;
     }
     let kept: String = text.split_inclusive('\n').take(MAX_STATE_LINES).collect();
-    kept + &wrap("… (--full shows all)", indent)
+    kept + &margins.wrap("… (--full shows all)")
 }
 
 /// Formats a comma-separated list with an optional heading. Returns the empty string if there are no items.
-fn list(heading: Option<String>, items: impl ExactSizeIterator<Item = String>, indent: usize) -> String {
+fn list(heading: Option<String>, items: impl ExactSizeIterator<Item = String>, margins: Margins) -> String {
     let count = items.len();
+    if count == 0 {
+        return String::new();
+    }
     let items =
         items.enumerate().map(|(position, item)| if position + 1 < count { item + "," } else { item });
-    match count {
-        0 => String::new(),
-        _ => fill(heading.into_iter().chain(items).map(|word| printable::escape(&word)), indent),
-    }
+    let items = heading.into_iter().chain(items).map(|item| printable::escape(&item)).collect_vec();
+    // An item is broken only if it is too long for a line of its own.
+    let pieces = items.iter().flat_map(|item| match margins.indented(HANGING).fits(item) {
+        true => vec![item.as_str()],
+        false => words(item),
+    });
+    margins.fill(pieces, HANGING)
 }

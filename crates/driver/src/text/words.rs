@@ -1,12 +1,8 @@
-//! Formats numbers and durations, and wraps lines.
+//! Formats numbers and durations.
 
 use std::time::Duration;
 
 use paramcheck_text::limits::{Phase, Progress};
-use paramcheck_text::printable;
-
-/// The width to which text is wrapped, in characters.
-pub(super) const WIDTH: usize = 110;
 
 /// Formats a count with its noun: `1 rule`, `12,345 rules`.
 pub fn plural(count: usize, noun: &str) -> String {
@@ -59,34 +55,6 @@ pub fn progress(progress: &Progress) -> String {
     }
 }
 
-/// One escaped line, indented and broken at spaces. A line that is itself indented, such as a command or an excerpt
-/// of a model, is not broken.
-pub(super) fn wrap(line: &str, indent: usize) -> String {
-    let line = printable::escape(line);
-    if line.starts_with(' ') {
-        return format!("{:indent$}{line}\n", "");
-    }
-    fill(line.split(' '), indent)
-}
-
-/// Joins `words` by spaces into lines of at most [`WIDTH`] characters; further lines are indented more.
-pub(super) fn fill(words: impl Iterator<Item = impl AsRef<str>>, indent: usize) -> String {
-    let (mut text, mut column) = (" ".repeat(indent), indent);
-    for (position, word) in words.enumerate() {
-        let width = word.as_ref().chars().count();
-        if position > 0 && column + 1 + width > WIDTH {
-            column = indent + 2;
-            text += &format!("\n{:column$}", "");
-        } else if position > 0 {
-            text.push(' ');
-            column += 1;
-        }
-        text += word.as_ref();
-        column += width;
-    }
-    text + "\n"
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -97,14 +65,5 @@ mod tests {
         let times =
             [300, 12_000, 999_900, 1_200_000, 200_000_000].map(|micros| time(Duration::from_micros(micros)));
         assert_eq!(times, ["0.3 ms", "12 ms", "1.0 s", "1.2 s", "3 min 20 s"]);
-    }
-
-    #[test]
-    fn wrapped_text_never_starts_a_line() {
-        let text = wrap(&format!("a\nproved {}", "word ".repeat(40)), 2);
-        assert!(
-            text.lines().count() == 2
-                && text.lines().all(|line| line.starts_with("  ") && line.len() <= WIDTH)
-        );
     }
 }

@@ -1,0 +1,41 @@
+//! Output on a terminal is wrapped at the terminal's width.
+
+use std::fs::File;
+use std::io::Read;
+
+use rustix::fs::{Mode, OFlags};
+use rustix::pty::{self, OpenptFlags};
+use rustix::termios::{Winsize, tcsetwinsize};
+
+use super::{RING, command, file, folder, run};
+
+/// Runs the program with its standard output on a pseudoterminal, and returns the lines that it prints.
+fn lines_on_terminal(arguments: &[&str], columns: u16) -> Vec<String> {
+    let controller = pty::openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
+    pty::grantpt(&controller).unwrap();
+    pty::unlockpt(&controller).unwrap();
+    let name = pty::ptsname(&controller, Vec::new()).unwrap();
+    let flags = OFlags::RDWR | OFlags::NOCTTY | OFlags::CLOEXEC;
+    let terminal = rustix::fs::open(name.as_c_str(), flags, Mode::empty()).unwrap();
+    tcsetwinsize(&terminal, Winsize { ws_row: 24, ws_col: columns, ws_xpixel: 0, ws_ypixel: 0 }).unwrap();
+    let mut child = command(arguments).env("NO_COLOR", "1").stdout(terminal).spawn().unwrap();
+    let mut output = Vec::new();
+    // On Linux, the read ends with an error when the program closes the terminal.
+    let _ = File::from(controller).read_to_end(&mut output);
+    child.wait().unwrap();
+    String::from_utf8(output).unwrap().lines().map(str::to_owned).collect()
+}
+
+#[test]
+fn results_fit_the_terminal_unless_they_are_quiet() {
+    let path = file(&folder("terminal"), "ring.rws", RING);
+    let path = path.as_str();
+    let in_pipe = run(&[path]).output.lines().count();
+    let narrow = lines_on_terminal(&[path], 50);
+    assert!(narrow.len() > in_pipe, "{narrow:#?}");
+    // The header and suggested commands contain the path, and are never wrapped.
+    assert!(narrow.iter().all(|line| line.chars().count() <= 50 || line.contains(path)), "{narrow:#?}");
+    assert_eq!(lines_on_terminal(&[path, "--quiet"], 50).len(), 3);
+    // A terminal that reports no width gets the default.
+    assert_eq!(lines_on_terminal(&[path], 0).len(), in_pipe);
+}
