@@ -21,7 +21,8 @@ pub(super) fn report(bug: &Bug, source: Option<&SourceFile>, number: usize) -> D
     let command_line = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy())).join(" ");
     let model = source.map(|source| format!("model `{}`, as read:\n\n{}", source.name, source.text));
     let text = format!(
-        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\ncommand: paramcheck {command_line}\n{transcript}\n{}",
+        "paramcheck {} {mona} MONA on {OS} ({ARCH})\nbug: {message}\n\
+         command: paramcheck {command_line}\n{transcript}\n{}",
         env!("PARAMCHECK_BUILD"),
         model.unwrap_or_default()
     );

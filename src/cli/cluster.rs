@@ -25,8 +25,8 @@ use super::supervisor;
 const HEADING: &str = "Cluster (see docs/guides/distributed.md)";
 /// The cluster options, as listed in messages.
 const OPTIONS: &str = "--workers, --hosts and --checkpoint";
-/// The maximum number of workers. Each pair of workers has a channel; a much larger number would allocate gigabytes
-/// before any limit applies.
+/// The maximum number of workers. Each pair of workers has a channel; a much larger number would allocate
+/// gigabytes before any limit applies.
 const MAX_WORKERS: usize = 128;
 
 /// The work of a command on one model, with the cluster if there is one.
