@@ -26,14 +26,14 @@ fn session<T: Send>(
 }
 
 fn enter(interpreter: &mut Interpreter, line: &str) -> String {
-    match interpreter.react(line) {
+    match interpreter.execute_line(line) {
         Effect::Show(text) => text,
         other => panic!("{line}: {other:?}"),
     }
 }
 
 fn saved(interpreter: &mut Interpreter) -> Trace {
-    match interpreter.react("save x.json") {
+    match interpreter.execute_line("save x.json") {
         Effect::Save { trace, .. } => *trace,
         other => panic!("{other:?}"),
     }
@@ -112,7 +112,7 @@ fn termination_is_no_deadlock() {
 fn a_broadcast_with_more_steps_than_can_be_counted_is_taken_and_replayed() {
     let text = case_text("collectives/coin-toss.rs");
     let trace = session(&text, 100, 1, |interpreter| {
-        assert!(interpreter.situation().contains("more than can be counted"));
+        assert!(interpreter.describe().contains("more than can be counted"));
         enter(interpreter, "random");
         saved(interpreter)
     });

@@ -8,7 +8,7 @@ use std::net::TcpStream;
 use std::process::{Child, Stdio};
 use std::time::Duration;
 
-use paramcheck_web_server::{Answerer, Server};
+use paramcheck_web_server::{Handler, Server};
 use pretty_assertions::assert_eq;
 use serde_json::{Value, json};
 
@@ -133,11 +133,11 @@ fn wait_for_end(process: &std::path::Path) {
 #[test]
 fn verdicts_are_streamed() {
     let served = Served::start(&["--time-limit", "3600"]);
-    let (status, events) = response(served.call("ask", &about("ring.rs", RING)));
+    let (status, events) = response(served.call("check", &about("ring.rs", RING)));
     let mut verdicts: Vec<_> = events
         .iter()
         .filter(|event| event["event"] == "verdict")
-        .filter_map(|event| event["outcome"]["answer"]["verdict"].as_str())
+        .filter_map(|event| event["outcome"]["result"]["verdict"].as_str())
         .collect();
     verdicts.sort_unstable();
     assert_eq!((status, verdicts), (200, vec!["proved", "proved", "violated"]));
@@ -158,7 +158,7 @@ fn strangers_and_bad_requests_are_rejected() {
         (served.call("model", &" ".repeat((16 << 20) + 1)), 413),
     ] {
         let (status, lines) = response(stream);
-        assert_eq!((status, &lines[0]["event"]), (expected, &json!("refusal")));
+        assert_eq!((status, &lines[0]["event"]), (expected, &json!("rejection")));
     }
 }
 
@@ -166,9 +166,9 @@ fn strangers_and_bad_requests_are_rejected() {
 fn a_limit_leaves_the_property_open() {
     for (limits, word) in [(["0", "100000"], "time"), (["3600", "10"], "memory")] {
         let served = Served::start(&["--time-limit", limits[0], "--memory-limit", limits[1]]);
-        let (_, events) = response(served.call("ask", &about("m.labs", ENDLESS)));
+        let (_, events) = response(served.call("check", &about("m.labs", ENDLESS)));
         let result = &events.iter().rfind(|event| event["event"] == "verdict").unwrap()["outcome"];
-        assert_eq!(result["answer"]["verdict"], "unknown");
+        assert_eq!(result["result"]["verdict"], "unknown");
         assert!(result["summary"].as_str().unwrap().contains(word), "{result}");
     }
 }
@@ -176,7 +176,7 @@ fn a_limit_leaves_the_property_open() {
 #[test]
 #[cfg(target_os = "linux")]
 fn work_ends_when_its_connection_closes() {
-    for call in ["ask", "report"] {
+    for call in ["check", "report"] {
         let served = Served::start(&[]);
         let stream = served.call(call, &about("m.labs", ENDLESS));
         let worker = served.worker();
@@ -200,9 +200,9 @@ fn work_ends_when_the_server_is_gone() {
 #[cfg(target_os = "linux")]
 fn a_worker_that_dies_is_a_rejection() {
     let served = Served::start(&[]);
-    let stream = served.call("ask", &about("m.labs", ENDLESS));
+    let stream = served.call("check", &about("m.labs", ENDLESS));
     signal("KILL", &served.worker());
-    assert_eq!(response(stream).1.last().unwrap()["event"], "refusal");
+    assert_eq!(response(stream).1.last().unwrap()["event"], "rejection");
     assert_eq!(response(served.call("gallery", "{}")).0, 200);
 }
 
@@ -236,8 +236,8 @@ fn with_timeouts(header_timeout: Duration, body_timeout: Duration) -> Client {
     (server.header_timeout, server.body_timeout) = (header_timeout, body_timeout);
     let client = Client::new(&server.address());
     // No call is ever started, because the requests are incomplete.
-    let answerer = |_: &str| Some(Answerer { command: command(&["--version"]), streams: false });
-    std::thread::spawn(move || server.run(&[], Box::new(answerer)));
+    let handler = |_: &str| Some(Handler { command: command(&["--version"]), streams: false });
+    std::thread::spawn(move || server.run(&[], Box::new(handler)));
     client
 }
 

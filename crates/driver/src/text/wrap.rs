@@ -38,8 +38,8 @@ impl Margins {
         self.fill(words(&line), HANGING)
     }
 
-    /// Joins `words` with spaces, and starts a new line before each word that does not fit. Continuation lines
-    /// are indented by `hanging` more columns. A word is never broken, even if it is too long for any line.
+    /// Joins `words` with spaces, and starts a new line before each word that does not fit. Continuation
+    /// lines are indented by `hanging` more columns. A word is never broken, even if it is too long.
     pub(super) fn fill<'a>(self, words: impl IntoIterator<Item = &'a str>, hanging: usize) -> String {
         let (mut text, mut column) = (" ".repeat(self.indent), self.indent);
         for (position, mut word) in words.into_iter().enumerate() {
