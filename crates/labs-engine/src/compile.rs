@@ -8,7 +8,7 @@ use std::sync::Arc;
 use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::model::{
-    Action, AgentId, Expr, NameId, Place, Statement, System, Target, Variable, Who,
+    Action, AgentId, AgentRef, Expr, NameId, Place, Statement, System, Target, Variable,
 };
 use paramcheck_labs::number::Width;
 use paramcheck_text::index::Idx;
@@ -291,13 +291,13 @@ impl<'a> Compiler<'a> {
     }
 
     /// The number of an agent, or a word that is none.
-    fn who(&mut self, who: &Who) -> Code {
+    fn who(&mut self, who: &AgentRef) -> Code {
         let known = |agent: Option<AgentId>| Code::Word(agent.map_or(NO_AGENT, word_of));
         match who {
-            Who::First => known(self.first),
-            Who::Second => known(self.second),
-            Who::Bound(at) => known(self.bound.get(*at).copied()),
-            Who::Agent(number) => {
+            AgentRef::First => known(self.first),
+            AgentRef::Second => known(self.second),
+            AgentRef::Bound(at) => known(self.bound.get(*at).copied()),
+            AgentRef::Agent(number) => {
                 let number = Box::new(self.expr(number));
                 self.folded(Code::Agent(number, self.system.agents.len()))
             }

@@ -1,18 +1,19 @@
-//! Syntax trees of LAbS, as written: what the parser makes and the printer takes.
+//! The abstract syntax tree of LAbS, which the parser produces and the printer consumes.
 //!
-//! Names are not resolved here, and nothing is computed. Parentheses are kept where they were written
-//! ([`ProcessKind::Parenthesised`], [`ExprKind::Parenthesised`]), because the language reads some texts in a
-//! way that writers do not expect, and warnings speak of that. Source: the grammar in `docs/reference/labs.md`.
+//! Names are unresolved and constants are not evaluated. The tree keeps the parentheses of the source
+//! ([`ProcessKind::Parenthesized`], [`ExprKind::Parenthesized`]), because some precedence rules are
+//! surprising and the warnings about them depend on where the author put parentheses. Source: the grammar in
+//! `docs/reference/labs.md`.
 
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::define_spellings;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// A file.
+/// A source file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct File {
-    /// Its sections, in source order.
+    /// The sections, in source order.
     pub sections: Vec<Section>,
 }
 
@@ -32,7 +33,7 @@ pub enum Section {
 }
 
 impl Section {
-    /// From its first word to its closing brace.
+    /// Returns the span from the section's keyword to its closing brace.
     pub fn span(&self) -> Span {
         match self {
             Section::System(section) => section.span,
@@ -47,41 +48,41 @@ impl Section {
 /// `system { extern = …  environment = …  spawn = …  definitions }`
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SystemSection {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// Parameters, with their `_`.
+    /// The parameter names, including the leading `_`.
     pub externs: Vec<Ident>,
-    /// Variables that all agents share.
+    /// The shared variables.
     pub environment: Vec<Declaration>,
-    /// How many agents there are of each kind.
+    /// The number of agents of each type.
     pub spawn: Vec<Spawn>,
-    /// Processes that all kinds may call.
+    /// The process definitions that every agent type may call.
     pub definitions: Vec<Definition>,
 }
 
 /// `Kind: 3`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spawn {
-    /// The kind.
+    /// The agent type.
     pub kind: Ident,
-    /// How many agents.
+    /// The number of agents.
     pub count: Expr,
 }
 
 /// `stigmergy NAME { link = …  a, b: 0, 0; c: 1 }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StigmergySection {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// Who hears whom: a condition on a sender (`1`) and a receiver (`2`).
+    /// The link predicate: the condition under which a receiver (`2`) gets the messages of a sender (`1`).
     pub link: Option<Expr>,
-    /// Its variables, by tuple.
+    /// The stigmergic variables, grouped into tuples.
     pub tuples: Vec<Tuple>,
 }
 
-/// `a, b: 0, 0`: variables that travel together.
+/// `a, b: 0, 0`: stigmergic variables that share a timestamp and are sent together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tuple {
     /// The variables.
@@ -93,104 +94,104 @@ pub struct Tuple {
 /// `agent NAME { interface = …  stigmergies = …  definitions }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentSection {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// The kind.
+    /// The name of the agent type.
     pub name: Ident,
-    /// Its attributes.
+    /// The attributes.
     pub interface: Vec<Declaration>,
-    /// The stigmergies of which its agents have copies.
+    /// The stigmergies that agents of this type take part in.
     pub stigmergies: Vec<Ident>,
-    /// Its processes; `Behavior` is the one that runs.
+    /// The process definitions. An agent starts with `Behavior`.
     pub definitions: Vec<Definition>,
 }
 
 /// `x[3]: 0..5`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Declaration {
-    /// What is declared.
+    /// The declared variable.
     pub variable: Variable,
-    /// Its initial values; all elements of an array have the same choice, each on its own.
+    /// The possible initial values. Each element of an array chooses its value independently.
     pub initial: Initial,
 }
 
 /// `x`, `x[3]`, `x[2, 3]`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// The extents of an array: none, one, or two.
+    /// The size of each array dimension. A scalar has no dimensions, and an array has one or two.
     pub extents: Vec<Expr>,
 }
 
-/// Initial values of a variable.
+/// The possible initial values of a variable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Initial {
     /// `undef`
     Undefined(Span),
-    /// `[1, 5]`: one of them; `{1, 5}` means the same.
+    /// `[1, 5]` or `{1, 5}`: any of the listed values.
     OneOf(Vec<Expr>),
-    /// `0..5`: the upper end does not belong to it; `[0..5]` means the same.
+    /// `0..5` or `[0..5]`: any value in a range that excludes its upper bound.
     Range(Expr, Expr),
-    /// One value.
+    /// A single value.
     Value(Expr),
 }
 
 /// `NAME = process`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
-    /// Its name; `Behavior` is read as `Behavior`.
+    /// The name. The parser normalizes `Behaviour` to `Behavior`.
     pub name: Ident,
-    /// What it does.
+    /// The process that the name refers to.
     pub body: Process,
 }
 
-/// A process and its place.
+/// A process with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Process {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What it is.
+    /// The construct and its operands.
     pub kind: ProcessKind,
 }
 
-/// What a process is.
+/// The process constructs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProcessKind {
-    /// `P || Q || R`, at least two
+    /// `P || Q || R`: parallel composition of two or more processes.
     Parallel(Vec<Process>),
-    /// `P ++ Q ++ R`, at least two
+    /// `P ++ Q ++ R`: a choice among two or more processes.
     Choice(Vec<Process>),
-    /// `P; Q; R`, at least two
+    /// `P; Q; R`: sequential composition of two or more processes.
     Sequence(Vec<Process>),
     /// `g -> P`, `g => P`
     Guarded {
         /// The guard.
         guard: Expr,
-        /// Whether the arrow is `=>`: a guard that does not hold leaves P out by one step.
+        /// Whether the arrow is `=>`, which skips the body in one step if the guard does not hold.
         is_conditional: bool,
-        /// What it guards: all to its right.
+        /// The guarded process, which extends as far to the right as possible.
         body: Box<Process>,
     },
-    /// `{ a; b }`: statements in one step
+    /// `{ a; b }`: statements that execute in one atomic step.
     Block(Vec<Statement>),
-    /// An assignment, which is a step.
+    /// An assignment, which takes one step.
     Assign(Assignment),
-    /// `Skip`: a step that changes nothing
+    /// `Skip`: a step that changes nothing.
     Skip,
-    /// `Nil`: no step, and no end
+    /// `Nil`: the process that has no steps and never terminates.
     Nil,
-    /// The name of a definition
+    /// A call of a definition.
     Call(Ident),
     /// `(P)`
-    Parenthesised(Box<Process>),
+    Parenthesized(Box<Process>),
 }
 
 /// A statement of a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant)] // a file has few of them
+#[allow(clippy::large_enum_variant)] // a file has too few of these for the size to matter
 pub enum Statement {
-    /// An assignment, also to locals.
+    /// An assignment to variables or locals.
     Assign(Assignment),
     /// `p[] := pick 2 Kind where …`
     Pick(Pick),
@@ -199,75 +200,76 @@ pub enum Statement {
 /// `x, y <- 1, 2`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What is assigned.
+    /// The left-hand sides.
     pub targets: Vec<Target>,
-    /// Its arrow, which says where the variables live.
+    /// The assignment operator, which must match the kind of the target variables.
     pub arrow: Arrow,
-    /// The place of the arrow.
+    /// The span of the operator.
     pub arrow_span: Span,
-    /// As many values as targets.
+    /// The right-hand sides. Lowering checks that there is one per target.
     pub values: Vec<Expr>,
 }
 
 define_spellings! {
-    /// The arrow of an assignment.
+    /// An assignment operator.
     pub enum Arrow {
-        /// (attributes)
+        /// Assigns attributes.
         Attribute = "<-",
-        /// (variables of stigmergies)
+        /// Assigns stigmergic variables.
         Stigmergy = "<~",
-        /// (the environment)
+        /// Assigns environment variables.
         Environment = "<--",
-        /// (locals of a block)
+        /// Assigns the locals of a block.
         Local = ":=",
     }
 }
 
-/// `x`, `x[i]`, `x[i, j]` on the left of an assignment
+/// `x`, `x[i]` or `x[i, j]` on the left-hand side of an assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Target {
     /// The variable.
     pub name: Ident,
-    /// The element of an array.
+    /// The array indices. A scalar has none.
     pub indices: Vec<Expr>,
 }
 
 /// `p[] := pick 2 Kind where φ`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pick {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// The local array that holds who was picked.
+    /// The local array that receives the IDs of the picked agents.
     pub local: Ident,
-    /// How many.
+    /// The number of agents to pick.
     pub count: Expr,
-    /// Of which kind; any, if it is not there.
+    /// The agent type to pick from, or `None` for all agents.
     pub kind: Option<Ident>,
-    /// A condition on oneself (`1`) and a candidate (`2`).
+    /// A condition on the picking agent (`1`) and a candidate (`2`).
     pub condition: Option<Expr>,
 }
 
-/// An expression, of numbers or Boolean, and its place.
+/// An arithmetic or Boolean expression with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expr {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What it is.
+    /// The construct and its operands.
     pub kind: ExprKind,
 }
 
-/// What an expression is.
+/// The expression constructs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExprKind {
-    /// A number without a sign.
+    /// An unsigned integer literal.
     Number(i64),
-    /// `_n`, with its `_`
+    /// `_n`: a parameter. The name includes the `_`.
     Extern(String),
     /// `id`, `id of x`
-    Id(Option<Box<Who>>),
-    /// `x`, `x[i]`, `x of y`: also `c1`, a local, the variable of a quantifier where they can stand.
+    Id(Option<Box<AgentRef>>),
+    /// `x`, `x[i]`, `x of y`. Where the context allows it, the name may also be `c1`, a local or a bound
+    /// variable.
     Reference(Reference),
     /// `true`, `false`
     Truth(bool),
@@ -277,36 +279,36 @@ pub enum ExprKind {
     Not(Box<Expr>),
     /// `a + b`
     Binary(Operator, Box<Expr>, Box<Expr>),
-    /// `[a..b]`: any value from a to b - 1
+    /// `[a..b]`: a nondeterministic value from `a` to `b - 1`.
     AnyOf(Box<Expr>, Box<Expr>),
     /// `abs(a)`
     Absolute(Box<Expr>),
     /// `min(a, b)`, `max(a, b)`
     Extreme {
-        /// Whether it is `max`.
+        /// Whether the function is `max`.
         is_max: bool,
-        /// Both operands.
+        /// The two operands.
         operands: Box<[Expr; 2]>,
     },
-    /// `if c then a else b`: these three
+    /// `if c then a else b`, with the operands in this order.
     If(Box<[Expr; 3]>),
-    /// `$name(a, b)`: a function of the C program
+    /// `$name(a, b)`: a call of an external C function.
     Foreign(String, Vec<Expr>),
-    /// `forall Kind x, exists Kind y, φ`, in properties and behind `:=`
+    /// `forall Kind x, exists Kind y, φ`, in a property or after `:=`.
     Quantified(Vec<Quantifier>, Box<Expr>),
-    /// `count Kind x, φ`, behind `:=`
+    /// `count Kind x, φ`, after `:=`.
     Count {
-        /// The kind.
+        /// The agent type.
         kind: Ident,
-        /// The variable.
+        /// The bound variable.
         variable: Ident,
-        /// What is counted.
+        /// The condition that the counted agents satisfy.
         condition: Box<Expr>,
     },
-    /// `G (a -> F b)`, behind `ltl` and its quantifiers
+    /// `G (a -> F b)`: a temporal formula, after `ltl` and its quantifiers.
     Temporal(Box<Formula<Expr>>),
     /// `(a)`
-    Parenthesised(Box<Expr>),
+    Parenthesized(Box<Expr>),
 }
 
 /// `x[i] of y`
@@ -314,30 +316,30 @@ pub enum ExprKind {
 pub struct Reference {
     /// The variable.
     pub name: Ident,
-    /// The element of an array.
+    /// The array indices. A scalar has none.
     pub indices: Vec<Expr>,
-    /// Whose, if that is written.
-    pub of: Option<Box<Who>>,
+    /// The agent after `of`, if any.
+    pub of: Option<Box<AgentRef>>,
 }
 
-/// What stands behind `of`.
+/// A reference to an agent, written after `of`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Who {
-    /// In links and behind `where`: `1` or `c1` (false), `2` or `c2` (true).
+pub enum AgentRef {
+    /// `1`, `c1`, `2` or `c2`, in a link predicate or after `where`.
     Party {
-        /// Whether it is the receiver, or the candidate.
+        /// Whether it is `2` or `c2`: the receiver of a message, or the candidate of a `pick`.
         is_second: bool,
-        /// Its place.
+        /// The source span.
         span: Span,
     },
-    /// In properties: a quantified name.
+    /// A bound variable, in a property.
     Name(Ident),
-    /// The number of an agent; in processes any expression, a quantified name among them.
+    /// An agent ID. In a process, this may be any expression, including a bound variable.
     Agent(Expr),
 }
 
 define_spellings! {
-    /// An operator between two operands.
+    /// A binary operator.
     pub enum Operator {
         Add = "+",
         Subtract = "-",
@@ -359,36 +361,36 @@ define_spellings! {
 /// `forall Kind x`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Quantifier {
-    /// Whether it is `forall`.
+    /// Whether the quantifier is `forall`.
     pub is_universal: bool,
-    /// The kind.
+    /// The agent type that the variable ranges over.
     pub kind: Ident,
-    /// The variable.
+    /// The bound variable.
     pub variable: Ident,
 }
 
 /// `assume { NAME = φ }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumeSection {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// Conditions on initial states.
+    /// The constraints on the initial states.
     pub assumptions: Vec<Assumption>,
 }
 
 /// `NAME = φ`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assumption {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// What holds in every initial state.
+    /// The condition that every initial state satisfies.
     pub formula: Expr,
 }
 
 /// `check { NAME = modality φ }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CheckSection {
-    /// Its place.
+    /// The source span.
     pub span: Span,
     /// The properties.
     pub properties: Vec<Property>,
@@ -397,51 +399,51 @@ pub struct CheckSection {
 /// `NAME = always φ`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Property {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// When the formula is to hold.
+    /// The temporal modality.
     pub modality: Modality,
     /// The formula.
     pub formula: Expr,
 }
 
-/// When the formula of a property is to hold.
+/// The temporal modality of a property, which determines when its formula must hold.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(clippy::large_enum_variant)] // a file has few of them
+#[allow(clippy::large_enum_variant)] // a file has too few of these for the size to matter
 pub enum Modality {
     /// `always`
     Always,
-    /// `finally`, `eventually`: both the same, unless runs are bounded
+    /// `finally` or `eventually`. They differ only on bounded runs.
     Eventually {
-        /// Whether it is written `finally`.
+        /// Whether the keyword is `finally`.
         is_finally: bool,
     },
     /// `fairly`
     Fairly,
     /// `fairly_inf`
     FairlyInfinite,
-    /// `ltl`: the formula is [`ExprKind::Temporal`], perhaps behind quantifiers
+    /// `ltl`. The formula is an [`ExprKind::Temporal`], possibly under quantifiers.
     Ltl,
     /// `between (p) and (q), …`, `from (p) until (q), …`
     Scope {
-        /// Whether it is `from … until`.
+        /// Whether the scope is `from … until`, which need not close.
         is_open: bool,
-        /// What opens a scope.
+        /// The condition that opens the scope.
         opens: Expr,
-        /// What closes it.
+        /// The condition that closes the scope.
         closes: Expr,
-        /// What is to be so in it.
+        /// The pattern that must hold within the scope.
         within: Within,
     },
 }
 
-/// What is to be so in a scope.
+/// A pattern that must hold within a scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Within {
-    /// `thereIs r`: some state has r
+    /// `thereIs r`: some state satisfies `r`.
     ThereIs,
-    /// `always r`: all states have r
+    /// `always r`: every state satisfies `r`.
     Always,
-    /// `s precedes r`: no r before the first s
+    /// `s precedes r`: no state satisfies `r` before the first state that satisfies `s`.
     Precedes(Expr),
 }

@@ -1,21 +1,21 @@
-//! A text in canonical form, with its comments.
+//! The formatter, which rewrites source text in canonical form.
 //!
-//! As [`print`](mod@super::print) does, but comments are kept where they stand, blank lines too (at most one
-//! after the other), and lists, blocks and parentheses stay in several lines if they are so.
+//! Unlike [`print`](mod@super::print), it preserves comments and blank lines (at most one in a row). Lists,
+//! blocks and parentheses that span several lines in the source still do so in the output.
 
 use super::parser::parse;
-use super::print::{Source, written};
+use super::print::{Source, print_with_source};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::line::keep_endings;
 
-/// The canonical form of a text.
+/// Returns `text` in canonical form.
 ///
 /// # Errors
-/// The diagnostics of a text that can't be read completely: the rest would be lost.
+/// The diagnostics, if `text` has a syntax error. Formatting would drop the parts that could not be parsed.
 pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     let parsed = parse(text);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }
-    Ok(keep_endings(text, &written(&parsed.file, Source { text, comments: &parsed.comments })))
+    Ok(keep_endings(text, &print_with_source(&parsed.file, Source { text, comments: &parsed.comments })))
 }

@@ -1,13 +1,17 @@
-//! LAbS: agents with attributes, an environment, and virtual stigmergies, from a text to a well-formed
-//! [`System`](model::System) and its operational semantics.
+//! The front end and reference semantics of LAbS, a language of agents with attributes, a shared environment
+//! and virtual stigmergies.
 //!
-//! [`parser::parse`] reads a text, [`lower::lower`] gives the tree its meaning with the values of its parameters,
-//! [`load`] does both; [`print`](mod@print) and [`format`](mod@format) go the other way. [`semantics`] has the
-//! rules as they are in the sources, on process terms: slow, and what everything else is held against.
+//! [`parser::parse`] turns source text into a syntax tree. [`lower::lower`] turns the tree and the parameter
+//! values into a well-formed [`System`](model::System). [`load`] does both. [`print`](mod@print) and
+//! [`format`](mod@format) produce source text. [`semantics`] implements the published operational rules
+//! directly on process terms. It is slow, and serves as the reference against which the engines are checked.
 //!
-//! Transition triples, the packed engine and programs for other verifiers are not here (crate `emulation`).
-//! Sources: Di Stefano's thesis on LAbS, chapter 3; the paper on ATLAS (ISoLA 2021); the journal article on
-//! sequential emulation, section 4. `docs/reference/labs.md` shows the language and says where it differs from them.
+//! Transition triples, the packed engine and programs for other verifiers belong to the crates `labs-engine`
+//! and `emulation`.
+//!
+//! Sources: Di Stefano's thesis on LAbS, chapter 3; the ATLAS paper (ISoLA 2021); the journal article on
+//! sequential emulation, section 4. `docs/reference/labs.md` describes the language and lists where it
+//! differs from them.
 
 use std::collections::BTreeMap;
 
@@ -23,11 +27,11 @@ pub mod print;
 pub mod semantics;
 pub mod vocabulary;
 
-/// Values of parameters by name, without the `_`.
+/// Parameter values, keyed by name without the leading `_`.
 pub type Parameters = BTreeMap<String, i64>;
 
-/// Reads a text and gives it its meaning. A text that can't be read in full is not given a meaning: what is missing
-/// would be complained of as unknown.
+/// Parses and lowers `text`. A text with syntax errors is not lowered, because the parts that the parser
+/// skipped would cause spurious errors about unknown names.
 pub fn load(text: &str, parameters: &Parameters) -> lower::Lowered {
     let parsed = parser::parse(text);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {

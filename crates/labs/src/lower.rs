@@ -1,9 +1,13 @@
-//! From a syntax tree and the values of its parameters to a well-formed [`System`].
+//! Lowering: turns a syntax tree and parameter values into a well-formed [`System`].
 //!
-//! In four steps, each of which needs the one before without errors: cells are laid out and constants computed
-//! (`layout`, `constant`); links, processes, and formulas are made in terms of these (`expression`, `process`,
-//! `property`); recursion is looked at (`recursion`). Total: any tree gives a system, or errors. Whether there is
-//! an initial state is found by who explores, not here.
+//! There are three phases, and each runs only if the previous one reported no errors:
+//!
+//! 1. Lay out the cells and evaluate constants (`layout`, `constant`).
+//! 2. Resolve link predicates, processes and formulas (`expression`, `process`, `property`).
+//! 3. Check recursion (`recursion`).
+//!
+//! Lowering is total: every tree yields a system or errors. It does not check that an initial state exists;
+//! the engines do.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
@@ -25,25 +29,26 @@ mod temporal;
 #[cfg(test)]
 mod tests;
 
-/// What [`lower`] makes of a tree.
+/// The result of [`lower`].
 #[derive(Clone, Debug)]
 pub struct Lowered {
-    /// The system, unless something is wrong.
+    /// The system, or `None` if there are errors.
     pub system: Option<System>,
-    /// What is wrong or strange, by place.
+    /// The errors and warnings, in source order.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// The most agents of a system.
+/// The maximum number of agents in a system.
 pub const MAX_AGENTS: usize = 10_000;
-/// The most cells of a system.
+/// The maximum number of cells in a system.
 pub const MAX_CELLS: usize = 1_000_000;
 
-/// The maximum work of one step of lowering, in bytes of text read and in words of memory used.
+/// The maximum work of one phase of lowering, counted in bytes of text read plus words of memory used.
 const MAX_WORK: usize = 1 << 22;
 
-/// Bounds the work of lowering, which can grow with the square of the text: a declaration is lowered once per agent,
-/// and a process of the system once per kind. There is no budget, since an editor lowers on every keystroke.
+/// A counter that bounds the work of lowering. The work can be quadratic in the size of the text: a
+/// declaration is lowered once per agent, and a process of the `system` section once per agent type. Lowering
+/// takes no budget, since an editor runs it on every keystroke.
 #[derive(Default)]
 struct Work(usize);
 
@@ -52,7 +57,8 @@ impl Work {
         self.0 > MAX_WORK
     }
 
-    /// Accounts for the work caused by the text at `span`. Returns `None` beyond [`MAX_WORK`], which is reported once.
+    /// Adds the work caused by the text at `span`. Returns `None` once the total exceeds [`MAX_WORK`], and
+    /// reports this the first time.
     fn spend(&mut self, work: usize, span: Span, diagnostics: &mut Vec<Diagnostic>) -> Option<()> {
         if self.is_spent() {
             return None;
@@ -70,39 +76,43 @@ impl Work {
     }
 }
 
-/// Gives a tree its meaning.
+/// Resolves and checks `file` for the given parameter values.
 pub fn lower(file: &ast::File, parameters: &Parameters) -> Lowered {
     let mut diagnostics = Vec::new();
-    let system = meaning(file, parameters, &mut diagnostics);
+    let system = lower_system(file, parameters, &mut diagnostics);
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
-    // What is the same for many agents, or kinds, is said once.
+    // An error that recurs for many agents or agent types is reported once.
     diagnostics.dedup();
-    Lowered { system: system.filter(|_| is_sound(&diagnostics)), diagnostics }
+    Lowered { system: system.filter(|_| is_error_free(&diagnostics)), diagnostics }
 }
 
-/// The property in a text of its own, for a system.
+/// Lowers a property of `system` that was given outside its file. Returns the property and any warnings.
 ///
 /// # Errors
-/// What is wrong with it; warnings come with the property.
+/// The diagnostics, if at least one is an error.
 pub fn property(
     system: &System,
     property: &ast::Property,
 ) -> Result<(model::Property, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut diagnostics = Vec::new();
     let lowered = property::property(system, property, &mut diagnostics);
-    match lowered.filter(|_| is_sound(&diagnostics)) {
+    match lowered.filter(|_| is_error_free(&diagnostics)) {
         Some(property) => Ok((property, diagnostics)),
         None => Err(diagnostics),
     }
 }
 
-fn is_sound(diagnostics: &[Diagnostic]) -> bool {
+fn is_error_free(diagnostics: &[Diagnostic]) -> bool {
     !diagnostics.iter().any(Diagnostic::is_error)
 }
 
-fn meaning(file: &ast::File, parameters: &Parameters, diagnostics: &mut Vec<Diagnostic>) -> Option<System> {
+fn lower_system(
+    file: &ast::File,
+    parameters: &Parameters,
+    diagnostics: &mut Vec<Diagnostic>,
+) -> Option<System> {
     let mut system = layout::layout(file, parameters, diagnostics)?;
-    if !is_sound(diagnostics) {
+    if !is_error_free(diagnostics) {
         return None;
     }
     let links = links(file, &system, diagnostics);
@@ -112,16 +122,17 @@ fn meaning(file: &ast::File, parameters: &Parameters, diagnostics: &mut Vec<Diag
         match section {
             Section::Assume(section) => {
                 let all = section.assumptions.iter();
-                assumptions.extend(all.map(|one| property::assumption(&system, one, diagnostics)));
+                assumptions
+                    .extend(all.map(|assumption| property::assumption(&system, assumption, diagnostics)));
             }
             Section::Check(section) => {
                 let all = section.properties.iter();
-                properties.extend(all.filter_map(|one| property::property(&system, one, diagnostics)));
+                properties.extend(all.filter_map(|tree| property::property(&system, tree, diagnostics)));
             }
             Section::System(_) | Section::Stigmergy(_) | Section::Agent(_) => {}
         }
     }
-    if !is_sound(diagnostics) {
+    if !is_error_free(diagnostics) {
         return None;
     }
     for (stigmergy, link) in system.stigmergies.iter_mut().zip(links) {
@@ -133,14 +144,15 @@ fn meaning(file: &ast::File, parameters: &Parameters, diagnostics: &mut Vec<Diag
     Some(system)
 }
 
-/// Per stigmergy its link.
+/// Lowers the link predicate of each stigmergy.
 fn links(file: &ast::File, system: &System, diagnostics: &mut Vec<Diagnostic>) -> Vec<model::Expr> {
     let sections = file.sections.iter().filter_map(|section| match section {
         Section::Stigmergy(section) => Some(section),
         _ => None,
     });
     let links = sections.filter_map(|section| {
-        let (id, _) = system.stigmergies.enumerate().find(|(_, one)| one.name == section.name.text)?;
+        let (id, _) =
+            system.stigmergies.enumerate().find(|(_, stigmergy)| stigmergy.name == section.name.text)?;
         let Some(link) = &section.link else {
             let message = format!("the stigmergy `{}` has no link", section.name.text);
             let help = "say who hears whom: `link = true` is everybody";

@@ -1,12 +1,12 @@
-//! A well-formed system of agents: every name resolved, every parameter a number, every array of known
-//! extent.
+//! A well-formed LAbS system: names are resolved, parameters are replaced by their values, and array sizes
+//! are known.
 //!
-//! Only [`lower`](crate::lower) makes one. Values live in *cells*: those of the environment first, then agent
-//! by agent its attributes and its copies of stigmergic variables, arrays by rows. Processes are trees in one
-//! arena; definitions of the system are there once per kind that calls them, since their variables are the
-//! kind's.
+//! Only [`lower`](crate::lower) creates a system. Values are stored in *cells*. The cells of the environment
+//! come first, followed by each agent's attributes and its copies of stigmergic variables. Arrays are in
+//! row-major order. Processes are trees in a shared arena. A definition of the `system` section is copied for
+//! each agent type ([`Kind`]) that calls it, since its variables belong to that type.
 //!
-//! What a system does is not here ([`semantics`](crate::semantics)).
+//! [`semantics`](crate::semantics) defines the behavior of a system.
 
 mod expressions;
 mod temporal;
@@ -26,87 +26,89 @@ use crate::number::Width;
 use crate::vocabulary::Labs;
 
 define_index! {
-    /// A kind of agents; kinds are in alphabetical order.
+    /// An agent type. Types are numbered in alphabetical order.
     pub struct KindId;
-    /// An agent; agents are ordered by kind.
+    /// An agent. Agents are numbered type by type.
     pub struct AgentId;
-    /// A name of variables of agents.
+    /// The name of an attribute or a stigmergic variable.
     pub struct NameId;
     /// A virtual stigmergy.
     pub struct StigmergyId;
-    /// Variables of a stigmergy that travel together, in the order of their declaration in the file.
+    /// A tuple of stigmergic variables. Tuples are numbered in declaration order.
     pub struct TupleId;
-    /// A node of a process.
+    /// A node of a process tree.
     pub struct ProcessId;
-    /// A process with a name, for one kind.
+    /// A process definition, specialized to one agent type.
     pub struct DefinitionId;
     /// A guard.
     pub struct GuardId;
-    /// An action: what an agent does in one step.
+    /// An action: the statements that an agent executes in one step.
     pub struct ActionId;
 }
 
 /// A system of agents.
 #[derive(Clone, Debug, Default)]
 pub struct System {
-    /// The values of the parameters, by name without `_`, in the order of their declaration.
+    /// The parameters and their values, in declaration order. Names omit the leading `_`.
     pub parameters: Vec<(String, i64)>,
-    /// The variables of the environment.
+    /// The environment variables.
     pub environment: Vec<Variable>,
-    /// The kinds.
+    /// The agent types.
     pub kinds: IndexVec<KindId, Kind>,
-    /// The kind of each agent.
+    /// The type of each agent.
     pub agents: IndexVec<AgentId, KindId>,
     /// The first cell of each agent.
     pub first_cells: IndexVec<AgentId, usize>,
-    /// Where the variables of agents are found.
+    /// The names of the agents' variables, with their layout in each agent type.
     pub names: IndexVec<NameId, Name>,
     /// The stigmergies.
     pub stigmergies: IndexVec<StigmergyId, Stigmergy>,
     /// The tuples of all stigmergies.
     pub tuples: IndexVec<TupleId, Tuple>,
-    /// The initial values of each cell.
+    /// The possible initial values of each cell.
     pub initial: Vec<Initial>,
-    /// The nodes of all processes.
+    /// The nodes of all process trees.
     pub processes: IndexVec<ProcessId, Process>,
-    /// The processes with names.
+    /// The process definitions.
     pub definitions: IndexVec<DefinitionId, Definition>,
     /// The guards.
     pub guards: IndexVec<GuardId, Guard>,
     /// The actions.
     pub actions: IndexVec<ActionId, Action>,
-    /// What holds in every initial state.
+    /// The constraints on the initial states.
     pub assumptions: Vec<Assumption>,
-    /// The questions.
+    /// The properties to verify.
     pub properties: Vec<Property>,
 }
 
 impl System {
-    /// How an agent is called: kind and number, `Phil 0`.
+    /// Returns the display name of an agent, which consists of its type and ID: `Phil 0`.
     pub fn agent_name(&self, agent: AgentId) -> String {
         format!("{} {}", self.kinds[self.agents[agent]].name, agent.index())
     }
 
-    /// The agents of a kind.
+    /// Returns the agents of a type.
     pub fn agents_of(&self, kind: KindId) -> impl Iterator<Item = AgentId> + use<> {
         self.kinds[kind].agents.clone().map(AgentId::new)
     }
 
-    /// The tuples of these variables of a kind, ascending.
+    /// Returns the tuples that contain the variables `names` of the agent type `kind`.
     pub fn tuples_of(&self, kind: KindId, names: impl IntoIterator<Item = NameId>) -> BTreeSet<TupleId> {
         let places = names.into_iter().filter_map(|name| self.names[name].places[kind].as_ref());
         places.filter_map(|place| place.tuple).collect()
     }
 
-    /// The names of a tuple's variables, separated by commas.
+    /// Returns the names of a tuple's variables, separated by commas.
     pub fn tuple_names(&self, tuple: TupleId) -> String {
         itertools::join(self.tuples[tuple].variables.iter().map(|name| &self.names[*name].text), ", ")
     }
 
-    /// The system with initial values that are numbers of this width: itself, unless numbers wrap around.
+    /// Returns the system with its initial values wrapped to `width`. If all values fit, the system is
+    /// borrowed unchanged.
     ///
     /// # Errors
-    /// A cell has an initial value that leaves the range; the first such cell, and the value.
+    /// The first cell with an initial value that is out of range, and that value, if `width` does not wrap
+    /// around.
     pub fn fitted(&self, width: Width) -> Result<Cow<'_, System>, (usize, i64)> {
         let mut fitted = Cow::Borrowed(self);
         for (cell, initial) in self.initial.iter().enumerate() {
@@ -118,7 +120,7 @@ impl System {
         Ok(fitted)
     }
 
-    /// How many parts an expression has once its quantifiers are written out.
+    /// Returns the number of nodes in `expr` after its quantifiers are expanded.
     pub fn size(&self, expr: &Expr) -> u64 {
         let parts = expr.parts().into_iter().map(|part| self.size(part)).fold(0, u64::saturating_add);
         let times = match expr {
@@ -128,7 +130,7 @@ impl System {
         parts.saturating_mul(times).saturating_add(1)
     }
 
-    /// The agents that have copies of a tuple's variables.
+    /// Returns the agents that have a copy of `tuple`.
     pub fn holders(&self, tuple: TupleId) -> impl Iterator<Item = AgentId> + '_ {
         let stigmergy = self.tuples[tuple].stigmergy;
         self.agents
@@ -136,7 +138,7 @@ impl System {
             .filter(move |agent| self.kinds[self.agents[*agent]].stigmergies.contains(&stigmergy))
     }
 
-    /// The cells of an agent's copy of a tuple; none, if the agent has no copy.
+    /// Returns the cells of an agent's copy of `tuple`. The result is empty if the agent has no copy.
     pub fn cells_of(&self, tuple: TupleId, agent: AgentId) -> impl Iterator<Item = usize> + '_ {
         let kind = self.agents[agent];
         let places = self.tuples[tuple]
@@ -149,16 +151,17 @@ impl System {
         })
     }
 
-    /// Whether agents have copies of a variable, or an element of an array, of this name.
+    /// Whether `element`, such as `x` or `a[1]`, names a stigmergic variable or an element of one.
     pub fn is_stigmergic(&self, element: &str) -> bool {
         let name = element.split('[').next().unwrap_or_default();
         let mut names = self.tuples.iter().flat_map(|tuple| &tuple.variables);
-        names.any(|one| self.names[*one].text == name)
+        names.any(|id| self.names[*id].text == name)
     }
 
-    /// What a cell holds, as written: `fork[1]`, or an agent and its variable.
+    /// Returns the agent that owns `cell` (`None` for the environment) and the cell's source name, such as
+    /// `fork[1]`.
     pub fn cell_name(&self, cell: usize) -> (Option<AgentId>, String) {
-        if let Some(variable) = self.environment.iter().find(|one| one.has(cell)) {
+        if let Some(variable) = self.environment.iter().find(|variable| variable.has(cell)) {
             return (None, variable.element(cell - variable.offset));
         }
         let agent =
@@ -168,24 +171,25 @@ impl System {
         let Some((agent, first)) = agent else { return (None, String::new()) };
         let offset = cell - first;
         let variables = &self.kinds[self.agents[agent]].variables;
-        let name = variables.iter().find(|one| one.has(offset));
-        (Some(agent), name.map_or_else(String::new, |one| one.element(offset - one.offset)))
+        let name = variables.iter().find(|variable| variable.has(offset));
+        (Some(agent), name.map_or_else(String::new, |variable| variable.element(offset - variable.offset)))
     }
 }
 
-/// A variable and where its values are.
+/// A variable and the cells that store it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its first cell: in the system for one of the environment, in the agent for others.
+    /// The first cell. It is absolute for an environment variable, and otherwise relative to the agent's
+    /// first cell.
     pub offset: usize,
-    /// The extents of an array: none, one or two.
+    /// The size of each array dimension. A scalar has no dimensions, and an array has one or two.
     pub extents: Vec<usize>,
 }
 
 impl Variable {
-    /// How many cells it has.
+    /// Returns the number of cells.
     pub fn size(&self) -> usize {
         self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
@@ -194,7 +198,7 @@ impl Variable {
         (self.offset..self.offset + self.size()).contains(&cell)
     }
 
-    /// How the element at a flat index is written.
+    /// Returns the source name of the element at the row-major index `flat`.
     fn element(&self, flat: usize) -> String {
         match *self.extents.as_slice() {
             [] => self.name.clone(),
@@ -204,45 +208,45 @@ impl Variable {
     }
 }
 
-/// A kind of agents.
+/// An agent type.
 #[derive(Clone, Debug)]
 pub struct Kind {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// The numbers of its agents.
+    /// The IDs of the agents of this type.
     pub agents: std::ops::Range<usize>,
-    /// Attributes, then variables of its stigmergies.
+    /// The attributes, followed by the stigmergic variables.
     pub variables: Vec<Variable>,
-    /// How many cells each agent has.
+    /// The number of cells per agent.
     pub cells: usize,
-    /// The stigmergies of which its agents have copies.
+    /// The stigmergies that agents of this type take part in.
     pub stigmergies: Vec<StigmergyId>,
-    /// What its agents do.
+    /// The process that agents of this type start with.
     pub behavior: DefinitionId,
 }
 
-/// A name of variables of agents: kind by kind where the variable is, if the kind has it.
+/// The name of an attribute or a stigmergic variable, which several agent types may share.
 #[derive(Clone, Debug)]
 pub struct Name {
     /// The name.
     pub text: String,
-    /// Where it is.
+    /// The layout of the variable in each agent type, or `None` if the type lacks it.
     pub places: IndexVec<KindId, Option<Place>>,
 }
 
-/// Where a variable of an agent is.
+/// The layout of a variable within an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// Its first cell in the agent.
+    /// The first cell, relative to the agent's first cell.
     pub offset: usize,
-    /// The extents of an array.
+    /// The size of each array dimension.
     pub extents: Vec<usize>,
-    /// The tuple it belongs to; an attribute belongs to none.
+    /// The tuple that contains the variable, or `None` for an attribute.
     pub tuple: Option<TupleId>,
 }
 
 impl Place {
-    /// How many cells it has.
+    /// Returns the number of cells.
     pub fn size(&self) -> usize {
         self.extents.iter().copied().fold(1, usize::saturating_mul)
     }
@@ -251,34 +255,34 @@ impl Place {
 /// A virtual stigmergy.
 #[derive(Clone, Debug)]
 pub struct Stigmergy {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Whether the second agent hears the first.
+    /// The link predicate, which holds if the second agent receives the messages of the first.
     pub link: Expr,
 }
 
-/// Variables of a stigmergy that travel together.
+/// Stigmergic variables that share a timestamp and are sent together.
 #[derive(Clone, Debug)]
 pub struct Tuple {
-    /// The stigmergy.
+    /// The stigmergy that declares the tuple.
     pub stigmergy: StigmergyId,
-    /// Its variables, in the order of their declaration.
+    /// The variables, in declaration order.
     pub variables: Vec<NameId>,
 }
 
-/// The initial values of a cell.
+/// The possible initial values of a cell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Initial {
-    /// None is known.
+    /// The cell starts undefined.
     Undefined,
-    /// One of these; at least one.
+    /// Any value in a nonempty list.
     OneOf(Vec<i64>),
-    /// One of these, the upper end not among them; at least one.
+    /// Any value in a nonempty range that excludes its upper bound.
     Range(i64, i64),
 }
 
 impl Initial {
-    /// The values among which all others lie.
+    /// Returns some of the values, including the smallest and the largest.
     fn ends(&self) -> Vec<i64> {
         match self {
             Initial::Undefined => Vec::new(),
@@ -287,7 +291,7 @@ impl Initial {
         }
     }
 
-    /// The values as numbers that wrap around; `None` if they do not.
+    /// Wraps the values to `width`. Returns `None` if one is out of range and `width` does not wrap around.
     fn wrapped(&self, width: Width) -> Option<Initial> {
         let (low, high) = width.bounds();
         if self.count() > high.abs_diff(low) {
@@ -300,7 +304,7 @@ impl Initial {
         Some(Initial::OneOf(values))
     }
 
-    /// How many there are.
+    /// Returns the number of values. Undefined counts as one value.
     pub fn count(&self) -> u64 {
         match self {
             Initial::Undefined => 1,
@@ -309,7 +313,7 @@ impl Initial {
         }
     }
 
-    /// Whether a value is one of them; `None` is undefined.
+    /// Whether `value` is a possible initial value. `None` means undefined.
     pub fn has(&self, value: Option<i64>) -> bool {
         match (self, value) {
             (Initial::Undefined, None) => true,
@@ -319,7 +323,7 @@ impl Initial {
         }
     }
 
-    /// One of them, from 0; `None` is undefined.
+    /// Returns the value with the zero-based index `number`. `None` means undefined.
     pub fn value(&self, number: u64) -> Option<i64> {
         match self {
             Initial::Undefined => None,
@@ -329,158 +333,158 @@ impl Initial {
     }
 }
 
-/// A node of a process.
+/// A node of a process tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Process {
-    /// Interleaved; ends when all have.
+    /// Interleaving. It terminates when all operands have terminated.
     Parallel(Vec<ProcessId>),
-    /// Decided by the first step.
+    /// A choice, which the first step resolves.
     Choice(Vec<ProcessId>),
-    /// One after the other.
+    /// Sequential composition.
     Sequence(Vec<ProcessId>),
-    /// Its first step needs the guard.
+    /// A process whose first step requires a guard to hold.
     Guarded {
         /// The guard.
         guard: GuardId,
-        /// Whether one silent step takes its place when the guard does not hold.
+        /// Whether a silent step replaces the body if the guard does not hold.
         is_conditional: bool,
-        /// What is guarded.
+        /// The guarded process.
         body: ProcessId,
     },
-    /// A step.
+    /// A single step.
     Act(ActionId),
-    /// Neither steps nor ends.
+    /// The process that has no steps and never terminates.
     Nil,
-    /// What the definition says.
+    /// A call of a definition.
     Call(DefinitionId),
 }
 
-/// A process with a name.
+/// A named process.
 #[derive(Clone, Debug)]
 pub struct Definition {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// The kind whose variables it uses.
+    /// The agent type whose variables the process uses.
     pub kind: KindId,
-    /// What it does.
+    /// The process that the name refers to.
     pub body: ProcessId,
 }
 
 /// A guard.
 #[derive(Clone, Debug)]
 pub struct Guard {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What must be true.
+    /// The condition that must hold.
     pub condition: Expr,
-    /// The variables of the kind's own stigmergies that occur in it; ascending.
+    /// The stigmergic variables of the acting agent's type that the guard mentions, in ascending order.
     pub reads: Vec<NameId>,
 }
 
-/// What an agent does in one step.
+/// The statements that an agent executes in one atomic step.
 #[derive(Clone, Debug)]
 pub struct Action {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// One after the other, on the store as changed so far. None is `Skip`.
+    /// The statements, in order. Each sees the effects of the previous ones. `Skip` has no statements.
     pub statements: Vec<Statement>,
-    /// How many locals there are.
+    /// The number of locals.
     pub locals: usize,
-    /// The variables of the kind's own stigmergies that occur in it, on the right or as part of an index;
-    /// ascending.
+    /// The stigmergic variables of the acting agent's type that occur on a right-hand side or in an index, in
+    /// ascending order.
     pub reads: Vec<NameId>,
-    /// The variables of stigmergies that are assigned; ascending.
+    /// The stigmergic variables that the action assigns, in ascending order.
     pub writes: Vec<NameId>,
 }
 
 /// A statement of an action.
 #[derive(Clone, Debug)]
 pub enum Statement {
-    /// All indices and values are computed, then all are assigned.
+    /// A simultaneous assignment: all indices and values are evaluated before any target changes.
     Assign(Vec<(Target, Expr)>),
-    /// Distinct agents other than oneself, one after the other into locals.
+    /// Picks distinct agents other than the acting one, and stores their IDs in consecutive locals.
     Pick {
-        /// The first of the locals.
+        /// The index of the first local.
         local: usize,
-        /// How many.
+        /// The number of agents to pick.
         count: usize,
-        /// Of this kind; any, if it is not there.
+        /// The agent type to pick from, or `None` for all agents.
         kind: Option<KindId>,
-        /// A condition on oneself (first) and the candidate (second).
+        /// A condition on the acting agent (first) and the candidate (second).
         condition: Option<Expr>,
     },
 }
 
-/// What is assigned.
+/// The left-hand side of an assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// A variable of the environment, by its position.
+    /// An environment variable, by its position, with its array indices.
     Environment(usize, Vec<Expr>),
-    /// A variable of the agent itself.
+    /// A variable of the acting agent, with its array indices.
     Own(NameId, Vec<Expr>),
-    /// A local.
+    /// A local, by its index.
     Local(usize),
 }
 
-/// An expression. Truth is a number: what is not 0 is true.
+/// An expression. Booleans are integers, and every nonzero value counts as true.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Expr {
-    /// A number.
+    /// An integer constant.
     Number(i64),
-    /// The number of an agent.
-    Id(Who),
-    /// A variable of the environment, by its position.
+    /// The ID of an agent.
+    Id(AgentRef),
+    /// An environment variable, by its position, with its array indices.
     Environment(usize, Vec<Expr>),
-    /// A variable of an agent.
-    Of(Who, NameId, Vec<Expr>),
-    /// A local.
+    /// A variable of an agent, with its array indices.
+    Of(AgentRef, NameId, Vec<Expr>),
+    /// A local, by its index.
     Local(usize),
-    /// An element of what was picked: the first local, how many there are, and which.
+    /// An element of an array of picked agents: the array's first local, its length, and the index.
     Picked(usize, usize, Box<Expr>),
-    /// The number with the other sign.
+    /// Arithmetic negation.
     Negative(Box<Expr>),
-    /// 1 for 0, else 0.
+    /// Logical negation: 1 if the operand is 0, and 0 otherwise.
     Not(Box<Expr>),
-    /// An operator between two operands.
+    /// A binary operation.
     Binary(crate::ast::Operator, Box<[Expr; 2]>),
-    /// Any value from the first to the one before the second.
+    /// A nondeterministic value from the first operand (inclusive) to the second (exclusive).
     AnyOf(Box<[Expr; 2]>),
-    /// The number without its sign.
+    /// The absolute value.
     Absolute(Box<Expr>),
-    /// The smaller of two.
+    /// The minimum of two values.
     Least(Box<[Expr; 2]>),
-    /// The greater of two.
+    /// The maximum of two values.
     Greatest(Box<[Expr; 2]>),
-    /// Condition, then, else.
+    /// A conditional: the condition, the `then` value and the `else` value.
     If(Box<[Expr; 3]>),
-    /// A function of the C program.
+    /// A call of an external C function.
     Foreign(String, Vec<Expr>),
-    /// For all agents of a kind, or for some.
+    /// A quantifier over the agents of a type.
     Quantified {
-        /// Whether it is for all.
+        /// Whether the quantifier is `forall`.
         is_universal: bool,
-        /// The kind.
+        /// The agent type.
         kind: KindId,
-        /// What is to hold.
+        /// The quantified condition.
         body: Box<Expr>,
     },
-    /// For how many agents of a kind it holds.
+    /// The number of agents of a type that satisfy a condition.
     Count {
-        /// The kind.
+        /// The agent type.
         kind: KindId,
-        /// What is to hold.
+        /// The condition.
         body: Box<Expr>,
     },
 }
 
 impl Expr {
-    /// The expressions of which it is made.
+    /// Returns the direct subexpressions.
     pub fn parts(&self) -> Vec<&Expr> {
         match self {
             Expr::Number(_) | Expr::Local(_) => Vec::new(),
-            Expr::Id(who) => who.number().into_iter().collect(),
+            Expr::Id(agent_ref) => agent_ref.number().into_iter().collect(),
             Expr::Environment(_, parts) | Expr::Foreign(_, parts) => parts.iter().collect(),
-            Expr::Of(who, _, indices) => who.number().into_iter().chain(indices).collect(),
+            Expr::Of(agent_ref, _, indices) => agent_ref.number().into_iter().chain(indices).collect(),
             Expr::Picked(_, _, inner)
             | Expr::Negative(inner)
             | Expr::Not(inner)
@@ -495,107 +499,108 @@ impl Expr {
     }
 }
 
-/// An agent in an expression.
+/// A reference to an agent in an expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Who {
-    /// The agent that acts; of a link the sender.
+pub enum AgentRef {
+    /// The acting agent, or the sender in a link predicate.
     First,
-    /// Of a link the receiver; of a pick the candidate.
+    /// The receiver in a link predicate, or the candidate of a `pick`.
     Second,
-    /// Bound by a quantifier.
+    /// The agent bound by the quantifier at this depth. The outermost quantifier has depth 0.
     Bound(usize),
-    /// The agent of this number.
+    /// The agent with this ID.
     Agent(Box<Expr>),
 }
 
-impl Who {
-    /// The number, if it is an expression.
+impl AgentRef {
+    /// Returns the expression that computes the agent's ID, if there is one.
     fn number(&self) -> Option<&Expr> {
         match self {
-            Who::Agent(number) => Some(number),
-            Who::First | Who::Second | Who::Bound(_) => None,
+            AgentRef::Agent(number) => Some(number),
+            AgentRef::First | AgentRef::Second | AgentRef::Bound(_) => None,
         }
     }
 }
 
-/// What holds in every initial state.
+/// A constraint on the initial states.
 #[derive(Clone, Debug)]
 pub struct Assumption {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// What holds.
+    /// The condition that every initial state satisfies.
     pub formula: Expr,
 }
 
-/// A question.
+/// A property to verify.
 #[derive(Clone, Debug)]
 pub struct Property {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// When the formula is to hold.
+    /// The temporal modality.
     pub modality: Modality,
-    /// The formula; true, where the modality has a temporal one.
+    /// The state formula. It is `true` for an LTL property, whose formula is part of the modality.
     pub formula: Expr,
-    /// The place of its name.
+    /// The span of the name.
     pub span: Span,
-    /// The place of what it demands, from the sign behind its name on.
-    pub demand: Span,
+    /// The span from the end of the name to the end of the formula.
+    pub body_span: Span,
 }
 
 impl Property {
-    /// What it demands as written in `text`, in one line and without comments. An LTL property has the
-    /// parentheses that show how it was read.
+    /// Returns the modality and formula as written in `text`, on one line and without comments. An LTL
+    /// formula gets parentheses that show how it was parsed.
     pub fn text(&self, text: &str) -> String {
         if let Modality::Ltl(temporal) = &self.modality {
             return format!("ltl {}", temporal.text);
         }
-        excerpt(Labs, text, self.demand).trim_start_matches(['=', ':', ' ']).to_owned()
+        excerpt(Labs, text, self.body_span).trim_start_matches(['=', ':', ' ']).to_owned()
     }
 }
 
-/// When the formula of a property is to hold (`docs/reference/labs.md`, properties).
+/// The temporal modality of a property, which determines when its formula must hold (see
+/// `docs/reference/labs.md`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Modality {
-    /// In all reachable states.
+    /// The formula holds in every reachable state.
     Always,
-    /// Some time in every maximal run.
+    /// The formula eventually holds on every maximal run.
     Eventually {
-        /// Whether it is written `finally`: in bounded runs, in their last state.
+        /// Whether the keyword is `finally`, which requires the formula in the last state of a bounded run.
         is_finally: bool,
     },
-    /// From every state reached without it, it can still be reached.
+    /// Until the formula has held, a state that satisfies it remains reachable.
     Fairly,
-    /// From every reachable state it can be reached.
+    /// A state that satisfies the formula is reachable from every reachable state.
     FairlyInfinite,
-    /// Every run satisfies this formula of linear temporal logic.
+    /// Every run satisfies this LTL formula.
     Ltl(Temporal),
-    /// In scopes.
+    /// A pattern holds within every scope: a segment of a run between an opening and a closing condition.
     Scope {
-        /// Whether scopes that never close are judged as well.
+        /// Whether the pattern also applies to scopes that never close.
         is_open: bool,
-        /// What opens a scope.
+        /// The condition that opens a scope.
         opens: Expr,
-        /// What closes it.
+        /// The condition that closes a scope.
         closes: Expr,
-        /// What is to be so in it.
+        /// The pattern that must hold within a scope.
         within: Within,
     },
 }
 
 impl Modality {
-    /// Whether it says nothing of runs that are cut off after some steps.
+    /// Whether the modality is meaningless for runs that are cut off after a bounded number of steps.
     pub fn is_unbounded(&self) -> bool {
         matches!(self, Modality::Fairly | Modality::FairlyInfinite | Modality::Ltl(_))
     }
 }
 
-/// What is to be so in a scope.
+/// A pattern that must hold within a scope.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Within {
-    /// Some state has it.
+    /// Some state satisfies the formula.
     ThereIs,
-    /// All states have it.
+    /// Every state satisfies the formula.
     Always,
-    /// It does not come before the first state that has this.
+    /// No state satisfies the formula before the first state that satisfies this condition.
     Precedes(Expr),
 }

@@ -1,25 +1,25 @@
-//! Arithmetic of the language: exact numbers, and what leaves them.
+//! Integer arithmetic and runtime errors.
 //!
-//! In: two numbers and an operator. Out: a number, or the fault. Whether a result fits the numbers of a run
-//! is for who knows their width ([`Width`]).
+//! [`apply`] computes an operator on 64-bit integers and returns the result or a runtime error. The caller
+//! then fits the result to the configured integer width ([`Width`]).
 
 use crate::ast::Operator;
 
-/// Why a run leaves the language.
+/// A runtime error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Fault {
-    /// A number leaves its range.
+    /// An integer overflow.
     Overflow,
-    /// A divisor is 0.
+    /// A division by zero.
     ZeroDivisor,
-    /// An index is outside of its array.
+    /// An array index is out of range.
     Index,
-    /// There is no agent of this number.
+    /// An agent ID does not refer to an agent.
     NoAgent,
 }
 
 impl Fault {
-    /// All runtime errors, in the order of their declaration.
+    /// All runtime errors, in declaration order.
     pub const ALL: [Fault; 4] = [Fault::Overflow, Fault::ZeroDivisor, Fault::Index, Fault::NoAgent];
 }
 
@@ -34,7 +34,7 @@ impl std::fmt::Display for Fault {
     }
 }
 
-/// How wide numbers are: signed, in two's complement.
+/// The width and overflow behavior of integers, which are signed and use two's complement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Width {
     bits: u32,
@@ -48,43 +48,43 @@ impl Default for Width {
 }
 
 impl Width {
-    /// Numbers of 8, 16 or 32 bits; others are not there.
+    /// Returns the width of `bits` bits, or `None` unless `bits` is 8, 16 or 32.
     pub fn new(bits: u32) -> Option<Width> {
         matches!(bits, 8 | 16 | 32).then_some(Width { bits, wraps: false })
     }
 
-    /// Numbers that wrap around instead of leaving their range.
+    /// Returns the same width, with wraparound instead of overflow errors.
     #[must_use]
     pub fn wrapping(self) -> Width {
         Width { wraps: true, ..self }
     }
 
-    /// How many bits a number has.
+    /// Returns the number of bits.
     pub fn bits(self) -> u32 {
         self.bits
     }
 
-    /// Whether numbers wrap around.
+    /// Whether integers wrap around on overflow.
     pub fn wraps(self) -> bool {
         self.wraps
     }
 
-    /// The smallest and the greatest number.
+    /// Returns the smallest and the largest integer.
     pub fn bounds(self) -> (i64, i64) {
         let half = 1i64 << (self.bits - 1);
         (-half, half - 1)
     }
 
-    /// Whether the number leaves the range.
+    /// Whether `number` is out of range.
     pub(crate) fn bounds_exclude(self, number: i64) -> bool {
         let (low, high) = self.bounds();
         !(low..=high).contains(&number)
     }
 
-    /// The number as it is in this width.
+    /// Returns `number`, wrapped to this width if necessary.
     ///
     /// # Errors
-    /// It leaves the range, unless numbers wrap around.
+    /// [`Fault::Overflow`] if `number` is out of range and integers do not wrap around.
     pub fn fit(self, number: i64) -> Result<i64, Fault> {
         if !self.bounds_exclude(number) {
             return Ok(number);
@@ -95,10 +95,10 @@ impl Width {
     }
 }
 
-/// What an operator makes of two numbers; truth is 0 or 1.
+/// Applies a binary operator. Comparisons and logical operators return 0 or 1.
 ///
 /// # Errors
-/// The fault of arithmetic: a zero divisor, or a result beyond 64 bits.
+/// The divisor is zero, or the result does not fit in 64 bits.
 pub fn apply(operator: Operator, left: i64, right: i64) -> Result<i64, Fault> {
     let number = match operator {
         Operator::Add => left.checked_add(right),
@@ -122,7 +122,7 @@ pub fn apply(operator: Operator, left: i64, right: i64) -> Result<i64, Fault> {
     number.ok_or(Fault::Overflow)
 }
 
-/// The quotient rounded to the nearest number, halves away from zero.
+/// Returns the quotient rounded to the nearest integer, with ties away from zero.
 fn rounded(left: i64, right: i64) -> Option<i64> {
     let quotient = left.checked_div(right)?;
     let rest = left.checked_rem(right)?;
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn division_is_as_the_language_says() {
+    fn division_rounds_as_specified() {
         let results = [
             (Operator::Divide, -7, 2, -3),
             (Operator::Modulo, -7, 3, 2),
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_leave_their_range_or_wrap_around() {
+    fn integers_overflow_or_wrap_around() {
         let bytes = Width::new(8).expect("there is that");
         assert_eq!((bytes.fit(127), bytes.fit(128)), (Ok(127), Err(Fault::Overflow)));
         assert_eq!((bytes.wrapping().fit(128), bytes.wrapping().fit(-129)), (Ok(-128), Ok(127)));

@@ -1,13 +1,14 @@
-//! Tokens to syntax tree.
+//! The LAbS parser, which turns source text into a syntax tree.
 //!
-//! [`parse`] is total: whatever the text, it returns every section that could be read and diagnostics for
-//! the rest, in linear time and with bounded recursion. After an error reading goes on at the next part of the
-//! section, or at the next section. `section` reads sections, `declaration` variables, `process` and
-//! `assignment` what agents do, `expression` and `quantifier` conditions and numbers, `property` properties;
-//! `input` has what they share.
+//! [`parse`] is total: for any text, it returns the sections that it could parse and diagnostics for the
+//! rest, in linear time and with bounded recursion. After an error, it resumes at the next part of the
+//! section or at the next section.
 //!
-//! What is wrong beyond doubt in a small way (`,` for `;`) is reported and read as intended. The tree of a
-//! text with errors is thus a best guess and must not be given a meaning.
+//! `section` parses sections, `declaration` variables, `process` and `assignment` agent behavior,
+//! `expression` and `quantifier` expressions, and `property` properties. `input` contains the shared helpers.
+//!
+//! The parser reports small, unambiguous mistakes (`,` for `;`) and continues as if they were fixed. The tree
+//! of a text with errors is therefore a best guess and must not be lowered.
 
 use crate::ast::{File, Property};
 use crate::vocabulary::Labs;
@@ -29,19 +30,19 @@ mod tests;
 
 use input::{Input, LabsInput};
 
-/// What [`parse`] makes of a text.
+/// The result of [`parse`].
 #[derive(Clone, Debug)]
 pub struct Parsed {
-    /// Every section that could be read, in source order.
+    /// The sections that could be parsed, in source order.
     pub file: File,
-    /// The comments of the text, in source order.
+    /// The comments, in source order.
     pub comments: Vec<Comment>,
-    /// What is wrong, by place; at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) and one that reports
-    /// that there are more.
+    /// The diagnostics, in source order. There are at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS),
+    /// plus one that reports that more were omitted.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Reads a file. Never fails: see [`Parsed::diagnostics`].
+/// Parses a file. Never fails: errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str) -> Parsed {
     let read = reading::read(Labs, text, |input| {
         reading::items(input, section::section, |input| input.skip_to(Input::begins_section))
@@ -49,8 +50,8 @@ pub fn parse(text: &str) -> Parsed {
     Parsed { file: File { sections: read.value }, comments: read.comments, diagnostics: read.diagnostics }
 }
 
-/// Reads one property given apart from a file: `NAME = always …`, with or without `;` behind. The property is
-/// there if it could be read, even if something was reported.
+/// Parses a property given outside a file: `NAME = always …`, with an optional trailing `;`. Returns the
+/// property whenever the parser could recover, even if there are diagnostics.
 pub fn parse_property(text: &str) -> (Option<Property>, Vec<Diagnostic>) {
     reading::single(Labs, text, property::single)
 }

@@ -1,9 +1,9 @@
-//! Syntax tree to canonical text: reading it again gives the same tree.
+//! The pretty-printer, which turns a syntax tree into canonical text that parses to the same tree.
 //!
-//! [`print()`] knows the tree alone; [`format`](mod@super::format) has the source too, and keeps comments,
-//! blank lines and where lines end in lists, blocks and parentheses. Parentheses of the tree are written, and
-//! those without which the text would be read otherwise. A line longer than 100 columns is broken where it
-//! can be.
+//! [`print()`] uses only the tree. [`format`](mod@super::format) also uses the source, and preserves
+//! comments, blank lines and the line breaks in lists, blocks and parentheses. The printer keeps the
+//! parentheses of the tree and adds those that precedence requires. It breaks lines longer than 80 columns
+//! where possible.
 
 use crate::ast::{Expr, File};
 
@@ -19,25 +19,25 @@ pub(crate) use tests::bare_shape;
 pub(crate) use paramcheck_text::document::Source;
 use paramcheck_text::document::{Doc, Layout, Print};
 
-/// The canonical text of a tree.
+/// Returns the canonical text of `file`.
 pub fn print(file: &File) -> String {
-    written(file, Source::default())
+    print_with_source(file, Source::default())
 }
 
-/// The text of a tree, with what its source has beside it.
-pub(crate) fn written(file: &File, source: Source<'_>) -> String {
+/// Prints `file` with the comments and line breaks of `source`.
+pub(crate) fn print_with_source(file: &File, source: Source<'_>) -> String {
     let printer = Printer { source };
     Layout::text(&Doc::group(printer.file(file)).broken(), source)
 }
 
-/// The canonical text of a property's formula, on one line.
+/// Returns the canonical text of a property's formula, on one line.
 pub(crate) fn one_line(formula: &Expr) -> String {
     let source = Source::default();
     let text = Layout::text(&Printer { source }.condition(formula, expression::Grammar::Plain), source);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Makes documents of trees.
+/// Converts syntax trees into layout documents.
 #[derive(Clone, Copy)]
 struct Printer<'a> {
     source: Source<'a>,

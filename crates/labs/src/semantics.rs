@@ -1,11 +1,17 @@
-//! Structural operational semantics on process terms, and properties on all states: short, and slow.
+//! The reference semantics of LAbS: structural operational rules on process terms, and explicit-state
+//! checking of properties. It is short and slow, and the fast engines are checked against it.
 //!
-//! [`control`] makes the steps of process terms, [`evaluate`] the values of expressions, [`step`] the
-//! successors of a state, [`explore`](mod@explore) all states, [`check`] the answers; [`run`] goes through a run
-//! again, and [`judge`](mod@judge) says what it shows. [`inductive`] holds sets of values against all steps. Everything that is quick elsewhere is held against this.
-//! Sources: the thesis, Tables 3.3 to 3.8; what it leaves open is settled in `docs/reference/labs.md`.
+//! The input is a [`System`](crate::model::System) and the semantic options, [`Rules`](step::Rules). The
+//! output is states and verdicts.
 //!
-//! In: a [`System`](crate::model::System) and the [`Rules`](step::Rules) of a run. Out: states, and verdicts.
+//! - [`control`] computes the transitions of process terms, and [`evaluate`] the values of expressions.
+//! - [`step`] computes the successors of a state, and [`explore`](mod@explore) the state space.
+//! - [`check`] decides properties on the state space.
+//! - [`run`] replays a run, and [`judge`](mod@judge) decides whether it is a counterexample.
+//! - [`inductive`] checks that sets of values form an inductive invariant.
+//!
+//! Source: the thesis, Tables 3.3 to 3.8. `docs/reference/labs.md` settles the points that the thesis leaves
+//! open.
 
 pub mod check;
 pub mod control;

@@ -1,17 +1,17 @@
-//! The words and signs of LAbS.
+//! The keywords and symbols of LAbS.
 //!
-//! Few words are reserved. Those that begin sections and properties are names elsewhere: `agent` may be a
-//! variable.
+//! Few words are reserved. The words that start sections and modalities are ordinary names elsewhere, so a
+//! variable may be called `agent`.
 
 use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::{self, Codes, Comments, Vocabulary};
 
-/// The language LAbS, for lexer and parsers.
+/// The marker type that selects LAbS in the shared lexer and parsers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Labs;
 
-/// What a token of LAbS is.
+/// The kind of a LAbS token.
 pub type TokenKind = reading::TokenKind<Labs>;
 
 impl Vocabulary for Labs {
@@ -20,7 +20,7 @@ impl Vocabulary for Labs {
 
     const CODES: Codes = Codes {
         unreadable: &codes::UNREADABLE,
-        // There are none that could be without end.
+        // LAbS has only line comments, which cannot be unterminated.
         unterminated_comment: &codes::UNREADABLE,
         bad_number: &codes::BAD_NUMBER,
         reserved_word: &codes::RESERVED_WORD,

@@ -1,8 +1,8 @@
-//! Syntax trees of R-CHECK files, as they are written: names are not resolved, guards not inlined.
+//! The abstract syntax tree of R-CHECK. Names are unresolved, and guards are not inlined.
 //!
-//! Both syntaxes have the same trees. Parentheses are kept, so that a text keeps those of its author.
-//! Operators of one strength, one after the other, are one [`ExprKind::Chain`]: a long conjunction is wide,
-//! not deep.
+//! Both syntaxes use the same tree. It keeps the parentheses of the source, so that formatting preserves
+//! them. Consecutive operators of equal precedence form one [`ExprKind::Chain`], so a long conjunction yields
+//! a wide tree instead of a deep one.
 
 mod parts;
 
@@ -11,28 +11,28 @@ use paramcheck_text::define_spellings;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// A file.
+/// A source file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct File {
-    /// The syntax it is written in.
+    /// The syntax that the file is written in.
     pub syntax: Syntax,
-    /// What it has, in source order.
+    /// The top-level items, in source order.
     pub items: Vec<Item>,
 }
 
-/// A part of a file, with its place.
+/// A top-level item with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// From its first word to its end.
+    /// The span from the item's keyword to its end.
     pub span: Span,
-    /// What it is.
+    /// The contents of the item.
     pub kind: ItemKind,
 }
 
-/// What a part of a file is.
+/// The kinds of top-level items.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ItemKind {
-    /// `channels: a, b`, of the article's syntax
+    /// `channels: a, b`, in the article's syntax
     Channels(Vec<Ident>),
     /// `enum NAME {a, b}`
     Enum(Ident, Vec<Ident>),
@@ -53,15 +53,15 @@ pub enum ItemKind {
 /// A variable and its type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Declaration {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// The place of its type.
+    /// The span of the type.
     pub span: Span,
-    /// Its type.
+    /// The type.
     pub ty: TypeName,
 }
 
-/// A type as it is written.
+/// A type as written in the source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TypeName {
     /// `bool`
@@ -77,7 +77,8 @@ pub enum TypeName {
 }
 
 impl TypeName {
-    /// The type that `boolean` or `integer` stands for in the article's syntax, unless an enum has that name.
+    /// Returns the type that `boolean` or `integer` denotes in the article's syntax. An enum with that name
+    /// takes precedence.
     pub fn alias(name: &str) -> Option<TypeName> {
         match name {
             "boolean" => Some(TypeName::Bool),
@@ -87,36 +88,36 @@ impl TypeName {
     }
 }
 
-/// An abbreviation of a condition.
+/// A named condition with parameters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guard {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// What it is about.
+    /// The parameters.
     pub parameters: Vec<Declaration>,
-    /// What it stands for.
+    /// The condition that a call expands to.
     pub body: Expr,
 }
 
-/// A kind of agents.
+/// An agent type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Agent {
-    /// Its name.
+    /// The name.
     pub name: Ident,
-    /// Its parts, in source order.
+    /// The parts of the definition, in source order.
     pub parts: Vec<Part>,
 }
 
-/// A part of an agent, with its place.
+/// A part of an agent definition, with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// From its first word to its end.
+    /// The span from the part's keyword to its end.
     pub span: Span,
-    /// What it is.
+    /// The contents of the part.
     pub kind: PartKind,
 }
 
-/// What a part of an agent is.
+/// The kinds of parts in an agent definition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PartKind {
     /// `local: x : T, …`
@@ -131,16 +132,16 @@ pub enum PartKind {
     Repeat(Process),
 }
 
-/// What agents do, with its place.
+/// A process with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Process {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What it is.
+    /// The construct and its operands.
     pub kind: ProcessKind,
 }
 
-/// What a process is.
+/// The process constructs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProcessKind {
     /// `P + Q + …`
@@ -150,27 +151,27 @@ pub enum ProcessKind {
     /// `rep P`
     Rep(Box<Process>),
     /// `(P)`
-    Parenthesised(Box<Process>),
+    Parenthesized(Box<Process>),
     /// A command.
     Command(Box<Command>),
 }
 
-/// A command.
+/// A guarded communication with an update of local variables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Command {
-    /// Its label.
+    /// The optional label.
     pub label: Option<Ident>,
-    /// When it may be executed.
+    /// The precondition.
     pub guard: Expr,
-    /// What it does.
+    /// The communication action.
     pub action: Action,
-    /// What is sent; receives have none.
+    /// The data that the command sends. It is empty for a receive.
     pub data: Vec<Assignment>,
-    /// What is assigned.
+    /// The assignments to local variables.
     pub update: Vec<Assignment>,
 }
 
-/// What a command does.
+/// The communication action of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
     /// `c! π`
@@ -181,9 +182,9 @@ pub enum Action {
     Get(Expr),
     /// `SUPPLY@(any)`, `SUPPLY@(myself)`
     Supply {
-        /// Whether those who name the supplier are served alone.
+        /// Whether the command serves only getters that name the supplier.
         is_myself: bool,
-        /// The place of the word.
+        /// The span of `any` or `myself`.
         span: Span,
     },
 }
@@ -191,106 +192,106 @@ pub enum Action {
 /// The channel of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Channel {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// Its name; none is `*`.
+    /// The name, or `None` for the broadcast channel `*`.
     pub name: Option<String>,
 }
 
 /// `x := e`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    /// What is assigned to.
+    /// The assigned variable.
     pub name: Ident,
-    /// Its value.
+    /// The assigned value.
     pub value: Expr,
 }
 
 /// `KIND(name, e)`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Instance {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// Its agent.
+    /// The agent type.
     pub agent: Ident,
-    /// Its name.
+    /// The name of the instance.
     pub name: Ident,
-    /// What holds of it in the beginning.
+    /// The initial condition of the instance.
     pub init: Expr,
 }
 
-/// An expression with its place.
+/// An expression with its source span.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expr {
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What it is.
+    /// The construct and its operands.
     pub kind: ExprKind,
 }
 
-/// What an expression is.
+/// The expression constructs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExprKind {
     /// `true`, `false`
     Truth(bool),
     /// `7`
     Number(i64),
-    /// Any name.
+    /// An unqualified name.
     Name(String),
     /// `@pv`
     Property(String),
-    /// A word with a meaning of its own.
+    /// A built-in value, such as `chan`.
     Word(Word),
-    /// `k-x`; in observations `supplier-pv`
+    /// `k-x`, or `supplier-pv` in an observation
     Qualified(Ident, Ident),
-    /// `k-automaton-state`; in the article's syntax also `k-state`
-    Place(Ident),
+    /// `k-automaton-state`, or `k-state` in the article's syntax
+    Location(Ident),
     /// `g(…)`
     Call(Ident, Vec<Expr>),
     /// `!e`
     Not(Box<Expr>),
     /// `-e`
     Negative(Box<Expr>),
-    /// `e op e op e`, operators of one strength. Implications lean to the right, all others to the left.
-    /// There is one comparison.
+    /// `e op e op e`, with operators of equal precedence. Implication is right-associative, and the other
+    /// operators are left-associative. Comparisons cannot be chained.
     Chain(Box<Expr>, Vec<(Operator, Expr)>),
     /// `X e`, `F e`, `G e`
     Temporal(Temporal, Box<Expr>),
     /// `<<O>> e`, `[[O]] e`
     Observed {
-        /// Whether it is the former: that there is such a step.
+        /// Whether the modality is `<<O>>`, which requires that a matching step is taken.
         is_diamond: bool,
         /// The observation.
         observation: Box<Expr>,
-        /// What holds after the step.
+        /// The formula that must hold after the step.
         body: Box<Expr>,
     },
     /// `forall k : A | B . e`, `exists …`
     Quantified {
-        /// Whether it is the former.
+        /// Whether the quantifier is `forall`.
         is_universal: bool,
-        /// Its variable.
+        /// The bound variable.
         variable: Ident,
-        /// The agents.
+        /// The agent types whose instances the variable ranges over.
         kinds: Vec<Ident>,
-        /// What is claimed.
+        /// The quantified formula.
         body: Box<Expr>,
     },
-    /// `forall(e)`, `exists(e)` in observations
+    /// `forall(e)` or `exists(e)`, in an observation
     Addressed {
-        /// Whether it is the former.
+        /// Whether the quantifier is `forall`.
         is_universal: bool,
-        /// What is claimed of those addressed.
+        /// The condition on the property variables of the addressees.
         body: Box<Expr>,
     },
     /// `(e)`
-    Parenthesised(Box<Expr>),
+    Parenthesized(Box<Expr>),
 }
 
-/// A word that stands for a value.
+/// A keyword or symbol that denotes a built-in value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Word {
-    /// `chan`, `channel` in the article's syntax
+    /// `chan`, or `channel` in the article's syntax
     Chan,
     /// `*`
     Star,
@@ -303,7 +304,7 @@ pub enum Word {
 }
 
 impl Word {
-    /// Its spelling in a syntax.
+    /// Returns the spelling in `syntax`.
     pub(crate) fn spelling(self, syntax: Syntax) -> &'static str {
         match self {
             Word::Chan if syntax == Syntax::Article => "channel",
@@ -317,7 +318,7 @@ impl Word {
 }
 
 define_spellings! {
-    /// A temporal operator of one operand.
+    /// A unary temporal operator.
     pub enum Temporal {
         Next = "X",
         Finally = "F",
@@ -326,7 +327,7 @@ define_spellings! {
 }
 
 define_spellings! {
-    /// An operator of two operands.
+    /// A binary operator.
     pub enum Operator {
         Iff = "<->",
         Implies = "->",
@@ -349,12 +350,12 @@ define_spellings! {
 }
 
 impl Operator {
-    /// Whether it is one of `U`, `R`, `W`.
+    /// Whether the operator is `U`, `R` or `W`.
     pub fn is_temporal(self) -> bool {
         matches!(self, Operator::Until | Operator::Release | Operator::WeakUntil)
     }
 
-    /// How tightly it binds.
+    /// Returns the operator's precedence.
     pub fn level(self) -> Level {
         match self {
             Operator::Iff => Level::Iff,
@@ -369,9 +370,9 @@ impl Operator {
     }
 }
 
-/// How tightly operators bind, the loosest first.
+/// A precedence level, from lowest to highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[allow(missing_docs)] // each is named for its operators
+#[allow(missing_docs)] // each level is named after its operators
 pub enum Level {
     Iff,
     Implies,
@@ -385,7 +386,7 @@ pub enum Level {
 }
 
 impl Level {
-    /// The next tighter one.
+    /// Returns the next higher level.
     pub(crate) fn tighter(self) -> Level {
         match self {
             Level::Iff => Level::Implies,
@@ -410,7 +411,7 @@ impl Expr {
             | ExprKind::Property(_)
             | ExprKind::Word(_)
             | ExprKind::Qualified(..)
-            | ExprKind::Place(_) => {}
+            | ExprKind::Location(_) => {}
             ExprKind::Call(_, arguments) => arguments.iter().for_each(visit),
             ExprKind::Chain(first, rest) => {
                 visit(first);
@@ -423,7 +424,7 @@ impl Expr {
             | ExprKind::Temporal(_, inner)
             | ExprKind::Quantified { body: inner, .. }
             | ExprKind::Addressed { body: inner, .. }
-            | ExprKind::Parenthesised(inner) => visit(inner),
+            | ExprKind::Parenthesized(inner) => visit(inner),
             ExprKind::Observed { observation, body, .. } => {
                 visit(observation);
                 visit(body);
@@ -431,10 +432,10 @@ impl Expr {
         }
     }
 
-    /// Without parentheses around it.
+    /// Returns the expression without its enclosing parentheses.
     pub fn bare(&self) -> &Expr {
         let mut expr = self;
-        while let ExprKind::Parenthesised(inner) = &expr.kind {
+        while let ExprKind::Parenthesized(inner) = &expr.kind {
             expr = inner;
         }
         expr
@@ -442,10 +443,10 @@ impl Expr {
 }
 
 impl Process {
-    /// Without parentheses around it.
+    /// Returns the process without its enclosing parentheses.
     pub fn bare(&self) -> &Process {
         let mut process = self;
-        while let ProcessKind::Parenthesised(inner) = &process.kind {
+        while let ProcessKind::Parenthesized(inner) = &process.kind {
             process = inner;
         }
         process

@@ -1,7 +1,8 @@
-//! Constraints on a step, as they are typed in the interpreter: a condition on the state behind it, or an
-//! observation of its message.
+//! Constraints on a step, which the user types in the interpreter. A constraint is a condition on the state
+//! after the step, or an observation of the step's message.
 //!
-//! A constraint is read as one more property of its file. So it has the names, guards and syntax of that file.
+//! A constraint is parsed as an additional property of the model's file, so it uses the names, guards and
+//! syntax of that file.
 
 use paramcheck_text::diagnostic::Diagnostic;
 
@@ -12,20 +13,21 @@ use crate::semantics::observe::Environment;
 use crate::semantics::step::{Message, State, steps};
 use crate::vocabulary::Syntax;
 
-/// What is demanded of a step.
+/// A constraint on a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Constraint {
-    /// Of the state behind it. Any label is true if the step executes its command.
+    /// A condition on the state after the step. A label of any kind is true if the step executes its command.
     State(Term<StateAtom>),
-    /// Of its message.
+    /// An observation of the step's message.
     Message(Observation),
 }
 
 impl Constraint {
-    /// Reads `typed`, about the `system` that `file` means under these `options`.
+    /// Parses the constraint `typed`. `system` must have been loaded from the text `file` with these
+    /// `options`.
     ///
     /// # Errors
-    /// What is wrong with it, in words.
+    /// A message that explains why the constraint is invalid.
     pub fn read(system: &System, file: &str, options: Options, typed: &str) -> Result<Constraint, String> {
         let within = |before: &str, after: &str| {
             let head = format!("{file}\nSPEC {before}(");
@@ -55,13 +57,13 @@ impl Constraint {
             Ok(spec) => {
                 spec.and_then(|mut spec| spec.observations.pop()).map(Constraint::Message).ok_or(of_state.1)
             }
-            // The reading that gets further is the one that was meant.
+            // Assume that the user meant the interpretation whose error comes later in the text.
             Err(of_message) => Err(if of_message.0 > of_state.0 { of_message.1 } else { of_state.1 }),
         }
     }
 
-    /// Whether it holds of `state` and of the step to it: the state before and the message, none at the start.
-    /// What has no value does not hold.
+    /// Whether the constraint holds for `state` and the `step` that led to it. `step` is the previous state
+    /// and the message, or `None` in an initial state. A constraint that cannot be evaluated does not hold.
     pub fn holds(&self, system: &System, step: Option<(&State, &Message)>, state: &State) -> bool {
         let mut value = |atom| match atom {
             StateAtom::Label(id, command, _) => {

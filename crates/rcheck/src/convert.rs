@@ -1,9 +1,13 @@
-//! A tree of the article's syntax as one of today's.
+//! Converts a syntax tree from the article's syntax to the current syntax.
 //!
-//! Most differences are matters of spelling and parentheses, which the printer knows. Here is the rest:
-//! channels become an enum; parameters of guards that hide a channel get another name; sequences nest as the
-//! article nests them if a property asks for a location, whose number depends on it; `boolean` and
-//! `integer` become `bool` and `int`; empty sections are dropped.
+//! The printer handles the differences in spelling and parentheses. This module handles the rest:
+//!
+//! - The channels become an enum.
+//! - Guard parameters that shadow a channel are renamed.
+//! - If a property mentions a location, sequences are nested explicitly as in the article, because location
+//!   numbers depend on the nesting.
+//! - `boolean` and `integer` become `bool` and `int`.
+//! - Empty sections are dropped.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +19,7 @@ use crate::vocabulary::Syntax;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The same model in today's syntax.
+/// Returns an equivalent file in the current syntax.
 pub fn to_today(file: &File) -> File {
     if file.syntax == Syntax::Today {
         return file.clone();
@@ -24,25 +28,25 @@ pub fn to_today(file: &File) -> File {
     let mut channels = BTreeSet::new();
     for item in &file.items {
         match &item.kind {
-            ItemKind::Channels(all) => channels.extend(all.iter().map(|one| one.text.clone())),
+            ItemKind::Channels(all) => channels.extend(all.iter().map(|ident| ident.text.clone())),
             ItemKind::Enum(name, cases) => {
-                names.extend(cases.iter().chain([name]).map(|one| one.text.clone()));
+                names.extend(cases.iter().chain([name]).map(|ident| ident.text.clone()));
             }
             ItemKind::Messages(all) | ItemKind::Properties(all) => {
-                names.extend(all.iter().map(|one| one.name.text.clone()));
+                names.extend(all.iter().map(|variable| variable.name.text.clone()));
             }
             ItemKind::Guard(Guard { name, parameters, .. }) => {
                 names.insert(name.text.clone());
-                names.extend(parameters.iter().map(|one| one.name.text.clone()));
+                names.extend(parameters.iter().map(|parameter| parameter.name.text.clone()));
             }
             ItemKind::Agent(agent) => drop(names.insert(agent.name.text.clone())),
-            ItemKind::System(all) => names.extend(all.iter().map(|one| one.name.text.clone())),
+            ItemKind::System(all) => names.extend(all.iter().map(|instance| instance.name.text.clone())),
             ItemKind::Spec(_) => {}
         }
     }
     names.extend(channels.iter().cloned());
-    let has_places = file.items.iter().any(|item| match &item.kind {
-        ItemKind::Spec(formula) => has_place(formula),
+    let mentions_location = file.items.iter().any(|item| match &item.kind {
+        ItemKind::Spec(formula) => has_location(formula),
         _ => false,
     });
     let enums = file.items.iter().filter_map(|item| match &item.kind {
@@ -52,7 +56,7 @@ pub fn to_today(file: &File) -> File {
     let enums: BTreeSet<&str> = enums.collect();
     let items = file.items.iter().filter_map(|item| {
         let mut kind = converted(&item.kind, &names, &channels);
-        if let (true, ItemKind::Agent(agent)) = (has_places, &mut kind) {
+        if let (true, ItemKind::Agent(agent)) = (mentions_location, &mut kind) {
             nest_all(agent);
         }
         match &mut kind {
@@ -98,9 +102,9 @@ fn replace_aliases(all: &mut [Declaration], enums: &BTreeSet<&str>) {
     }
 }
 
-fn has_place(expr: &Expr) -> bool {
-    let mut found = matches!(expr.kind, ExprKind::Place(_));
-    expr.children(&mut |child| found |= has_place(child));
+fn has_location(expr: &Expr) -> bool {
+    let mut found = matches!(expr.kind, ExprKind::Location(_));
+    expr.children(&mut |child| found |= has_location(child));
     found
 }
 
@@ -112,7 +116,7 @@ fn nest_all(agent: &mut Agent) {
     }
 }
 
-/// A guard whose parameters hide no channel.
+/// Returns `guard` with fresh names for the parameters that shadow a channel.
 fn renamed(guard: &Guard, names: &BTreeSet<String>, channels: &BTreeSet<String>) -> Guard {
     let mut guard = guard.clone();
     let mut new: BTreeMap<String, String> = BTreeMap::new();
@@ -120,7 +124,7 @@ fn renamed(guard: &Guard, names: &BTreeSet<String>, channels: &BTreeSet<String>)
         let old = &mut parameter.name.text;
         if channels.contains(old) {
             let mut fresh = format!("{old}_");
-            while names.contains(&fresh) || new.values().any(|one| *one == fresh) {
+            while names.contains(&fresh) || new.values().any(|used| *used == fresh) {
                 fresh.push('_');
             }
             new.insert(old.clone(), fresh.clone());
@@ -131,7 +135,7 @@ fn renamed(guard: &Guard, names: &BTreeSet<String>, channels: &BTreeSet<String>)
     guard
 }
 
-/// The recursion is bounded by the height of trees.
+/// Replaces names according to `new`. The height of the tree bounds the recursion.
 fn rename(expr: &mut Expr, new: &BTreeMap<String, String>) {
     match &mut expr.kind {
         ExprKind::Name(name) => {
@@ -144,8 +148,8 @@ fn rename(expr: &mut Expr, new: &BTreeMap<String, String>) {
         | ExprKind::Property(_)
         | ExprKind::Word(_)
         | ExprKind::Qualified(..)
-        | ExprKind::Place(_) => {}
-        ExprKind::Call(_, arguments) => arguments.iter_mut().for_each(|one| rename(one, new)),
+        | ExprKind::Location(_) => {}
+        ExprKind::Call(_, arguments) => arguments.iter_mut().for_each(|argument| rename(argument, new)),
         ExprKind::Chain(first, rest) => {
             rename(first, new);
             for (_, operand) in rest {
@@ -157,7 +161,7 @@ fn rename(expr: &mut Expr, new: &BTreeMap<String, String>) {
         | ExprKind::Temporal(_, inner)
         | ExprKind::Quantified { body: inner, .. }
         | ExprKind::Addressed { body: inner, .. }
-        | ExprKind::Parenthesised(inner) => rename(inner, new),
+        | ExprKind::Parenthesized(inner) => rename(inner, new),
         ExprKind::Observed { observation, body, .. } => {
             rename(observation, new);
             rename(body, new);
@@ -165,13 +169,13 @@ fn rename(expr: &mut Expr, new: &BTreeMap<String, String>) {
     }
 }
 
-/// `a; b; c` as `a; (b; c)`. A sequence of very many is left in groups: parentheses nest only so deep, and
-/// then its numbers change.
+/// Rewrites `a; b; c` as `a; (b; c)`. A very long sequence is left flat, because parentheses have a nesting
+/// limit. Its location numbers then change.
 fn nest(process: &mut Process) {
     const MAX_NESTED: usize = 50;
     match &mut process.kind {
         ProcessKind::Choice(all) => all.iter_mut().for_each(nest),
-        ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => nest(inner),
+        ProcessKind::Rep(inner) | ProcessKind::Parenthesized(inner) => nest(inner),
         ProcessKind::Command(_) => {}
         ProcessKind::Sequence(all) => {
             all.iter_mut().for_each(nest);
@@ -182,7 +186,7 @@ fn nest(process: &mut Process) {
                 let (Some(last), Some(before)) = (all.pop(), all.pop()) else { return };
                 let span = before.span.to(last.span);
                 let pair = Process { span, kind: ProcessKind::Sequence(vec![before, last]) };
-                all.push(Process { span, kind: ProcessKind::Parenthesised(Box::new(pair)) });
+                all.push(Process { span, kind: ProcessKind::Parenthesized(Box::new(pair)) });
             }
         }
     }

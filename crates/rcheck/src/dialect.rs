@@ -4,8 +4,9 @@
 //! - An observation is false for a message that lacks any field the observation mentions.
 //! - A command that would send or assign a value outside its variable's range is disabled.
 //!
-//! The first two are a translation of properties, [`translate`]. The third changes the steps, so every engine reads
-//! [`System::as_rcheck`]. Source: the tests of the engine in the repository dSynMa/recipe.
+//! [`translate`] implements the first two differences by rewriting properties. The third changes the
+//! transition relation, so every engine reads [`System::as_rcheck`]. Source: the tests of the engine in the
+//! repository dSynMa/recipe.
 
 use std::collections::BTreeSet;
 
@@ -18,17 +19,18 @@ use crate::model::{
 };
 use crate::semantics::step::Fault;
 
-/// A property as the published engine understands it.
+/// A property as the published engine interprets it.
 #[derive(Clone, Debug)]
 pub struct Translation {
-    /// The property with the engine's meaning.
+    /// The property, rewritten to have the engine's meaning.
     pub spec: Spec,
-    /// One phrase for each difference that applies to it. If there is none, `spec` is unchanged.
+    /// One phrase for each difference that affects the property. If there is none, `spec` is unchanged.
     pub differences: BTreeSet<String>,
 }
 
 impl Translation {
-    /// The warning that the engine's verdict differs from ours; if not `is_certain`, that it may differ.
+    /// Builds the warning that the engine's verdict differs from ours or, unless `is_certain`, that it may
+    /// differ.
     pub fn warning(&self, is_certain: bool) -> Diagnostic {
         let has = if is_certain { "has" } else { "may have" };
         let message = format!("{} {has} a different verdict in the published engine", self.spec.name());
@@ -38,7 +40,7 @@ impl Translation {
     }
 }
 
-/// The warning that a fault is not one in the published engine, if that is so.
+/// Returns a warning if the published engine does not treat `fault` as a runtime error.
 pub fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
     let message = "the published engine disables this command where a value is out of range";
     let warning = Diagnostic::new(&OTHER_SEMANTICS, message, fault.span, fault.message.clone());
@@ -47,7 +49,7 @@ pub fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
         .then(|| warning.help("guard the command, or use `--as-rcheck` to follow that engine"))
 }
 
-/// Gives a system the published engine's semantics.
+/// Switches `system` to the published engine's semantics.
 pub(crate) fn published(system: System) -> System {
     let specs = system.specs.iter().map(|spec| translate(&system, spec).spec).collect();
     System { as_rcheck: true, specs, ..system }
@@ -70,7 +72,7 @@ pub fn translate(system: &System, spec: &Spec) -> Translation {
     Translation { spec, differences: translator.differences }
 }
 
-/// Its recursion is bounded by the height of formulas.
+/// Rewrites conditions and observations. The height of the formula bounds the recursion.
 struct Translator<'a> {
     system: &'a System,
     differences: BTreeSet<String>,
@@ -125,7 +127,8 @@ impl Translator<'_> {
     }
 }
 
-/// The truth of an observation for every message that lacks `field`, if that alone determines it.
+/// Returns the truth value of `observation` on every message that lacks `field`, if the missing field
+/// determines it.
 fn truth_without(observation: &Observation, field: MessageId) -> Option<bool> {
     let of = |part: &Observation| truth_without(part, field);
     let joined = |parts: &[Observation], decisive: bool| {
@@ -146,7 +149,7 @@ fn truth_without(observation: &Observation, field: MessageId) -> Option<bool> {
             term.atoms(&mut |atom| mentions |= atom == MessageAtom::Message(field));
             mentions.then_some(false)
         }
-        // The send guard may be unsatisfiable: then `forall` is true and `exists` is false.
+        // The send guard may be unsatisfiable, in which case `forall` is true and `exists` is false.
         Observation::Addressed { is_universal, body } => of(body).filter(|truth| truth == is_universal),
     }
 }

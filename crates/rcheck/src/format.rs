@@ -1,32 +1,32 @@
-//! A text in canonical form, with its comments; a text of the article's syntax in today's.
+//! The formatter, which rewrites source text in canonical form and can convert it to the current syntax.
 //!
-//! As [`print`](mod@super::print) does, but comments are kept where they stand, blank lines too (at most one
-//! after the other), and lists, processes and conditions stay in several lines if they are so.
+//! Unlike [`print`](mod@super::print), it preserves comments and blank lines (at most one in a row). Lists,
+//! processes and conditions that span several lines in the source still do so in the output.
 
 use super::convert::to_today;
 use super::parser::{Options, Parsed, parse};
-use super::print::written;
+use super::print::print_with_source;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::Source;
 use paramcheck_text::line::keep_endings;
 
-/// The canonical form of a text.
+/// Returns `text` in canonical form.
 ///
 /// # Errors
-/// The diagnostics of a text that can't be read completely: the rest would be lost.
+/// The diagnostics, if `text` has a syntax error. Formatting would drop the parts that could not be parsed.
 pub fn format(text: &str, options: Options) -> Result<String, Vec<Diagnostic>> {
     let Parsed { file, comments, .. } = read(text, options)?;
-    Ok(keep_endings(text, &written(&file, Source { text, comments: &comments })))
+    Ok(keep_endings(text, &print_with_source(&file, Source { text, comments: &comments })))
 }
 
-/// The canonical form of a text in today's syntax. It has the same meaning, and its structure automata the
-/// same numbers.
+/// Returns `text` in canonical form and in the current syntax. This preserves its meaning, including the
+/// location numbers that properties refer to.
 ///
 /// # Errors
-/// The diagnostics of a text that can't be read completely.
+/// The diagnostics, if `text` has a syntax error.
 pub fn format_to_today(text: &str, options: Options) -> Result<String, Vec<Diagnostic>> {
     let Parsed { file, comments, .. } = read(text, options)?;
-    Ok(keep_endings(text, &written(&to_today(&file), Source { text, comments: &comments })))
+    Ok(keep_endings(text, &print_with_source(&to_today(&file), Source { text, comments: &comments })))
 }
 
 fn read(text: &str, options: Options) -> Result<Parsed, Vec<Diagnostic>> {

@@ -1,15 +1,20 @@
-//! R-CHECK: reconfigurable communicating agents, from a text to a well-typed [`System`](model::System), its
-//! meaning, and the truth of its LTL and LTOL properties.
+//! The front end and reference semantics of R-CHECK, a language of reconfigurable communicating agents with
+//! LTL and LTOL properties.
 //!
-//! [`parser::parse`] reads a text in either of the two syntaxes, [`lower::lower`] gives the tree its meaning,
-//! [`load`] does both; [`print`](mod@print) and [`format`](mod@format) go the other way, and from the
-//! article's syntax to today's. [`semantics`] has the rules as they are in the sources: slow, and what
-//! everything else is held against. [`constraint`] reads what is typed in the interpreter; [`published`] finds
-//! what the published tool would refuse, and [`dialect`] has the semantics of its engine.
+//! [`parser::parse`] turns source text in either syntax into a syntax tree. [`lower::lower`] turns the tree
+//! into a well-typed [`System`](model::System). [`load`] does both. [`print`](mod@print) and
+//! [`format`](mod@format) produce source text, and can convert the article's syntax to the current one.
+//! [`semantics`] implements the published rules directly. It is slow, and serves as the reference against
+//! which the engines are checked. [`constraint`] parses the conditions that a user types in the interpreter.
+//! [`published`] finds properties that the published tool would reject, and [`dialect`] implements the
+//! semantics of that tool's engine.
 //!
-//! Transition triples, packed states and programs for other verifiers are not here (crate `emulation`).
+//! Transition triples, packed states and programs for other verifiers belong to the crates `rcheck-engine`
+//! and `emulation`.
+//!
 //! Sources: the article *Language Support for Verifying Reconfigurable Interacting Systems*, and the grammar
-//! of the published tool. `docs/reference/rcheck.md` shows the language and says where it differs from them.
+//! of the published tool. `docs/reference/rcheck.md` describes the language and lists where it differs from
+//! them.
 //!
 //! ```
 //! use paramcheck_rcheck::{load, parser::Options, semantics::{check, explore}};
@@ -19,11 +24,11 @@
 //!     agent A local: x : bool init: !x repeat: ( on: {!x} *! (true)(N := true)[x := true] )
 //!     system = A(one, true)
 //!     SPEC F one-x";
-//! let system = load(text, Options::default()).system.ok_or("it has a meaning")?;
-//! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "it is small")?;
+//! let system = load(text, Options::default()).system.ok_or("invalid model")?;
+//! let space = explore::explore(&system, 100, &Budget::unlimited()).map_err(|_| "too many states")?;
 //! assert_eq!((space.states.len(), space.transitions()), (2, 1));
-//! let answer = check::check(&system, &space, &system.specs[0], check::Fairness::None);
-//! assert_eq!(answer, check::Answer::Holds);
+//! let result = check::check(&system, &space, &system.specs[0], check::Fairness::None);
+//! assert_eq!(result, check::CheckResult::Holds);
 //! # Ok::<(), &str>(())
 //! ```
 
@@ -42,8 +47,8 @@ pub mod published;
 pub mod semantics;
 pub mod vocabulary;
 
-/// Reads a text and gives it its meaning. A text that can't be read in full is not given a meaning: what is
-/// missing would be complained of as unknown.
+/// Parses and lowers `text`. A text with syntax errors is not lowered, because the parts that the parser
+/// skipped would cause spurious errors about unknown names.
 pub fn load(text: &str, options: parser::Options) -> lower::Lowered {
     let parsed = parser::parse(text, options);
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {

@@ -1,10 +1,16 @@
-//! From a syntax tree to a well-typed [`System`].
+//! Lowering: turns a syntax tree into a well-typed [`System`].
 //!
-//! In three steps, each of which needs the one before without errors: names and types (`names`), agents
-//! (`agent`, `automaton`, `relabel`; expressions by `value`, names in them by `scope`), instances and what
-//! may hold of them in the beginning (`initial`), properties (`spec`). Beside these, `misplaced` finds
-//! temporal operators in the model and `readings` what the published tool reads otherwise. Total: any tree
-//! gives a system, or errors.
+//! The phases are:
+//!
+//! 1. Collect names and types (`names`). An error here ends lowering.
+//! 2. Lower agents and instances (`agent`, `automaton`). `value` lowers their expressions, and `scope`
+//!    resolves the names in them.
+//! 3. If there are no errors so far, check the relabelings (`relabel`) and bound the initial values
+//!    (`initial`).
+//! 4. Lower the properties (`spec`).
+//!
+//! In addition, `misplaced` reports temporal operators in the model, and `readings` warns where the published
+//! tool parses the text differently. Lowering is total: every tree yields a system or errors.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
@@ -32,41 +38,44 @@ mod value;
 use context::Context;
 pub use context::{MAX_INSTANCES, MAX_NODES};
 
-/// What [`lower`] makes of a tree.
+/// The result of [`lower`].
 #[derive(Clone, Debug)]
 pub struct Lowered {
-    /// The system, unless something is wrong.
+    /// The system, or `None` if there are errors.
     pub system: Option<System>,
-    /// What is wrong or strange, by place.
+    /// The errors and warnings, in source order.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Gives a tree its meaning. `text` is the source: properties keep theirs.
+/// Resolves and type-checks `file`. `text` is the source, from which properties take their display text.
+/// `as_rcheck` selects the published engine's semantics.
 pub fn lower(file: &File, text: &str, as_rcheck: bool) -> Lowered {
     let mut context = Context { diagnostics: Vec::new(), guards: Vec::new(), nodes: 0, text };
-    let system = meaning(&mut context, file);
+    let system = lower_system(&mut context, file);
     let system = system.map(|system| if as_rcheck { dialect::published(system) } else { system });
     if !as_rcheck {
         readings::warn(file, text, &mut context.diagnostics);
     }
     let mut diagnostics = context.diagnostics;
     diagnostics.sort_by_key(|diagnostic| diagnostic.span().start);
-    // What is the same for many instances, or uses of a guard, is reported once.
+    // An error that recurs for many instances or many uses of a guard is reported once.
     diagnostics.dedup();
-    let is_sound = !diagnostics.iter().any(Diagnostic::is_error);
-    Lowered { system: system.filter(|_| is_sound), diagnostics }
+    let is_error_free = !diagnostics.iter().any(Diagnostic::is_error);
+    Lowered { system: system.filter(|_| is_error_free), diagnostics }
 }
 
-fn meaning(context: &mut Context<'_>, file: &File) -> Option<System> {
+fn lower_system(context: &mut Context<'_>, file: &File) -> Option<System> {
     misplaced::report(file, context);
     let (mut system, names) = names::collect(context, file);
-    if context.diagnostics.iter().any(|one| one.code == &codes::DUPLICATE) || !context.is_sound() {
+    if context.diagnostics.iter().any(|diagnostic| diagnostic.code == &codes::DUPLICATE)
+        || !context.is_error_free()
+    {
         return None;
     }
     agent::guards(context, &names, &system);
     agent::agents(context, &names, &mut system);
     agent::instances(context, &names, &mut system);
-    if context.is_sound() {
+    if context.is_error_free() {
         relabel::check(context, &names, &system);
         initial::bounds(context, &names, &mut system);
     }

@@ -1,10 +1,13 @@
-//! The resolved model of a system: names are indices, guards inlined, quantifiers over instances expanded,
-//! processes structure automata.
+//! A resolved R-CHECK system: names are indices, guards are inlined, quantifiers over instances are expanded,
+//! and processes are structure automata.
 //!
-//! Only [`lower`](mod@crate::lower) makes a [`System`]. It is well-typed: wherever a value is used, it is of
-//! the type that is needed, up to ranges, which are checked when something is assigned. Values are numbers:
-//! of truth 0 and 1; of an enum the position of the case; of channels 0 for `*`, then the declared ones; of
-//! locations the instance.
+//! Only [`lower`](mod@crate::lower) creates a [`System`]. The system is well-typed, except that ranges are
+//! checked at run time, on assignment. All values are integers:
+//!
+//! - A Boolean is 0 or 1.
+//! - An enum value is its position in the enum.
+//! - A channel is 0 for `*`, followed by the declared channels.
+//! - A value of type `location` is the index of an instance.
 
 use paramcheck_text::define_index;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -15,9 +18,9 @@ use crate::vocabulary::Syntax;
 define_index! {
     /// An enum.
     pub struct EnumId;
-    /// A kind of agents.
+    /// An agent type.
     pub struct AgentId;
-    /// An instance of an agent.
+    /// An instance of an agent type.
     pub struct InstanceId;
     /// A local variable of an agent.
     pub struct LocalId;
@@ -27,59 +30,59 @@ define_index! {
     pub struct PropertyId;
 }
 
-/// The channel `*`.
+/// The broadcast channel `*`.
 pub const BROADCAST: i64 = 0;
 
-/// A system of instances and what is claimed of it.
+/// A system of agent instances, with its properties.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct System {
-    /// The syntax of its file.
+    /// The syntax of the source file.
     pub syntax: Syntax,
-    /// Whether it has the [published engine's semantics](crate::dialect). A command is then disabled where it
-    /// would send or assign a value outside the range of the variable.
+    /// Whether the system has the [published engine's semantics](crate::dialect). A command is then disabled
+    /// if it would send or assign a value outside the range of the variable.
     pub as_rcheck: bool,
-    /// The enums, without the channels.
+    /// The enums, excluding `channel`.
     pub enums: IndexVec<EnumId, Enum>,
     /// The names of the channels; the first is `*`.
     pub channels: Vec<String>,
-    /// What messages have.
+    /// The message variables.
     pub messages: IndexVec<MessageId, Variable>,
     /// The property variables.
     pub properties: IndexVec<PropertyId, Variable>,
-    /// The kinds of agents.
+    /// The agent types.
     pub agents: IndexVec<AgentId, Agent>,
-    /// The instances, in the order of the system.
+    /// The instances, in declaration order.
     pub instances: IndexVec<InstanceId, Instance>,
-    /// The properties, in the order of the file.
+    /// The properties, in source order.
     pub specs: Vec<Spec>,
 }
 
 /// An enum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Enum {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its values.
+    /// The names of the values.
     pub cases: Vec<String>,
 }
 
 /// A variable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its type.
+    /// The type.
     pub ty: Type,
 }
 
 /// A type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Type {
-    /// Truth.
+    /// A Boolean.
     Bool,
-    /// Any number.
+    /// Any 64-bit integer.
     Int,
-    /// A number from the first to the last.
+    /// An integer in a range that includes both bounds.
     Range(i64, i64),
     /// A value of an enum.
     Enum(EnumId),
@@ -90,38 +93,38 @@ pub enum Type {
 }
 
 impl Type {
-    /// Whether values of the types can be compared, and assigned up to ranges.
+    /// Whether values of the two types can be compared with and assigned to each other, ignoring ranges.
     pub fn fits(self, other: Type) -> bool {
         self == other || self.is_number() && other.is_number()
     }
 
-    /// Whether its values are numbers.
+    /// Whether the type is `int` or a range.
     pub fn is_number(self) -> bool {
         matches!(self, Type::Int | Type::Range(..))
     }
 }
 
-/// A kind of agents.
+/// An agent type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Agent {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its local variables.
+    /// The local variables.
     pub locals: IndexVec<LocalId, Variable>,
-    /// What holds in the beginning.
+    /// The initial condition.
     pub init: Expr,
-    /// On which channels, but `*`, it is connected.
+    /// The condition under which the agent is connected to a channel other than `*`.
     pub receive_guard: Expr,
-    /// Per property variable its value, if the agent relabels it.
+    /// The value of each property variable, or `None` if the agent does not relabel it.
     pub relabels: IndexVec<PropertyId, Option<Expr>>,
-    /// How many locations its structure automaton has; the first is the initial one.
+    /// The number of locations in the structure automaton. Location 0 is initial.
     pub locations: usize,
-    /// The edges of its structure automaton, in the order of the text.
+    /// The edges of the structure automaton, in source order.
     pub commands: Vec<Command>,
 }
 
 impl Agent {
-    /// An agent that does nothing.
+    /// Creates an agent without commands.
     pub(crate) fn idle(name: String, locals: IndexVec<LocalId, Variable>) -> Agent {
         Agent {
             name,
@@ -134,11 +137,11 @@ impl Agent {
         }
     }
 
-    /// What a command is called: its label, or else its number from 1, as in `#3`.
+    /// Returns the display name of a command: its label, or else its one-based number, as in `#3`.
     pub fn command_name(&self, command: usize) -> String {
         self.commands
             .get(command)
-            .and_then(|one| one.label.clone())
+            .and_then(|command| command.label.clone())
             .unwrap_or_else(|| format!("#{}", command + 1))
     }
 }
@@ -146,32 +149,32 @@ impl Agent {
 /// An edge of a structure automaton.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Command {
-    /// Its label.
+    /// The optional label.
     pub label: Option<String>,
-    /// Its place in the text.
+    /// The source span.
     pub span: Span,
-    /// Where it begins.
+    /// The source location.
     pub source: usize,
-    /// Where it ends.
+    /// The target location.
     pub target: usize,
-    /// When it can be executed.
+    /// The precondition.
     pub guard: Expr,
-    /// What it does.
+    /// The communication action.
     pub action: Action,
-    /// What is sent, by message variable.
+    /// The data to send, by message variable.
     pub data: Vec<(MessageId, Expr)>,
-    /// What is assigned, by local variable.
+    /// The assignments, by local variable.
     pub update: Vec<(LocalId, Expr)>,
 }
 
-/// What a command does.
+/// The communication action of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// Sends on a channel to those that satisfy a condition.
+    /// Sends on a channel to the instances that satisfy a send guard.
     Send {
         /// The channel.
         channel: Expr,
-        /// The condition: over the sender's locals, what is sent, and the receiver's property variables.
+        /// The send guard, over the sender's locals, the message data and the receiver's property variables.
         to: Expr,
     },
     /// Receives on a channel.
@@ -179,52 +182,53 @@ pub enum Action {
         /// The channel.
         channel: Expr,
     },
-    /// Gets from the instance that is the value.
+    /// A `GET` from the instance that the expression denotes.
     GetFrom(Expr),
-    /// Gets from any instance that satisfies a condition on its property variables.
+    /// A `GET` from any instance whose property variables satisfy the condition.
     GetBy(Expr),
-    /// Supplies.
+    /// A `SUPPLY`.
     Supply {
-        /// Whether those alone who name the supplier.
+        /// Whether the command serves only getters that name the supplier.
         is_myself: bool,
     },
 }
 
 impl Action {
-    /// Whether it is a `GET`.
+    /// Whether the action is a `GET`.
     pub fn gets(&self) -> bool {
         matches!(self, Action::GetFrom(_) | Action::GetBy(_))
     }
 
-    /// Whether it sends or supplies. By default its label is then true before the step, otherwise after it.
+    /// Whether the action sends or supplies. By default, the label of such a command is true before its step,
+    /// and the label of any other command after its step.
     pub fn produces(&self) -> bool {
         matches!(self, Action::Send { .. } | Action::Supply { .. })
     }
 }
 
-/// An instance of an agent.
+/// An instance of an agent type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Instance {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its agent.
+    /// The agent type.
     pub agent: AgentId,
-    /// What holds of it in the beginning, beyond what holds of all of its kind.
+    /// The initial condition of the instance, which applies in addition to that of its type.
     pub init: Expr,
-    /// Per local variable the least and the greatest value it may have in the beginning.
+    /// The inclusive bounds on the initial value of each local variable.
     pub bounds: Vec<(i64, i64)>,
 }
 
-/// An expression over values of a kind.
+/// An expression over atoms of type `A`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Term<A> {
-    /// A value.
+    /// A constant.
     Constant(i64),
-    /// What depends on where it is evaluated.
+    /// An atom, whose value depends on the evaluation context.
     Atom(A),
-    /// Negation.
+    /// Logical negation.
     Not(Box<Term<A>>),
-    /// The opposite number.
+    /// Arithmetic negation.
     Negative(Box<Term<A>>),
     /// Conjunction.
     All(Vec<Term<A>>),
@@ -236,21 +240,21 @@ pub enum Term<A> {
     Iff(Box<Term<A>>, Box<Term<A>>),
     /// A comparison.
     Compare(Comparison, Box<Term<A>>, Box<Term<A>>),
-    /// A computation.
+    /// An arithmetic operation.
     Compute(Arithmetic, Box<Term<A>>, Box<Term<A>>),
 }
 
 /// An expression of the model.
 pub type Expr = Term<Atom>;
 
-/// What expressions of the model are about.
+/// An atom in an expression of the model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Atom {
     /// A local variable of the agent.
     Local(LocalId),
-    /// What the message has.
+    /// A message variable.
     Message(MessageId),
-    /// A property variable of the agent that may be addressed.
+    /// A property variable of the potential addressee.
     Property(PropertyId),
     /// The channel of the message.
     Channel,
@@ -258,7 +262,7 @@ pub enum Atom {
     Myself,
 }
 
-/// A comparison.
+/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs)]
 pub enum Comparison {
@@ -270,40 +274,40 @@ pub enum Comparison {
     AtLeast,
 }
 
-/// A computation.
+/// An arithmetic operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs)]
 pub enum Arithmetic {
     Add,
     Subtract,
     Multiply,
-    /// Towards zero.
+    /// Integer division, which rounds toward zero.
     Divide,
 }
 
 /// A property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Spec {
-    /// Which of the properties of its file it is, from 1.
+    /// The one-based position among the properties of the file.
     pub number: usize,
     /// The formula as written, on one line and without comments.
     pub text: String,
-    /// Its place.
+    /// The source span.
     pub span: Span,
-    /// What is claimed of every run.
+    /// The formula that every run must satisfy.
     pub formula: Formula,
-    /// Its observations.
+    /// The observations that the formula refers to.
     pub observations: Vec<Observation>,
 }
 
 impl Spec {
-    /// What it is called in answers: `SPEC 3`.
+    /// Returns the name of the property in results, such as `SPEC 3`.
     pub fn name(&self) -> String {
         format!("SPEC {}", self.number)
     }
 }
 
-/// A formula of LTOL, with quantifiers expanded. It has no `True`, `False` or `Implies`.
+/// An LTOL formula with quantifiers expanded. It contains no `True`, `False` or `Implies`.
 pub type Formula = paramcheck_temporal::formula::Formula<Proposition>;
 
 /// An atom of a formula.
@@ -311,38 +315,38 @@ pub type Formula = paramcheck_temporal::formula::Formula<Proposition>;
 pub enum Proposition {
     /// A condition on the state, and on the steps before and after it.
     State(Term<StateAtom>),
-    /// The observation within `<<O>>` or `[[O]]`, by its position among those of the property.
+    /// The observation in `<<O>>` or `[[O]]`, as an index into the property's observations.
     Observed(usize),
 }
 
-/// What properties say of a state.
+/// An atom of a state condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum StateAtom {
     /// A local variable.
     Local(InstanceId, LocalId),
-    /// Where its structure automaton is.
+    /// The current location of an instance's structure automaton.
     Location(InstanceId),
     /// The label of a command, by the command's position in its agent.
     Label(InstanceId, usize, Moment),
-    /// Some step is possible.
+    /// `PROGRESS`: some step is enabled.
     Progress,
 }
 
 /// The points of a run at which the label of a command is true.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Moment {
-    /// The step from here executes the command, which sends or supplies.
+    /// The next step executes the command, which sends or supplies.
     Before,
-    /// The step to here executed the command.
+    /// The previous step executed the command.
     After,
-    /// The command sends on a channel, and some step from here could execute it.
+    /// The command sends on a channel, and some enabled step executes it.
     Enabled,
 }
 
-/// What is observed of a message.
+/// An observation: a condition on a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Observation {
-    /// Always or never.
+    /// A Boolean constant.
     Truth(bool),
     /// Negation.
     Not(Box<Observation>),
@@ -352,44 +356,44 @@ pub enum Observation {
     Any(Vec<Observation>),
     /// Equivalence.
     Iff(Box<Observation>, Box<Observation>),
-    /// Of the message; false if the message lacks something that it is about.
+    /// An atomic condition. It is false if the message lacks any value that it mentions.
     Atom(Term<MessageAtom>),
-    /// Of the property variables of those addressed.
+    /// A quantifier over the property variables of the addressees.
     Addressed {
-        /// Whether of all values that satisfy the send guard, otherwise of some.
+        /// Whether the body must hold for all values that satisfy the send guard, rather than for some.
         is_universal: bool,
-        /// What holds of them.
+        /// The quantified condition.
         body: Box<Observation>,
     },
 }
 
-/// What is observed.
+/// An observable attribute of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum MessageAtom {
-    /// Its channel.
+    /// The channel.
     Channel,
-    /// Who sent it; not point to point.
+    /// The sender. A point-to-point message has none.
     Sender,
-    /// Who supplied; point to point alone.
+    /// The supplier of a point-to-point message.
     Supplier,
-    /// Who got; point to point alone.
+    /// The getter of a point-to-point message.
     Getter,
-    /// Who sent or supplied.
+    /// The sender or the supplier.
     Producer,
-    /// Who sent or got.
+    /// The sender or the getter.
     Initiator,
-    /// Whether it is point to point.
+    /// Whether the message is point-to-point.
     PointToPoint,
-    /// What it has.
+    /// A message variable.
     Message(MessageId),
     /// A property variable of the supplier.
     SupplierProperty(PropertyId),
-    /// A property variable of those addressed, within [`Observation::Addressed`].
+    /// A property variable of the addressees, within [`Observation::Addressed`].
     Property(PropertyId),
 }
 
 impl<A> Term<A> {
-    /// The direct subterms.
+    /// Returns the direct subterms.
     pub fn operands_mut(&mut self) -> Vec<&mut Term<A>> {
         match self {
             Term::Constant(_) | Term::Atom(_) => Vec::new(),
@@ -404,7 +408,7 @@ impl<A> Term<A> {
 }
 
 impl<A: Copy> Term<A> {
-    /// The values that `select` returns for its atoms, from left to right.
+    /// Applies `select` to the atoms from left to right, and collects the values that it returns.
     pub fn select<T>(&self, select: impl Fn(A) -> Option<T>) -> Vec<T> {
         let mut found = Vec::new();
         self.atoms(&mut |atom| found.extend(select(atom)));
@@ -417,7 +421,7 @@ impl<A: Copy> Term<A> {
             Term::Constant(_) => {}
             Term::Atom(atom) => visit(*atom),
             Term::Not(inner) | Term::Negative(inner) => inner.atoms(visit),
-            Term::All(all) | Term::Any(all) => all.iter().for_each(|one| one.atoms(visit)),
+            Term::All(all) | Term::Any(all) => all.iter().for_each(|operand| operand.atoms(visit)),
             Term::Implies(left, right)
             | Term::Iff(left, right)
             | Term::Compare(_, left, right)
@@ -430,19 +434,19 @@ impl<A: Copy> Term<A> {
 }
 
 impl Expr {
-    /// The property variables that it mentions, with repetitions.
+    /// Returns the property variables that the expression mentions, with repetitions.
     pub fn properties(&self) -> Vec<PropertyId> {
         self.select(|atom| if let Atom::Property(id) = atom { Some(id) } else { None })
     }
 }
 
 impl Command {
-    /// The expressions that it sends, and then those that it assigns.
+    /// Returns the expressions that the command sends, followed by those that it assigns.
     pub fn values(&self) -> impl Iterator<Item = &Expr> {
         self.data.iter().map(|(_, value)| value).chain(self.update.iter().map(|(_, value)| value))
     }
 
-    /// The message variables that its guard and its update read, with repetitions.
+    /// Returns the message variables that the precondition and the update read, with repetitions.
     pub fn needs(&self) -> impl Iterator<Item = MessageId> {
         let terms = std::iter::once(&self.guard).chain(self.update.iter().map(|(_, value)| value));
         terms.flat_map(|term| term.select(|atom| if let Atom::Message(id) = atom { Some(id) } else { None }))
@@ -455,7 +459,9 @@ impl Observation {
         match self {
             Observation::Truth(_) => {}
             Observation::Not(inner) | Observation::Addressed { body: inner, .. } => inner.atoms(visit),
-            Observation::All(all) | Observation::Any(all) => all.iter().for_each(|one| one.atoms(visit)),
+            Observation::All(all) | Observation::Any(all) => {
+                all.iter().for_each(|operand| operand.atoms(visit))
+            }
             Observation::Iff(left, right) => {
                 left.atoms(visit);
                 right.atoms(visit);
@@ -464,7 +470,7 @@ impl Observation {
         }
     }
 
-    /// The property variables of addressed instances that it mentions, with repetitions.
+    /// Returns the addressees' property variables that the observation mentions, with repetitions.
     pub fn properties(&self) -> Vec<PropertyId> {
         let mut found = Vec::new();
         self.atoms(&mut |atom| {
@@ -477,7 +483,7 @@ impl Observation {
 }
 
 impl System {
-    /// How a value of a type is written.
+    /// Formats a value of type `ty` as it is written in source text.
     pub fn show(&self, ty: Type, value: i64) -> String {
         let at = |names: &[String]| usize::try_from(value).ok().and_then(|at| names.get(at)).cloned();
         let named = match ty {
@@ -493,7 +499,7 @@ impl System {
         named.unwrap_or_else(|| value.to_string())
     }
 
-    /// The least and the greatest value of a type; `int` has neither.
+    /// Returns the smallest and the largest value of a type, or `None` for `int`.
     pub fn bounds(&self, ty: Type) -> Option<(i64, i64)> {
         let below = |count: usize| count as i64 - 1;
         Some(match ty {
@@ -506,14 +512,14 @@ impl System {
         })
     }
 
-    /// The agent of an instance.
+    /// Returns the agent type of an instance.
     pub fn agent_of(&self, instance: InstanceId) -> &Agent {
         &self.agents[self.instances[instance].agent]
     }
 }
 
 impl InstanceId {
-    /// The instance as a value.
+    /// Returns the instance as a value of type `location`.
     pub fn number(self) -> u32 {
         self.index() as u32
     }

@@ -1,12 +1,14 @@
-//! Tokens to syntax tree, for both syntaxes.
+//! The R-CHECK parser, which turns source text in either syntax into a syntax tree.
 //!
-//! [`parse`] is total: whatever the text, it returns every part that could be read and diagnostics for the
-//! rest, in linear time and with bounded recursion. After an error reading goes on at the next part of the
-//! agent, or at the next part of the file. `item` reads parts of a file, `agent` those of agents, `process`
-//! what agents do, `expression` conditions and properties; `input` has what they share.
+//! [`parse`] is total: for any text, it returns the items that it could parse and diagnostics for the rest,
+//! in linear time and with bounded recursion. After an error, it resumes at the next part of the agent or at
+//! the next top-level item.
 //!
-//! A construct of the other syntax is reported with its translation, and read as if it were right. The tree
-//! of a text with errors is a best guess and must not be given a meaning.
+//! `item` parses top-level items, `agent` the parts of an agent, `process` processes, and `expression`
+//! conditions and properties. `input` contains the shared helpers.
+//!
+//! A construct of the other syntax is reported with its translation and then accepted. The tree of a text
+//! with errors is a best guess and must not be lowered.
 
 use rustc_hash::FxHashSet;
 
@@ -27,33 +29,33 @@ mod tests;
 pub use input::MAX_DEPTH;
 use input::{Input, RcheckInput};
 
-/// How texts are read.
+/// Options for loading a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Options {
-    /// Whether to follow the published tool. Operators and `rep` of today's syntax are grouped its way, and the
-    /// tree has parentheses where this differs from our reading. The system gets the semantics of
-    /// [`dialect`](crate::dialect).
+    /// Whether to follow the published tool. In the current syntax, operators and `rep` are then grouped as
+    /// in that tool, and the tree gets parentheses where this differs from our grouping. The system gets the
+    /// semantics of [`dialect`](crate::dialect).
     pub as_rcheck: bool,
 }
 
-/// What [`parse`] makes of a text.
+/// The result of [`parse`].
 #[derive(Clone, Debug)]
 pub struct Parsed {
-    /// Every part that could be read, in source order.
+    /// The items that could be parsed, in source order.
     pub file: File,
-    /// The comments of the text, in source order.
+    /// The comments, in source order.
     pub comments: Vec<Comment>,
-    /// What is wrong, by place; at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS) and one that reports
-    /// that there are more.
+    /// The diagnostics, in source order. There are at most [`MAX_DIAGNOSTICS`](reading::MAX_DIAGNOSTICS),
+    /// plus one that reports that more were omitted.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Reads a file. Never fails: see [`Parsed::diagnostics`].
+/// Parses a file. Never fails: errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str, options: Options) -> Parsed {
     let tokens = reading::lex(Rcheck::default(), text).tokens;
     let syntax = syntax_of(text, &tokens);
     let instances = instances(text, &tokens);
-    // The published tool reads today's syntax alone.
+    // The published tool accepts only the current syntax.
     let as_rcheck = options.as_rcheck && syntax == Syntax::Today;
     let language = Rcheck { syntax, as_rcheck };
     let read = reading::read(language, text, |input| {
@@ -67,7 +69,7 @@ pub fn parse(text: &str, options: Options) -> Parsed {
     }
 }
 
-/// A file with `channels:` is in the article's syntax.
+/// Detects the syntax of a file. A file that contains `channels:` uses the article's syntax.
 fn syntax_of(text: &str, tokens: &[Token<Rcheck>]) -> Syntax {
     let is_article = tokens.windows(2).any(|pair| {
         pair[0].kind == TokenKind::Name
@@ -77,7 +79,8 @@ fn syntax_of(text: &str, tokens: &[Token<Rcheck>]) -> Syntax {
     if is_article { Syntax::Article } else { Syntax::Today }
 }
 
-/// The names of the instances: whether `a - b` in a property is a name or a difference depends on them.
+/// Collects the names of the instances. They determine whether `a - b` in a property is a qualified name or a
+/// subtraction.
 fn instances<'a>(text: &'a str, tokens: &[Token<Rcheck>]) -> FxHashSet<&'a str> {
     let mut found = FxHashSet::default();
     let mut is_system = false;

@@ -1,8 +1,8 @@
-//! Syntax tree to canonical text: reading it again gives the same tree.
+//! The pretty-printer, which turns a syntax tree into canonical text that parses to the same tree.
 //!
-//! [`print()`] knows the tree alone; [`format`](mod@super::format) has the source too, and keeps comments,
-//! blank lines and where lines end. Parentheses of the tree are written, and those without which the text
-//! would be read otherwise. A line longer than 100 columns is broken where it can be.
+//! [`print()`] uses only the tree. [`format`](mod@super::format) also uses the source, and preserves
+//! comments, blank lines and line breaks. The printer keeps the parentheses of the tree and adds those that
+//! precedence requires. It breaks lines longer than 80 columns where possible.
 
 use crate::ast::File;
 use crate::vocabulary::Syntax;
@@ -15,18 +15,18 @@ mod process;
 #[cfg(test)]
 mod tests;
 
-/// The canonical text of a tree.
+/// Returns the canonical text of `file`.
 pub fn print(file: &File) -> String {
-    written(file, Source::default())
+    print_with_source(file, Source::default())
 }
 
-/// The text of a tree, with what its source has beside it.
-pub(crate) fn written(file: &File, source: Source<'_>) -> String {
+/// Prints `file` with the comments and line breaks of `source`.
+pub(crate) fn print_with_source(file: &File, source: Source<'_>) -> String {
     let printer = Printer { source, syntax: file.syntax };
     Layout::text(&Doc::group(printer.file(file)).broken(), source)
 }
 
-/// Makes documents of trees.
+/// Converts syntax trees into layout documents.
 #[derive(Clone, Copy)]
 struct Printer<'a> {
     source: Source<'a>,

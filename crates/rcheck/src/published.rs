@@ -1,7 +1,8 @@
-//! What the published tool would refuse: its grammar of properties is narrower than ours.
+//! Finds properties that the published tool would reject, because its property grammar is narrower than ours.
 //!
-//! In: a syntax tree; names need not mean anything. Out: one warning for each property that goes beyond that
-//! grammar, with all its places. What the tool accepts but reads otherwise is found by `lower`.
+//! The input is a syntax tree, whose names need not resolve. The output is one warning per affected property,
+//! with a label for each unsupported construct. `lower` warns about text that the tool accepts but parses
+//! differently.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning::TOOL_REJECTS;
@@ -9,10 +10,10 @@ use paramcheck_text::source::Span;
 
 use crate::ast::{Expr, ExprKind, File, ItemKind, Level, Operator};
 
-/// Places, each with what the tool has not.
+/// The spans of unsupported constructs, each with an explanation.
 type Found = Vec<(Span, &'static str)>;
 
-/// The warnings about a file, as it would be written in today's syntax.
+/// Returns the warnings for `file`, as it would be written in the current syntax.
 pub fn rejected(file: &File) -> Vec<Diagnostic> {
     let specs = file.items.iter().filter_map(|item| match &item.kind {
         ItemKind::Spec(expr) => Some(expr),
@@ -32,7 +33,7 @@ pub fn rejected(file: &File) -> Vec<Diagnostic> {
     warnings.collect()
 }
 
-/// The recursion is bounded by the height of trees.
+/// Collects the unsupported constructs in a formula. The height of the tree bounds the recursion.
 fn formula(expr: &Expr, found: &mut Found) {
     match &expr.kind {
         ExprKind::Quantified { variable, .. } => {
@@ -62,7 +63,7 @@ fn observation(expr: &Expr, found: &mut Found) {
         }
         ExprKind::Chain(first, _) if is_known(first) => return,
         _ if is_known(expr) => return,
-        ExprKind::Parenthesised(_) => "it has no parentheses in observations",
+        ExprKind::Parenthesized(_) => "it has no parentheses in observations",
         ExprKind::Not(_) => "it has no `!` in observations",
         _ => "it can't observe this",
     };
@@ -74,7 +75,7 @@ mod tests {
     use crate::parser::{Options, parse};
 
     #[test]
-    fn what_is_beyond_the_published_grammar_is_marked() {
+    fn constructs_outside_the_published_grammar_are_labeled() {
         for (spec, marked) in [
             ("forall k : A . exists j : A . G [[sender = k & chan != * | p2p]] !(k-x)", &[][..]),
             ("<<forall(!(@p = 1))>> true", &[]),
@@ -87,7 +88,7 @@ mod tests {
             let text = format!("SPEC {spec}");
             let parsed = parse(&text, Options::default());
             assert_eq!(parsed.diagnostics, []);
-            let labels = super::rejected(&parsed.file).into_iter().flat_map(|one| one.labels);
+            let labels = super::rejected(&parsed.file).into_iter().flat_map(|warning| warning.labels);
             assert_eq!(
                 labels.map(|label| &text[label.span.start..label.span.end]).collect::<Vec<_>>(),
                 marked

@@ -1,10 +1,13 @@
-//! What a system does, by the rules as they are written: the reference for everything that is faster.
+//! The reference semantics of R-CHECK, a direct implementation of the rules. The fast engines are checked
+//! against it.
 //!
-//! [`evaluate`] gives terms their values, [`initial`] the states to begin with, [`step`] what an agent offers
-//! in a state, who must receive, who stays and who blocks, and the steps that come of it. [`explore`]
-//! collects all states of a small system, and [`observe`] evaluates observations on messages. [`check`] decides a
-//! property with the textbook checker of the crate `reference`. [`property`] evaluates it on one run, without an
-//! automaton.
+//! - [`evaluate`] computes the values of terms, and [`initial`] the initial states.
+//! - [`step`] computes the messages that can be sent, the role of each other instance, and the resulting
+//!   steps.
+//! - [`explore`] builds the state space of a small system.
+//! - [`observe`] evaluates observations on messages.
+//! - [`check`] decides a property with the textbook checker of the crate `reference`.
+//! - [`property`] evaluates a property on a single run, without an automaton.
 
 pub mod check;
 pub mod evaluate;

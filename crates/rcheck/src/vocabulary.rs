@@ -1,8 +1,8 @@
-//! The words and signs of R-CHECK, in both syntaxes.
+//! The keywords and symbols of R-CHECK, in both syntaxes.
 //!
-//! A reserved word is one in either syntax, so that a file keeps its names when it is converted. The roles
-//! `supplier`, `initiator` and `producer`, `p2p` and `PROGRESS` are not reserved: lowering knows them where
-//! nothing else has their name.
+//! Every keyword is reserved in both syntaxes, so converting a file does not have to rename anything.
+//! `supplier`, `initiator`, `producer`, `p2p` and `PROGRESS` are not reserved: lowering recognizes them
+//! unless a declaration has the same name.
 
 use paramcheck_text::define_spellings;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
@@ -11,23 +11,23 @@ use paramcheck_text::reading::{self, Codes, Vocabulary};
 /// The two syntaxes of `.rcp` files.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Syntax {
-    /// That of the published tool.
+    /// The current syntax, which the published tool uses.
     #[default]
     Today,
-    /// That of the article: a file with `channels:`.
+    /// The syntax of the article. A file selects it by containing `channels:`.
     Article,
 }
 
-/// The language R-CHECK as a file is read, for lexer and parsers.
+/// The R-CHECK configuration for the shared lexer and parsers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Rcheck {
-    /// Its syntax.
+    /// The syntax of the file.
     pub syntax: Syntax,
-    /// Whether operators and `rep` are read as the published tool reads them.
+    /// Whether operators and `rep` are grouped as in the published tool.
     pub as_rcheck: bool,
 }
 
-/// What a token of R-CHECK is.
+/// The kind of an R-CHECK token.
 pub type TokenKind = reading::TokenKind<Rcheck>;
 
 impl Vocabulary for Rcheck {
@@ -143,7 +143,7 @@ define_spellings! {
         DoubleDot = "..",
         Dot = ".",
         At = "@",
-        Query = "?",
+        QuestionMark = "?",
         Plus = "+",
         Minus = "-",
         Star = "*",

@@ -247,7 +247,7 @@ pub fn decide(
 impl ReplayedRun {
     fn new(run: &Run, mut replayed: Replayed<'_>, ending: Ending) -> Self {
         let labels: Vec<Label> = run.steps.iter().map(|(label, _)| label.clone()).collect();
-        let places = labels.iter().enumerate().map(|(step, label)| replayed.place(step, label)).collect();
+        let places = labels.iter().enumerate().map(|(step, label)| replayed.step_span(step, label)).collect();
         let stores = replayed.states.into_iter().map(|state| state.store).collect();
         ReplayedRun { labels, stores, places, ending }
     }
@@ -265,7 +265,7 @@ impl FaultyRun {
     ) -> Result<Self, NoRun> {
         let ending = Ending::Fault(label.clone(), fault);
         let mut replayed = replay_all(system, rules, run, &ending, &for_replay(budget))?;
-        let place = replayed.fault_place(&label, fault);
+        let place = replayed.fault_span(&label, fault);
         Ok(FaultyRun { run: ReplayedRun::new(run, replayed, ending), fault, place, property: None })
     }
 

@@ -4,7 +4,7 @@
 //! go no further and add nothing.
 
 use paramcheck_labs::ast::Operator;
-use paramcheck_labs::model::{AgentId, Expr, KindId, NameId, Target, Who};
+use paramcheck_labs::model::{AgentId, AgentRef, Expr, KindId, NameId, Target};
 use paramcheck_text::index::Idx;
 use rustc_hash::FxHashMap;
 
@@ -65,7 +65,9 @@ impl<'a> View<'a> {
     pub(super) fn cell(&self, expr: &Expr) -> Option<Var> {
         match expr {
             Expr::Environment(at, indices) if indices.is_empty() => Some(*at),
-            Expr::Of(Who::First, name, indices) if indices.is_empty() => self.variables.of(self.own?, *name),
+            Expr::Of(AgentRef::First, name, indices) if indices.is_empty() => {
+                self.variables.of(self.own?, *name)
+            }
             _ => None,
         }
     }
@@ -157,15 +159,15 @@ impl<'a> View<'a> {
         values
     }
 
-    fn ids_of(&mut self, who: &Who) -> Values {
+    fn ids_of(&mut self, who: &AgentRef) -> Values {
         let system = self.variables.system;
         match who {
-            Who::First => self.own.map_or_else(Values::none, |kind| ids(system.agents_of(kind))),
-            Who::Second => ids(system.agents.indices()),
-            Who::Bound(at) => {
+            AgentRef::First => self.own.map_or_else(Values::none, |kind| ids(system.agents_of(kind))),
+            AgentRef::Second => ids(system.agents.indices()),
+            AgentRef::Bound(at) => {
                 self.bound.get(*at).map_or_else(Values::none, |kind| ids(system.agents_of(*kind)))
             }
-            Who::Agent(number) => {
+            AgentRef::Agent(number) => {
                 let agents = ids(system.agents.indices());
                 let number = self.value(number);
                 number.meet(&agents).or_undefined(number.is_undefined)
@@ -173,21 +175,21 @@ impl<'a> View<'a> {
         }
     }
 
-    fn variable(&mut self, who: &Who, name: NameId, is_single: bool) -> Values {
+    fn variable(&mut self, who: &AgentRef, name: NameId, is_single: bool) -> Values {
         let kinds: Vec<KindId> = match who {
-            Who::First if is_single => {
+            AgentRef::First if is_single => {
                 let var = self.own.and_then(|kind| self.variables.of(kind, name));
                 return var.map_or_else(Values::undefined, |var| self.own_value(var));
             }
-            Who::First => self.own.into_iter().collect(),
-            Who::Bound(at) => self.bound.get(*at).copied().into_iter().collect(),
-            Who::Second | Who::Agent(_) => self.variables.system.kinds.indices().collect(),
+            AgentRef::First => self.own.into_iter().collect(),
+            AgentRef::Bound(at) => self.bound.get(*at).copied().into_iter().collect(),
+            AgentRef::Second | AgentRef::Agent(_) => self.variables.system.kinds.indices().collect(),
         };
         let mut values = Values::none();
         for kind in kinds {
             values.join(&self.variables.of(kind, name).map_or_else(Values::undefined, |var| self.any(var)));
         }
-        if let Who::Agent(number) = who {
+        if let AgentRef::Agent(number) = who {
             values.is_undefined |= self.value(number).is_undefined;
         }
         values

@@ -7,7 +7,7 @@
 //! delivered at once go by number, so then there is no symmetry.
 
 use paramcheck_explore::pack::FieldId;
-use paramcheck_labs::model::{AgentId, Expr, Modality, Property, Statement, System, Temporal, Who};
+use paramcheck_labs::model::{AgentId, AgentRef, Expr, Modality, Property, Statement, System, Temporal};
 use paramcheck_labs::semantics::step::{Fairness, Rules, Schedule};
 use paramcheck_text::index::Idx;
 
@@ -60,7 +60,7 @@ fn is_free(expr: &Expr) -> bool {
     match expr {
         // Functions of another program may do anything.
         Expr::Id(_) | Expr::Picked(..) | Expr::Foreign(..) => false,
-        Expr::Of(Who::Agent(agent), _, indices) => {
+        Expr::Of(AgentRef::Agent(agent), _, indices) => {
             matches!(agent.as_ref(), Expr::Picked(_, _, which) if is_free(which))
                 && indices.iter().all(is_free)
         }

@@ -1,4 +1,5 @@
-//! Constants: numbers, parameters, operators, and `id` where an agent is known.
+//! Evaluation of constant expressions, which consist of literals, parameters, operators and, in the initial
+//! values of an agent, `id`.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
@@ -7,10 +8,10 @@ use super::names::unknown;
 use crate::ast::{Expr, ExprKind};
 use crate::number::{Fault, apply};
 
-/// The value of an expression that has the same in every state.
+/// Evaluates a constant expression. `id` is the agent's ID, if the context has one.
 ///
 /// # Errors
-/// It has none, and why.
+/// The expression is not constant, names an unknown parameter, overflows or divides by zero.
 pub(super) fn constant(
     expr: &Expr,
     parameters: &[(String, i64)],
@@ -26,7 +27,7 @@ pub(super) fn constant(
         ExprKind::Id(None) => id.and_then(|id| i64::try_from(id).ok()).ok_or_else(|| {
             error("`id` has no value here", "").help("only variables of agents can start with `id`")
         })?,
-        ExprKind::Parenthesised(inner) => value(inner)?,
+        ExprKind::Parenthesized(inner) => value(inner)?,
         ExprKind::Negative(inner) => value(inner)?.checked_neg().ok_or_else(|| fault(Fault::Overflow))?,
         ExprKind::Not(inner) => i64::from(value(inner)? == 0),
         ExprKind::Absolute(inner) => value(inner)?.checked_abs().ok_or_else(|| fault(Fault::Overflow))?,
@@ -48,10 +49,10 @@ pub(super) fn constant(
     })
 }
 
-/// The value of a parameter.
+/// Returns the value of the parameter `name`.
 ///
 /// # Errors
-/// There is no such parameter.
+/// The parameter is not declared.
 pub(super) fn parameter(
     name: &str,
     expr: &Expr,

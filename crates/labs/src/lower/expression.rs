@@ -1,6 +1,7 @@
-//! Expressions: names become places, and what can't stand in a place is reported.
+//! Name resolution for expressions.
 //!
-//! Where an expression stands ([`Setting`]) decides which names it sees, whose they are, and what may stand in it.
+//! The context of an expression ([`Setting`]) determines which names are in scope, which agent they belong
+//! to, and which constructs are allowed. Misplaced constructs are reported.
 
 use std::collections::BTreeSet;
 
@@ -12,41 +13,41 @@ use paramcheck_text::source::Span;
 use super::constant::parameter;
 use super::names::unknown;
 use crate::ast::{self, ExprKind, Quantifier, Reference};
-use crate::model::{Expr, KindId, NameId, StigmergyId, System, Who};
+use crate::model::{AgentRef, Expr, KindId, NameId, StigmergyId, System};
 
-/// Where an expression stands.
+/// The context in which an expression appears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Setting {
-    /// In a process of a kind.
+    /// A process of this agent type.
     Process(KindId),
-    /// In the link of a stigmergy.
+    /// The link predicate of this stigmergy.
     Link(StigmergyId),
-    /// Behind `where`: in a process of the first kind, about a candidate of the second, or of any.
+    /// A `where` clause, with the type of the picking agent and, if it is given, the type of the candidates.
     Where(KindId, Option<KindId>),
-    /// In a property or an assumption.
+    /// A property or an assumption.
     Formula,
 }
 
-/// A local of a block.
+/// A local variable of a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Local {
-    /// A number.
+    /// A scalar, by its index among the locals.
     Number(usize),
-    /// Agents that were picked: the first local, and how many.
+    /// An array of picked agents: the index of its first element, and its length.
     Picked(usize, usize),
 }
 
-/// Makes expressions.
+/// Resolves the names in expressions.
 pub(super) struct Resolver<'a> {
     pub(super) system: &'a System,
     pub(super) setting: Setting,
-    /// The locals that are set, by name.
+    /// The locals assigned so far, by name.
     pub(super) locals: Vec<(String, Local)>,
-    /// The names of all locals of the block, also of those that are set later.
+    /// The names of all locals of the block, including those that are assigned later.
     pub(super) later: Vec<String>,
-    /// The variables of the kind's own stigmergies that occurred.
+    /// The stigmergic variables of the acting agent's type that have been read.
     pub(super) reads: BTreeSet<NameId>,
-    /// Names bound by quantifiers, innermost last.
+    /// The variables bound by quantifiers, innermost last.
     bound: Vec<(String, KindId)>,
     pub(super) diagnostics: &'a mut Vec<Diagnostic>,
 }
@@ -82,9 +83,9 @@ impl<'a> Resolver<'a> {
                 Ok(value) => Expr::Number(value),
                 Err(diagnostic) => self.report(*diagnostic),
             },
-            ExprKind::Id(who) => self.id(who.as_deref(), expr.span),
+            ExprKind::Id(agent_ref) => self.id(agent_ref.as_deref(), expr.span),
             ExprKind::Reference(reference) => self.reference(reference, expr.span),
-            // The smallest number has no counterpart with the other sign: `-32768` is one literal.
+            // Fold the sign into the literal: `-32768` fits in 16 bits, but `32768` does not.
             ExprKind::Negative(inner) => match self.expr(inner) {
                 Expr::Number(number) if number != i64::MIN => Expr::Number(-number),
                 inner => Expr::Negative(Box::new(inner)),
@@ -115,7 +116,7 @@ impl<'a> Resolver<'a> {
             ExprKind::Temporal(_) => {
                 self.misplaced(expr.span, "a temporal formula", "it stands behind `ltl`")
             }
-            ExprKind::Parenthesised(inner) => self.expr(inner),
+            ExprKind::Parenthesized(inner) => self.expr(inner),
         }
     }
 
@@ -133,17 +134,17 @@ impl<'a> Resolver<'a> {
         Expr::Quantified { is_universal: first.is_universal, kind, body }
     }
 
-    /// Binds a name to the agents of a kind, inside of those that are bound.
+    /// Opens the scope of a variable that ranges over the agents of `kind`.
     pub(super) fn bind(&mut self, variable: &Ident, kind: KindId) {
         self.bound.push((variable.text.clone(), kind));
     }
 
-    /// Ends the scope of the `count` innermost bound names.
+    /// Closes the scopes of the `count` innermost bound variables.
     pub(super) fn unbind(&mut self, count: usize) {
         self.bound.truncate(self.bound.len().saturating_sub(count));
     }
 
-    /// A kind; that it has no agents is worth a warning.
+    /// Resolves an agent type, and warns if it has no agents.
     pub(super) fn kind(&mut self, name: &Ident) -> Option<KindId> {
         let Some((id, kind)) = self.system.kinds.enumerate().find(|(_, kind)| kind.name == name.text) else {
             let known = self.system.kinds.iter().map(|kind| kind.name.as_str());
@@ -164,10 +165,10 @@ impl<'a> Resolver<'a> {
         self.bound.iter().rposition(|(bound, _)| bound == name)
     }
 
-    fn id(&mut self, who: Option<&ast::Who>, span: Span) -> Expr {
-        match (who, self.setting) {
-            (Some(who), _) => Expr::Id(self.who(who, span)),
-            (None, Setting::Process(_)) => Expr::Id(Who::First),
+    fn id(&mut self, agent_ref: Option<&ast::AgentRef>, span: Span) -> Expr {
+        match (agent_ref, self.setting) {
+            (Some(agent_ref), _) => Expr::Id(self.agent_ref(agent_ref, span)),
+            (None, Setting::Process(_)) => Expr::Id(AgentRef::First),
             (None, setting) => {
                 let help = match setting {
                     Setting::Formula => "write `id of x`, where x is bound by a quantifier",
@@ -180,20 +181,20 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    /// Whom `of` speaks of.
-    fn who(&mut self, who: &ast::Who, span: Span) -> Who {
-        match who {
-            ast::Who::Party { is_second: false, .. } => Who::First,
-            ast::Who::Party { is_second: true, .. } => Who::Second,
-            ast::Who::Name(name) => match self.bound(&name.text) {
-                Some(bound) => Who::Bound(bound),
+    /// Resolves the agent after `of`.
+    fn agent_ref(&mut self, agent_ref: &ast::AgentRef, span: Span) -> AgentRef {
+        match agent_ref {
+            ast::AgentRef::Party { is_second: false, .. } => AgentRef::First,
+            ast::AgentRef::Party { is_second: true, .. } => AgentRef::Second,
+            ast::AgentRef::Name(name) => match self.bound(&name.text) {
+                Some(bound) => AgentRef::Bound(bound),
                 None => {
                     let known = self.bound.iter().map(|(name, _)| name.as_str());
                     self.diagnostics.push(unknown(&codes::UNKNOWN_AGENT, "agent", name, known));
-                    Who::First
+                    AgentRef::First
                 }
             },
-            ast::Who::Agent(expr) => {
+            ast::AgentRef::Agent(expr) => {
                 if self.is_process() && matches!(expr.kind, ExprKind::Binary(..)) {
                     let message = "`of` takes everything to its right";
                     self.diagnostics.push(
@@ -207,8 +208,10 @@ impl<'a> Resolver<'a> {
                     );
                 }
                 match self.expr(expr) {
-                    Expr::Id(who @ (Who::Bound(_) | Who::First | Who::Second)) => who,
-                    number => Who::Agent(Box::new(number)),
+                    Expr::Id(agent_ref @ (AgentRef::Bound(_) | AgentRef::First | AgentRef::Second)) => {
+                        agent_ref
+                    }
+                    number => AgentRef::Agent(Box::new(number)),
                 }
             }
         }
@@ -216,18 +219,18 @@ impl<'a> Resolver<'a> {
 
     fn reference(&mut self, reference: &Reference, span: Span) -> Expr {
         let Reference { name, indices, of } = reference;
-        if let Some(who) = of {
-            let who = self.who(who, span);
-            return self.variable_of(who, name, indices, span);
+        if let Some(agent_ref) = of {
+            let agent_ref = self.agent_ref(agent_ref, span);
+            return self.variable_of(agent_ref, name, indices, span);
         }
         if let Some((_, local)) = self.locals.iter().rev().find(|(known, _)| *known == name.text) {
             let local = local.clone();
             return self.local(&local, name, indices);
         }
         if let Some(bound) = self.bound(&name.text) {
-            return Expr::Id(Who::Bound(bound));
+            return Expr::Id(AgentRef::Bound(bound));
         }
-        if let Some(at) = self.system.environment.iter().position(|one| one.name == name.text) {
+        if let Some(at) = self.system.environment.iter().position(|variable| variable.name == name.text) {
             let wanted = self.system.environment[at].extents.len();
             self.check_indices(name, indices, wanted);
             return Expr::Environment(at, self.exprs(indices));
@@ -236,7 +239,7 @@ impl<'a> Resolver<'a> {
             Setting::Process(kind) => match self.own(kind, name) {
                 Some((id, extents)) => {
                     self.check_indices(name, indices, extents);
-                    Expr::Of(Who::First, id, self.exprs(indices))
+                    Expr::Of(AgentRef::First, id, self.exprs(indices))
                 }
                 None => Expr::Number(0),
             },
@@ -257,9 +260,9 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    /// A variable of the kind itself: its name and how many indices it has.
+    /// Resolves a variable of the agent type `kind`. Returns its ID and its number of dimensions.
     pub(super) fn own(&mut self, kind: KindId, name: &Ident) -> Option<(NameId, usize)> {
-        let found = self.system.names.enumerate().find(|(_, one)| one.text == name.text);
+        let found = self.system.names.enumerate().find(|(_, entry)| entry.text == name.text);
         if let Some((id, known)) = found {
             if let Some(place) = &known.places[kind] {
                 if place.tuple.is_some() {
@@ -268,10 +271,11 @@ impl<'a> Resolver<'a> {
                 return Some((id, place.extents.len()));
             }
             let diagnostic = self.not_of_kind(kind, name);
-            // A kind that does not list a stigmergy may use many of its variables: one slip, one message.
-            let slip = |one: &Diagnostic| one.labels.first().map(|label| label.text.clone());
-            let is_known =
-                |one: &Diagnostic| one.code == &codes::UNLISTED_STIGMERGY && slip(one) == slip(&diagnostic);
+            // An agent type that omits a stigmergy may use many of its variables. Report the omission once.
+            let omission = |other: &Diagnostic| other.labels.first().map(|label| label.text.clone());
+            let is_known = |other: &Diagnostic| {
+                other.code == &codes::UNLISTED_STIGMERGY && omission(other) == omission(&diagnostic)
+            };
             if !self.diagnostics.iter().any(is_known) {
                 self.diagnostics.push(diagnostic);
             }
@@ -281,18 +285,18 @@ impl<'a> Resolver<'a> {
         None
     }
 
-    /// The message about a variable that other kinds have.
+    /// Builds the diagnostic for a variable that is declared, but not for this agent type.
     fn not_of_kind(&self, kind: KindId, name: &Ident) -> Diagnostic {
         let kind = &self.system.kinds[kind];
         let stigmergy = self
             .system
             .tuples
             .iter()
-            .find(|tuple| tuple.variables.iter().any(|one| self.system.names[*one].text == name.text));
+            .find(|tuple| tuple.variables.iter().any(|id| self.system.names[*id].text == name.text));
         let Some(tuple) = stigmergy else {
             let message = format!("`{}` is no variable of `{}`", name.text, kind.name);
             let has = |other: KindId| {
-                self.system.names.iter().any(|one| one.text == name.text && one.places[other].is_some())
+                self.system.names.iter().any(|entry| entry.text == name.text && entry.places[other].is_some())
             };
             let owner = self.system.kinds.enumerate().find(|(id, _)| has(*id));
             let owner = owner.map_or("another kind", |(_, kind)| kind.name.as_str());
@@ -303,8 +307,8 @@ impl<'a> Resolver<'a> {
         let help =
             format!("it is a variable of `{stigmergy}`: list that in the agent, `stigmergies = {stigmergy}`");
         let message = format!("`{}` has no copy of `{}`", kind.name, name.text);
-        let slip = format!("`{}` does not list `{stigmergy}`", kind.name);
-        Diagnostic::new(&codes::UNLISTED_STIGMERGY, message, name.span, slip).help(help)
+        let omission = format!("`{}` does not list `{stigmergy}`", kind.name);
+        Diagnostic::new(&codes::UNLISTED_STIGMERGY, message, name.span, omission).help(help)
     }
 
     fn unknown_variable(&self, kind: KindId, name: &Ident) -> Diagnostic {
@@ -313,44 +317,45 @@ impl<'a> Resolver<'a> {
             return Diagnostic::new(&codes::UNSET_LOCAL, message, name.span, "")
                 .help("a local has a value from the statement on that sets it to the end of the block");
         }
-        let own = self.system.kinds[kind].variables.iter().map(|one| one.name.as_str());
-        let environment = self.system.environment.iter().map(|one| one.name.as_str());
+        let own = self.system.kinds[kind].variables.iter().map(|variable| variable.name.as_str());
+        let environment = self.system.environment.iter().map(|variable| variable.name.as_str());
         let locals = self.locals.iter().map(|(name, _)| name.as_str());
         let bound = self.bound.iter().map(|(name, _)| name.as_str());
         unknown(&codes::UNKNOWN_VARIABLE, "variable", name, own.chain(environment).chain(locals).chain(bound))
     }
 
-    /// A variable of agents without the agent.
+    /// Reports a name without `of` that is not an environment variable, a local or a bound variable.
     fn without_of(&mut self, name: &Ident) -> Expr {
-        let is_known = self.system.names.iter().any(|one| one.text == name.text);
+        let is_known = self.system.names.iter().any(|entry| entry.text == name.text);
         if is_known {
-            let whose = match self.setting {
+            let owner = match self.setting {
                 Setting::Formula => self.bound.last().map_or("x", |(name, _)| name.as_str()).to_owned(),
                 _ => "1".to_owned(),
             };
             let message = format!("whose `{}` is not written", name.text);
             return self.report(
                 Diagnostic::new(&codes::MISSING_OF, message, name.span, "")
-                    .help(format!("write `{} of {whose}`", name.text)),
+                    .help(format!("write `{} of {owner}`", name.text)),
             );
         }
-        let environment = self.system.environment.iter().map(|one| one.name.as_str());
+        let environment = self.system.environment.iter().map(|variable| variable.name.as_str());
         let known = environment.chain(self.bound.iter().map(|(name, _)| name.as_str()));
         let diagnostic = unknown(&codes::UNKNOWN_VARIABLE, "variable", name, known);
         self.report(diagnostic)
     }
 
-    /// `name of who`
-    fn variable_of(&mut self, who: Who, name: &Ident, indices: &[ast::Expr], span: Span) -> Expr {
-        let Some((id, known)) = self.system.names.enumerate().find(|(_, one)| one.text == name.text) else {
-            if self.system.environment.iter().any(|one| one.name == name.text) {
+    /// Resolves `name of agent`.
+    fn variable_of(&mut self, agent_ref: AgentRef, name: &Ident, indices: &[ast::Expr], span: Span) -> Expr {
+        let Some((id, known)) = self.system.names.enumerate().find(|(_, entry)| entry.text == name.text)
+        else {
+            if self.system.environment.iter().any(|variable| variable.name == name.text) {
                 let message = format!("`{}` belongs to the environment, not to an agent", name.text);
                 return self.report(
                     Diagnostic::new(&codes::UNKNOWN_VARIABLE, message, span, "")
                         .help(format!("write `{}` alone", name.text)),
                 );
             }
-            let all = self.system.names.iter().map(|one| one.text.as_str());
+            let all = self.system.names.iter().map(|entry| entry.text.as_str());
             let diagnostic = unknown(&codes::UNKNOWN_VARIABLE, "variable", name, all);
             return self.report(diagnostic);
         };
@@ -359,7 +364,7 @@ impl<'a> Resolver<'a> {
         {
             self.reads.insert(id);
         }
-        let kinds = self.kinds_of(&who);
+        let kinds = self.kinds_of(&agent_ref);
         let lacking = kinds.iter().find(|kind| known.places[**kind].is_none());
         if let Some(kind) = lacking.copied() {
             let kind = &self.system.kinds[kind].name;
@@ -371,38 +376,41 @@ impl<'a> Resolver<'a> {
             let lacking = Diagnostic::new(&codes::LACKING_LINK, message, span, "").help(
                 "what is undefined is not true: as far as this matters, they neither hear nor are heard",
             );
-            if !self.diagnostics.iter().any(|one| one.message == lacking.message) {
+            if !self.diagnostics.iter().any(|other| other.message == lacking.message) {
                 self.diagnostics.push(lacking);
             }
         }
         let mut places = kinds.iter().map(|kind| &known.places[*kind]).chain(&known.places).flatten();
         self.check_indices(name, indices, places.next().map_or(0, |place| place.extents.len()));
-        Expr::Of(who, id, self.exprs(indices))
+        Expr::Of(agent_ref, id, self.exprs(indices))
     }
 
-    /// The kinds that an agent surely can be of; empty where that is known only in a run.
-    fn kinds_of(&self, who: &Who) -> Vec<KindId> {
-        match (who, self.setting) {
-            (Who::Bound(bound), _) => self.bound.get(*bound).map(|(_, kind)| *kind).into_iter().collect(),
-            (Who::First | Who::Second, Setting::Link(stigmergy)) => {
+    /// Returns the types that the referenced agent can have, or an empty list if they are known only at run
+    /// time.
+    fn kinds_of(&self, agent_ref: &AgentRef) -> Vec<KindId> {
+        match (agent_ref, self.setting) {
+            (AgentRef::Bound(bound), _) => {
+                self.bound.get(*bound).map(|(_, kind)| *kind).into_iter().collect()
+            }
+            (AgentRef::First | AgentRef::Second, Setting::Link(stigmergy)) => {
                 let kinds = self.system.kinds.enumerate();
                 let listing = kinds.filter(|(_, kind)| kind.stigmergies.contains(&stigmergy));
                 listing.map(|(id, _)| id).collect()
             }
-            (Who::First, Setting::Process(kind) | Setting::Where(kind, _)) => vec![kind],
-            (Who::Second, Setting::Where(_, kind)) => kind.into_iter().collect(),
-            (Who::Agent(number), _) => match number.as_ref() {
+            (AgentRef::First, Setting::Process(kind) | Setting::Where(kind, _)) => vec![kind],
+            (AgentRef::Second, Setting::Where(_, kind)) => kind.into_iter().collect(),
+            (AgentRef::Agent(number), _) => match number.as_ref() {
                 Expr::Number(number) => {
-                    let agent = usize::try_from(*number).ok().filter(|one| *one < self.system.agents.len());
+                    let agent = usize::try_from(*number).ok().filter(|id| *id < self.system.agents.len());
                     agent.map(|agent| self.system.agents.as_slice()[agent]).into_iter().collect()
                 }
                 _ => Vec::new(),
             },
-            (Who::First | Who::Second, _) => Vec::new(),
+            (AgentRef::First | AgentRef::Second, _) => Vec::new(),
         }
     }
 
-    /// Reports a wrong number of indices.
+    /// Reports an error unless there are exactly `wanted` indices.
     pub(super) fn check_indices(&mut self, name: &Ident, indices: &[ast::Expr], wanted: usize) {
         if indices.len() == wanted {
             return;

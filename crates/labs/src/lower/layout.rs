@@ -1,4 +1,5 @@
-//! Where every value is: parameters, kinds, agents, variables, tuples, cells and their initial values.
+//! The first phase of lowering. It evaluates parameters, numbers the agents, assigns cells to variables and
+//! tuples, and computes the initial values of the cells.
 
 use std::collections::BTreeMap;
 
@@ -17,21 +18,21 @@ use crate::model::{
     TupleId, Variable,
 };
 
-/// The most elements of an array.
+/// The maximum size of an array dimension.
 const MAX_ELEMENTS: i64 = 100_000;
 
-/// The words of memory for the place of a name in a kind.
+/// The words of memory needed to record the layout of one name in one agent type.
 const PLACE_WORDS: usize = 6;
 
-/// The sections of a file by what they are.
+/// The sections of a file, grouped by keyword.
 struct Sections<'a> {
     system: &'a SystemSection,
     stigmergies: Vec<&'a StigmergySection>,
-    /// In alphabetical order.
+    /// The `agent` sections, in alphabetical order.
     agents: Vec<&'a AgentSection>,
 }
 
-/// A system that has all but its processes and formulas; `None` where nothing can be laid out.
+/// Builds a system that lacks only its processes and formulas. Returns `None` if errors prevent the layout.
 pub(super) fn layout(
     file: &File,
     parameters: &Parameters,
@@ -75,9 +76,9 @@ fn sections<'a>(file: &'a File, diagnostics: &mut Vec<Diagnostic>) -> Option<Sec
             Section::Assume(_) | Section::Check(_) => {}
         }
     }
-    duplicates("the stigmergy", stigmergies.iter().map(|one| &one.name), diagnostics);
-    duplicates("the kind", agents.iter().map(|one| &one.name), diagnostics);
-    agents.sort_by(|one, other| one.name.text.cmp(&other.name.text));
+    duplicates("the stigmergy", stigmergies.iter().map(|section| &section.name), diagnostics);
+    duplicates("the kind", agents.iter().map(|section| &section.name), diagnostics);
+    agents.sort_by(|first, other| first.name.text.cmp(&other.name.text));
     let Some(system) = system else {
         let message = "there is no section `system`";
         diagnostics.push(
@@ -89,12 +90,12 @@ fn sections<'a>(file: &'a File, diagnostics: &mut Vec<Diagnostic>) -> Option<Sec
     Some(Sections { system, stigmergies, agents })
 }
 
-/// The first word of a section.
+/// Returns the span of the keyword of a `system` section.
 fn head(span: Span) -> Span {
     Span::new(span.start, span.start.saturating_add("system".len()).min(span.end))
 }
 
-/// The values of the parameters.
+/// Pairs each declared parameter with its value, and reports missing and unknown parameters.
 fn parameters(
     section: &SystemSection,
     given: &Parameters,
@@ -117,9 +118,9 @@ fn parameters(
             ),
         }
     }
-    let known = section.externs.iter().map(|one| one.text.strip_prefix('_').unwrap_or(&one.text));
+    let known = section.externs.iter().map(|ident| ident.text.strip_prefix('_').unwrap_or(&ident.text));
     for name in given.keys().filter(|name| !known.clone().any(|known| known == name.as_str())) {
-        let span = section.externs.first().map_or(head(section.span), |one| one.span);
+        let span = section.externs.first().map_or(head(section.span), |ident| ident.span);
         let ident = paramcheck_text::reading::Ident { text: name.clone(), span };
         diagnostics.push(unknown(&codes::UNKNOWN_PARAMETER, "parameter", &ident, known.clone()));
     }
@@ -135,7 +136,7 @@ struct Layout<'d> {
 
 impl Layout<'_> {
     fn constant(&mut self, expr: &ast::Expr, id: Option<usize>) -> Option<i64> {
-        // A literal costs nothing beyond its cell.
+        // A short literal costs nothing beyond its cell.
         self.work.spend(expr.span.end.saturating_sub(expr.span.start) / 8, expr.span, self.diagnostics)?;
         constant(expr, &self.system.parameters, id)
             .map_err(|diagnostic| self.diagnostics.push(*diagnostic))
@@ -155,14 +156,14 @@ impl Layout<'_> {
             }
             usize::try_from(extent).ok()
         });
-        // What is wrong is reported; the rest can be laid out all the same.
+        // The error has been reported. Use size 1, so that the layout can continue.
         extents.map(|extent| extent.unwrap_or(1)).collect()
     }
 
     fn environment(&mut self, section: &SystemSection) {
         duplicates(
             "the variable",
-            section.environment.iter().map(|one| &one.variable.name),
+            section.environment.iter().map(|declaration| &declaration.variable.name),
             self.diagnostics,
         );
         let mut offset: usize = 0;
@@ -176,7 +177,7 @@ impl Layout<'_> {
 
     fn stigmergies(&mut self, sections: &[&StigmergySection]) {
         let all = sections.iter().flat_map(|section| &section.tuples).flat_map(|tuple| &tuple.variables);
-        duplicates("the variable", all.map(|one| &one.name), self.diagnostics);
+        duplicates("the variable", all.map(|variable| &variable.name), self.diagnostics);
         for section in sections {
             let stigmergy = self
                 .system
@@ -186,20 +187,21 @@ impl Layout<'_> {
                 if tuple.variables.len() != tuple.initials.len() {
                     let (variables, values) = (tuple.variables.len(), tuple.initials.len());
                     let message = format!("{variables} variables and {values} initial values");
-                    let span = tuple.variables.first().map_or(section.span, |one| one.name.span);
-                    let last = tuple.variables.last().map_or(span, |one| one.name.span);
+                    let span = tuple.variables.first().map_or(section.span, |variable| variable.name.span);
+                    let last = tuple.variables.last().map_or(span, |variable| variable.name.span);
                     self.diagnostics.push(
                         Diagnostic::new(&codes::WRONG_NUMBER, message, span.to(last), "")
                             .help("a tuple has one initial value for each variable: `a, b: 0, 0`"),
                     );
                 }
-                let variables = tuple.variables.iter().map(|one| self.name(&one.name.text)).collect();
+                let variables =
+                    tuple.variables.iter().map(|variable| self.name(&variable.name.text)).collect();
                 self.system.tuples.push(Tuple { stigmergy, variables });
             }
         }
     }
 
-    /// The name, known or new.
+    /// Returns the ID of a variable name, adding the name if it is new.
     fn name(&mut self, text: &str) -> NameId {
         let names = &mut self.system.names;
         let new = || names.push(Name { text: text.to_owned(), places: IndexVec::new() });
@@ -222,7 +224,7 @@ impl Layout<'_> {
             };
             first += count;
             let kind = self.system.kinds.push(kind);
-            // Every name gets a place in every kind.
+            // Every name has an entry for every agent type.
             let System { names, environment, stigmergies, .. } = &self.system;
             let places = names.len() + section.interface.len() * (kind.index() + 1);
             let work = places * PLACE_WORDS + environment.len() + stigmergies.len();
@@ -257,18 +259,18 @@ impl Layout<'_> {
         Some(())
     }
 
-    /// How many agents there are of each kind.
+    /// Evaluates the number of agents of each type.
     fn counts<'a>(&mut self, sections: &Sections<'a>) -> BTreeMap<&'a str, usize> {
         duplicates(
             "the number of agents of",
-            sections.system.spawn.iter().map(|one| &one.kind),
+            sections.system.spawn.iter().map(|spawn| &spawn.kind),
             self.diagnostics,
         );
         let mut counts = BTreeMap::new();
         let mut agents: usize = 0;
         for spawn in &sections.system.spawn {
-            if !sections.agents.iter().any(|one| one.name.text == spawn.kind.text) {
-                let known = sections.agents.iter().map(|one| one.name.text.as_str());
+            if !sections.agents.iter().any(|agent| agent.name.text == spawn.kind.text) {
+                let known = sections.agents.iter().map(|agent| agent.name.text.as_str());
                 self.diagnostics.push(unknown(&codes::UNKNOWN_KIND, "kind", &spawn.kind, known));
                 continue;
             }
@@ -293,15 +295,15 @@ impl Layout<'_> {
         counts
     }
 
-    /// The stigmergies that a kind lists.
+    /// Resolves the stigmergies that an agent type lists.
     fn listed(&mut self, section: &AgentSection, sections: &Sections) -> Vec<StigmergyId> {
         duplicates("the stigmergy", &section.stigmergies, self.diagnostics);
         let mut listed = Vec::new();
         for name in &section.stigmergies {
-            match self.system.stigmergies.enumerate().find(|(_, one)| one.name == name.text) {
+            match self.system.stigmergies.enumerate().find(|(_, stigmergy)| stigmergy.name == name.text) {
                 Some((id, _)) => listed.push(id),
                 None => {
-                    let known = sections.stigmergies.iter().map(|one| one.name.text.as_str());
+                    let known = sections.stigmergies.iter().map(|stigmergy| stigmergy.name.text.as_str());
                     self.diagnostics.push(unknown(&codes::UNKNOWN_STIGMERGY, "stigmergy", name, known));
                 }
             }
@@ -309,14 +311,14 @@ impl Layout<'_> {
         listed
     }
 
-    /// Attributes and copies of stigmergic variables of a kind.
+    /// Lays out the attributes of an agent type and its copies of stigmergic variables.
     fn variables(&mut self, kind: KindId, section: &AgentSection, sections: &Sections) {
         let mut all: Vec<(&ast::Variable, Option<TupleId>)> =
-            section.interface.iter().map(|one| (&one.variable, None)).collect();
+            section.interface.iter().map(|declaration| (&declaration.variable, None)).collect();
         for (id, tuple) in self.held(kind, sections) {
             all.extend(tuple.variables.iter().map(|variable| (variable, Some(id))));
         }
-        let environment = sections.system.environment.iter().map(|one| &one.variable.name);
+        let environment = sections.system.environment.iter().map(|declaration| &declaration.variable.name);
         let own = all.iter().map(|(variable, _)| &variable.name);
         duplicates("the variable", environment.chain(own), self.diagnostics);
         let mut offset: usize = 0;
@@ -338,7 +340,7 @@ impl Layout<'_> {
         self.system.kinds[kind].cells = offset;
     }
 
-    /// The initial values of all cells, and a place for every name in every kind.
+    /// Computes the initial values of all cells, and gives every name an entry for every agent type.
     fn initial(&mut self, sections: &Sections) -> Option<()> {
         let kinds = self.system.kinds.len();
         for name in self.system.names.iter_mut() {
@@ -358,7 +360,8 @@ impl Layout<'_> {
                 if self.work.is_spent() {
                     return None;
                 }
-                let own = section.interface.iter().map(|one| (&one.variable, &one.initial));
+                let own =
+                    section.interface.iter().map(|declaration| (&declaration.variable, &declaration.initial));
                 let copies = held.iter().flat_map(|(_, tuple)| tuple.variables.iter().zip(&tuple.initials));
                 for (variable, initial) in own.chain(copies) {
                     self.add_initial(variable, initial, Some(agent.index()));
@@ -368,14 +371,14 @@ impl Layout<'_> {
         Some(())
     }
 
-    /// The tuples of which agents of a kind have copies.
+    /// Returns the tuples that agents of type `kind` have copies of.
     fn held<'a>(&self, kind: KindId, sections: &Sections<'a>) -> Vec<(TupleId, &'a ast::Tuple)> {
         let System { tuples, kinds, .. } = &self.system;
         let all = tuples.indices().zip(sections.stigmergies.iter().flat_map(|section| &section.tuples));
         all.filter(|(id, _)| kinds[kind].stigmergies.contains(&tuples[*id].stigmergy)).collect()
     }
 
-    /// Adds the initial values of the cells of one variable.
+    /// Appends the initial values of the cells of one variable.
     fn add_initial(&mut self, variable: &ast::Variable, initial: &ast::Initial, id: Option<usize>) {
         let size = self.extents(variable).iter().product();
         let values = match initial {

@@ -1,4 +1,4 @@
-//! Messages about names: unknown, defined twice.
+//! Diagnostics for unknown and duplicate names.
 
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
 use paramcheck_text::diagnostic::{Code, Diagnostic};
@@ -6,7 +6,8 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use rustc_hash::FxHashMap;
 
-/// An unknown name, the one it is probably a slip of, or else those that are there.
+/// Builds the diagnostic for an unknown name. It suggests a similar name if there is one, and otherwise lists
+/// the known names.
 pub(super) fn unknown<'n>(
     code: Code,
     what: &str,
@@ -18,7 +19,7 @@ pub(super) fn unknown<'n>(
     if let Some(near) = nearest(&name.text, known.clone()) {
         return diagnostic.help(format!("did you mean `{near}`?"));
     }
-    /// So many are listed.
+    /// The maximum number of names that the diagnostic lists.
     const MAX_LISTED: usize = 12;
     let mut listed: Vec<&str> = known.collect();
     listed.sort_unstable();
@@ -26,14 +27,14 @@ pub(super) fn unknown<'n>(
     match listed.len() {
         0 => diagnostic.help(format!("there is no {what} here")),
         count @ 1..=MAX_LISTED => {
-            let list = listed.iter().map(|one| format!("`{one}`")).collect::<Vec<_>>().join(", ");
+            let list = listed.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
             diagnostic.help(if count == 1 { format!("there is {list}") } else { format!("there are {list}") })
         }
         _ => diagnostic,
     }
 }
 
-/// Reports the names that were there before.
+/// Reports each name that repeats an earlier one.
 pub(super) fn duplicates<'n>(
     what: &str,
     names: impl IntoIterator<Item = &'n Ident>,

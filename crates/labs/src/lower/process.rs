@@ -1,4 +1,4 @@
-//! Processes: definitions kind by kind, guards, actions.
+//! Lowering of process definitions, guards and actions, one agent type at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,17 +18,17 @@ use crate::model::{
     Statement, System, Target,
 };
 
-/// The process that runs.
+/// The name of the process that an agent starts with.
 pub(super) const BEHAVIOR: &str = "Behavior";
 
-/// All processes of a system.
+/// The lowered processes of a system.
 #[derive(Default)]
 pub(super) struct Behaviors {
     processes: IndexVec<ProcessId, Process>,
     definitions: IndexVec<DefinitionId, Definition>,
     guards: IndexVec<GuardId, Guard>,
     actions: IndexVec<ActionId, Action>,
-    /// Per kind what its agents do.
+    /// The `Behavior` definition of each agent type.
     behavior: Vec<DefinitionId>,
 }
 
@@ -44,25 +44,33 @@ impl Behaviors {
     }
 }
 
-/// The processes of all kinds.
+/// Lowers the processes of all agent types.
 pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diagnostic>) -> Behaviors {
     let (mut common, mut own): (&[_], BTreeMap<&str, &[_]>) = Default::default();
     for section in &file.sections {
         match section {
             Section::System(section) => {
-                duplicates("the process", section.definitions.iter().map(|one| &one.name), diagnostics);
+                duplicates(
+                    "the process",
+                    section.definitions.iter().map(|definition| &definition.name),
+                    diagnostics,
+                );
                 common = &section.definitions;
             }
             Section::Agent(section) => {
-                duplicates("the process", section.definitions.iter().map(|one| &one.name), diagnostics);
+                duplicates(
+                    "the process",
+                    section.definitions.iter().map(|definition| &definition.name),
+                    diagnostics,
+                );
                 own.insert(&section.name.text, &section.definitions);
             }
             Section::Stigmergy(_) | Section::Assume(_) | Section::Check(_) => {}
         }
     }
-    // An error is reported for a kind that keeps this behavior.
+    // A placeholder. An agent type that does not replace it is reported as an error.
     let behavior = vec![DefinitionId::new(0); system.kinds.len()];
-    let mut made = Behaviors { behavior, ..Behaviors::default() };
+    let mut lowered = Behaviors { behavior, ..Behaviors::default() };
     let kinds: BTreeMap<&str, KindId> =
         system.kinds.enumerate().map(|(id, kind)| (&*kind.name, id)).collect();
     let (named, mut work) = (by_name(common), Work::default());
@@ -80,53 +88,56 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
                 known: Vec::new(),
                 ids: BTreeMap::new(),
                 work: &mut work,
-                made: &mut made,
+                lowered: &mut lowered,
                 diagnostics,
             };
             lowering.kind(&section.name);
         }
     }
-    for (id, definition) in made.definitions.enumerate().filter(|(_, one)| one.name == BEHAVIOR) {
-        made.behavior[definition.kind.index()] = id;
+    for (id, definition) in
+        lowered.definitions.enumerate().filter(|(_, definition)| definition.name == BEHAVIOR)
+    {
+        lowered.behavior[definition.kind.index()] = id;
     }
-    made
+    lowered
 }
 
-/// Definitions by name.
+/// Process definitions, keyed by name.
 type Named<'a> = BTreeMap<&'a str, &'a ast::Definition>;
 
-/// Of two definitions with one name, the first is kept.
+/// Indexes `definitions` by name. If two have the same name, the first is kept.
 fn by_name(definitions: &[ast::Definition]) -> Named<'_> {
-    definitions.iter().rev().map(|one| (one.name.text.as_str(), one)).collect()
+    definitions.iter().rev().map(|definition| (definition.name.text.as_str(), definition)).collect()
 }
 
-/// Lowers the processes of a kind.
+/// Lowers the processes of one agent type.
 struct Lowering<'a> {
     system: &'a System,
     kind: KindId,
     own: &'a [ast::Definition],
     common: &'a [ast::Definition],
-    /// The kind's own definitions, then those of the system.
+    /// The definitions of the agent type, then those of the `system` section.
     named: [&'a Named<'a>; 2],
-    /// The definitions made or to be made, with their trees.
+    /// The worklist of definitions, with their syntax trees. Entries stay after they are lowered.
     known: Vec<(DefinitionId, &'a ast::Definition)>,
-    /// The same, by the address of their trees.
+    /// The IDs in `known`, keyed by the address of their syntax tree.
     ids: BTreeMap<*const ast::Definition, DefinitionId>,
     work: &'a mut Work,
-    made: &'a mut Behaviors,
+    lowered: &'a mut Behaviors,
     diagnostics: &'a mut Vec<Diagnostic>,
 }
 
 impl<'a> Lowering<'a> {
     fn kind(&mut self, name: &Ident) {
-        if !self.own.iter().any(|one| one.name.text == BEHAVIOR) {
+        if !self.own.iter().any(|definition| definition.name.text == BEHAVIOR) {
             let message = format!("the kind `{}` has no process `{BEHAVIOR}`", name.text);
             self.diagnostics.push(
                 Diagnostic::new(&codes::NO_BEHAVIOR, message, name.span, "")
                     .help(format!("it says what its agents do: `{BEHAVIOR} = …`")),
             );
         }
-        // All of the agent's own, called or not: their errors are errors. Of the system's those that are called.
+        // Lower every definition of the agent type, so that errors in unused ones are reported too.
+        // Definitions of the `system` section are lowered only if they are called.
         for definition in self.own {
             self.definition(definition);
         }
@@ -137,19 +148,19 @@ impl<'a> Lowering<'a> {
                 return;
             }
             let body = self.process(&definition.body);
-            self.made.definitions[id].body = body;
+            self.lowered.definitions[id].body = body;
             next += 1;
         }
     }
 
-    /// The definition, known or to be made.
+    /// Returns the ID of a definition, adding it to the worklist if it is new.
     fn definition(&mut self, definition: &'a ast::Definition) -> DefinitionId {
         if let Some(id) = self.ids.get(&std::ptr::from_ref(definition)) {
             return *id;
         }
         let name = definition.name.text.clone();
-        // The body is made later.
-        let id = self.made.definitions.push(Definition { name, kind: self.kind, body: ProcessId::new(0) });
+        // The body is filled in later.
+        let id = self.lowered.definitions.push(Definition { name, kind: self.kind, body: ProcessId::new(0) });
         self.known.push((id, definition));
         self.ids.insert(std::ptr::from_ref(definition), id);
         id
@@ -160,12 +171,12 @@ impl<'a> Lowering<'a> {
     }
 
     fn process(&mut self, process: &ast::Process) -> ProcessId {
-        let made = match &process.kind {
+        let lowered = match &process.kind {
             ProcessKind::Parallel(parts) => Process::Parallel(self.processes(parts)),
             ProcessKind::Choice(parts) => Process::Choice(self.processes(parts)),
             ProcessKind::Sequence(parts) => Process::Sequence(self.processes(parts)),
             ProcessKind::Guarded { guard, is_conditional, body } => {
-                self.warn_of_swallowed(process.span, body);
+                self.warn_about_wide_guard(process.span, body);
                 let guard = self.guard(guard);
                 Process::Guarded { guard, is_conditional: *is_conditional, body: self.process(body) }
             }
@@ -177,24 +188,24 @@ impl<'a> Lowering<'a> {
             ProcessKind::Skip => Process::Act(self.action(process, &[])),
             ProcessKind::Nil => Process::Nil,
             ProcessKind::Call(name) => self.called(name).map_or(Process::Nil, Process::Call),
-            ProcessKind::Parenthesised(inner) => return self.process(inner),
+            ProcessKind::Parenthesized(inner) => return self.process(inner),
         };
-        self.made.processes.push(made)
+        self.lowered.processes.push(lowered)
     }
 
     fn called(&mut self, name: &Ident) -> Option<DefinitionId> {
         if let Some(definition) = self.named.iter().find_map(|named| named.get(name.text.as_str()).copied()) {
             return Some(self.definition(definition));
         }
-        // Looking for a similar name compares it with all others.
+        // The search for a similar name compares it with every definition.
         self.work.spend(self.own.len() + self.common.len(), name.span, self.diagnostics)?;
-        let known = self.own.iter().chain(self.common).map(|one| one.name.text.as_str());
+        let known = self.own.iter().chain(self.common).map(|definition| definition.name.text.as_str());
         self.diagnostics.push(unknown(&codes::UNKNOWN_PROCESS, "process", name, known));
         None
     }
 
-    /// What an arrow takes although it may not be intended.
-    fn warn_of_swallowed(&mut self, span: Span, body: &ast::Process) {
+    /// Warns if a guard covers a whole choice or parallel composition, which the author may not intend.
+    fn warn_about_wide_guard(&mut self, span: Span, body: &ast::Process) {
         let message = match &body.kind {
             ProcessKind::Choice(_) => {
                 "the guard is in front of all alternatives of `++`, not of the first alone"
@@ -212,7 +223,7 @@ impl<'a> Lowering<'a> {
         let mut resolver = Resolver::new(self.system, Setting::Process(self.kind), self.diagnostics);
         let condition = resolver.expr(guard);
         let reads = resolver.reads.into_iter().collect();
-        self.made.guards.push(Guard { span: guard.span, condition, reads })
+        self.lowered.guards.push(Guard { span: guard.span, condition, reads })
     }
 
     fn action(&mut self, process: &ast::Process, statements: &[ast::Statement]) -> ActionId {
@@ -224,11 +235,11 @@ impl<'a> Lowering<'a> {
         let statements = statements.iter().filter_map(|statement| lowering.statement(statement)).collect();
         let ActionLowering { resolver, locals, writes, .. } = lowering;
         let [reads, writes] = [resolver.reads, writes].map(|names| names.into_iter().collect());
-        self.made.actions.push(Action { span, statements, locals, reads, writes })
+        self.lowered.actions.push(Action { span, statements, locals, reads, writes })
     }
 }
 
-/// The locals that a statement sets.
+/// Returns the names of the locals that `statement` assigns.
 fn locals_of(statement: &ast::Statement) -> impl Iterator<Item = &str> {
     let (assigned, picked) = match statement {
         ast::Statement::Assign(assignment) if assignment.arrow == Arrow::Local => {
@@ -240,13 +251,13 @@ fn locals_of(statement: &ast::Statement) -> impl Iterator<Item = &str> {
     assigned.iter().map(|target| target.name.text.as_str()).chain(picked)
 }
 
-/// Lowers an action.
+/// Lowers the statements of one action.
 struct ActionLowering<'a> {
     resolver: Resolver<'a>,
     kind: KindId,
     is_block: bool,
     locals: usize,
-    /// The variables of stigmergies that are assigned.
+    /// The stigmergic variables that the action assigns.
     writes: BTreeSet<NameId>,
 }
 
@@ -277,7 +288,7 @@ impl ActionLowering<'_> {
             targets.iter().map(|target| self.target(target, assignment)).collect();
         self.check_twice(assignment, &targets);
         if *arrow == Arrow::Local {
-            // From here on they can be read.
+            // Later statements may read these locals.
             for (written, target) in assignment.targets.iter().zip(&targets) {
                 let is_known = self.resolver.locals.iter().any(|(name, _)| *name == written.name.text);
                 if !is_known && let Some(Target::Local(at)) = target {
@@ -291,9 +302,10 @@ impl ActionLowering<'_> {
 
     fn target(&mut self, target: &ast::Target, assignment: &Assignment) -> Option<Target> {
         let name = &target.name;
-        let environment = self.resolver.system.environment.iter().position(|one| one.name == name.text);
-        let of_agents = self.resolver.system.names.iter().find(|one| one.text == name.text);
-        let own = of_agents.and_then(|one| one.places[self.kind].as_ref());
+        let environment =
+            self.resolver.system.environment.iter().position(|variable| variable.name == name.text);
+        let of_agents = self.resolver.system.names.iter().find(|entry| entry.text == name.text);
+        let own = of_agents.and_then(|entry| entry.places[self.kind].as_ref());
         let fits = match (environment, own, of_agents) {
             (Some(_), _, _) => Some(Arrow::Environment),
             (None, Some(place), _) if place.tuple.is_some() => Some(Arrow::Stigmergy),
@@ -307,7 +319,7 @@ impl ActionLowering<'_> {
             if is_local {
                 self.report_arrow(assignment, name, Arrow::Local, "a local of the block");
             } else {
-                // Reports what is known of the name.
+                // The lookup fails and reports the appropriate error.
                 self.resolver.own(self.kind, name);
             }
             return None;
@@ -335,7 +347,7 @@ impl ActionLowering<'_> {
                 let (wanted, tuple) = (place.extents.len(), place.tuple);
                 let indices = indices(self, wanted);
                 let (id, _) =
-                    self.resolver.system.names.enumerate().find(|(_, one)| one.text == name.text)?;
+                    self.resolver.system.names.enumerate().find(|(_, entry)| entry.text == name.text)?;
                 if tuple.is_some() {
                     self.writes.insert(id);
                 }
@@ -384,7 +396,7 @@ impl ActionLowering<'_> {
         );
     }
 
-    /// Reports variables that are assigned twice at once.
+    /// Reports variables that occur twice on the left-hand side of one assignment.
     fn check_twice(&mut self, assignment: &Assignment, targets: &[Option<Target>]) {
         for (position, target) in targets.iter().enumerate() {
             let name = &assignment.targets[position].name;
@@ -445,7 +457,7 @@ impl ActionLowering<'_> {
     }
 }
 
-/// What an arrow assigns.
+/// Describes the variables that `arrow` assigns.
 fn assigned_by(arrow: Arrow) -> &'static str {
     match arrow {
         Arrow::Attribute => "attributes",

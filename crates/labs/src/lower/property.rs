@@ -1,4 +1,4 @@
-//! Assumptions and properties.
+//! Lowering of assumptions and properties.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
@@ -8,7 +8,7 @@ use super::expression::{Resolver, Setting};
 use crate::ast;
 use crate::model::{Assumption, Expr, Modality, Property, System, Within};
 
-/// What holds in every initial state.
+/// Lowers a constraint on the initial states.
 pub(super) fn assumption(
     system: &System,
     assumption: &ast::Assumption,
@@ -18,7 +18,7 @@ pub(super) fn assumption(
     Assumption { name: assumption.name.text.clone(), formula }
 }
 
-/// A question.
+/// Lowers a property. Returns `None` if its name is taken or its LTL formula cannot be lowered.
 pub(super) fn property(
     system: &System,
     property: &ast::Property,
@@ -47,13 +47,19 @@ pub(super) fn property(
         Modality::Ltl(_) => Expr::Number(1),
         _ => formula(system, &property.formula, diagnostics),
     };
-    if system.properties.iter().any(|one| one.name == property.name.text) {
+    if system.properties.iter().any(|known| known.name == property.name.text) {
         let message = format!("the property `{}` is in the file", property.name.text);
         diagnostics.push(Diagnostic::new(&codes::DUPLICATE, message, property.name.span, ""));
         return None;
     }
-    let demand = Span::new(property.name.span.end, property.formula.span.end);
-    Some(Property { name: property.name.text.clone(), modality, formula, span: property.name.span, demand })
+    let body_span = Span::new(property.name.span.end, property.formula.span.end);
+    Some(Property {
+        name: property.name.text.clone(),
+        modality,
+        formula,
+        span: property.name.span,
+        body_span,
+    })
 }
 
 fn formula(system: &System, formula: &ast::Expr, diagnostics: &mut Vec<Diagnostic>) -> Expr {

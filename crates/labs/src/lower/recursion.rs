@@ -1,9 +1,8 @@
-//! Recursion that has no meaning, or no bound: a process that calls itself before it acts, or that leaves more
-//! and more to do behind.
+//! Rejects unguarded and unbounded recursion.
 //!
-//! The rules for processes are inductive, so `P = P ++ a` would never be unfolded; and `P = a; P; b` has infinitely
-//! many residual processes. Both are cycles of calls: the first of calls in front, the second of any calls with
-//! one that is not at the end.
+//! The process rules are inductive, so unfolding the unguarded `P = P ++ a` would never end. The unbounded
+//! `P = a; P; b` has infinitely many residual processes. Both are cycles in the call graph. In the first, no
+//! step precedes any of the calls. In the second, at least one call is not in tail position.
 
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::meaning as codes;
@@ -14,21 +13,21 @@ use paramcheck_text::source::Span;
 use crate::ast::{File, Section};
 use crate::model::{DefinitionId, Process, ProcessId, System};
 
-/// A call in a body.
+/// A call in the body of a definition.
 #[derive(Clone, Copy)]
 struct Call {
     to: DefinitionId,
     at: Position,
 }
 
-/// The position of a process in a body.
+/// The position of a subprocess in the body of a definition.
 #[derive(Clone, Copy)]
 struct Position {
     is_first: bool,
     is_last: bool,
 }
 
-/// Reports recursion that has no meaning.
+/// Reports definitions with unguarded or unbounded recursion.
 pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnostic>) {
     let calls: IndexVec<DefinitionId, Vec<Call>> = system
         .definitions
@@ -39,7 +38,7 @@ pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnost
             calls
         })
         .collect();
-    // On a cycle of calls in front: the call leads to the same component.
+    // A call lies on a cycle if caller and callee are in the same strongly connected component.
     let in_front = cycles(&calls, |call| call.at.is_first);
     let any = cycles(&calls, |_| true);
     for (id, all) in calls.enumerate() {
@@ -55,7 +54,8 @@ pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnost
     }
 }
 
-/// Per definition its strongly connected component by the calls that are `wanted`.
+/// Returns the strongly connected component of each definition, in the graph of the calls that satisfy
+/// `wanted`.
 fn cycles(calls: &IndexVec<DefinitionId, Vec<Call>>, wanted: impl Fn(&Call) -> bool) -> Vec<u32> {
     let targets = |all: &Vec<Call>| {
         let wanted = all.iter().filter(|call| wanted(call));
@@ -65,7 +65,7 @@ fn cycles(calls: &IndexVec<DefinitionId, Vec<Call>>, wanted: impl Fn(&Call) -> b
     components(graph.len(), |node| &graph[node])
 }
 
-/// The calls of a process that is `at` this position.
+/// Appends the calls in `process`, which is at position `at`, to `calls`.
 fn collect(system: &System, process: ProcessId, at: Position, calls: &mut Vec<Call>) {
     let Position { is_first, is_last } = at;
     match &system.processes[process] {
@@ -107,8 +107,8 @@ fn report(
         Section::System(section) => Some(&section.definitions),
         _ => None,
     });
-    let named = own.chain(common).flatten().find(|one| one.name.text == definition.name);
-    let span = named.map_or(Span::default(), |one| one.name.span);
+    let named = own.chain(common).flatten().find(|tree| tree.name.text == definition.name);
+    let span = named.map_or(Span::default(), |tree| tree.name.span);
     let message = format!("`{}` {what}", definition.name);
     diagnostics.push(Diagnostic::new(code, message, span, "").help(help));
 }

@@ -1,4 +1,5 @@
-//! Temporal formulas: conditions become atoms, and quantifiers over formulas become conjunctions and disjunctions.
+//! Lowering of LTL formulas. Conditions become atoms, and quantifiers over temporal formulas are expanded
+//! into conjunctions and disjunctions.
 
 use std::convert::Infallible;
 
@@ -11,18 +12,19 @@ use super::expression::{Resolver, Setting};
 use crate::ast::{self, ExprKind};
 use crate::model::{AgentId, BoundCondition, Expr, KindId, System, Temporal};
 
-/// The most operators and atoms of a formula whose quantifiers are written out.
+/// The maximum number of operators and atoms in a formula after its quantifiers are expanded.
 const MAX_PARTS: usize = 10_000;
 
 /// An atom of a formula whose names are resolved, but whose quantifiers are not expanded yet.
 enum Part {
     /// The condition with this index.
     Condition(usize),
-    /// A quantifier (whether it is universal, and its kind) and its body.
+    /// A quantified formula: whether the quantifier is universal, the agent type, and the body.
     Quantified(bool, KindId, Box<Formula<Part>>),
 }
 
-/// The formula behind `ltl`; `None`, with the reason reported, if it has no meaning.
+/// Lowers the formula after `ltl`. Returns `None` after reporting an unknown agent type or an oversized
+/// formula.
 pub(super) fn temporal(
     system: &System,
     expr: &ast::Expr,
@@ -58,7 +60,7 @@ fn resolved(
     conditions: &mut Vec<Expr>,
 ) -> Option<Formula<Part>> {
     match &expr.kind {
-        // The parser allows no observations.
+        // The parser rejects observations.
         ExprKind::Temporal(formula) => {
             formula.try_map(&mut |atom| resolved(resolver, atom, conditions).ok_or(()), &mut |_| Err(())).ok()
         }
@@ -86,7 +88,7 @@ fn resolved(
     }
 }
 
-/// The number of operators and atoms after expansion, not counting the quantifiers.
+/// Returns the number of operators and atoms after expansion, not counting the quantifiers.
 fn expanded_size(system: &System, formula: &Formula<Part>) -> usize {
     match formula {
         Formula::Atom(Part::Quantified(_, kind, body)) => {
@@ -96,7 +98,7 @@ fn expanded_size(system: &System, formula: &Formula<Part>) -> usize {
     }
 }
 
-/// Expands the quantifiers. `atom` numbers a condition together with the agents that are bound around it.
+/// Expands the quantifiers. `atom` returns the atom for a condition and the agents bound to its variables.
 fn expanded(
     system: &System,
     formula: &Formula<Part>,
@@ -112,6 +114,6 @@ fn expanded(
             if *is_universal { Formula::And(each.collect()) } else { Formula::Or(each.collect()) }
         }
     };
-    let Ok(formula) = formula.try_map(&mut |one| Ok::<_, Infallible>(part(one)), &mut |_| Ok(Atom(0)));
+    let Ok(formula) = formula.try_map(&mut |leaf| Ok::<_, Infallible>(part(leaf)), &mut |_| Ok(Atom(0)));
     formula
 }

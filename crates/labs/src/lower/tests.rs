@@ -4,7 +4,7 @@ use crate::model::{Initial, Process, System};
 use crate::{Parameters, load};
 
 fn codes(text: &str) -> Vec<&'static str> {
-    load(text, &Parameters::new()).diagnostics.iter().map(|one| one.code.id).collect()
+    load(text, &Parameters::new()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
 fn system(text: &str) -> System {
@@ -13,7 +13,7 @@ fn system(text: &str) -> System {
     loaded.system.expect("it has a meaning")
 }
 
-/// The indented text behind a line.
+/// Returns the indented block that follows the line `head`.
 fn example(explanation: &str, head: &str) -> String {
     let lines = explanation.lines().skip_while(|line| *line != head).skip(1);
     let lines = lines.take_while(|line| line.is_empty() || line.starts_with("    "));
@@ -21,8 +21,8 @@ fn example(explanation: &str, head: &str) -> String {
 }
 
 #[test]
-fn the_examples_of_the_codes_show_them() {
-    // What these say is found when a question is asked.
+fn each_code_is_caused_by_its_wrong_example_only() {
+    // These errors are detected only when a property is checked.
     let later = [meaning::NO_INITIAL_STATE.id, meaning::OUT_OF_RANGE.id];
     for code in meaning::ALL.iter().filter(|code| !later.contains(&code.id)) {
         assert_eq!(codes(&example(code.explanation, "Wrong:")), [code.id], "{}", code.explanation);
@@ -58,19 +58,19 @@ fn cells_are_laid_out_agent_by_agent() {
 }
 
 #[test]
-fn definitions_of_the_system_are_there_once_per_kind_that_calls_them() {
+fn shared_definitions_are_copied_for_each_calling_agent_type() {
     let text = "system { spawn = A: 1, B: 1  Step = x <- 1; Step }
         agent A { interface = x: 0  Behavior = Step }
         agent B { interface = y: 0; x: 0  Behavior = y <- 1; Step }
         agent C { Behavior = Nil }";
     let system = system(text);
-    let steps: Vec<_> = system.definitions.iter().filter(|one| one.name == "Step").collect();
+    let steps: Vec<_> = system.definitions.iter().filter(|definition| definition.name == "Step").collect();
     assert_eq!(steps.len(), 2);
-    assert!(steps.iter().all(|one| matches!(system.processes[one.body], Process::Sequence(_))));
+    assert!(steps.iter().all(|definition| matches!(system.processes[definition.body], Process::Sequence(_))));
 }
 
 #[test]
-fn recursion_needs_a_step_and_an_end() {
+fn recursion_must_be_guarded_and_in_tail_position() {
     let behavior = |body: &str| {
         codes(&format!(
             "system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {body}  P = x <- 1 }}"
@@ -90,7 +90,7 @@ fn recursion_needs_a_step_and_an_end() {
 }
 
 #[test]
-fn parameters_are_numbers_of_the_call() {
+fn parameters_take_the_given_values() {
     let text = "system { extern = _n, _m  spawn = A: _n } agent A { interface = x: 0.._m  Behavior = Skip }";
     let given = |all: &[(&str, i64)]| -> Parameters {
         all.iter().map(|(name, value)| ((*name).to_owned(), *value)).collect()
@@ -99,6 +99,6 @@ fn parameters_are_numbers_of_the_call() {
     let system = loaded.system.expect("it has a meaning");
     assert_eq!((system.agents.len(), system.initial[1].count()), (2, 4));
     let loaded = load(text, &given(&[("n", 2), ("k", 4)]));
-    let found: Vec<&str> = loaded.diagnostics.iter().map(|one| one.code.id).collect();
+    let found: Vec<&str> = loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();
     assert_eq!(found, ["E0715", "E0714"]);
 }

@@ -1,35 +1,37 @@
-//! The expressions in statements and properties, and the functions of a C program, `$f(…)`, that they call.
+//! Iterates over the expressions in statements and properties, and finds calls of external C functions,
+//! `$f(…)`.
 
 use super::{Action, Expr, Modality, Property, Statement, System, Target, Within};
 use paramcheck_text::source::Span;
 
 impl System {
-    /// A function of a C program that is called, and the place of the guard, action or property that does; a
-    /// link and an assumption have none.
+    /// Returns the name of an external C function that the system calls, with the span of the calling guard,
+    /// action or property. Link predicates and assumptions have no span.
     pub fn foreign(&self) -> Option<(&str, Option<Span>)> {
         let guards = self.guards.iter().map(|guard| (guard.span, in_expr(&guard.condition)));
         let actions = self.actions.iter().map(|action| (action.span, in_action(action)));
         let properties = self.properties.iter().map(|property| (property.span, property.foreign()));
         let placed = guards.chain(actions).chain(properties);
         let placed = placed.filter_map(|(span, found)| Some((found?, Some(span))));
-        let links = self.stigmergies.iter().map(|one| &one.link);
-        let assumptions = self.assumptions.iter().map(|one| &one.formula);
+        let links = self.stigmergies.iter().map(|stigmergy| &stigmergy.link);
+        let assumptions = self.assumptions.iter().map(|assumption| &assumption.formula);
         let others = links.chain(assumptions).filter_map(|expr| Some((in_expr(expr)?, None)));
         placed.chain(others).next()
     }
 }
 
 impl Property {
-    /// A function of a C program that is called.
+    /// Returns the name of an external C function that the property calls, if any.
     pub fn foreign(&self) -> Option<&str> {
         match &self.modality {
-            // A condition under a quantifier without agents is not an atom.
+            // Search the conditions, not the atoms: a condition under a quantifier over no agents yields no
+            // atom.
             Modality::Ltl(temporal) => temporal.conditions.iter().find_map(in_expr),
             _ => self.formulas().find_map(in_expr),
         }
     }
 
-    /// Its formula, and then the conditions of its modality.
+    /// Returns the formula, followed by the conditions of the modality.
     pub fn formulas(&self) -> impl Iterator<Item = &Expr> {
         let conditions = match &self.modality {
             Modality::Scope { opens, closes, within, .. } => {
@@ -43,14 +45,14 @@ impl Property {
 }
 
 impl Within {
-    /// The first condition of `precedes`.
+    /// Returns the left operand of `precedes`.
     pub fn first(&self) -> Option<&Expr> {
         if let Within::Precedes(first) = self { Some(first) } else { None }
     }
 }
 
 impl Statement {
-    /// Its indices, values and conditions, in the order of evaluation.
+    /// Returns the statement's indices, values and conditions, in evaluation order.
     pub fn expressions(&self) -> Vec<&Expr> {
         match self {
             Statement::Assign(all) => {
@@ -62,7 +64,7 @@ impl Statement {
 }
 
 impl Target {
-    /// Its indices, if it is an element of an array.
+    /// Returns the array indices. A scalar has none.
     pub fn indices(&self) -> &[Expr] {
         match self {
             Target::Environment(_, indices) | Target::Own(_, indices) => indices,

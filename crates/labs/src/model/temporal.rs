@@ -1,37 +1,37 @@
-//! A formula of linear temporal logic about agents, with its quantifiers over formulas expanded.
+//! LTL formulas about agents, in which quantifiers over temporal subformulas have been expanded.
 
 use paramcheck_temporal::formula::{Atom, Formula, Unary};
 
 use super::{AgentId, Expr};
 
-/// What stands behind `ltl`.
+/// The formula of an `ltl` property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Temporal {
-    /// The formula; its atoms are numbered as [`Temporal::atoms`] gives them.
+    /// The formula. Its atoms are numbered in the order of [`Temporal::atoms`].
     pub formula: Formula<Atom>,
-    /// The formula on one line, with the parentheses that show how it was read.
+    /// The formula on one line, with parentheses that show how it was parsed.
     pub(crate) text: String,
-    /// The conditions as they are written, each once.
+    /// The distinct conditions, before quantifiers are expanded.
     pub(crate) conditions: Vec<Expr>,
     pub(crate) atoms: Vec<BoundCondition>,
 }
 
-/// An atom: a condition with agents for its quantified variables.
+/// An atom: a condition, with an agent for each of its bound variables.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct BoundCondition {
-    /// The position in [`Temporal::conditions`].
+    /// The index into [`Temporal::conditions`].
     pub(crate) condition: usize,
-    /// The agents, the outermost first.
+    /// The bound agents, outermost first.
     pub(crate) bound: Vec<AgentId>,
 }
 
 impl Temporal {
-    /// Per atom its condition, and the agents that are bound around it.
+    /// Returns the condition of each atom and the agents bound to its variables.
     pub fn atoms(&self) -> impl Iterator<Item = (&Expr, &[AgentId])> {
         self.atoms.iter().map(|atom| (&self.conditions[atom.condition], atom.bound.as_slice()))
     }
 
-    /// Whether it has `X`. Without, it can't see steps that change nothing (Lamport 1983).
+    /// Whether the formula contains `X`. A formula without `X` is invariant under stuttering (Lamport 1983).
     pub fn counts_steps(&self) -> bool {
         fn has_next(formula: &Formula<Atom>) -> bool {
             matches!(formula, Formula::Unary(Unary::Next, _)) || formula.parts().any(has_next)

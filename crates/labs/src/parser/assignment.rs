@@ -1,6 +1,6 @@
-//! Assignments, and the statements of blocks.
+//! Parses assignments and the statements of blocks.
 
-use super::expression::{Place, Scope, condition, indices, number};
+use super::expression::{Context, Scope, condition, indices, number};
 use super::input::{
     Form, Input, LabsInput, ParseResult, close, extra_separator, missing_semicolon, name, wrong_separator,
 };
@@ -12,39 +12,40 @@ use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::{Spelled, shortened};
 use paramcheck_text::source::Span;
 
-/// Whether an assignment is next, and no guard.
+/// Whether an assignment, rather than a guard, starts at `input`.
 pub(crate) fn is_next(input: Input<'_>) -> bool {
     let is_word = matches!(input.kind(), TokenKind::Keyword(_));
-    if !input.at_form(Form::Low) && !is_word {
+    if !input.at_form(Form::Lowercase) && !is_word {
         return false;
     }
-    let behind = input.advance();
-    let behind = if behind.at(Symbol::LeftBracket) { behind.behind_bracket() } else { behind };
-    behind.at(Symbol::Comma) && !is_word || arrow(behind).is_some()
+    let after = input.advance();
+    let after = if after.at(Symbol::LeftBracket) { after.after_bracket() } else { after };
+    after.at(Symbol::Comma) && !is_word || arrow(after).is_some()
 }
 
-/// Whether an assignment of one variable is next, or another process: what a `,` in front of it does not
-/// belong to.
-pub(crate) fn begins_anew(input: Input<'_>) -> bool {
-    let is_other = input.at_form(Form::Up) && !input.begins_part()
+/// Whether a call, `Skip`, `Nil` or a single-target assignment starts at `input`. If so, a preceding `,` does
+/// not continue a list of values.
+pub(crate) fn starts_new_process(input: Input<'_>) -> bool {
+    let is_other = input.at_form(Form::Uppercase) && !input.begins_part()
         || input.at_keyword(Keyword::Skip)
         || input.at_keyword(Keyword::Nil);
-    let behind = input.advance();
-    is_other || is_next(input) && !behind.at(Symbol::Comma) && !next_is_list(behind)
+    let after = input.advance();
+    is_other || is_next(input) && !after.at(Symbol::Comma) && !next_is_list(after)
 }
 
-/// Whether an index is next, and a `,` behind it.
+/// Whether an index followed by `,` starts at `input`.
 fn next_is_list(input: Input<'_>) -> bool {
-    input.at(Symbol::LeftBracket) && input.behind_bracket().at(Symbol::Comma)
+    input.at(Symbol::LeftBracket) && input.after_bracket().at(Symbol::Comma)
 }
 
-/// The arrow that is next.
+/// Returns the assignment operator at `input`, if any.
 fn arrow(input: Input<'_>) -> Option<Arrow> {
     Arrow::find(input.word())
 }
 
-/// An assignment that is a process of its own; `None` for what is reported and can stand in blocks only.
-pub(crate) fn alone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Option<Assignment>> {
+/// Parses an assignment outside a block. Statements that require a block are reported, and a `pick` yields
+/// `None`.
+pub(crate) fn standalone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Option<Assignment>> {
     let start = input.peek().span;
     let (rest, statement) = statement(input, scope)?;
     let outside = |span: Span, message: &str| {
@@ -71,7 +72,7 @@ pub(crate) fn alone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Option<As
     }
 }
 
-/// An arrow of guards is next, behind an assignment.
+/// Builds the diagnostic for `->` or `=>` after an assignment.
 fn guarded_by_assignment(input: Input<'_>, assignment: &Assignment) -> Diagnostic {
     let message = format!("{} stands behind a condition, not behind an assignment", input.found());
     let diagnostic = input
@@ -83,7 +84,7 @@ fn guarded_by_assignment(input: Input<'_>, assignment: &Assignment) -> Diagnosti
     }
 }
 
-/// `{ a; b }`
+/// Parses `{ a; b }`.
 pub(crate) fn block(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Statement>> {
     const ONE_STEP: &str = "what a block does is one step; its statements are separated by `;`";
     let open = input.peek().span;
@@ -120,7 +121,7 @@ pub(crate) fn block(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<State
     Ok((input, statements))
 }
 
-/// What is next in a block is no assignment.
+/// Builds the diagnostic for something other than an assignment in a block.
 fn no_assignment(input: Input<'_>) -> Diagnostic {
     let message = format!("expected an assignment, found {}", input.found());
     let diagnostic = input.diagnose(&codes::NO_ASSIGNMENT, message, "");
@@ -131,9 +132,9 @@ fn no_assignment(input: Input<'_>) -> Diagnostic {
     })
 }
 
-/// A statement of a block.
+/// Parses a statement of a block.
 fn statement(input: Input<'_>, scope: Scope) -> ParseResult<'_, Statement> {
-    if !is_next(input) && (input.kind() != TokenKind::Name || input.at_form(Form::Up)) {
+    if !is_next(input) && (input.kind() != TokenKind::Name || input.at_form(Form::Uppercase)) {
         let is_other = input.begins_process()
             || matches!(input.kind(), TokenKind::Name | TokenKind::Number | TokenKind::Keyword(_));
         return if is_other { input.fail(no_assignment(input)) } else { input.expected("an assignment") };
@@ -146,48 +147,49 @@ fn statement(input: Input<'_>, scope: Scope) -> ParseResult<'_, Statement> {
     let (rest, targets) = input.list(Symbol::Comma, |input| target(input, scope))?;
     let arrow_span = rest.peek().span;
     let Some(arrow) = arrow(rest) else { return no_arrow(rest) };
-    let behind = rest.advance();
-    if behind.at_keyword(Keyword::Pick) {
+    let after = rest.advance();
+    if after.at_keyword(Keyword::Pick) {
         let array = targets.first().map_or("p", |target| target.name.text.as_str());
-        return behind.fail(
+        return after.fail(
             Diagnostic::new(
                 &codes::UNEXPECTED,
                 "`pick` needs an array of locals",
-                start.to(behind.peek().span),
+                start.to(after.peek().span),
                 "",
             )
             .help(format!("write `{array}[] := pick …`, then `{array}[0]`, `{array}[1]`, …")),
         );
     }
     let is_single = targets.len() == 1 && arrow == Arrow::Local;
-    let (rest, values) = if is_single { truth(behind, scope)? } else { values(behind, scope)? };
+    let (rest, values) = if is_single { truth(after, scope)? } else { values(after, scope)? };
     let assignment = Assignment { span: rest.span_from(start), targets, arrow, arrow_span, values };
     Ok((rest, Statement::Assign(assignment)))
 }
 
-/// `x`, `x[i]`
+/// Parses `x` or `x[i]`.
 fn target(input: Input<'_>, scope: Scope) -> ParseResult<'_, Target> {
-    let (rest, name) = name(input, Form::Low, "a variable")?;
+    let (rest, name) = name(input, Form::Lowercase, "a variable")?;
     if rest.at_keyword(Keyword::Of) {
-        return rest.fail(of_another(rest.peek().span));
+        return rest.fail(foreign_target(rest.peek().span));
     }
     let (rest, indices) = indices(rest, scope)?;
     Ok((rest, Target { name, indices }))
 }
 
-/// What is assigned, at `span`, belongs to another agent.
-fn of_another(span: Span) -> Diagnostic {
+/// Builds the diagnostic for an assignment, at `span`, to a variable of another agent.
+fn foreign_target(span: Span) -> Diagnostic {
     let message = "an agent assigns its own variables, not those of others";
     Diagnostic::new(&codes::WRONG_ARROW, message, span, "")
         .help("others can read them: `x of y` stands on the right")
 }
 
-/// An arrow of assignments is next, behind a condition: what is wrong with it as what is to be assigned.
+/// If an assignment operator follows `condition`, returns a diagnostic that explains why `condition` is not a
+/// valid target.
 pub(crate) fn unassignable(input: Input<'_>, condition: &Expr) -> Option<Diagnostic> {
     arrow(input)?;
     let span = condition.span;
     Some(match &condition.kind {
-        ExprKind::Reference(Reference { of: Some(_), .. }) | ExprKind::Id(_) => of_another(span),
+        ExprKind::Reference(Reference { of: Some(_), .. }) | ExprKind::Id(_) => foreign_target(span),
         _ => {
             let message = format!("`{}` can't be assigned", shortened(input.slice(span)));
             Diagnostic::new(&codes::WRONG_ARROW, message, span, "")
@@ -197,34 +199,34 @@ pub(crate) fn unassignable(input: Input<'_>, condition: &Expr) -> Option<Diagnos
     })
 }
 
-/// Values of an assignment.
+/// Parses the right-hand sides of an assignment.
 fn values(mut input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
     let mut values = Vec::new();
     loop {
         let (rest, value) = number(input, scope)?;
         values.push(value);
-        if !rest.at(Symbol::Comma) || begins_anew(rest.advance()) {
+        if !rest.at(Symbol::Comma) || starts_new_process(rest.advance()) {
             return Ok((rest, values));
         }
         input = rest.advance();
     }
 }
 
-/// The value of one local, which may be a condition.
+/// Parses the right-hand side of a single local, which may be a condition.
 fn truth(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
     let (input, value) = match input.kind() {
         TokenKind::Keyword(Keyword::Count) => quantifier::count(input, scope)?,
         _ => quantifier::formula(input, scope)?,
     };
-    if !input.at(Symbol::Comma) || begins_anew(input.advance()) {
+    if !input.at(Symbol::Comma) || starts_new_process(input.advance()) {
         return Ok((input, vec![value]));
     }
-    // That there are too many is found later.
+    // Lowering reports the surplus values.
     let (input, more) = values(input.advance(), scope)?;
     Ok((input, std::iter::once(value).chain(more).collect()))
 }
 
-/// No arrow is next, behind what is to be assigned.
+/// Fails because no assignment operator follows the targets.
 fn no_arrow(input: Input<'_>) -> ParseResult<'_, Statement> {
     if matches!(input.word(), "and" | "or" | "->" | "=>" | "!=" | "<" | "<=" | ">" | ">=") {
         return input.fail(no_assignment(input));
@@ -239,7 +241,7 @@ fn no_arrow(input: Input<'_>) -> ParseResult<'_, Statement> {
     input.fail(wrong_arrow(input.peek().span, message))
 }
 
-/// An assignment has no arrow at `span`.
+/// Builds the diagnostic for a missing assignment operator at `span`.
 pub(crate) fn wrong_arrow(span: Span, message: String) -> Diagnostic {
     Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected an arrow").help(
         "attributes are assigned by `<-`, variables of stigmergies by `<~`, the environment by `<--`, locals of \
@@ -247,10 +249,10 @@ pub(crate) fn wrong_arrow(span: Span, message: String) -> Diagnostic {
     )
 }
 
-/// `p[] := pick 2 Kind where φ`
+/// Parses `p[] := pick 2 Kind where φ`.
 fn pick(input: Input<'_>, scope: Scope) -> ParseResult<'_, Pick> {
     let start = input.peek().span;
-    let (rest, local) = name(input, Form::Low, "an array of locals")?;
+    let (rest, local) = name(input, Form::Lowercase, "an array of locals")?;
     let rest = rest.advance().advance();
     if arrow(rest).is_none_or(|arrow| arrow != Arrow::Local) {
         return rest.fail(
@@ -262,17 +264,19 @@ fn pick(input: Input<'_>, scope: Scope) -> ParseResult<'_, Pick> {
     if !rest.at_keyword(Keyword::Pick) {
         return rest.expected("`pick`");
     }
-    let (rest, count) = number(rest.advance(), scope.at(Place::Constant))?;
+    let (rest, count) = number(rest.advance(), scope.at(Context::Constant))?;
     let (rest, kind) = match rest.kind() {
-        TokenKind::Name if rest.at_form(Form::Up) || rest.at_form(Form::Low) && !is_next(rest) => {
-            let (rest, kind) = name(rest, Form::Up, "a kind of agents")?;
+        TokenKind::Name
+            if rest.at_form(Form::Uppercase) || rest.at_form(Form::Lowercase) && !is_next(rest) =>
+        {
+            let (rest, kind) = name(rest, Form::Uppercase, "a kind of agents")?;
             (rest, Some(kind))
         }
         _ => (rest, None),
     };
     let (rest, condition) = match rest.at_keyword(Keyword::Where) {
         true => {
-            let (rest, condition) = condition(rest.advance(), scope.at(Place::Pair))?;
+            let (rest, condition) = condition(rest.advance(), scope.at(Context::Pair))?;
             (rest, Some(condition))
         }
         false => (rest, None),

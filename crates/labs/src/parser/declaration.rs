@@ -1,24 +1,25 @@
-//! Declarations: variables with initial values, tuples of stigmergies, how many agents there are.
+//! Parses declarations: variables with their initial values, tuples of stigmergic variables, and `spawn`
+//! lists.
 
-use super::expression::{Place, Scope, indices, number, range_sign};
+use super::expression::{Context, Scope, indices, number, range_sign};
 use super::input::{
     Form, Input, LabsInput, ParseResult, defining, extra_separator, missing_semicolon, name, wrong_separator,
 };
 use crate::ast::{Declaration, Initial, Spawn, Tuple, Variable};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
 
-const CONSTANT: fn() -> Scope = || Scope::new(Place::Constant);
+const CONSTANT: fn() -> Scope = || Scope::new(Context::Constant);
 
-/// What separates declarations.
+/// The help for a missing or wrong separator between declarations.
 const BY_SEMICOLON: &str = "declarations are separated by semicolons: `x: 0; y: 1`";
 
-/// Whether a variable is next, and no part of a section.
+/// Whether a variable, rather than a section or a part of one, starts at `input`.
 fn at_variable(input: Input<'_>) -> bool {
     let is_link = input.at_word("link") && input.is_ahead(1, Symbol::Equal);
-    input.at_form(Form::Low) && !is_link && !input.begins_part() && !input.begins_section()
+    input.at_form(Form::Lowercase) && !is_link && !input.begins_part() && !input.begins_section()
 }
 
-/// `x: 0; y: 0..5`
+/// Parses `x: 0; y: 0..5`.
 pub(crate) fn declarations(mut input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
     let mut declarations = Vec::new();
     loop {
@@ -64,14 +65,14 @@ fn colon(input: Input<'_>) -> ParseResult<'_, ()> {
     )
 }
 
-/// `x`, `x[3]`
+/// Parses `x` or `x[3]`.
 fn variable(input: Input<'_>) -> ParseResult<'_, Variable> {
-    let (rest, name) = name(input, Form::Low, "a variable")?;
+    let (rest, name) = name(input, Form::Lowercase, "a variable")?;
     let (rest, extents) = indices(rest, CONSTANT())?;
     Ok((rest, Variable { name, extents }))
 }
 
-/// Initial values.
+/// Parses the initial values of a variable.
 fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
     let open = input.peek().span;
     if input.at_keyword(Keyword::Undef) {
@@ -100,7 +101,7 @@ fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
     Ok((rest, Initial::OneOf(values)))
 }
 
-/// `a, b: 0, 0; c: 1`: the `;` may be left out.
+/// Parses `a, b: 0, 0; c: 1`. The `;` is optional.
 pub(crate) fn tuples(mut input: Input<'_>) -> ParseResult<'_, Vec<Tuple>> {
     let mut tuples = Vec::new();
     loop {
@@ -108,10 +109,10 @@ pub(crate) fn tuples(mut input: Input<'_>) -> ParseResult<'_, Vec<Tuple>> {
         let (mut rest, ()) = colon(rest)?;
         let mut initials = Vec::new();
         loop {
-            let (behind, value) = initial(rest)?;
+            let (after, value) = initial(rest)?;
             initials.push(value);
-            rest = behind;
-            if !rest.at(Symbol::Comma) || rest.advance().at_form(Form::Low) {
+            rest = after;
+            if !rest.at(Symbol::Comma) || rest.advance().at_form(Form::Lowercase) {
                 break;
             }
             rest = rest.advance();
@@ -136,27 +137,27 @@ pub(crate) fn tuples(mut input: Input<'_>) -> ParseResult<'_, Vec<Tuple>> {
     }
 }
 
-/// `Kind: 3, Other: _n`
+/// Parses `Kind: 3, Other: _n`.
 pub(crate) fn spawned(mut input: Input<'_>) -> ParseResult<'_, Vec<Spawn>> {
     const BY_COMMA: &str = "kinds are separated by commas: `spawn = A: 1, B: 2`";
     let mut spawned = Vec::new();
     loop {
-        let (rest, kind) = name(input, Form::Up, "a kind of agents")?;
+        let (rest, kind) = name(input, Form::Uppercase, "a kind of agents")?;
         let help = "how many agents there are stands behind `:`, as in `spawn = A: 2`";
         let (rest, ()) = defining(rest, Symbol::Colon, &[Symbol::Equal, Symbol::ToLocal], help)?;
         let (rest, count) = number(rest, CONSTANT())?;
         spawned.push(Spawn { kind, count });
         let next = rest.advance();
-        let goes_on = |input: Input<'_>| input.at_form(Form::Up) && input.is_ahead(1, Symbol::Colon);
+        let continues = |input: Input<'_>| input.at_form(Form::Uppercase) && input.is_ahead(1, Symbol::Colon);
         if rest.at(Symbol::Comma) && next.kind() == TokenKind::Name && !next.begins_part() {
             input = next;
-        } else if rest.at(Symbol::Semicolon) && goes_on(next) {
+        } else if rest.at(Symbol::Semicolon) && continues(next) {
             rest.report(wrong_separator(rest, ',', BY_COMMA));
             input = next;
         } else if rest.at(Symbol::Comma) || rest.at(Symbol::Semicolon) {
             rest.report(extra_separator(rest));
             return Ok((next, spawned));
-        } else if goes_on(rest) {
+        } else if continues(rest) {
             rest.report_missing_comma("kinds are separated by commas");
             input = rest;
         } else {

@@ -1,13 +1,13 @@
-//! Expressions of numbers and conditions, by precedence.
+//! Parses arithmetic expressions and conditions by operator precedence.
 //!
-//! `and` and `or` bind least, both equally; then a comparison, of which there is one; then `!`; then sums,
-//! products, signs. Depth of recursion and height of trees are bounded.
+//! From lowest to highest precedence: `and` and `or` (on one level), comparisons (which cannot be chained),
+//! `!`, sums, products, unary minus. The recursion depth and the height of the resulting tree are bounded.
 
 use std::cell::Cell;
 
 use super::input::{Form, Input, LabsInput, MAX_DEPTH, ParseResult, name, too_deep, wrong_name};
 use super::quantifier;
-use crate::ast::{Expr, ExprKind, Operator, Reference, Who};
+use crate::ast::{AgentRef, Expr, ExprKind, Operator, Reference};
 use crate::vocabulary::{Keyword, Labs, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
@@ -15,52 +15,52 @@ use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::reading::{Failure, Spelled};
 use paramcheck_text::source::Span;
 
-/// How high the tree of an expression may be: about how many operators may follow one another.
+/// The maximum height of an expression tree, which is roughly the maximum number of consecutive operators.
 const MAX_HEIGHT: usize = 1_000;
 
-/// The operators of conditions and numbers.
+/// The binary operators of expressions.
 pub(super) const OF_CONDITIONS: [&str; 15] =
     ["and", "or", "=", "==", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", ":", "%"];
 
-/// Where an expression stands.
+/// The context in which an expression appears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Place {
-    /// In declarations: of numbers and parameters only.
+pub(crate) enum Context {
+    /// A declaration, which cannot refer to variables.
     Constant,
-    /// In links and behind `where`: about the agents 1 and 2.
+    /// A link predicate or a `where` clause, which refers to the agents `1` and `2`.
     Pair,
-    /// In assumptions and properties.
+    /// An assumption or a property.
     Property,
-    /// In processes.
+    /// A process.
     Process,
 }
 
-/// Where an expression stands, and how deep.
+/// The context and nesting depth of an expression.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scope {
-    pub(crate) place: Place,
+    pub(crate) context: Context,
     depth: usize,
-    /// Whether `&` and `|` end it: they belong to a temporal formula around it.
+    /// Whether the expression is an atom of a temporal formula, so that `&` and `|` end it.
     is_atom: bool,
 }
 
 impl Scope {
-    /// Not within anything yet.
-    pub(crate) fn new(place: Place) -> Scope {
-        Scope { place, depth: 0, is_atom: false }
+    /// Creates a scope at depth 0.
+    pub(crate) fn new(context: Context) -> Scope {
+        Scope { context, depth: 0, is_atom: false }
     }
 
-    /// That of an atom of a temporal formula.
+    /// Creates the scope of an atom of a temporal formula.
     pub(crate) fn of_atom() -> Scope {
-        Scope { is_atom: true, ..Scope::new(Place::Property) }
+        Scope { is_atom: true, ..Scope::new(Context::Property) }
     }
 
-    /// At another place, as deep.
-    pub(crate) fn at(self, place: Place) -> Scope {
-        Scope { place, ..self }
+    /// Returns a scope of the same depth in another context.
+    pub(crate) fn at(self, context: Context) -> Scope {
+        Scope { context, ..self }
     }
 
-    /// One level deeper, for what begins at `input`.
+    /// Returns the scope one level deeper, or fails at `input` if the nesting limit is reached.
     pub(crate) fn deeper<'a>(self, input: Input<'a>) -> Result<Scope, Failure<'a, Labs>> {
         if self.depth >= MAX_DEPTH {
             return Err(input.error(too_deep(input)));
@@ -69,7 +69,7 @@ impl Scope {
     }
 }
 
-/// How tightly operators bind.
+/// A precedence level, from lowest to highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Level {
     /// `and`, `or`
@@ -82,14 +82,14 @@ pub(crate) enum Level {
     Sum,
     /// `*`, `/`, `:`, `%`
     Product,
-    /// The sign `-`
+    /// Unary `-`
     Sign,
-    /// Nothing
+    /// An expression without an operator
     Atom,
 }
 
 impl Operator {
-    /// How tightly it binds.
+    /// Returns the operator's precedence.
     pub(crate) fn level(self) -> Level {
         match self {
             Operator::And | Operator::Or => Level::Logic,
@@ -101,64 +101,64 @@ impl Operator {
         }
     }
 
-    /// How tightly its operands must bind, the left and the right one.
+    /// Returns the lowest precedence that the left and the right operand may have.
     pub(crate) fn operands(self) -> [Level; 2] {
         match self.level() {
             Level::Logic => [Level::Logic, Level::Comparison],
             Level::Sum => [Level::Sum, Level::Product],
             Level::Product => [Level::Product, Level::Sign],
-            // `!x = 1` is refused.
+            // `!x = 1` is rejected.
             _ => [Level::Sum, Level::Negation],
         }
     }
 }
 
 /// An expression and the height of its tree.
-struct Tall {
+struct Subtree {
     expr: Expr,
     height: usize,
 }
 
-impl Tall {
-    fn atom(span: Span, kind: ExprKind) -> Tall {
-        Tall { expr: Expr { span, kind }, height: 1 }
+impl Subtree {
+    fn atom(span: Span, kind: ExprKind) -> Subtree {
+        Subtree { expr: Expr { span, kind }, height: 1 }
     }
 
-    /// Above trees, the highest of which is so high.
-    fn over(height: usize, span: Span, kind: ExprKind) -> Tall {
-        Tall { expr: Expr { span, kind }, height: height + 1 }
+    /// Creates a node whose tallest child has the given `height`.
+    fn over(height: usize, span: Span, kind: ExprKind) -> Subtree {
+        Subtree { expr: Expr { span, kind }, height: height + 1 }
     }
 }
 
-/// A condition: `bexpr` of the grammar.
+/// Parses a condition: `bexpr` in the grammar.
 pub(crate) fn condition(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
-    let (input, tall) = binary(input, scope, Level::Logic)?;
-    Ok((input, tall.expr))
+    let (input, subtree) = binary(input, scope, Level::Logic)?;
+    Ok((input, subtree.expr))
 }
 
-/// A condition without `and` and `or`.
+/// Parses a condition without `and` and `or`.
 pub(crate) fn comparison(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
-    let (input, tall) = binary(input, scope, Level::Comparison)?;
-    Ok((input, tall.expr))
+    let (input, subtree) = binary(input, scope, Level::Comparison)?;
+    Ok((input, subtree.expr))
 }
 
-/// A number: `expr` of the grammar. A condition without parentheses is not read.
+/// Parses an arithmetic expression: `expr` in the grammar. It may contain conditions only in parentheses.
 pub(crate) fn number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
-    let (input, tall) = tall_number(input, scope)?;
-    Ok((input, tall.expr))
+    let (input, subtree) = number_subtree(input, scope)?;
+    Ok((input, subtree.expr))
 }
 
-fn tall_number(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
-    let (input, tall) = binary(input, scope, Level::Sum)?;
+fn number_subtree(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
+    let (input, subtree) = binary(input, scope, Level::Sum)?;
     if let Some((operator, _)) = operator(input, Level::Sum)
         && operator.level() < Level::Sum
     {
         return input.fail(bare_condition(input));
     }
-    Ok((input, tall))
+    Ok((input, subtree))
 }
 
-/// The operator that is next makes a condition of what is a number.
+/// Builds the diagnostic for a logical or comparison operator where a number is expected.
 fn bare_condition(input: Input<'_>) -> Diagnostic {
     let message = format!("{} can't stand here: a number is expected", input.found());
     input
@@ -166,13 +166,15 @@ fn bare_condition(input: Input<'_>) -> Diagnostic {
         .help("put the condition in parentheses: `(a = b)` is 1 if it holds, otherwise 0")
 }
 
-/// Operands joined by operators that bind as tightly as `least`, or more.
-fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Tall> {
-    // The loosest level that the next operand may have.
+/// Parses operands joined by operators of precedence `least` or higher.
+fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Subtree> {
+    // The lowest precedence that the next operand may have.
     let required = Cell::new(least);
     operators(
         input,
-        |input, _| operand(input, scope, required.get()).map(|(rest, tall)| (rest, Start::Operand(tall))),
+        |input, _| {
+            operand(input, scope, required.get()).map(|(rest, subtree)| (rest, Start::Operand(subtree)))
+        },
         |input, pending, last| {
             let is_end = scope.is_atom && matches!(input.word(), "&" | "|" | "&&" | "||");
             let found = if is_end { None } else { operator(input, least) };
@@ -189,26 +191,26 @@ fn binary<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, T
     )
 }
 
-/// The infix operator at `sign`.
-fn joining(operator: Operator, sign: Span) -> Next<'static, Tall> {
-    let join = move |left: Tall, right: Tall, span| {
+/// Describes the infix operator at `sign` to the precedence parser.
+fn joining(operator: Operator, sign: Span) -> Next<'static, Subtree> {
+    let join = move |left: Subtree, right: Subtree, span| {
         let height = left.height.max(right.height);
         if height >= MAX_HEIGHT {
             return Err(too_high(sign));
         }
-        Ok(Tall::over(height, span, ExprKind::Binary(operator, Box::new(left.expr), Box::new(right.expr))))
+        Ok(Subtree::over(height, span, ExprKind::Binary(operator, Box::new(left.expr), Box::new(right.expr))))
     };
     Next::Left(operator.level() as u8, Box::new(join))
 }
 
-/// The diagnostic for one operator too many.
+/// Builds the diagnostic for an expression that exceeds [`MAX_HEIGHT`].
 fn too_high(span: Span) -> Diagnostic {
     let message = format!("more than {MAX_HEIGHT} operators, one after the other");
     Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "one too many")
         .help("put parts of the expression in parentheses")
 }
 
-/// Reports the comparison that comes next if it continues an `earlier` one, or if `left` is a negation.
+/// Reports the comparison at `input` if it continues an `earlier` one, or if `left` is a negation.
 fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
     if let Some(earlier) = earlier {
         let message = "a comparison has two sides";
@@ -228,8 +230,8 @@ fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
     }
 }
 
-/// The operator that is next and the input behind it. Other spellings are reported; `|` and `||` are `or`
-/// only where `least` allows logical operators; elsewhere they compose processes.
+/// Returns the operator at `input` and the input after it. Nonstandard spellings are reported. `|` and `||`
+/// mean `or` only where `least` allows logical operators; elsewhere they compose processes.
 fn operator(input: Input<'_>, least: Level) -> Option<(Operator, Input<'_>)> {
     let is_bar = matches!(input.word(), "|" | "||");
     let operator = Operator::find(input.word()).filter(|_| least == Level::Logic || !is_bar)?;
@@ -239,10 +241,10 @@ fn operator(input: Input<'_>, least: Level) -> Option<(Operator, Input<'_>)> {
     Some((operator, input.advance()))
 }
 
-// Frames of recursive functions are kept small: each way is a function of its own, as are messages.
+// Each alternative and each diagnostic is a separate function, to keep the recursive stack frames small.
 
-/// An operand with the signs before it.
-fn operand<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Tall> {
+/// Parses an operand with its prefix operators.
+fn operand<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Subtree> {
     match input.kind() {
         TokenKind::Symbol(Symbol::Not) => negated(input, scope, least),
         TokenKind::Symbol(Symbol::Minus) => negative(input, scope),
@@ -254,8 +256,8 @@ fn operand<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, 
     }
 }
 
-/// `! a`
-fn negated<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Tall> {
+/// Parses `! a`.
+fn negated<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, Subtree> {
     if least > Level::Negation {
         return input.fail(bare_condition(input));
     }
@@ -263,84 +265,84 @@ fn negated<'a>(input: Input<'a>, scope: Scope, least: Level) -> ParseResult<'a, 
     Ok((rest, above(rest.span_from(input.peek().span), inner, ExprKind::Not)))
 }
 
-/// `- a`
-fn negative(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `- a`.
+fn negative(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let (rest, inner) = operand(input.advance(), scope.deeper(input)?, Level::Sign)?;
     Ok((rest, above(rest.span_from(input.peek().span), inner, ExprKind::Negative)))
 }
 
-fn above(span: Span, inner: Tall, kind: impl FnOnce(Box<Expr>) -> ExprKind) -> Tall {
-    Tall { expr: Expr { span, kind: kind(Box::new(inner.expr)) }, height: inner.height + 1 }
+fn above(span: Span, inner: Subtree, kind: impl FnOnce(Box<Expr>) -> ExprKind) -> Subtree {
+    Subtree { expr: Expr { span, kind: kind(Box::new(inner.expr)) }, height: inner.height + 1 }
 }
 
-/// Whether an operand without a sign begins here.
+/// Whether an operand without a prefix operator starts at `input`.
 fn begins_operand(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Name | TokenKind::Number | TokenKind::Keyword(Keyword::Id))
         || input.at(Symbol::LeftParen)
 }
 
-fn atom(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+fn atom(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     match input.kind() {
         TokenKind::Number => {
             let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
-            Ok((rest, Tall::atom(input.peek().span, ExprKind::Number(number))))
+            Ok((rest, Subtree::atom(input.peek().span, ExprKind::Number(number))))
         }
         TokenKind::Name if input.at_form(Form::Extern) => parameter(input),
         TokenKind::Name => variable(input, scope),
         TokenKind::Keyword(keyword) => word(input, scope, keyword),
-        TokenKind::Symbol(Symbol::LeftParen) => parenthesised(input, scope),
+        TokenKind::Symbol(Symbol::LeftParen) => parenthesized(input, scope),
         TokenKind::Symbol(Symbol::LeftBracket) => any_of(input, scope),
         TokenKind::Symbol(Symbol::Dollar) => foreign(input, scope),
         _ => input.expected("an expression"),
     }
 }
 
-/// `_n`
-fn parameter(input: Input<'_>) -> ParseResult<'_, Tall> {
+/// Parses `_n`.
+fn parameter(input: Input<'_>) -> ParseResult<'_, Subtree> {
     let (rest, name) = name(input, Form::Extern, "a parameter")?;
-    Ok((rest, Tall::atom(name.span, ExprKind::Extern(name.text))))
+    Ok((rest, Subtree::atom(name.span, ExprKind::Extern(name.text))))
 }
 
-/// `(a)`
-fn parenthesised(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `(a)`.
+fn parenthesized(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let open = input.peek().span;
     let scope = Scope { is_atom: false, ..scope };
     let (rest, inner) = binary(input.advance(), scope.deeper(input)?, Level::Logic)?;
     let (rest, ()) = rest.close(open, Symbol::RightParen)?;
-    Ok((rest, above(rest.span_from(open), inner, ExprKind::Parenthesised)))
+    Ok((rest, above(rest.span_from(open), inner, ExprKind::Parenthesized)))
 }
 
-/// `[a..b]`
-fn any_of(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `[a..b]`.
+fn any_of(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let open = input.peek().span;
     let scope = scope.deeper(input)?;
-    let (rest, low) = tall_number(input.advance(), scope)?;
+    let (rest, low) = number_subtree(input.advance(), scope)?;
     let (rest, ()) = range_sign(rest)?;
-    let (rest, high) = tall_number(rest, scope)?;
+    let (rest, high) = number_subtree(rest, scope)?;
     let (rest, ()) = rest.close(open, Symbol::RightBracket)?;
     let height = low.height.max(high.height);
     let kind = ExprKind::AnyOf(Box::new(low.expr), Box::new(high.expr));
-    Ok((rest, Tall::over(height, rest.span_from(open), kind)))
+    Ok((rest, Subtree::over(height, rest.span_from(open), kind)))
 }
 
-/// `$f(a, b)`
-fn foreign(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `$f(a, b)`.
+fn foreign(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let at = input.advance();
     if at.kind() != TokenKind::Name {
         return at.expected("the name of a function of C");
     }
     let (rest, (arguments, height)) = arguments(at.advance(), scope)?;
     let kind = ExprKind::Foreign(at.word().to_owned(), arguments);
-    Ok((rest, Tall::over(height, rest.span_from(input.peek().span), kind)))
+    Ok((rest, Subtree::over(height, rest.span_from(input.peek().span), kind)))
 }
 
-/// Trees, and how high the highest is.
-fn levelled(trees: Vec<Tall>) -> (Vec<Expr>, usize) {
+/// Returns the expressions of `trees` and their maximum height.
+fn with_height(trees: Vec<Subtree>) -> (Vec<Expr>, usize) {
     let height = trees.iter().map(|tree| tree.height).max().unwrap_or(0);
     (trees.into_iter().map(|tree| tree.expr).collect(), height)
 }
 
-/// `..`
+/// Parses `..`.
 pub(crate) fn range_sign(input: Input<'_>) -> ParseResult<'_, ()> {
     if input.at(Symbol::DoubleDot) {
         return Ok((input.advance(), ()));
@@ -348,7 +350,7 @@ pub(crate) fn range_sign(input: Input<'_>) -> ParseResult<'_, ()> {
     input.fail(input.mismatch(&codes::UNEXPECTED, "`..`").help("`[0..3]` is any of 0, 1 and 2"))
 }
 
-/// `(a, b)`, possibly nothing between, and the height of its trees.
+/// Parses `(a, b)` or `()`. Returns the arguments and their maximum height.
 fn arguments(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, usize)> {
     let open = input.peek().span;
     if !input.at(Symbol::LeftParen) {
@@ -359,17 +361,17 @@ fn arguments(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, usiz
     if input.at(Symbol::RightParen) {
         return Ok((input.advance(), (Vec::new(), 0)));
     }
-    let (input, arguments) = input.list(Symbol::Comma, |input| tall_number(input, scope))?;
+    let (input, arguments) = input.list(Symbol::Comma, |input| number_subtree(input, scope))?;
     let (input, ()) = input.close(open, Symbol::RightParen)?;
-    Ok((input, levelled(arguments)))
+    Ok((input, with_height(arguments)))
 }
 
-/// What begins with a reserved word.
-fn word(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Tall> {
+/// Parses an expression that starts with a keyword.
+fn word(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Subtree> {
     match keyword {
         Keyword::True | Keyword::False => {
             let kind = ExprKind::Truth(keyword == Keyword::True);
-            Ok((input.advance(), Tall::atom(input.peek().span, kind)))
+            Ok((input.advance(), Subtree::atom(input.peek().span, kind)))
         }
         Keyword::Id => identity(input, scope),
         Keyword::Abs | Keyword::Min | Keyword::Max => extremes(input, scope, keyword),
@@ -391,15 +393,15 @@ fn misplaced_undef(span: Span) -> Diagnostic {
         .help("only an initial value can be undefined; write it alone: `x: undef`")
 }
 
-/// `id`, `id of y`
-fn identity(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `id` or `id of y`.
+fn identity(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let span = input.peek().span;
     let rest = input.advance();
-    if rest.at_keyword(Keyword::Of) && matches!(scope.place, Place::Process | Place::Constant) {
+    if rest.at_keyword(Keyword::Of) && matches!(scope.context, Context::Process | Context::Constant) {
         return rest.fail(misplaced_identity(span.to(rest.peek().span)));
     }
     let (rest, (of, height)) = owner(rest, scope)?;
-    Ok((rest, Tall::over(height, rest.span_from(span), ExprKind::Id(of))))
+    Ok((rest, Subtree::over(height, rest.span_from(span), ExprKind::Id(of))))
 }
 
 fn misplaced_identity(span: Span) -> Diagnostic {
@@ -408,20 +410,20 @@ fn misplaced_identity(span: Span) -> Diagnostic {
         .help("in a process, what stands behind `of` is the id already")
 }
 
-/// `if c then a else b`
-fn choice(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
+/// Parses `if c then a else b`.
+fn choice(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let scope = scope.deeper(input)?;
     let (rest, guard) = binary(input.advance(), scope, Level::Logic)?;
-    let (rest, then) = tall_number(behind(rest, Keyword::Then)?.0, scope)?;
-    // What follows may compare the whole.
-    let (rest, otherwise) = binary(behind(rest, Keyword::Else)?.0, scope, Level::Sum)?;
+    let (rest, then) = number_subtree(expect_keyword(rest, Keyword::Then)?.0, scope)?;
+    // A comparison after the `else` value applies to the whole conditional.
+    let (rest, otherwise) = binary(expect_keyword(rest, Keyword::Else)?.0, scope, Level::Sum)?;
     let height = guard.height.max(then.height).max(otherwise.height);
     let kind = ExprKind::If(Box::new([guard.expr, then.expr, otherwise.expr]));
-    Ok((rest, Tall::over(height, rest.span_from(input.peek().span), kind)))
+    Ok((rest, Subtree::over(height, rest.span_from(input.peek().span), kind)))
 }
 
-/// Skips a word within `if`.
-fn behind(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
+/// Consumes the `then` or `else` of a conditional.
+fn expect_keyword(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
     if input.at_keyword(keyword) {
         return Ok((input.advance(), ()));
     }
@@ -429,16 +431,16 @@ fn behind(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
     input.fail(diagnostic.help("write `if … then … else …`; there is no `if` without `else`"))
 }
 
-/// `abs(a)`, `min(a, b)`, `max(a, b)`
-fn extremes(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Tall> {
+/// Parses `abs(a)`, `min(a, b)` or `max(a, b)`.
+fn extremes(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Subtree> {
     let span = input.peek().span;
     let (rest, (operands, height)) = arguments(input.advance(), scope)?;
     let count = operands.len();
     let mut operands = operands.into_iter();
     let kind = match (keyword, operands.next(), operands.next()) {
         (Keyword::Abs, Some(operand), None) => ExprKind::Absolute(Box::new(operand)),
-        (Keyword::Min | Keyword::Max, Some(one), Some(other)) if count == 2 => {
-            ExprKind::Extreme { is_max: keyword == Keyword::Max, operands: Box::new([one, other]) }
+        (Keyword::Min | Keyword::Max, Some(first), Some(other)) if count == 2 => {
+            ExprKind::Extreme { is_max: keyword == Keyword::Max, operands: Box::new([first, other]) }
         }
         _ => {
             let (right, example) = match keyword {
@@ -451,27 +453,27 @@ fn extremes(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_,
             );
         }
     };
-    Ok((rest, Tall::over(height, rest.span_from(span), kind)))
+    Ok((rest, Subtree::over(height, rest.span_from(span), kind)))
 }
 
-/// `x`, `x[i]`, `x of y`
-fn variable(input: Input<'_>, scope: Scope) -> ParseResult<'_, Tall> {
-    if scope.place == Place::Property && matches!(input.word(), "X" | "F" | "G") {
+/// Parses `x`, `x[i]` or `x of y`.
+fn variable(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
+    if scope.context == Context::Property && matches!(input.word(), "X" | "F" | "G") {
         return input.fail(super::temporal::in_condition(input));
     }
-    if !input.at_form(Form::Low) {
-        return input.fail(wrong_name(input, Form::Low, "a variable"));
+    if !input.at_form(Form::Lowercase) {
+        return input.fail(wrong_name(input, Form::Lowercase, "a variable"));
     }
-    if scope.place == Place::Constant {
+    if scope.context == Context::Constant {
         return input.fail(not_constant(input));
     }
-    let (rest, name) = name(input, Form::Low, "a variable")?;
-    let (rest, (indices, of_indices)) = tall_indices(rest, scope)?;
+    let (rest, name) = name(input, Form::Lowercase, "a variable")?;
+    let (rest, (indices, of_indices)) = index_subtrees(rest, scope)?;
     let (rest, (of, of_owner)) = owner(rest, scope)?;
     let span = rest.span_from(name.span);
     Ok((
         rest,
-        Tall::over(of_indices.max(of_owner), span, ExprKind::Reference(Reference { name, indices, of })),
+        Subtree::over(of_indices.max(of_owner), span, ExprKind::Reference(Reference { name, indices, of })),
     ))
 }
 
@@ -482,39 +484,39 @@ fn not_constant(input: Input<'_>) -> Diagnostic {
         .help("numbers, parameters as `_n`, and `id` can stand here")
 }
 
-/// `[i, j]`, if it is next.
+/// Parses an optional `[i, j]`.
 pub(crate) fn indices(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Expr>> {
-    let (rest, (indices, _)) = tall_indices(input, scope)?;
+    let (rest, (indices, _)) = index_subtrees(input, scope)?;
     Ok((rest, indices))
 }
 
-fn tall_indices(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, usize)> {
+fn index_subtrees(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Vec<Expr>, usize)> {
     if !input.at(Symbol::LeftBracket) {
         return Ok((input, (Vec::new(), 0)));
     }
     let open = input.peek().span;
     let scope = scope.deeper(input)?;
-    let (rest, indices) = input.advance().list(Symbol::Comma, |input| tall_number(input, scope))?;
+    let (rest, indices) = input.advance().list(Symbol::Comma, |input| number_subtree(input, scope))?;
     let (rest, ()) = rest.close(open, Symbol::RightBracket)?;
-    Ok((rest, levelled(indices)))
+    Ok((rest, with_height(indices)))
 }
 
-/// `of y`, if it is next, and its height.
-fn owner(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Option<Box<Who>>, usize)> {
+/// Parses an optional `of y`. Returns the agent and the height of its tree.
+fn owner(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Option<Box<AgentRef>>, usize)> {
     if !input.at_keyword(Keyword::Of) {
         return Ok((input, (None, 0)));
     }
     let at = input.advance();
-    let (rest, (who, height)) = match scope.place {
-        Place::Pair => party(at)?,
-        Place::Property | Place::Constant => named(at)?,
-        Place::Process => any_agent(at, scope.deeper(input)?)?,
+    let (rest, (agent_ref, height)) = match scope.context {
+        Context::Pair => party(at)?,
+        Context::Property | Context::Constant => named(at)?,
+        Context::Process => any_agent(at, scope.deeper(input)?)?,
     };
-    Ok((rest, (Some(Box::new(who)), height)))
+    Ok((rest, (Some(Box::new(agent_ref)), height)))
 }
 
-/// `1`, `2`, `c1`, `c2`
-fn party(input: Input<'_>) -> ParseResult<'_, (Who, usize)> {
+/// Parses `1`, `2`, `c1` or `c2`.
+fn party(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
     let is_second = match (input.kind(), input.word()) {
         (TokenKind::Number, "1") | (TokenKind::Name, "c1") => false,
         (TokenKind::Number, "2") | (TokenKind::Name, "c2") => true,
@@ -524,31 +526,31 @@ fn party(input: Input<'_>) -> ParseResult<'_, (Who, usize)> {
             return input.fail(wrong_agent(input, "1 or 2", HELP));
         }
     };
-    Ok((input.advance(), (Who::Party { is_second, span: input.peek().span }, 1)))
+    Ok((input.advance(), (AgentRef::Party { is_second, span: input.peek().span }, 1)))
 }
 
-/// The variable of a quantifier, or a number.
-fn named(input: Input<'_>) -> ParseResult<'_, (Who, usize)> {
+/// Parses a bound variable or a literal agent ID.
+fn named(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
     const HELP: &str =
         "`forall Kind a, x of a = 0` is about all agents of a kind, `x of 3` about the agent 3";
     match input.kind() {
         TokenKind::Number => {
             let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
             let span = input.peek().span;
-            Ok((rest, (Who::Agent(Expr { span, kind: ExprKind::Number(number) }), 1)))
+            Ok((rest, (AgentRef::Agent(Expr { span, kind: ExprKind::Number(number) }), 1)))
         }
-        TokenKind::Name if input.at_form(Form::Low) => {
-            let (rest, name) = name(input, Form::Low, "the variable of a quantifier")?;
-            Ok((rest, (Who::Name(name), 1)))
+        TokenKind::Name if input.at_form(Form::Lowercase) => {
+            let (rest, name) = name(input, Form::Lowercase, "the variable of a quantifier")?;
+            Ok((rest, (AgentRef::Name(name), 1)))
         }
         _ => input.fail(wrong_agent(input, "the variable of a quantifier, or a number", HELP)),
     }
 }
 
-/// Any number, which takes all to its right.
-fn any_agent(input: Input<'_>, scope: Scope) -> ParseResult<'_, (Who, usize)> {
-    let (rest, tall) = binary(input, scope, Level::Sum)?;
-    Ok((rest, (Who::Agent(tall.expr), tall.height)))
+/// Parses an expression for an agent ID, which extends as far to the right as possible.
+fn any_agent(input: Input<'_>, scope: Scope) -> ParseResult<'_, (AgentRef, usize)> {
+    let (rest, subtree) = binary(input, scope, Level::Sum)?;
+    Ok((rest, (AgentRef::Agent(subtree.expr), subtree.height)))
 }
 
 fn wrong_agent(input: Input<'_>, what: &str, help: &str) -> Diagnostic {

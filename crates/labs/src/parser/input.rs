@@ -1,4 +1,4 @@
-//! What the parsers of LAbS share: looking ahead, names, lists, frequent messages.
+//! Helpers that the LAbS parsers share: lookahead, names, separators and common diagnostics.
 
 use crate::vocabulary::{Keyword, Labs, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -6,29 +6,29 @@ use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::{self, Ident};
 use paramcheck_text::source::Span;
 
-/// The tokens still to be read.
+/// The remaining tokens.
 pub(crate) type Input<'a> = reading::Input<'a, Labs>;
 
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Labs, T>;
 
-/// How deep parentheses, signs, guards and `if` may be nested.
+/// The maximum nesting depth of parentheses, prefix operators, guards and `if`.
 pub(crate) const MAX_DEPTH: usize = 100;
 
-/// The words that begin sections.
+/// The words that start a section.
 pub(crate) const SECTIONS: [&str; 5] = ["system", "stigmergy", "agent", "assume", "check"];
 
-/// The words that begin parts of sections.
+/// The words that start a part of a section.
 pub(crate) const PARTS: [&str; 6] = ["extern", "environment", "spawn", "link", "interface", "stigmergies"];
 
-/// The forms of names.
+/// The lexical form of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Form {
-    /// `x`: variables
-    Low,
-    /// `X`: kinds, stigmergies, processes, properties
-    Up,
-    /// `_x`: parameters
+    /// `x`: a variable.
+    Lowercase,
+    /// `X`: an agent type, stigmergy, process or property.
+    Uppercase,
+    /// `_x`: a parameter.
     Extern,
 }
 
@@ -37,37 +37,37 @@ impl Form {
         let is_low = |word: &str| word.starts_with(|first: char| first.is_lowercase());
         match word.strip_prefix('_') {
             Some(rest) => is_low(rest).then_some(Form::Extern),
-            None if is_low(word) => Some(Form::Low),
-            None => word.starts_with(char::is_uppercase).then_some(Form::Up),
+            None if is_low(word) => Some(Form::Lowercase),
+            None => word.starts_with(char::is_uppercase).then_some(Form::Uppercase),
         }
     }
 
     fn rule(self) -> &'static str {
         match self {
-            Form::Low => "begins with a small letter",
-            Form::Up => "begins with a capital letter",
+            Form::Lowercase => "begins with a small letter",
+            Form::Uppercase => "begins with a capital letter",
             Form::Extern => "begins with `_` and a small letter",
         }
     }
 }
 
-/// How the parsers of LAbS read the next tokens.
+/// Lookahead on LAbS tokens.
 pub(crate) trait LabsInput<'a>: Copy {
-    /// Whether the next token is a name of this form, or would be with other letters.
+    /// Whether the next token is a name of this form. Non-ASCII letters are accepted here.
     fn at_form(self, form: Form) -> bool;
-    /// Whether a section begins here, beyond doubt.
+    /// Whether a section unambiguously starts here.
     fn begins_section(self) -> bool;
-    /// Whether a definition, or another part of a section, begins here.
+    /// Whether a definition or another part of a section starts here.
     fn begins_part(self) -> bool;
-    /// Whether an expression goes on here.
+    /// Whether the next token continues an expression.
     fn compares(self) -> bool;
-    /// Whether a process that was complete ends here: it neither goes on, nor is something missing in it.
+    /// Whether a complete process can end here.
     fn ends_process(self) -> bool;
-    /// Whether a process could begin here.
+    /// Whether a process could start here.
     fn begins_process(self) -> bool;
-    /// The input behind the partner of the bracket that is next, as far as the brackets are those of the same
-    /// part of the same section; the end of that part if there is none.
-    fn behind_bracket(self) -> Self;
+    /// Returns the input after the bracket that matches the next token. The search stops at the end of the
+    /// current part of the section.
+    fn after_bracket(self) -> Self;
 }
 
 impl<'a> LabsInput<'a> for Input<'a> {
@@ -80,7 +80,7 @@ impl<'a> LabsInput<'a> for Input<'a> {
             TokenKind::Name => match self.word() {
                 "system" | "assume" | "check" => self.is_ahead(1, Symbol::LeftBrace),
                 "agent" | "stigmergy" => {
-                    self.is_ahead(2, Symbol::LeftBrace) && self.advance().at_form(Form::Up)
+                    self.is_ahead(2, Symbol::LeftBrace) && self.advance().at_form(Form::Uppercase)
                 }
                 _ => false,
             },
@@ -92,16 +92,16 @@ impl<'a> LabsInput<'a> for Input<'a> {
         if self.kind() != TokenKind::Name || !self.is_ahead(1, Symbol::Equal) {
             return false;
         }
-        // A variable may be called as a part is, and be compared.
-        let behind = self.advance().advance();
+        // A variable may have the name of a part, so `spawn = 1` can be a comparison.
+        let after = self.advance().advance();
         match self.word() {
-            "spawn" | "stigmergies" => behind.at_form(Form::Up),
-            "extern" => behind.at_form(Form::Extern) && !behind.advance().compares(),
+            "spawn" | "stigmergies" => after.at_form(Form::Uppercase),
+            "extern" => after.at_form(Form::Extern) && !after.advance().compares(),
             "environment" | "interface" => {
                 let ends = [Symbol::Colon, Symbol::LeftBracket, Symbol::Comma];
-                behind.at_form(Form::Low) && ends.iter().any(|end| behind.is_ahead(1, *end))
+                after.at_form(Form::Lowercase) && ends.iter().any(|end| after.is_ahead(1, *end))
             }
-            _ => self.at_form(Form::Up),
+            _ => self.at_form(Form::Uppercase),
         }
     }
 
@@ -119,8 +119,8 @@ impl<'a> LabsInput<'a> for Input<'a> {
     }
 
     fn begins_process(self) -> bool {
-        let is_definition =
-            self.at_form(Form::Up) && (self.is_ahead(1, Symbol::Equal) || self.is_ahead(1, Symbol::Colon));
+        let is_definition = self.at_form(Form::Uppercase)
+            && (self.is_ahead(1, Symbol::Equal) || self.is_ahead(1, Symbol::Colon));
         match self.kind() {
             TokenKind::Name => !is_definition && !self.begins_part() && !self.begins_section(),
             TokenKind::Keyword(keyword) => matches!(
@@ -134,7 +134,7 @@ impl<'a> LabsInput<'a> for Input<'a> {
         }
     }
 
-    fn behind_bracket(self) -> Self {
+    fn after_bracket(self) -> Self {
         let mut input = self;
         let mut depth = 0_usize;
         loop {
@@ -157,7 +157,7 @@ impl<'a> LabsInput<'a> for Input<'a> {
     }
 }
 
-/// A name of this form. One of another form and a reserved word are reported, and taken as the name.
+/// Parses a name of the given form. A name of another form or a keyword is reported and then accepted.
 pub(crate) fn name<'a>(input: Input<'a>, form: Form, what: &'static str) -> ParseResult<'a, Ident> {
     match input.kind() {
         TokenKind::Keyword(_) => input.report_reserved_word(what),
@@ -177,14 +177,14 @@ pub(crate) fn name<'a>(input: Input<'a>, form: Form, what: &'static str) -> Pars
     Ok((input.advance(), input.ident()))
 }
 
-/// The name that is next is not of the form of what is expected.
+/// Builds the diagnostic for a name that does not have the expected form.
 pub(crate) fn wrong_name(input: Input<'_>, form: Form, what: &str) -> Diagnostic {
     let rest = input.word().trim_start_matches('_');
     let mut letters = rest.chars();
     let first = letters.next().unwrap_or('x');
     let wanted = match form {
-        Form::Low => first.to_lowercase().chain(letters).collect(),
-        Form::Up => first.to_uppercase().chain(letters).collect(),
+        Form::Lowercase => first.to_lowercase().chain(letters).collect(),
+        Form::Uppercase => first.to_uppercase().chain(letters).collect(),
         Form::Extern => format!("_{}", first.to_lowercase().chain(letters).collect::<String>()),
     };
     let diagnostic = input.diagnose(&codes::WRONG_NAME, format!("{what} {}", form.rule()), "");
@@ -194,7 +194,7 @@ pub(crate) fn wrong_name(input: Input<'_>, form: Form, what: &str) -> Diagnostic
     }
 }
 
-/// Skips a sign that is next; another one that is next in its place is reported, and taken for it.
+/// Consumes the symbol `right`. A symbol in `wrong` is reported and then accepted in its place.
 pub(crate) fn defining<'a>(
     input: Input<'a>,
     right: Symbol,
@@ -212,12 +212,12 @@ pub(crate) fn defining<'a>(
     input.fail(mismatch(&codes::UNEXPECTED))
 }
 
-/// The sign that is next stands where the other one, `right`, separates.
+/// Builds the diagnostic for a separator other than `right`.
 pub(crate) fn wrong_separator(input: Input<'_>, right: char, help: &str) -> Diagnostic {
     input.mismatch(&codes::WRONG_SEPARATOR, &format!("`{right}`")).help(help)
 }
 
-/// The sign that is next separates nothing.
+/// Builds the diagnostic for a trailing separator.
 pub(crate) fn extra_separator(input: Input<'_>) -> Diagnostic {
     let found = input.found();
     let message = format!("nothing comes behind this {found}");
@@ -226,8 +226,8 @@ pub(crate) fn extra_separator(input: Input<'_>) -> Diagnostic {
         .help(format!("leave it out: {found} stands between two things"))
 }
 
-/// The partner of the bracket at `open`. A missing one is reported and taken as written where the process
-/// ends.
+/// Consumes the bracket that closes the one at `open`. If it is missing at the end of a process, reports this
+/// and continues.
 pub(crate) fn close<'a>(input: Input<'a>, open: Span, partner: Symbol) -> ParseResult<'a, ()> {
     match input.ends_process() {
         true => input.close(open, partner),
@@ -235,12 +235,12 @@ pub(crate) fn close<'a>(input: Input<'a>, open: Span, partner: Symbol) -> ParseR
     }
 }
 
-/// A `;` is missing before the next token.
+/// Builds the diagnostic for a missing `;` before the next token.
 pub(crate) fn missing_semicolon(input: Input<'_>, help: &str) -> Diagnostic {
     input.missing(&codes::MISSING_SEPARATOR, ";").help(help)
 }
 
-/// The diagnostic for a next token that opens one level too many.
+/// Builds the diagnostic for a token that exceeds the nesting limit.
 pub(crate) fn too_deep(input: Input<'_>) -> Diagnostic {
     let help = "give inner processes names of their own; compute parts of an expression in a block first";
     input.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(help)

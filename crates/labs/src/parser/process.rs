@@ -1,7 +1,8 @@
-//! Processes: `;` binds more tightly than `++`, `++` more than `||`; a guard takes all to its right.
+//! Parses processes. `;` binds tighter than `++`, and `++` tighter than `||`. A guard extends as far to the
+//! right as possible.
 //!
-//! Whether a parenthesis holds a process or a part of a guard is decided by what stands behind its partner:
-//! an operator of expressions or the arrow of a guard.
+//! An opening parenthesis can start a process or a guard. It starts a guard if its closing parenthesis is
+//! followed by an expression operator, `->` or `=>`.
 
 use super::assignment;
 use super::expression::{OF_CONDITIONS, Scope, condition};
@@ -16,11 +17,11 @@ use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::source::Span;
 
-/// How processes are joined.
+/// The help for a missing or wrong process operator.
 const OPERATORS: &str =
     "one process after the other is written `P; Q`, a choice `P ++ Q`, both at once `P || Q`";
 
-/// A process, as far as it goes.
+/// Parses the longest process that starts at `input`.
 pub(crate) fn process(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
     let (rest, process) = operators(
         input,
@@ -30,7 +31,7 @@ pub(crate) fn process(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process
     Ok((skip_semicolon(rest), process))
 }
 
-/// Skips a `;` behind which nothing comes, and reports it.
+/// Reports and skips a trailing `;`.
 fn skip_semicolon(input: Input<'_>) -> Input<'_> {
     if !input.at(Symbol::Semicolon) {
         return input;
@@ -39,7 +40,7 @@ fn skip_semicolon(input: Input<'_>) -> Input<'_> {
     input.advance()
 }
 
-/// Reads the operator after an operand. A missing or misspelled one is reported.
+/// Parses the operator after an operand. A missing or misspelled operator is reported.
 fn operator(input: Input<'_>) -> (Input<'_>, Next<'static, Process>) {
     let joining = |level, kind: fn(Vec<Process>) -> ProcessKind| {
         Next::List(level, Box::new(move |operands, span| Process { span, kind: kind(operands) }))
@@ -65,13 +66,13 @@ fn operator(input: Input<'_>) -> (Input<'_>, Next<'static, Process>) {
     (input.advance(), next)
 }
 
-/// A process without an operator that joins, or a guard and all that it guards.
+/// Parses a primary process, or a guard together with its body.
 fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
     let span = input.peek().span;
     let rest = input.advance();
     match input.kind() {
         TokenKind::Name | TokenKind::Keyword(_) if assignment::is_next(input) => {
-            let (rest, assignment) = assignment::alone(input, scope)?;
+            let (rest, assignment) = assignment::standalone(input, scope)?;
             let kind = assignment.map_or(ProcessKind::Skip, ProcessKind::Assign);
             Ok((rest, Process { span: rest.span_from(span), kind }))
         }
@@ -88,17 +89,17 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
         TokenKind::Symbol(Symbol::LeftParen) if !is_of_guard(input) => {
             let (rest, inside) = process(rest, scope.deeper(input)?)?;
             let (rest, ()) = close(rest, span, Symbol::RightParen)?;
-            let kind = ProcessKind::Parenthesised(Box::new(inside));
+            let kind = ProcessKind::Parenthesized(Box::new(inside));
             Ok((rest, Process { span: rest.span_from(span), kind }))
         }
-        TokenKind::Name if input.at_form(Form::Up) => {
-            let ident = super::input::name(input, Form::Up, "a process")?.1;
+        TokenKind::Name if input.at_form(Form::Uppercase) => {
+            let ident = super::input::name(input, Form::Uppercase, "a process")?.1;
             if rest.at(Symbol::Arrow) || rest.at(Symbol::DoubleArrow) {
-                return input.fail(wrong_name(input, Form::Low, "a variable"));
+                return input.fail(wrong_name(input, Form::Lowercase, "a variable"));
             }
             Ok((rest, Process { span, kind: ProcessKind::Call(ident) }))
         }
-        TokenKind::Name if input.at_form(Form::Low) && is_over(rest) => small_process(input),
+        TokenKind::Name if input.at_form(Form::Lowercase) && is_over(rest) => lowercase_process(input),
         TokenKind::Name | TokenKind::Number | TokenKind::Keyword(_) => guarded(input, scope),
         TokenKind::Symbol(
             Symbol::LeftParen | Symbol::Not | Symbol::Minus | Symbol::LeftBracket | Symbol::Dollar,
@@ -107,44 +108,45 @@ fn base(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
     }
 }
 
-/// Whether the parenthesis that is next is a part of a guard.
+/// Whether the parenthesis at `input` is part of a guard.
 fn is_of_guard(input: Input<'_>) -> bool {
-    // What begins as a process is one: `(P) + Q` has a wrong sign, no guard.
+    // Contents that start like a process are a process: `(P) + Q` has a misspelled `++` and is not a guard.
     let mut inside = input.advance();
     while inside.at(Symbol::LeftParen) && inside.position() - input.position() <= MAX_DEPTH {
         inside = inside.advance();
     }
-    let is_process = inside.at_form(Form::Up)
+    let is_process = inside.at_form(Form::Uppercase)
         || inside.at_keyword(Keyword::Skip)
         || inside.at_keyword(Keyword::Nil)
         || inside.at(Symbol::LeftBrace)
         || assignment::is_next(inside);
-    let behind = input.behind_bracket();
-    if is_process || behind.behind(1, Symbol::RightParen).is_none() {
+    let after = input.after_bracket();
+    if is_process || after.symbol_before(1, Symbol::RightParen).is_none() {
         return false;
     }
-    OF_CONDITIONS.contains(&behind.word()) || ["->", "=>", "&", "&&"].contains(&behind.word())
+    OF_CONDITIONS.contains(&after.word()) || ["->", "=>", "&", "&&"].contains(&after.word())
 }
 
-/// Whether nothing belongs to the name before.
+/// Whether the preceding name is a complete process.
 fn is_over(input: Input<'_>) -> bool {
     matches!(input.kind(), TokenKind::Symbol(Symbol::Semicolon | Symbol::DoublePlus)) || input.ends_process()
 }
 
-/// A process whose name has a small letter; the right one is reported.
-fn small_process(input: Input<'_>) -> ParseResult<'_, Process> {
+/// Reports a process name that starts with a lowercase letter. Recovers from misspellings of `Skip` and
+/// `Nil`.
+fn lowercase_process(input: Input<'_>) -> ParseResult<'_, Process> {
     let span = input.peek().span;
     let (kind, right) = match input.word().to_lowercase().as_str() {
         "skip" => (ProcessKind::Skip, "Skip"),
         "nil" | "stop" => (ProcessKind::Nil, "Nil"),
-        _ => return input.fail(wrong_name(input, Form::Up, "a process")),
+        _ => return input.fail(wrong_name(input, Form::Uppercase, "a process")),
     };
     let message = format!("{} is written `{right}`", input.found());
     input.report(Diagnostic::new(&codes::WRONG_NAME, message, span, format!("expected `{right}`")));
     Ok((input.advance(), Process { span, kind }))
 }
 
-/// `g -> P`, `g => P`
+/// Parses `g -> P` or `g => P`.
 fn guarded(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
     let start = input.peek().span;
     let (rest, guard) = condition(input, scope)?;
@@ -158,10 +160,10 @@ fn guarded(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
     Ok((rest, Process { span: rest.span_from(start), kind }))
 }
 
-/// No arrow is next, behind a condition.
+/// Reports a condition that is not followed by `->` or `=>`, and recovers if the intent is clear.
 fn without_arrow(input: Input<'_>, guard: Expr, scope: Scope) -> ParseResult<'_, Process> {
     let is_process = assignment::is_next(input)
-        || input.at_form(Form::Up)
+        || input.at_form(Form::Uppercase)
         || [Symbol::LeftParen, Symbol::LeftBrace].iter().any(|open| input.at(*open))
         || [Keyword::Skip, Keyword::Nil].iter().any(|word| input.at_keyword(*word));
     if is_process && input.begins_process() {
@@ -185,7 +187,7 @@ fn without_arrow(input: Input<'_>, guard: Expr, scope: Scope) -> ParseResult<'_,
     }
 }
 
-/// A condition alone, which is no process.
+/// Fails because a condition is used as a process.
 fn missing_arrow(input: Input<'_>, guard: Span) -> ParseResult<'_, Process> {
     let message = format!("a condition is no process: expected `->`, found {}", input.found());
     input.fail(
@@ -195,8 +197,8 @@ fn missing_arrow(input: Input<'_>, guard: Span) -> ParseResult<'_, Process> {
     )
 }
 
-/// A comparison by `=` that is to be an assignment; it is reported, and taken for one. Otherwise the
-/// comparison again.
+/// Reports a comparison `x = e` that is used as a process, and turns it into an assignment. Returns any other
+/// condition unchanged, as the error.
 fn assigned(input: Input<'_>, guard: Expr) -> Result<Process, Expr> {
     let span = guard.span;
     match guard.kind {
@@ -209,15 +211,15 @@ fn assigned(input: Input<'_>, guard: Expr) -> Result<Process, Expr> {
             let arrow_span = Span::new(left.span.end, right.span.start);
             let sign = input.slice(arrow_span);
             let at = arrow_span.start + (sign.len() - sign.trim_start().len());
-            let place = Span::new(at, at + 1);
+            let operator_span = Span::new(at, at + 1);
             let message = "`=` compares, it does not assign".to_owned();
-            input.report(assignment::wrong_arrow(place, message));
+            input.report(assignment::wrong_arrow(operator_span, message));
             let targets = vec![Target { name, indices }];
             let assignment = Assignment {
                 span,
                 targets,
                 arrow: Arrow::Attribute,
-                arrow_span: place,
+                arrow_span: operator_span,
                 values: vec![*right],
             };
             Ok(Process { span, kind: ProcessKind::Assign(assignment) })

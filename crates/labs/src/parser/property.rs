@@ -1,6 +1,6 @@
-//! Assumptions and properties.
+//! Parses assumptions and properties.
 
-use super::expression::{Place, Scope};
+use super::expression::{Context, Scope};
 use super::input::{Form, Input, LabsInput, ParseResult, defining, name};
 use super::quantifier::formula;
 use crate::ast::{Assumption, Expr, Modality, Property, Within};
@@ -10,20 +10,20 @@ use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-/// The words that begin what a property demands.
+/// The words that start a modality.
 const MODALITIES: [&str; 8] =
     ["always", "eventually", "finally", "fairly", "fairly_inf", "between", "from", "ltl"];
 
-/// What can be demanded of a scope.
+/// The help that lists the patterns allowed after a scope.
 const IN_A_SCOPE: &str = "behind the scope stands `thereIs φ`, `always φ` or `ψ precedes φ`";
 
 fn scope() -> Scope {
-    Scope::new(Place::Property)
+    Scope::new(Context::Property)
 }
 
-/// `NAME = φ`
+/// Parses `NAME = φ`.
 pub(crate) fn assumption(input: Input<'_>) -> ParseResult<'_, Assumption> {
-    let (input, name) = name(input, Form::Up, "an assumption")?;
+    let (input, name) = name(input, Form::Uppercase, "an assumption")?;
     let (input, ()) = equals(input, "an assumption is written `NAME = φ`")?;
     if MODALITIES.contains(&input.word()) && begins_formula(input.advance()) {
         return input.fail(
@@ -40,7 +40,7 @@ pub(crate) fn assumption(input: Input<'_>) -> ParseResult<'_, Assumption> {
     Ok((input, Assumption { name, formula }))
 }
 
-/// Whether a formula begins here, beyond doubt: a word that stands before is no variable.
+/// Whether a formula unambiguously starts at `input`, so that the preceding word is not a variable.
 fn begins_formula(input: Input<'_>) -> bool {
     match input.kind() {
         TokenKind::Name => !input.begins_part() && !input.begins_section() && !input.at_word("precedes"),
@@ -51,7 +51,7 @@ fn begins_formula(input: Input<'_>) -> bool {
     }
 }
 
-/// Whether a word that stands before is a variable: an operator follows that begins no formula.
+/// Whether `input` is at an operator that cannot start a formula, so that the preceding word is a variable.
 fn compares(input: Input<'_>) -> bool {
     const BEGIN: [Symbol; 5] =
         [Symbol::LeftParen, Symbol::LeftBracket, Symbol::Minus, Symbol::Not, Symbol::Dollar];
@@ -66,13 +66,13 @@ fn equals<'a>(input: Input<'a>, help: &str) -> ParseResult<'a, ()> {
     defining(input, Symbol::Equal, &[Symbol::Colon, Symbol::ToLocal], help)
 }
 
-/// `NAME = always φ`
+/// Parses `NAME = always φ`.
 pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
     let is_defined = input.is_ahead(1, Symbol::Equal) || input.is_ahead(1, Symbol::Colon);
     if !is_defined && MODALITIES.contains(&input.word()) {
         return input.fail(nameless(input).help("write `NAME = always φ`"));
     }
-    let (input, name) = name(input, Form::Up, "a property")?;
+    let (input, name) = name(input, Form::Uppercase, "a property")?;
     let (input, ()) = equals(input, "a property is written `NAME = always φ`")?;
     let span = input.peek().span;
     let rest = input.advance();
@@ -112,7 +112,7 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
     Ok((rest, Property { name, modality, formula }))
 }
 
-/// What a property demands begins with none of the words for that.
+/// Builds the diagnostic for a property that does not start with a modality.
 fn no_modality(input: Input<'_>, span: Span) -> Diagnostic {
     let listed = "`always`, `eventually`, `finally`, `fairly`, `fairly_inf`, `between`, `from` or `ltl`";
     let message = format!("expected {listed}, found {}", input.found());
@@ -130,7 +130,7 @@ fn no_modality(input: Input<'_>, span: Span) -> Diagnostic {
     }
 }
 
-/// `(φ)`
+/// Parses `(φ)`.
 fn enclosed(input: Input<'_>) -> ParseResult<'_, Expr> {
     let open = input.peek().span;
     if !input.at(Symbol::LeftParen) {
@@ -144,7 +144,7 @@ fn enclosed(input: Input<'_>) -> ParseResult<'_, Expr> {
     Ok((input, formula))
 }
 
-/// `and` behind `between (p)`, `until` behind `from (p)`
+/// Consumes the `and` after `between (p)`, or the `until` after `from (p)`.
 fn between(input: Input<'_>, is_open: bool) -> ParseResult<'_, ()> {
     let is_there = if is_open { input.at_word("until") } else { input.at_keyword(Keyword::And) };
     if is_there {
@@ -159,7 +159,7 @@ fn between(input: Input<'_>, is_open: bool) -> ParseResult<'_, ()> {
     )
 }
 
-/// `, thereIs r`, `, always r`, `, s precedes r`
+/// Parses `, thereIs r`, `, always r` or `, s precedes r`.
 fn within(input: Input<'_>) -> ParseResult<'_, (Within, Expr)> {
     let input = match input.at(Symbol::Comma) {
         true => input.advance(),
@@ -186,13 +186,13 @@ fn within(input: Input<'_>) -> ParseResult<'_, (Within, Expr)> {
     Ok((rest, (Within::Precedes(first), formula)))
 }
 
-/// A property has no name before what is next.
+/// Builds the diagnostic for a property without a name.
 fn nameless(input: Input<'_>) -> Diagnostic {
     let message = format!("expected a name for the property, found {}", input.found());
     input.diagnose(&codes::MALFORMED_PROPERTY, message, "expected a name and `=`")
 }
 
-/// A property given apart from a file.
+/// Parses a property given outside a file.
 pub(crate) fn single(input: Input<'_>) -> ParseResult<'_, Property> {
     let is_nameless = !input.is_ahead(1, Symbol::Equal) && !input.is_ahead(1, Symbol::Colon);
     if is_nameless && !input.is_at_end() {

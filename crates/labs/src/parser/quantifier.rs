@@ -1,6 +1,7 @@
-//! Quantifiers: in front of the formulas of assumptions and properties, and behind `:=`.
+//! Parses quantifiers, which may appear at the start of an assumption or a property's formula, and after
+//! `:=`.
 
-use super::expression::{Place, Scope, condition};
+use super::expression::{Context, Scope, condition};
 use super::input::{Form, Input, LabsInput, MAX_DEPTH, ParseResult, name, too_deep};
 use crate::ast::{Expr, ExprKind, Quantifier};
 use crate::vocabulary::{Keyword, Symbol};
@@ -8,12 +9,12 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::labs::syntax as codes;
 use paramcheck_text::reading::Ident;
 
-/// A condition with quantifiers in front: `qpred` of the grammar.
+/// Parses a condition with leading quantifiers: `qpred` in the grammar.
 pub(crate) fn formula(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
     quantified(input, |input| condition(input, scope))
 }
 
-/// What `body` reads, with the quantifiers in front of it.
+/// Parses leading quantifiers, and then calls `body`.
 pub(crate) fn quantified<'a>(
     input: Input<'a>,
     body: impl FnOnce(Input<'a>) -> ParseResult<'a, Expr>,
@@ -38,7 +39,7 @@ pub(crate) fn quantified<'a>(
     Ok((input, Expr { span, kind: ExprKind::Quantified(quantifiers, Box::new(body)) }))
 }
 
-/// `count Kind x, φ`
+/// Parses `count Kind x, φ`.
 pub(crate) fn count(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
     let start = input.peek().span;
     let (rest, (kind, variable)) = bound(input)?;
@@ -47,11 +48,11 @@ pub(crate) fn count(input: Input<'_>, scope: Scope) -> ParseResult<'_, Expr> {
     Ok((rest, Expr { span, kind: ExprKind::Count { kind, variable, condition: Box::new(condition) } }))
 }
 
-/// `Kind x,` behind the word that is next.
+/// Parses a quantifier keyword followed by `Kind x,`.
 pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
     let word = input.word();
     let at = input.advance();
-    if at.at_form(Form::Low) {
+    if at.at_form(Form::Lowercase) {
         let variable = at.word();
         let message = format!("expected a kind of agents, found {}", at.found());
         return at.fail(
@@ -59,8 +60,8 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
                 .help(format!("the kind stands first: `{word} Kind {variable}, …`")),
         );
     }
-    let (at, kind) = name(at, Form::Up, "a kind of agents")?;
-    let (at, variable) = name(at, Form::Low, "a variable")?;
+    let (at, kind) = name(at, Form::Uppercase, "a kind of agents")?;
+    let (at, variable) = name(at, Form::Lowercase, "a variable")?;
     if at.at(Symbol::Comma) {
         return Ok((at.advance(), (kind, variable)));
     }
@@ -72,7 +73,7 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
     Ok((if is_other { at.advance() } else { at }, (kind, variable)))
 }
 
-/// The quantifier that is next is not in front of a formula.
+/// Builds the diagnostic for a quantifier that is not at the start of a formula.
 pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
     let found = input.found();
     let diagnostic =
@@ -83,16 +84,16 @@ pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
             "count into a local first: `{ n := count Kind x, …; … }`",
         );
     }
-    match scope.place {
-        Place::Property => diagnostic(
+    match scope.context {
+        Context::Property => diagnostic(
             format!("{found} stands inside of a formula"),
             "write all quantifiers in front: `forall Kind a, exists Kind b, …`",
         ),
-        Place::Process => diagnostic(
+        Context::Process => diagnostic(
             format!("in a process {found} stands behind `:=` only"),
             "put it into a local first: `{ all := forall Kind a, …; … }`; it is 1 or 0",
         ),
-        Place::Pair | Place::Constant => diagnostic(
+        Context::Pair | Context::Constant => diagnostic(
             format!("{found} can't stand here"),
             "quantifiers stand in assumptions, in properties, and behind `:=` in blocks",
         ),

@@ -1,7 +1,7 @@
-//! Sections and their parts. A mistake in one part does not hide one in the next.
+//! Parses sections and their parts. The parser recovers after each part, so one error does not hide the next.
 
 use super::declaration::{declarations, spawned, tuples};
-use super::expression::{Place, Scope, condition};
+use super::expression::{Context, Scope, condition};
 use super::input::{
     Form, Input, LabsInput, PARTS, ParseResult, SECTIONS, defining, extra_separator, name, wrong_name,
     wrong_separator,
@@ -18,7 +18,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// One section; `None` for what is reported and skipped.
+/// Parses one section. Returns `None` if it reported and skipped a stray token.
 pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Option<Section>> {
     let start = input.peek().span;
     if let TokenKind::Symbol(Symbol::RightParen | Symbol::RightBrace | Symbol::RightBracket) = input.kind() {
@@ -46,7 +46,7 @@ pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Option<Section>> {
     Ok((input, Some(section)))
 }
 
-/// The braces of a section whose parts are all of one kind.
+/// Parses the braces of a section that contains only one kind of item.
 fn items<'a, T>(input: Input<'a>, item: fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, Vec<T>> {
     let mut items = Vec::new();
     let (input, ()) =
@@ -62,13 +62,13 @@ fn added<'a, T>(
     parsed.map(|(rest, items)| (rest, list.extend(items)))
 }
 
-/// The bracket that is next closes none.
+/// Builds the diagnostic for an unmatched closing bracket.
 fn unmatched(input: Input<'_>) -> Diagnostic {
     let message = format!("{} without its partner", input.found());
     input.diagnose(&codes::UNMATCHED_BRACKET, message, "no bracket is open here")
 }
 
-/// The word that begins a section; one that is nearly one is reported, and taken for it.
+/// Parses the word that starts a section. A near miss is reported and then accepted.
 fn section_word(input: Input<'_>) -> ParseResult<'_, &'static str> {
     let word = if input.kind() == TokenKind::Name { input.word() } else { "" };
     if let Some(exact) = SECTIONS.iter().find(|section| **section == word) {
@@ -89,7 +89,7 @@ fn section_word(input: Input<'_>) -> ParseResult<'_, &'static str> {
     }
 }
 
-/// The `{` of a section. A missing one is reported.
+/// Consumes the `{` of a section, or reports that it is missing.
 fn opening(input: Input<'_>) -> ParseResult<'_, Span> {
     let span = input.peek().span;
     if input.at(Symbol::LeftBrace) {
@@ -104,7 +104,7 @@ fn opening(input: Input<'_>) -> ParseResult<'_, Span> {
     input.fail(diagnostic)
 }
 
-/// The parts of a section, in their braces. An error in one is reported, and reading goes on at the next.
+/// Parses the parts of a section, including the braces. After an error, it resumes at the next part.
 fn parts<'a>(
     input: Input<'a>,
     mut part: impl FnMut(Input<'a>) -> ParseResult<'a, ()>,
@@ -129,20 +129,20 @@ fn parts<'a>(
     input.close(open, Symbol::RightBrace)
 }
 
-/// Where to go on after an error at `at` in the part that begins at `start`: at the next part or section, or
-/// at the `}` of the section.
+/// Finds where to resume after an error at `at` in the part that begins at `start`: at the next part, the
+/// next section, or the section's `}`.
 fn next_part<'a>(start: Input<'a>, at: Input<'a>) -> Input<'a> {
     let mut input = start;
     let mut depth = 0_usize;
     loop {
-        let is_behind = input.position() >= at.position() && input.position() > start.position();
-        if input.is_at_end() || is_behind && (input.begins_part() || input.begins_section()) {
+        let is_past_error = input.position() >= at.position() && input.position() > start.position();
+        if input.is_at_end() || is_past_error && (input.begins_part() || input.begins_section()) {
             return input;
         }
         if input.at(Symbol::LeftBrace) {
             depth += 1;
         } else if input.at(Symbol::RightBrace) {
-            if depth == 0 && is_behind {
+            if depth == 0 && is_past_error {
                 return input;
             }
             depth = depth.saturating_sub(1);
@@ -151,7 +151,7 @@ fn next_part<'a>(start: Input<'a>, at: Input<'a>) -> Input<'a> {
     }
 }
 
-/// `system { … }` behind its first word.
+/// Parses `system { … }` after its keyword.
 fn system(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     let mut section = SystemSection::default();
     let mut given = Given::default();
@@ -167,9 +167,9 @@ fn system(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     Ok((input, Section::System(SystemSection { span: input.span_from(start), ..section })))
 }
 
-/// `agent NAME { … }` behind its first word.
+/// Parses `agent NAME { … }` after its keyword.
 fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
-    let (input, name) = name(input, Form::Up, "a kind of agents")?;
+    let (input, name) = name(input, Form::Uppercase, "a kind of agents")?;
     let mut section = AgentSection {
         span: start,
         name,
@@ -189,20 +189,20 @@ fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     Ok((input, Section::Agent(AgentSection { span: input.span_from(start), ..section })))
 }
 
-/// `stigmergy NAME { … }` behind its first word.
+/// Parses `stigmergy NAME { … }` after its keyword.
 fn stigmergy(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
-    let (input, name) = name(input, Form::Up, "a stigmergy")?;
+    let (input, name) = name(input, Form::Uppercase, "a stigmergy")?;
     let mut section = StigmergySection { span: start, name, link: None, tuples: Vec::new() };
     let mut given = Given::default();
     let (input, ()) = parts(input, |input| {
         let is_first = section.link.is_none() && input.is_ahead(1, Symbol::Colon);
         let is_link = input.at_word("link") && (input.is_ahead(1, Symbol::Equal) || is_first);
-        if is_link || input.is_ahead(1, Symbol::Equal) && !input.at_form(Form::Low) {
+        if is_link || input.is_ahead(1, Symbol::Equal) && !input.at_form(Form::Lowercase) {
             let (rest, word) = part_word(input, &["link"], &mut given)?;
             if word.is_empty() {
                 return input.fail(unknown_part(input, &["link"]));
             }
-            let (rest, link) = condition(rest, Scope::new(Place::Pair))?;
+            let (rest, link) = condition(rest, Scope::new(Context::Pair))?;
             section.link = Some(link);
             return Ok((rest, ()));
         }
@@ -211,18 +211,18 @@ fn stigmergy(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
     Ok((input, Section::Stigmergy(StigmergySection { span: input.span_from(start), ..section })))
 }
 
-/// Which parts of a section have been given, and where.
+/// The parts of a section seen so far, with their spans.
 #[derive(Default)]
 struct Given(Vec<(&'static str, Span)>);
 
-/// The word that begins a part of a section, and its `=`; the empty word, and the input as it was, where a
-/// definition stands. A word that is nearly one of them is reported, and taken for it.
+/// Parses the word that starts a part of a section, and the `=` after it. A near miss is reported and then
+/// accepted. At a process definition, returns an empty word and consumes nothing.
 fn part_word<'a>(
     input: Input<'a>,
     words: &[&'static str],
     given: &mut Given,
 ) -> ParseResult<'a, &'static str> {
-    if !input.at_form(Form::Low) {
+    if !input.at_form(Form::Lowercase) {
         return Ok((input, ""));
     }
     let known = input.word();
@@ -240,7 +240,7 @@ fn part_word<'a>(
             None if PARTS.contains(&known) || is_foreign(known) => {
                 return input.fail(unknown_part(input, words));
             }
-            // A definition, with a small letter.
+            // A definition whose name starts with a lowercase letter.
             None => return Ok((input, "")),
         },
     };
@@ -258,7 +258,7 @@ fn part_word<'a>(
     Ok((rest, word))
 }
 
-/// Words of other languages for parts of sections.
+/// Whether other languages use `word` for a part of a section.
 fn is_foreign(word: &str) -> bool {
     ["attributes", "variables", "init", "state", "behavior_of", "agents"].contains(&word)
 }
@@ -281,21 +281,21 @@ fn unknown_part(input: Input<'_>, words: &[&str]) -> Diagnostic {
     }
 }
 
-/// `_n, _m`
+/// Parses `_n, _m`.
 fn externs(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     let mut names = Vec::new();
     loop {
         let (rest, extern_name) = name(input, Form::Extern, "a parameter")?;
         names.push(extern_name);
         let next = rest.advance();
-        let goes_on = next.kind() == TokenKind::Name && !next.begins_part();
+        let continues = next.kind() == TokenKind::Name && !next.begins_part();
         if rest.at(Symbol::Comma) {
-            if !goes_on {
+            if !continues {
                 rest.report(extra_separator(rest));
                 return Ok((next, names));
             }
             input = next;
-        } else if rest.at(Symbol::Semicolon) && goes_on {
+        } else if rest.at(Symbol::Semicolon) && continues {
             rest.report(wrong_separator(rest, ',', "parameters are separated by commas"));
             input = next;
         } else if rest.at_form(Form::Extern) {
@@ -307,21 +307,21 @@ fn externs(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     }
 }
 
-/// `Left; Right`
+/// Parses `Left; Right`.
 fn stigmergies(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     let mut names = Vec::new();
     loop {
-        let (rest, stigmergy) = name(input, Form::Up, "a stigmergy")?;
+        let (rest, stigmergy) = name(input, Form::Uppercase, "a stigmergy")?;
         names.push(stigmergy);
         let next = rest.advance();
-        let goes_on = next.kind() == TokenKind::Name && !next.begins_part();
+        let continues = next.kind() == TokenKind::Name && !next.begins_part();
         if rest.at(Symbol::Semicolon) {
-            if !goes_on {
+            if !continues {
                 rest.report(extra_separator(rest));
                 return Ok((next, names));
             }
             input = next;
-        } else if rest.at(Symbol::Comma) && goes_on {
+        } else if rest.at(Symbol::Comma) && continues {
             rest.report(wrong_separator(rest, ';', "stigmergies are separated by semicolons: `Left; Right`"));
             input = next;
         } else {
@@ -330,20 +330,20 @@ fn stigmergies(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
     }
 }
 
-/// `NAME = process`
+/// Parses `NAME = process`.
 fn definition(input: Input<'_>) -> ParseResult<'_, [Definition; 1]> {
     const HELP: &str = "a definition is written `NAME = …`";
     if input.kind() != TokenKind::Name {
         return input.expected("a definition `NAME = …`");
     }
-    if !input.at_form(Form::Up) {
-        input.report(wrong_name(input, Form::Up, "a process"));
+    if !input.at_form(Form::Uppercase) {
+        input.report(wrong_name(input, Form::Uppercase, "a process"));
     }
     let (rest, mut name) = (input.advance(), input.ident());
-    if name.text == "Behavior" {
+    if name.text == "Behaviour" {
         name.text = "Behavior".to_owned();
     }
     let (rest, ()) = defining(rest, Symbol::Equal, &[Symbol::Colon, Symbol::ToLocal], HELP)?;
-    let (rest, body) = process(rest, Scope::new(Place::Process))?;
+    let (rest, body) = process(rest, Scope::new(Context::Process))?;
     Ok((rest, [Definition { name, body }]))
 }

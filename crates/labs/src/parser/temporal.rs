@@ -1,7 +1,7 @@
-//! What stands behind `ltl`: quantifiers, and a temporal formula whose atoms are conditions of LAbS.
+//! Parses the formula after `ltl`: quantifiers, and a temporal formula whose atoms are LAbS conditions.
 //!
-//! The operators are read by the crate *temporal*. Here is where an atom begins and ends. A condition that could
-//! be misread needs parentheses: `!a and b`, `G a or b`.
+//! The crate `temporal` parses the operators. This module decides where an atom begins and ends. A condition
+//! that could be misread, as in `!a and b` or `G a or b`, needs parentheses.
 
 use paramcheck_temporal::formula::Formula;
 use paramcheck_temporal::formula::parser::{self, Binder, Notation};
@@ -15,13 +15,13 @@ use super::quantifier::{bound, formula, quantified};
 use crate::ast::{Expr, ExprKind, Operator, Quantifier};
 use crate::vocabulary::{Labs, Symbol};
 
-/// The (first) tokens of the operators that occur in temporal formulas but not in conditions.
+/// The first tokens of the operators that occur in temporal formulas but not in conditions.
 const OF_FORMULAS: [&str; 10] = ["X", "F", "G", "U", "R", "W", "&", "|", "->", "<-"];
 
 /// The operators of temporal formulas, except `!`, that a reader expects to bind tighter than `or`.
 const TIGHT: [&str; 7] = ["X", "F", "G", "U", "R", "W", "&"];
 
-/// `forall Kind a, G (x of a = 1 -> F x of a = 2)`
+/// Parses a formula such as `forall Kind a, G (x of a = 1 -> F x of a = 2)`.
 pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
     quantified(input, |input| {
         let (rest, formula) = parser::formula::<Conditions>(input)?;
@@ -30,7 +30,7 @@ pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
     })
 }
 
-/// The temporal operator that is next stands inside of a condition.
+/// Builds the diagnostic for a temporal operator inside a condition.
 pub(crate) fn in_condition(input: Input<'_>) -> Diagnostic {
     let message = format!("{} can't stand inside of a condition", input.found());
     input.diagnose(&codes::MALFORMED_PROPERTY, message, "").help(
@@ -44,10 +44,10 @@ fn is_quantifier(input: Input<'_>) -> bool {
 
 /// Whether the body of the quantifiers at `input` is more than a condition.
 ///
-/// A quantified condition stays one atom: that keeps the formula small and symmetric.
+/// A quantified condition stays a single atom, which keeps the formula small and symmetric.
 fn has_temporal_body(mut input: Input<'_>) -> bool {
     while is_quantifier(input) {
-        // `forall Kind a,`
+        // Skip `forall Kind a,`.
         input = input.advance().advance().advance().advance();
     }
     let mut depth = 0_usize;
@@ -65,7 +65,7 @@ fn has_temporal_body(mut input: Input<'_>) -> bool {
     false
 }
 
-/// The quantifier at `start` applied to `body`. Consecutive quantifiers are collected in one list.
+/// Applies the quantifier at `start` to `body`. Consecutive quantifiers are collected in one list.
 fn bind(start: Span, quantifier: Quantifier, body: Formula<Expr>, span: Span) -> Expr {
     let mut quantifiers = vec![quantifier];
     let body = match body {
@@ -80,7 +80,8 @@ fn bind(start: Span, quantifier: Quantifier, body: Formula<Expr>, span: Span) ->
     Expr { span: start.to(span), kind: ExprKind::Quantified(quantifiers, body) }
 }
 
-/// The error for a condition with `and` or `or`, starting at `input`, that is an operand of `operator`.
+/// Builds the diagnostic for a condition with `and` or `or` that starts at `input` and is an operand of
+/// `operator`.
 fn bare_condition(input: Input<'_>, span: Span, operator: &str) -> Diagnostic {
     let condition = parser::one_line(input, span);
     let formulas = condition.replace(" and ", " & ").replace(" or ", " | ");
@@ -90,7 +91,7 @@ fn bare_condition(input: Input<'_>, span: Span, operator: &str) -> Diagnostic {
     ))
 }
 
-/// Conditions as atoms.
+/// The notation of temporal formulas whose atoms are LAbS conditions.
 struct Conditions;
 
 impl Notation for Conditions {
@@ -102,7 +103,7 @@ impl Notation for Conditions {
     const AMBIGUOUS_ARROWS: Code = &codes::AMBIGUOUS_ARROWS;
 
     fn atom(input: Input<'_>) -> ParseResult<'_, Expr> {
-        if !is_quantifier(input) && input.behind(1, Symbol::Not).is_some() {
+        if !is_quantifier(input) && input.symbol_before(1, Symbol::Not).is_some() {
             return comparison(input, Scope::of_atom());
         }
         let (rest, atom) = formula(input, Scope::of_atom())?;
@@ -136,7 +137,7 @@ impl Notation for Conditions {
 
     fn begins_atom(input: Input<'_>) -> bool {
         let is_formula = matches!(input.advance().word(), "forall" | "exists" | "X" | "F" | "G");
-        !is_formula && OF_CONDITIONS.contains(&input.behind_bracket().word())
+        !is_formula && OF_CONDITIONS.contains(&input.after_bracket().word())
     }
 
     fn ends(input: Input<'_>) -> bool {

@@ -1,4 +1,4 @@
-//! Tests of the parser: what is read, how tightly it binds, the messages about the rest.
+//! Tests of the parser: accepted syntax, precedence and diagnostics.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ fn corpus() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/labs")
 }
 
-/// The models of a folder of the corpus, by name.
+/// Returns the name and text of each model in a folder of the corpus, sorted by name.
 fn models(folder: &str) -> Vec<(String, String)> {
     let mut models: Vec<(String, String)> = fs::read_dir(corpus().join(folder))
         .unwrap()
@@ -28,11 +28,11 @@ fn models(folder: &str) -> Vec<(String, String)> {
     models
 }
 
-/// The codes of what is wrong with a text, and the lines.
+/// Returns the code and line of each diagnostic for `text`.
 fn found(text: &str) -> Vec<(&'static str, usize)> {
     let line = |at: usize| text.get(..at).unwrap_or(text).matches('\n').count() + 1;
     let diagnostics = parse(text).diagnostics;
-    diagnostics.iter().map(|one| (one.code.id, line(one.labels[0].span.start))).collect()
+    diagnostics.iter().map(|diagnostic| (diagnostic.code.id, line(diagnostic.labels[0].span.start))).collect()
 }
 
 fn codes(text: &str) -> Vec<&'static str> {
@@ -40,7 +40,7 @@ fn codes(text: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn the_models_of_the_authors_and_ours_are_read() {
+fn the_corpus_parses() {
     let models: Vec<_> = ["examples", "points"].iter().flat_map(|folder| models(folder)).collect();
     assert_eq!(models.len(), 22 + 23);
     for (name, text) in models {
@@ -49,8 +49,8 @@ fn the_models_of_the_authors_and_ours_are_read() {
 }
 
 #[test]
-fn bad_models_are_rejected_where_they_are_bad() {
-    // What is not here is a matter of meaning.
+fn syntax_errors_are_reported_on_the_right_line() {
+    // The other models in the folder have semantic errors only.
     let right = [
         ("chained.labs", "E0616", 2),
         ("comma-interface.labs", "E0612", 2),
@@ -68,7 +68,7 @@ fn bad_models_are_rejected_where_they_are_bad() {
     assert_eq!(rejected, right);
 }
 
-/// The lines of an explanation that are indented behind `heading`.
+/// Returns the indented block that follows `heading` in an explanation.
 fn example(explanation: &str, heading: &str) -> String {
     let (_, rest) = explanation.split_once(heading).unwrap();
     let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
@@ -76,29 +76,29 @@ fn example(explanation: &str, heading: &str) -> String {
 }
 
 #[test]
-fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
+fn each_code_is_caused_by_its_wrong_example_only() {
     let all = paramcheck_text::diagnostic::codes::labs::syntax::ALL;
     assert_eq!(all.len(), 29);
     for (code, number) in all.iter().zip(1..) {
         assert_eq!(code.id, format!("E06{number:02}"));
         let found = codes(&example(code.explanation, "Wrong:"));
         match code.id {
-            // The last of many.
+            // This code comes last, after many other errors.
             "E0606" => assert_eq!(found.last(), Some(&"E0606")),
-            id => assert!(!found.is_empty() && found.iter().all(|one| *one == id), "{id}: {found:?}"),
+            id => assert!(!found.is_empty() && found.iter().all(|actual| *actual == id), "{id}: {found:?}"),
         }
         assert_eq!(codes(&example(code.explanation, "Right:")), [""; 0], "{}", code.id);
     }
 }
 
-/// A system whose only agent does this.
+/// Returns a system with one agent that has this behavior.
 fn agent(behavior: &str) -> String {
     format!(
         "system {{ spawn = A: 1 }}\nagent A {{ interface = x: 0; y: 0  Behavior = {behavior} }}\ncheck {{ }}"
     )
 }
 
-/// Checks that a process is read as if all its parentheses were written.
+/// Checks that `text` parses like its fully parenthesized form `explicit`.
 #[track_caller]
 fn means(text: &str, explicit: &str) {
     let bare = |text: &str| {
@@ -110,7 +110,7 @@ fn means(text: &str, explicit: &str) {
 }
 
 #[test]
-fn processes_bind_as_they_should() {
+fn process_operators_have_the_documented_precedence() {
     means("x <- 1; Skip ++ Nil || Skip", "((x <- 1; Skip) ++ Nil) || Skip");
     means("x = 0 -> x <- 1 ++ x = 1 -> x <- 0", "x = 0 -> (x <- 1 ++ (x = 1 -> x <- 0))");
     means("x = 0 => Skip; x <- 1 || Skip", "(x = 0 => ((Skip; x <- 1) || Skip))");
@@ -132,7 +132,7 @@ fn a_parenthesis_is_a_process_or_a_part_of_a_guard() {
 }
 
 #[test]
-fn expressions_bind_as_they_should() {
+fn expression_operators_have_the_documented_precedence() {
     means("x <- 1 + 2 * 3 - 4", "x <- (1 + (2 * 3)) - 4");
     means("x <- -x * 2 : 3 % 4", "x <- ((((-x) * 2) : 3) % 4)");
     means("x = 1 or y = 2 and x = 3 -> Skip", "((x = 1) or (y = 2)) and (x = 3) -> Skip");
@@ -157,14 +157,14 @@ fn words_of_sections_are_names_elsewhere() {
 }
 
 #[test]
-fn parts_may_stand_in_another_order() {
+fn parts_may_appear_in_any_order() {
     assert_eq!(
-        codes("check { }\nagent A { Behavior = P  stigmergies = S  P = Nil  interface = x: 0 }"),
+        codes("check { }\nagent A { Behaviour = P  stigmergies = S  P = Nil  interface = x: 0 }"),
         [""; 0]
     );
     assert_eq!(codes("system { P = x <- 1  spawn = A: 1  extern = _n, _m  environment = x: _n }"), [""; 0]);
     assert_eq!(codes("stigmergy S { a, b: 0, [1, 2] c: undef link = true }"), [""; 0]);
-    let text = "agent A { interface = x: {0, 1}; y: [0..3]  Behavior = Nil }";
+    let text = "agent A { interface = x: {0, 1}; y: [0..3]  Behaviour = Nil }";
     assert!(print(&parse(text).file).contains("x: [0, 1]; y: 0..3\n\n    Behavior = Nil"));
 }
 
@@ -176,7 +176,7 @@ fn two_mistakes_give_two_messages() {
     assert_eq!(found, [3, 3, 4, 7, 8, 10, 12, 14]);
 }
 
-/// Each slip in what an agent does, and the only code that is reported.
+/// Mistakes in processes, each with the only code that it causes.
 const IN_PROCESSES: &[(&str, &str)] = &[
     ("x <- 1;; x <- 2", "E0607"),
     ("x <- 1 x <- 2", "E0611"),
@@ -237,7 +237,7 @@ const IN_PROCESSES: &[(&str, &str)] = &[
     ("", "E0607"),
 ];
 
-/// The same of whole texts.
+/// Like [`IN_PROCESSES`], but for whole files.
 const IN_SECTIONS: &[(&str, &str)] = &[
     ("system spawn = A: 1 }", "E0608"),
     ("system { spawn = A: 1", "E0608"),
@@ -289,11 +289,11 @@ const IN_SECTIONS: &[(&str, &str)] = &[
 ];
 
 #[test]
-fn slips_are_reported_once() {
+fn each_mistake_is_reported_once() {
     let processes = IN_PROCESSES.iter().map(|(text, code)| (agent(text), *code));
     let sections = IN_SECTIONS.iter().map(|(text, code)| ((*text).to_owned(), *code));
-    let slips: Vec<_> = processes.chain(sections).collect();
-    let wrong: Vec<_> = slips
+    let mistakes: Vec<_> = processes.chain(sections).collect();
+    let wrong: Vec<_> = mistakes
         .iter()
         .map(|(text, code)| (text, codes(text), code))
         .filter(|(_, found, code)| found != &[**code])
@@ -354,7 +354,7 @@ fn depth_is_limited_and_length_is_not() {
     for part in ["Skip; ", "Skip ++ ", "Skip || ", "(x = 1 -> Skip) ++ ", "{ x <- 1; y <- 2 }; "] {
         assert_eq!(codes(&agent(&format!("{}Skip", part.repeat(4_000)))), [""; 0], "{part}");
     }
-    // High trees are refused too: what takes them apart may recurse.
+    // Tall trees are rejected too, because later passes may recurse on them.
     for sum in ["1 + ", "1 - 2 * ", "(1 + 2) * ", "x[2] + "] {
         let many = codes(&agent(&format!("x <- {}1", sum.repeat(4_000))));
         assert_eq!(many, ["E0605"], "{sum}");
@@ -366,7 +366,7 @@ fn depth_is_limited_and_length_is_not() {
 }
 
 #[test]
-fn long_texts_are_read() {
+fn long_texts_are_parsed() {
     let lines = |line: &str| line.repeat(3_000);
     for (text, right) in [
         (format!("agent A {{ {} }}", lines("P = x <- x + 1; P\n")), None),
@@ -393,7 +393,7 @@ fn long_texts_are_read() {
 }
 
 #[test]
-fn a_property_alone_is_read() {
+fn a_standalone_property_parses() {
     for text in ["P = always forall A a, x of a = 0", "P = between (x) and (y), thereIs z;"] {
         let (property, diagnostics) = parse_property(text);
         assert!(
@@ -411,6 +411,10 @@ fn a_property_alone_is_read() {
     ] {
         let (property, diagnostics) = parse_property(text);
         assert!(property.is_none(), "{text}");
-        assert_eq!(diagnostics.iter().map(|one| one.code.id).collect::<Vec<_>>(), [code], "{text}");
+        assert_eq!(
+            diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect::<Vec<_>>(),
+            [code],
+            "{text}"
+        );
     }
 }

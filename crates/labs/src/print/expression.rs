@@ -1,33 +1,34 @@
-//! Expressions: parentheses where operators bind otherwise, or where `of` and `else` would take what follows.
+//! Prints expressions. Parentheses are added where precedence requires them, and where `of` or `else` would
+//! otherwise absorb the following text.
 
 use super::Printer;
-use crate::ast::{Expr, ExprKind, Operator, Quantifier, Reference, Who};
+use crate::ast::{AgentRef, Expr, ExprKind, Operator, Quantifier, Reference};
 use crate::parser::expression::Level;
 use paramcheck_temporal::formula::Formula;
 use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
-/// How an expression stands in another one.
+/// The context of a subexpression.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Within {
-    /// How tightly it must bind.
+    /// The lowest precedence that needs no parentheses.
     pub(super) least: Level,
-    /// Whether an operator of numbers follows, which what is open at its right end would take.
+    /// Whether an arithmetic operator follows, which an expression that extends to the right would absorb.
     pub(super) is_followed: bool,
     pub(super) grammar: Grammar,
 }
 
-/// The grammar by which an expression is read.
+/// The grammar that will parse an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Grammar {
     /// In guards and assignments, the agent after `of` extends as far to the right as possible.
     Process,
-    /// Everywhere else.
+    /// In all other contexts, `of` is followed by a single token.
     Plain,
 }
 
 impl Within {
-    /// Alone.
+    /// Creates the context of an expression that no operator follows.
     pub(super) fn alone(least: Level, grammar: Grammar) -> Within {
         Within { least, is_followed: false, grammar }
     }
@@ -36,47 +37,47 @@ impl Within {
         Within { least, ..self }
     }
 
-    /// As what it must be within brackets.
+    /// Returns the context of an operand inside brackets.
     fn enclosed(self, least: Level) -> Within {
         Within { least, is_followed: false, ..self }
     }
 }
 
-/// How tightly an expression binds.
+/// Returns the precedence of an expression.
 fn level(kind: &ExprKind) -> Level {
     match kind {
         ExprKind::Binary(operator, ..) => operator.level(),
         ExprKind::Not(_) => Level::Negation,
         ExprKind::Negative(_) => Level::Sign,
-        // They take all to their right; those that call take care.
+        // Quantifiers extend as far to the right as possible. The callers account for this.
         ExprKind::Quantified(..) | ExprKind::Count { .. } => Level::Logic,
         _ => Level::Atom,
     }
 }
 
-/// Whether what follows an expression would become a part of it.
+/// Whether an expression would absorb the text that follows it.
 fn is_open(kind: &ExprKind, within: Within) -> bool {
     match kind {
         ExprKind::If(_) => true,
-        ExprKind::Reference(Reference { of: Some(who), .. }) | ExprKind::Id(Some(who)) => {
-            within.grammar == Grammar::Process && matches!(**who, Who::Agent(_))
+        ExprKind::Reference(Reference { of: Some(agent_ref), .. }) | ExprKind::Id(Some(agent_ref)) => {
+            within.grammar == Grammar::Process && matches!(**agent_ref, AgentRef::Agent(_))
         }
         _ => false,
     }
 }
 
 impl Printer<'_> {
-    /// A condition, as in guards.
+    /// Prints a condition, such as a guard.
     pub(super) fn condition(self, expr: &Expr, grammar: Grammar) -> Doc {
         self.expr(expr, Within::alone(Level::Logic, grammar))
     }
 
-    /// A number.
+    /// Prints an arithmetic expression.
     pub(super) fn number(self, expr: &Expr, grammar: Grammar) -> Doc {
         self.expr(expr, Within::alone(Level::Sum, grammar))
     }
 
-    /// An expression. Recursion is bounded by the parser's limits.
+    /// Prints an expression. The parser's limits bound the recursion.
     pub(super) fn expr(self, expr: &Expr, within: Within) -> Doc {
         let is_enclosed =
             level(&expr.kind) < within.least || within.is_followed && is_open(&expr.kind, within);
@@ -120,7 +121,7 @@ impl Printer<'_> {
             ExprKind::AnyOf(low, high) => vec![
                 self.text("[", start),
                 inner(low, Level::Sum),
-                self.behind("..", low.span.end),
+                self.after("..", low.span.end),
                 inner(high, Level::Sum),
                 self.last("]", expr.span),
             ],
@@ -144,15 +145,15 @@ impl Printer<'_> {
                 inner(condition, Level::Logic),
             ],
             ExprKind::Temporal(formula) => self.temporal(formula, start),
-            ExprKind::Parenthesised(inside) => {
+            ExprKind::Parenthesized(inside) => {
                 vec![self.text("(", start), inner(inside, Level::Logic), self.last(")", expr.span)]
             }
         };
         self.group(parts, expr.span)
     }
 
-    /// A temporal formula that begins at `start`. Its own printer places operators and parentheses, around a hole for
-    /// each atom.
+    /// Prints a temporal formula that begins at offset `start`. The formula's own printer places operators
+    /// and parentheses, and leaves a hole for each atom.
     fn temporal(self, formula: &Formula<Expr>, start: usize) -> Vec<Doc> {
         const HOLE: char = '@';
         let hole = |atom: &Expr| match &atom.kind {
@@ -170,7 +171,7 @@ impl Printer<'_> {
                 parts.extend(gap);
                 let place = self.past_parentheses(at, end).filter(|_| !word.starts_with(')'));
                 parts.push(Doc::Text(word.to_owned(), place));
-                // But for parentheses, the source has the same letters.
+                // Apart from parentheses, the source has the same characters.
                 for _ in word.chars().filter(|letter| !"()".contains(*letter)) {
                     at = self.past_parentheses(at, end).map_or(at, |letter| letter + 1);
                 }
@@ -182,7 +183,8 @@ impl Printer<'_> {
         parts
     }
 
-    /// Where the first letter of the source from `at` on is that is no parenthesis, or `end`.
+    /// Returns the offset of the first source character at or after `at` that is not a parenthesis. Stops at
+    /// `end`.
     fn past_parentheses(self, mut at: usize, end: usize) -> Option<usize> {
         loop {
             at = self.source.next(at)?;
@@ -194,7 +196,8 @@ impl Printer<'_> {
         }
     }
 
-    /// Operators of one strength, one after the other: the tree leans to the left, and may be high.
+    /// Prints a chain of operators of equal precedence. The tree is left-nested and may be tall, so this
+    /// iterates.
     fn chain(self, span: Span, operator: Operator, left: &Expr, right: &Expr, within: Within) -> Doc {
         let level = operator.level();
         let mut joined = vec![(operator, right)];
@@ -217,7 +220,7 @@ impl Printer<'_> {
         let mut is_broken = false;
         for (position, (operator, operand)) in joined.iter().rev().enumerate() {
             parts.push(Doc::Blank);
-            parts.push(self.behind(operator.spelling(), end));
+            parts.push(self.after(operator.spelling(), end));
             parts.push(Doc::Line);
             is_broken |= self.ends_line(end, operand.span.start);
             parts.push(inner(operand, least_right, position + 1 == joined.len()));
@@ -228,7 +231,7 @@ impl Printer<'_> {
         self.group(parts, span).broken_if(is_broken)
     }
 
-    /// `if … then … else if …`
+    /// Prints `if … then … else if …`.
     fn choice(self, expr: &Expr, within: Within) -> Doc {
         let mut parts = Vec::new();
         let mut rest = expr;
@@ -239,11 +242,11 @@ impl Printer<'_> {
             parts.push(Doc::Blank);
             parts.push(self.expr(condition, within.enclosed(Level::Logic)));
             parts.push(Doc::Blank);
-            parts.push(self.behind("then", condition.span.end));
+            parts.push(self.after("then", condition.span.end));
             parts.push(Doc::Blank);
             parts.push(self.expr(then, within.enclosed(Level::Sum)));
             parts.push(Doc::Blank);
-            parts.push(self.behind("else", then.span.end));
+            parts.push(self.after("else", then.span.end));
             parts.push(Doc::Line);
             is_broken |= self.ends_line(then.span.end, otherwise.span.start);
             rest = otherwise;
@@ -265,7 +268,7 @@ impl Printer<'_> {
             let at = self.source.word_before(word, kind.span.start);
             parts.push(Doc::Text(format!("{word} {} {},", kind.text, variable.text), at));
             end = variable.span.end;
-            // The comma.
+            // Skip the comma.
             end = self.source.next(end).map_or(end, |comma| comma + 1);
         }
         is_broken |= self.ends_line(end, body.span.start);
@@ -274,33 +277,33 @@ impl Printer<'_> {
         self.group(vec![Doc::Indented(parts)], span).broken_if(is_broken)
     }
 
-    /// `[i, j]`, if there are indices.
+    /// Appends `[i, j]`, if there are indices.
     pub(super) fn indices(self, parts: &mut Vec<Doc>, indices: &[Expr], grammar: Grammar) {
         let (Some(first), Some(last)) = (indices.first(), indices.last()) else { return };
         let span = first.span.to(last.span);
         parts.push(self.before("[", span.start));
         let indices = indices.iter().map(|index| (self.number(index, grammar), index.span)).collect();
         parts.push(self.separated(indices, ","));
-        parts.push(self.behind("]", span.end));
+        parts.push(self.after("]", span.end));
     }
 
-    /// `of y`, if it is there.
-    fn owner(self, parts: &mut Vec<Doc>, of: Option<&Who>, within: Within) {
-        let Some(who) = of else { return };
-        let start = match who {
-            Who::Party { span, .. } => span.start,
-            Who::Name(name) => name.span.start,
-            Who::Agent(agent) => agent.span.start,
+    /// Appends `of y`, if an agent is given.
+    fn owner(self, parts: &mut Vec<Doc>, of: Option<&AgentRef>, within: Within) {
+        let Some(agent_ref) = of else { return };
+        let start = match agent_ref {
+            AgentRef::Party { span, .. } => span.start,
+            AgentRef::Name(name) => name.span.start,
+            AgentRef::Agent(agent) => agent.span.start,
         };
         parts.extend([Doc::Blank, self.before("of", start), Doc::Blank]);
-        parts.push(match who {
-            Who::Party { is_second, span } => {
+        parts.push(match agent_ref {
+            AgentRef::Party { is_second, span } => {
                 let written = self.source.text.get(span.start..span.end).unwrap_or("");
                 let plain = if *is_second { "2" } else { "1" };
                 self.text(if written.is_empty() { plain } else { written }, span.start)
             }
-            Who::Name(name) => self.name(name),
-            Who::Agent(agent) => self.expr(agent, within.enclosed(Level::Sum)),
+            AgentRef::Name(name) => self.name(name),
+            AgentRef::Agent(agent) => self.expr(agent, within.enclosed(Level::Sum)),
         });
     }
 }

@@ -1,4 +1,5 @@
-//! Processes and statements. A guard takes all to its right: it stands in parentheses where more follows.
+//! Prints processes and statements. A guard extends as far to the right as possible, so a guarded process is
+//! parenthesized if anything follows it.
 
 use super::Printer;
 use super::expression::Grammar;
@@ -7,7 +8,7 @@ use crate::parser::expression::Level;
 use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
-/// How tightly a process binds.
+/// The precedence of a process, from lowest to highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Strength {
     Parallel,
@@ -25,21 +26,21 @@ fn strength(process: &Process) -> Strength {
     }
 }
 
-/// Whether a process stands in brackets.
+/// Whether a process is enclosed in braces or parentheses.
 fn is_bracketed(process: &Process) -> bool {
-    matches!(process.kind, ProcessKind::Block(_) | ProcessKind::Parenthesised(_))
+    matches!(process.kind, ProcessKind::Block(_) | ProcessKind::Parenthesized(_))
 }
 
-/// Whether a process is one word.
+/// Whether a process is a single word.
 fn is_word(process: &Process) -> bool {
     matches!(process.kind, ProcessKind::Call(_) | ProcessKind::Skip | ProcessKind::Nil)
 }
 
 impl Printer<'_> {
-    /// `NAME = process`
+    /// Prints `NAME = process`.
     pub(super) fn definition(self, definition: &Definition) -> Doc {
         let Definition { name, body } = definition;
-        let mut parts = vec![self.name(name), Doc::Blank, self.behind("=", name.span.end)];
+        let mut parts = vec![self.name(name), Doc::Blank, self.after("=", name.span.end)];
         let begins = match &body.kind {
             ProcessKind::Sequence(operands) => match operands.as_slice() {
                 [first, second] => self.is_short(first, second),
@@ -58,13 +59,13 @@ impl Printer<'_> {
         self.group(parts, name.span.to(body.span)).broken_if(ends_line)
     }
 
-    /// A process that needs no parentheses, because no operator precedes or follows it.
+    /// Prints a process that needs no parentheses, because no operator precedes or follows it.
     fn whole(self, process: &Process) -> Doc {
         let is_last = true;
         self.process(process, Strength::Parallel, is_last)
     }
 
-    /// A process that binds as tightly as `least`; what follows it would become a part of a guard unless it
+    /// Prints a process. It is parenthesized if its precedence is below `least`, or if it is guarded and not
     /// `is_last`.
     fn process(self, process: &Process, least: Strength, is_last: bool) -> Doc {
         let is_guarded = matches!(process.kind, ProcessKind::Guarded { .. });
@@ -83,7 +84,7 @@ impl Printer<'_> {
                 let mut parts = vec![
                     self.condition(guard, Grammar::Process),
                     Doc::Blank,
-                    self.behind(arrow, guard.span.end),
+                    self.after(arrow, guard.span.end),
                 ];
                 let ends_line = self.ends_line(guard.span.end, body.span.start);
                 let inside = self.whole(body);
@@ -109,7 +110,7 @@ impl Printer<'_> {
             ProcessKind::Skip => self.text("Skip", start),
             ProcessKind::Nil => self.text("Nil", start),
             ProcessKind::Call(name) => self.name(name),
-            ProcessKind::Parenthesised(inside) => {
+            ProcessKind::Parenthesized(inside) => {
                 let body = self.whole(inside);
                 let [open, close] = [self.text("(", start), self.last(")", process.span)];
                 let ends_line = self.ends_line(start, inside.span.start);
@@ -125,7 +126,7 @@ impl Printer<'_> {
         }
     }
 
-    /// Operands of `++` or `||`.
+    /// Prints the operands of `++` or `||`.
     fn joined(self, operands: &[Process], sign: &str, least: Strength, is_last: bool) -> Doc {
         let count = operands.len();
         let parts = operands.iter().zip(1..).map(|(operand, position)| {
@@ -134,7 +135,7 @@ impl Printer<'_> {
         self.joined_by(parts.collect(), sign, |sign| [Doc::Blank, sign, Doc::Line])
     }
 
-    /// Whether two processes, one after the other, need no line each, as `{ … }; Behavior`.
+    /// Whether two processes in sequence can share a line, as in `{ … }; Behavior`.
     fn is_short(self, first: &Process, second: &Process) -> bool {
         let gets_brackets =
             strength(first) < Strength::Base || matches!(first.kind, ProcessKind::Guarded { .. });
@@ -151,7 +152,7 @@ impl Printer<'_> {
         if let [first, second] = operands
             && self.is_short(first, second)
         {
-            let sign = self.behind(";", first.span.end);
+            let sign = self.after(";", first.span.end);
             let parts = vec![doc(first, 1).0, sign, Doc::Blank, doc(second, 2).0];
             return self.group(parts, first.span.to(second.span));
         }

@@ -1,4 +1,4 @@
-//! Sections, in the order of the source; their parts too.
+//! Prints sections and their parts, in source order.
 
 use super::Printer;
 use super::expression::Grammar;
@@ -10,7 +10,7 @@ use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// A part of a section, and where it begins.
+/// A printed part of a section, with its offset in the source.
 struct Part {
     doc: Doc,
     start: usize,
@@ -41,11 +41,11 @@ impl Printer<'_> {
                 (format!("agent {}", agent.name.text), agent.name.span.end, self.agent(agent))
             }
             Section::Assume(assume) => {
-                let parts = assume.assumptions.iter().map(|one| self.assumption(one)).collect();
+                let parts = assume.assumptions.iter().map(|assumption| self.assumption(assumption)).collect();
                 ("assume".to_owned(), span.start + 6, parts)
             }
             Section::Check(check) => {
-                let parts = check.properties.iter().map(|one| self.property(one)).collect();
+                let parts = check.properties.iter().map(|property| self.property(property)).collect();
                 ("check".to_owned(), span.start + 5, parts)
             }
         };
@@ -57,7 +57,7 @@ impl Printer<'_> {
             inside.push(part.doc);
             was_definition = part.is_definition;
         }
-        let (open, close) = (self.behind("{", end), self.text("}", span.end.saturating_sub(1)));
+        let (open, close) = (self.after("{", end), self.text("}", span.end.saturating_sub(1)));
         let parts =
             vec![self.text(head, span.start), Doc::Blank, open, Doc::Indented(inside), Doc::Hard, close];
         Doc::group(parts).broken()
@@ -99,13 +99,13 @@ impl Printer<'_> {
             let doc = doc.broken_if(self.ends_line(start, link.span.start));
             Part { doc, start, is_definition: false }
         });
-        // Those before the link, if it is not the first, and those behind it.
+        // Split the tuples into those before the link predicate and those after it.
         let at = link.as_ref().map_or(0, |link| link.start);
-        let (before, behind): (Vec<&Tuple>, Vec<&Tuple>) = stigmergy
+        let (before, after): (Vec<&Tuple>, Vec<&Tuple>) = stigmergy
             .tuples
             .iter()
             .partition(|tuple| tuple.variables.first().is_some_and(|first| first.name.span.start < at));
-        sorted(vec![self.tuples(&before), link, self.tuples(&behind)])
+        sorted(vec![self.tuples(&before), link, self.tuples(&after)])
     }
 
     fn tuples(self, tuples: &[&Tuple]) -> Option<Part> {
@@ -115,11 +115,12 @@ impl Printer<'_> {
     }
 
     fn tuple(self, tuple: &Tuple) -> (Doc, Span) {
-        let variables: Vec<(Doc, Span)> = tuple.variables.iter().map(|one| self.variable(one)).collect();
-        let initials: Vec<(Doc, Span)> = tuple.initials.iter().map(|one| self.initial(one)).collect();
+        let variables: Vec<(Doc, Span)> =
+            tuple.variables.iter().map(|variable| self.variable(variable)).collect();
+        let initials: Vec<(Doc, Span)> = tuple.initials.iter().map(|initial| self.initial(initial)).collect();
         let span = |parts: &[(Doc, Span)]| Span::covering(parts.iter().map(|(_, span)| *span));
         let (left, right) = (span(&variables), span(&initials));
-        let colon = self.behind(":", left.end);
+        let colon = self.after(":", left.end);
         let parts = vec![self.separated(variables, ","), colon, Doc::Blank, self.separated(initials, ",")];
         (self.group(parts, left.to(right)), left.to(right))
     }
@@ -128,7 +129,7 @@ impl Printer<'_> {
         let Spawn { kind, count } = spawn;
         let parts = vec![
             self.name(kind),
-            self.behind(":", kind.span.end),
+            self.after(":", kind.span.end),
             Doc::Blank,
             self.number(count, Grammar::Plain),
         ];
@@ -136,7 +137,7 @@ impl Printer<'_> {
         (self.group(parts, span), span)
     }
 
-    /// `word = …`; nothing if there is nothing.
+    /// Prints `word = …`, or returns `None` if the list is empty.
     fn listed(self, word: &str, parts: Vec<(Doc, Span)>, sign: &str) -> Option<Part> {
         let first = parts.first()?.1.start;
         let (head, equal, start) = self.part_word(word, first);
@@ -147,10 +148,10 @@ impl Printer<'_> {
         Some(Part { doc, start, is_definition: false })
     }
 
-    /// A word and its `=` before what begins at `first`, and where the word stands.
+    /// Prints the `word` and `=` that precede offset `first`. Also returns the offset of the word.
     fn part_word(self, word: &str, first: usize) -> (Doc, Doc, usize) {
         let start = self.source.word_before(word, first).unwrap_or(first);
-        (self.text(word, start), self.behind("=", start + word.len()), start)
+        (self.text(word, start), self.after("=", start + word.len()), start)
     }
 
     fn declarations(self, word: &str, declarations: &[Declaration]) -> Option<Part> {
@@ -158,7 +159,7 @@ impl Printer<'_> {
             let (variable, name) = self.variable(&declaration.variable);
             let (initial, value) = self.initial(&declaration.initial);
             let span = name.to(value);
-            (self.group(vec![variable, self.behind(":", name.end), Doc::Blank, initial], span), span)
+            (self.group(vec![variable, self.after(":", name.end), Doc::Blank, initial], span), span)
         });
         self.listed(word, parts.collect(), ";")
     }
@@ -168,7 +169,7 @@ impl Printer<'_> {
         self.indices(&mut parts, &variable.extents, Grammar::Plain);
         let mut span = variable.name.span;
         if let Some(last) = variable.extents.last() {
-            // Up to the bracket.
+            // Include the closing bracket.
             let end = self.source.next(last.span.end).map_or(last.span.end, |bracket| bracket + 1);
             span.end = end;
         }
@@ -182,7 +183,7 @@ impl Printer<'_> {
             Initial::Range(low, high) => {
                 let parts = vec![
                     self.number(low, Grammar::Plain),
-                    self.behind("..", low.span.end),
+                    self.after("..", low.span.end),
                     self.number(high, Grammar::Plain),
                 ];
                 let span = low.span.to(high.span);
@@ -200,12 +201,12 @@ impl Printer<'_> {
         }
     }
 
-    /// `NAME =` and what stands behind it.
+    /// Prints `NAME =`, followed by `parts`.
     fn named(self, name: &Ident, parts: Vec<Doc>, span: Span) -> Part {
         let ends_line = self.ends_line(name.span.end, span.start);
         let mut inside = vec![Doc::Line];
         inside.extend(parts);
-        let head = vec![self.name(name), Doc::Blank, self.behind("=", name.span.end), Doc::Indented(inside)];
+        let head = vec![self.name(name), Doc::Blank, self.after("=", name.span.end), Doc::Indented(inside)];
         let doc = self.group(head, name.span.to(span)).broken_if(ends_line);
         Part { doc, start: name.span.start, is_definition: false }
     }
@@ -218,7 +219,7 @@ impl Printer<'_> {
     fn property(self, property: &Property) -> Part {
         let Property { name, modality, formula } = property;
         let word =
-            |word: &str| self.behind(word, self.source.next(name.span.end).map_or(0, |equal| equal + 1));
+            |word: &str| self.after(word, self.source.next(name.span.end).map_or(0, |equal| equal + 1));
         let condition = |expr: &Expr| self.condition(expr, Grammar::Plain);
         let mut parts = match modality {
             Modality::Always => vec![word("always"), Doc::Blank],
@@ -231,20 +232,20 @@ impl Printer<'_> {
                 let [first, second] = if *is_open { ["from", "until"] } else { ["between", "and"] };
                 let enclosed = |expr: &Expr| {
                     let Span { start, end } = expr.span;
-                    [self.before("(", start), condition(expr), self.behind(")", end)]
+                    [self.before("(", start), condition(expr), self.after(")", end)]
                 };
                 let mut parts = vec![word(first), Doc::Blank];
                 parts.extend(enclosed(opens));
-                parts.extend([Doc::Blank, self.behind(second, opens.span.end), Doc::Blank]);
+                parts.extend([Doc::Blank, self.after(second, opens.span.end), Doc::Blank]);
                 parts.extend(enclosed(closes));
-                parts.extend([self.behind(",", closes.span.end), Doc::Line]);
+                parts.extend([self.after(",", closes.span.end), Doc::Line]);
                 match within {
                     Within::ThereIs => {
                         parts.extend([self.before("thereIs", formula.span.start), Doc::Blank]);
                     }
                     Within::Always => parts.extend([self.before("always", formula.span.start), Doc::Blank]),
                     Within::Precedes(first) => {
-                        let precedes = self.behind("precedes", first.span.end);
+                        let precedes = self.after("precedes", first.span.end);
                         parts.extend([condition(first), Doc::Blank, precedes, Doc::Blank]);
                     }
                 }
@@ -258,7 +259,7 @@ impl Printer<'_> {
     }
 }
 
-/// Those that are there, in the order of the source; without one, as they are.
+/// Sorts the parts that are present into source order. Without a source, their order is unchanged.
 fn sorted(parts: Vec<Option<Part>>) -> Vec<Part> {
     let mut parts: Vec<Part> = parts.into_iter().flatten().collect();
     parts.sort_by_key(|part| part.start);

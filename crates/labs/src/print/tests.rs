@@ -1,4 +1,4 @@
-//! Tests of printer and formatter, and of the parser by them: random trees and texts, the corpus.
+//! Round-trip tests of the printer, formatter and parser, on random trees, random texts and the corpus.
 
 mod random;
 
@@ -13,7 +13,7 @@ use crate::parser::parse;
 use crate::print::print;
 use random::Random;
 
-/// The texts of the corpus that can be read.
+/// Returns the texts of the corpus.
 fn corpus() -> Vec<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/labs");
     let mut texts = Vec::new();
@@ -30,7 +30,7 @@ fn corpus() -> Vec<String> {
     texts
 }
 
-/// A tree as text, without places.
+/// Returns the debug representation of a tree, without spans.
 fn shape(file: &File) -> String {
     let text = format!("{file:?}");
     let mut shape = String::new();
@@ -43,9 +43,9 @@ fn shape(file: &File) -> String {
     shape + rest
 }
 
-/// The shape of a tree without its parentheses.
+/// Like [`shape`], but also omits parentheses.
 pub(crate) fn bare_shape(file: &File) -> String {
-    const OPEN: &str = "Parenthesised(";
+    const OPEN: &str = "Parenthesized(";
     let mut text = shape(file);
     while let Some(at) = text.rfind(OPEN) {
         let inside = at + OPEN.len();
@@ -64,7 +64,7 @@ pub(crate) fn bare_shape(file: &File) -> String {
 }
 
 #[test]
-fn random_trees_are_read_as_they_were_printed() {
+fn random_trees_survive_a_round_trip() {
     for seed in 0..400 {
         let file = Random::new(seed).file();
         let text = print(&file);
@@ -72,14 +72,14 @@ fn random_trees_are_read_as_they_were_printed() {
         assert_eq!(parsed.diagnostics, [], "seed {seed}: {text}");
         assert_eq!(bare_shape(&parsed.file), bare_shape(&file), "seed {seed}: {text}");
         assert_eq!(print(&parsed.file), text, "seed {seed}");
-        // What has its parentheses gets no others.
+        // A tree that has all necessary parentheses gets no new ones.
         assert_eq!(shape(&parse(&print(&parsed.file)).file), shape(&parsed.file), "seed {seed}");
-        // The canonical text has one form.
+        // Formatting does not change canonical text.
         assert_eq!(format(&text).unwrap(), text, "seed {seed}");
     }
 }
 
-/// Checks that a text keeps its tree and its comments when it is formatted.
+/// Checks that formatting preserves the tree and the comments of `text`. Returns whether `text` parses.
 #[track_caller]
 fn check_format(text: &str) -> bool {
     let Ok(formatted) = format(text) else { return false };
@@ -100,7 +100,7 @@ fn models_keep_tree_and_comments() {
 }
 
 #[test]
-fn comments_may_stand_anywhere() {
+fn comments_may_appear_anywhere() {
     let mut checked = 0;
     for (number, text) in corpus().iter().enumerate() {
         for round in 0..4 {
@@ -125,7 +125,7 @@ fn comments_may_stand_anywhere() {
 }
 
 #[test]
-fn any_words_are_read() {
+fn random_token_sequences_are_handled() {
     let words: Vec<String> = corpus().iter().flat_map(|text| random::tokens(text)).collect();
     let mut readable = 0;
     for seed in 0..1_500 {
@@ -139,7 +139,7 @@ fn any_words_are_read() {
 }
 
 #[test]
-fn damaged_models_are_read() {
+fn mutated_models_are_handled() {
     let texts = corpus();
     let words: Vec<String> = texts.iter().flat_map(|text| random::tokens(text)).collect();
     let mut readable = 0;
@@ -161,7 +161,7 @@ fn damaged_models_are_read() {
 }
 
 #[test]
-fn parentheses_are_those_of_the_author_and_those_that_matter() {
+fn source_parentheses_are_preserved() {
     let process = |text: &str| {
         let text = format!("agent A {{\n    Behavior = {text}\n}}\n");
         assert_eq!(print(&parse(&text).file), text);
@@ -184,8 +184,8 @@ fn comments_and_blank_lines_are_kept() {
 }
 
 #[test]
-fn other_spellings_become_ours() {
-    let text = "agent A { interface = x: {0, 1}; y: [0..3]\n Behavior = x <- [0..2] }\nstigmergy S { link = true a: 0 b: 1 }";
+fn alternative_spellings_are_normalized() {
+    let text = "agent A { interface = x: {0, 1}; y: [0..3]\n Behaviour = x <- [0..2] }\nstigmergy S { link = true a: 0 b: 1 }";
     let right = "agent A {\n    interface = x: [0, 1]; y: 0..3\n    Behavior = x <- [0..2]\n}\nstigmergy S {\n    link = true\n    a: 0; b: 1\n}\n";
     assert_eq!(format(text).unwrap(), right);
 }
@@ -195,11 +195,11 @@ fn long_lines_are_broken() {
     let text =
         format!("agent A {{ Behavior = {}Behavior }}", "first, second <- second + 1, first; ".repeat(8));
     let formatted = format(&text).unwrap();
-    assert!(formatted.lines().count() > 8 && formatted.lines().all(|line| line.len() <= 100), "{formatted}");
+    assert!(formatted.lines().count() > 8 && formatted.lines().all(|line| line.len() <= 80), "{formatted}");
 }
 
 #[test]
-fn a_text_that_cannot_be_read_is_left_alone() {
+fn formatting_rejects_syntax_errors() {
     assert!(format("system { spawn = A }").is_err());
     assert_eq!(format("").unwrap(), "");
     assert_eq!(format("# only this").unwrap(), "# only this\n");

@@ -1,8 +1,8 @@
-//! The answers to properties, from all states and all transitions.
+//! Decides properties on the full state space.
 //!
-//! Each modality is decided as it is defined (`docs/reference/labs.md`, properties), with the textbook algorithms of the crate
-//! `reference`. A formula that has no value in some reachable state is a fault, and no answer. A state in which
-//! nothing can happen is the end of a run.
+//! Each modality is decided by its definition (see `docs/reference/labs.md`), with the textbook algorithms of
+//! the crate `reference`. If evaluating the formula fails in some reachable state, the result is a runtime
+//! error instead of a verdict. A run ends in a state without successors.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_reference::graph::Graph;
@@ -19,25 +19,26 @@ use super::explore::{Space, holds_in};
 use super::step::{Label, Rules};
 use crate::model::{Expr, Modality, Property, System, Within};
 
-/// The maximum work for an LTL formula, in checks of the budget: some tenths of a second.
+/// The maximum work for an LTL formula, in budget checks. This takes a few tenths of a second.
 const MAX_WORK: u64 = 1 << 13;
 
-/// The answer to a property.
+/// The result of checking a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CheckResult {
-    /// It holds.
+    /// The property holds.
     Holds,
-    /// It does not; a state that shows it: the violation, the end of a run, a state of a cycle, or one from
-    /// which the formula can't be reached.
+    /// The property is violated. The index refers to a witness state: the violating state, the end of a run,
+    /// a state on a cycle, or a state from which the formula is unreachable.
     Violated(usize),
-    /// Not known: the automaton of a temporal formula, or its product with the states, is too large.
+    /// The result is unknown, because the automaton of the LTL formula or its product with the state space is
+    /// too large.
     TooLarge,
 }
 
-/// Decides a property.
+/// Decides `property` on `space`.
 ///
 /// # Errors
-/// The formula has no value in some state.
+/// Evaluating the formula fails in some state.
 pub fn decide(
     system: &System,
     space: &Space,
@@ -62,7 +63,7 @@ pub fn decide(
             let kripke =
                 runs.kripke(space, |state| state, temporal.alphabet(), letters.collect::<Result<_, _>>()?);
             let budget = Budget::unlimited().with_work(MAX_WORK);
-            return Ok(result(&kripke, &temporal.formula, |state| state, &budget));
+            return Ok(check_ltl(&kripke, &temporal.formula, |state| state, &budget));
         }
         Modality::Scope { is_open, opens, closes, within } => {
             let opens = truths(system, space, opens, rules)?;
@@ -78,7 +79,8 @@ fn truths(system: &System, space: &Space, formula: &Expr, rules: &Rules) -> Resu
     space.states.iter().map(|state| holds_in(system, formula, &state.store.cells, rules)).collect()
 }
 
-/// The runs of a space. They are searched in a graph of nodes: the space itself, or its product with a monitor.
+/// A search for runs of a state space. It works on a graph whose nodes are the states, or the states of the
+/// product with a monitor.
 struct Runs<'a> {
     system: &'a System,
     space: &'a Space,
@@ -86,7 +88,8 @@ struct Runs<'a> {
 }
 
 impl Runs<'_> {
-    /// The graph with a letter for each node. `state_of` maps a node to its state in the space.
+    /// Builds a Kripke structure from `graph` and one letter per node. `state_of` maps a node to its state in
+    /// the space.
     fn kripke<S>(
         &self,
         graph: &Graph<S, Label>,
@@ -120,11 +123,11 @@ impl Runs<'_> {
     ) -> CheckResult {
         let letters = (0..graph.states.len()).map(|node| letter([holds(node)].into_iter())).collect();
         let kripke = self.kripke(graph, &state_of, Alphabet::new(&[Kind::State]), letters);
-        result(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
+        check_ltl(&kripke, &operators(Formula::Atom(Atom(0))), state_of, &Budget::unlimited())
     }
 }
 
-fn result(
+fn check_ltl(
     kripke: &Kripke,
     formula: &Formula<Atom>,
     state_of: impl Fn(usize) -> usize,
@@ -135,21 +138,21 @@ fn result(
     CheckResult::Violated(state_of(run.positions[run.positions.len() - 1].0))
 }
 
-/// Where a run stands with respect to scopes.
+/// The state of the monitor for a scope property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-enum Place {
-    /// In no scope.
+enum Monitor {
+    /// Outside any scope.
     Outside,
-    /// In a scope that is not yet as it should be (`thereIs` without one so far), or is no more (`always`,
-    /// `precedes`, judged at the end).
-    Owing,
-    /// In a scope that is as it should be; of `precedes`: nothing has happened.
-    Fine,
-    /// In a scope of `precedes` in which the first has happened: nothing can go wrong any more.
+    /// In a scope that must not close now: `thereIs` has no witness yet, or `always` or `precedes` has been
+    /// violated.
+    Unsatisfied,
+    /// In a scope whose pattern is satisfied so far. For `precedes`, neither operand has held yet.
+    Satisfied,
+    /// In a scope of `precedes` whose left operand has held, so that the pattern can no longer be violated.
     Settled,
 }
 
-/// Scopes on the states of a space, with where each formula is true.
+/// A scope property, with the truth value of each of its formulas in each state.
 struct Scopes<'a> {
     is_open: bool,
     within: &'a Within,
@@ -160,48 +163,48 @@ struct Scopes<'a> {
 }
 
 impl Scopes<'_> {
-    /// Where a run stands after a state; `None` if that violates the property.
-    fn next(&self, before: Place, state: usize) -> Option<Place> {
+    /// Returns the monitor state after reading `state`, or `None` if the property is violated.
+    fn next(&self, before: Monitor, state: usize) -> Option<Monitor> {
         let before = match before {
-            Place::Outside if !self.opens[state] || self.closes[state] => return Some(Place::Outside),
-            Place::Outside if matches!(self.within, Within::ThereIs) => Place::Owing,
-            Place::Outside => Place::Fine,
-            Place::Owing if self.closes[state] => return None,
-            _ if self.closes[state] => return Some(Place::Outside),
+            Monitor::Outside if !self.opens[state] || self.closes[state] => return Some(Monitor::Outside),
+            Monitor::Outside if matches!(self.within, Within::ThereIs) => Monitor::Unsatisfied,
+            Monitor::Outside => Monitor::Satisfied,
+            Monitor::Unsatisfied if self.closes[state] => return None,
+            _ if self.closes[state] => return Some(Monitor::Outside),
             before => before,
         };
         let after = match (self.within, before) {
-            (Within::ThereIs, _) if self.holds[state] => Place::Fine,
-            (Within::Always, Place::Fine) if !self.holds[state] => Place::Owing,
-            (Within::Precedes(_), Place::Fine) if self.first[state] => Place::Settled,
-            (Within::Precedes(_), Place::Fine) if self.holds[state] => Place::Owing,
+            (Within::ThereIs, _) if self.holds[state] => Monitor::Satisfied,
+            (Within::Always, Monitor::Satisfied) if !self.holds[state] => Monitor::Unsatisfied,
+            (Within::Precedes(_), Monitor::Satisfied) if self.first[state] => Monitor::Settled,
+            (Within::Precedes(_), Monitor::Satisfied) if self.holds[state] => Monitor::Unsatisfied,
             (_, before) => before,
         };
-        // What has gone wrong for good needs no end of the scope, where that is not asked for.
-        let is_lost = after == Place::Owing && !matches!(self.within, Within::ThereIs);
+        // If the scope need not close, an irreparable violation counts immediately.
+        let is_lost = after == Monitor::Unsatisfied && !matches!(self.within, Within::ThereIs);
         if is_lost && self.is_open { None } else { Some(after) }
     }
 
     fn decide(&self, runs: &Runs<'_>) -> CheckResult {
         let enter = |before, state| (state, self.next(before, state));
-        let initial = (0..runs.space.initial).map(|state| enter(Place::Outside, state));
-        let product = Graph::of(initial, |&(state, place)| {
+        let initial = (0..runs.space.initial).map(|state| enter(Monitor::Outside, state));
+        let product = Graph::of(initial, |&(state, monitor)| {
             let steps = runs.space.transitions[state].iter();
-            steps.filter_map(move |(label, target)| Some((label.clone(), enter(place?, *target))))
+            steps.filter_map(move |(label, target)| Some((label.clone(), enter(monitor?, *target))))
         });
-        if let Some((state, _)) = product.states.iter().find(|(_, place)| place.is_none()) {
+        if let Some((state, _)) = product.states.iter().find(|(_, monitor)| monitor.is_none()) {
             return CheckResult::Violated(*state);
         }
         if !self.is_open || !matches!(self.within, Within::ThereIs) {
             return CheckResult::Holds;
         }
-        // No run may stay in a scope forever without the state that it requires.
-        let is_fine = |node: usize| product.states[node].1 != Some(Place::Owing);
+        // No run may stay in a scope forever without reaching a witness for `thereIs`.
+        let is_satisfied = |node: usize| product.states[node].1 != Some(Monitor::Unsatisfied);
         runs.check_condition(
             &product,
             |node| product.states[node].0,
-            is_fine,
-            |fine| fine.finally().globally(),
+            is_satisfied,
+            |satisfied| satisfied.finally().globally(),
         )
     }
 }

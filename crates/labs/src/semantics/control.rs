@@ -1,9 +1,9 @@
-//! What a process can do next: its first steps, by the rules for processes (thesis, Table 3.4).
+//! Computes the first steps of a process term, by the process rules (thesis, Table 3.4).
 //!
-//! A term is what is left to do. Guards and calls are gone with the first step, so terms are few, and each has
-//! its steps made once. A choice is decided by its first step, not before.
+//! A term is the residual process of an agent. Guards and calls disappear with the first step, so there are
+//! few terms, and the steps of each are computed once. A choice is resolved by its first step, not earlier.
 //!
-//! A term can have exponentially many first steps, so listing them is bounded ([`Cut`]).
+//! A term can have exponentially many first steps, so the work of listing them is bounded ([`Cut`]).
 
 use indexmap::IndexSet;
 use paramcheck_text::define_index;
@@ -14,40 +14,40 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use crate::model::{ActionId, GuardId, KindId, Process, ProcessId, System};
 
 define_index! {
-    /// A term.
+    /// An interned process term.
     pub struct TermId;
 }
 
-/// What is left to do.
+/// A residual process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Term {
-    /// Nothing: it has ended.
+    /// The terminated process.
     Done,
-    /// All of a process.
+    /// A process that has not started.
     Process(ProcessId),
-    /// One after the other: the first, and then the parts of a sequence from a position on.
+    /// A term, followed by the operands of a sequence starting at the given position.
     Then(TermId, ProcessId, usize),
-    /// Interleaved; at least two.
+    /// The interleaving of two or more terms.
     Parallel(Vec<TermId>),
 }
 
 /// A first step of a term.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edge {
-    /// The guards, outermost first, and whether each must be true or must not.
+    /// The guards, outermost first, each with whether it must hold or must not hold.
     pub guards: Vec<(GuardId, bool)>,
-    /// What is done; a step that takes the place of what a guard leaves out does nothing.
+    /// The action, or `None` for the silent step that skips the body of `=>`.
     pub action: Option<ActionId>,
-    /// What is left to do.
+    /// The residual process after the step.
     pub next: TermId,
 }
 
 /// The maximum work for the first steps of one term: processes visited, and edges created or changed.
 const MAX_WORK: u64 = 1 << 20;
-/// The work between two checks of the budget.
+/// The work between two budget checks.
 const WORK_PER_CHECK: u64 = 32;
-/// The maximum nesting of operators in front of a step, with calls replaced by their definitions. It bounds the
-/// depth of recursion.
+/// The maximum nesting depth of the operators around a step, with calls replaced by their definitions. It
+/// bounds the recursion depth.
 pub const MAX_DEPTH: usize = 12_000;
 
 /// The reason why a list of steps is incomplete.
@@ -59,7 +59,7 @@ pub enum Cut {
     Stopped(Stop),
 }
 
-/// The terms met so far, and their steps.
+/// The terms encountered so far, with their cached steps.
 #[derive(Debug)]
 pub struct Control<'a> {
     system: &'a System,
@@ -83,7 +83,7 @@ impl<'a> Control<'a> {
         self.work
     }
 
-    /// What an agent of a kind has to do in the beginning.
+    /// Returns the initial term of the agents of type `kind`.
     pub fn initial(&mut self, kind: KindId) -> TermId {
         let body = self.system.definitions[self.system.kinds[kind].behavior].body;
         self.process(body)
@@ -93,7 +93,7 @@ impl<'a> Control<'a> {
         TermId::new(self.terms.insert_full(term).0)
     }
 
-    /// A process as a term; a call is what it calls.
+    /// Interns `process` as a term, after replacing a call by its definition.
     fn process(&mut self, mut process: ProcessId) -> TermId {
         while let Process::Call(definition) = self.system.processes[process] {
             process = self.system.definitions[definition].body;
@@ -101,15 +101,15 @@ impl<'a> Control<'a> {
         self.term(Term::Process(process))
     }
 
-    /// Whether nothing is left to do.
+    /// Whether `term` has terminated.
     pub fn is_done(&self, term: TermId) -> bool {
         self.terms[term.index()] == Term::Done
     }
 
-    /// Lists the first steps of a term.
+    /// Lists the first steps of `term`.
     ///
     /// # Errors
-    /// There are too many, or the budget is exhausted.
+    /// There are too many steps, or the budget is exhausted.
     pub fn edges(&mut self, term: TermId) -> Result<Vec<Edge>, Cut> {
         self.max_work = self.work + MAX_WORK;
         self.cached(term, 0)
@@ -191,7 +191,7 @@ impl<'a> Control<'a> {
         }
     }
 
-    /// Steps after which the parts of a sequence come, from a position on.
+    /// Appends the operands of `sequence`, starting at position `from`, to the residual process of each edge.
     fn followed(&mut self, mut edges: Vec<Edge>, sequence: ProcessId, from: usize) -> Result<Vec<Edge>, Cut> {
         for edge in &mut edges {
             self.spend(1 + edge.guards.len() / 8, 0)?;
@@ -219,7 +219,7 @@ impl<'a> Control<'a> {
                 self.spend(1 + (parts.len() + edge.guards.len()) / 8, depth)?;
                 let mut left = parts.to_vec();
                 left[position] = edge.next;
-                left.retain(|one| !self.is_done(*one));
+                left.retain(|term| !self.is_done(*term));
                 edge.next = match left.as_slice() {
                     [] => self.term(Term::Done),
                     [only] => *only,

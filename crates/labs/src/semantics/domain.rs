@@ -1,9 +1,9 @@
-//! Sets of values that a cell may have.
+//! Sets of possible values of a cell.
 
 use super::evaluate::Value;
 use crate::model::Initial;
 
-/// A set of values: intervals, both ends of which belong to it, and whether the value may be undefined.
+/// A set of values: a union of closed intervals, and possibly the undefined value.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Domain {
     intervals: Vec<(i64, i64)>,
@@ -11,7 +11,7 @@ pub struct Domain {
 }
 
 impl Domain {
-    /// The set of these intervals; of one whose ends are in the wrong order nothing.
+    /// Creates the union of `intervals`. An interval whose bounds are in the wrong order is empty.
     pub fn new(intervals: impl IntoIterator<Item = (i64, i64)>, is_undefined: bool) -> Self {
         let mut all: Vec<(i64, i64)> = intervals.into_iter().filter(|(low, high)| low <= high).collect();
         all.sort_unstable();
@@ -25,7 +25,7 @@ impl Domain {
         Domain { intervals, is_undefined }
     }
 
-    /// The initial values of a cell.
+    /// Returns the set of initial values of a cell.
     pub fn of(initial: &Initial) -> Self {
         match initial {
             Initial::Undefined => Domain::new([], true),
@@ -34,14 +34,14 @@ impl Domain {
         }
     }
 
-    /// How many values there are.
+    /// Returns the number of values.
     pub fn count(&self) -> u64 {
         let numbers = self.intervals.iter();
         let numbers = numbers.map(|(low, high)| high.abs_diff(*low).saturating_add(1));
         numbers.fold(u64::from(self.is_undefined), u64::saturating_add)
     }
 
-    /// One of them, from 0; undefined comes last.
+    /// Returns the value with the zero-based index `number`. The undefined value comes last.
     pub fn value(&self, mut number: u64) -> Value {
         for (low, high) in &self.intervals {
             let count = high.abs_diff(*low).saturating_add(1);
@@ -53,7 +53,7 @@ impl Domain {
         None
     }
 
-    /// Whether a value is one of them.
+    /// Whether the set contains `value`.
     pub fn has(&self, value: Value) -> bool {
         match value {
             None => self.is_undefined,
@@ -61,14 +61,14 @@ impl Domain {
         }
     }
 
-    /// Whether all values of another set are in this one.
+    /// Whether `other` is a subset of this set.
     pub fn includes(&self, other: &Domain) -> bool {
         let is_within =
             |(low, high): &(i64, i64)| self.intervals.iter().any(|(from, to)| from <= low && high <= to);
         (self.is_undefined || !other.is_undefined) && other.intervals.iter().all(is_within)
     }
 
-    /// The values of this set that are not in another.
+    /// Returns the values of this set that are not in `other`.
     #[must_use]
     pub fn without(&self, other: &Domain) -> Domain {
         let mut rest = self.intervals.clone();
@@ -89,7 +89,7 @@ mod tests {
     use super::Domain;
 
     #[test]
-    fn sets_are_what_their_values_are() {
+    fn set_operations_agree_with_membership() {
         let values = -6..=6;
         let sets: Vec<Domain> = vec![
             Domain::new([], false),
@@ -100,15 +100,15 @@ mod tests {
             Domain::new([(1, 3), (2, 5), (6, 0)], true),
         ];
         let all = || std::iter::once(None).chain(values.clone().map(Some));
-        for one in &sets {
-            let members: Vec<_> = all().filter(|value| one.has(*value)).collect();
-            assert_eq!(one.count(), members.len() as u64, "{one:?}");
-            assert!((0..one.count()).all(|number| members.contains(&one.value(number))), "{one:?}");
+        for set in &sets {
+            let members: Vec<_> = all().filter(|value| set.has(*value)).collect();
+            assert_eq!(set.count(), members.len() as u64, "{set:?}");
+            assert!((0..set.count()).all(|number| members.contains(&set.value(number))), "{set:?}");
             for other in &sets {
-                let rest = one.without(other);
-                assert_eq!(other.includes(one), members.iter().all(|value| other.has(*value)));
+                let rest = set.without(other);
+                assert_eq!(other.includes(set), members.iter().all(|value| other.has(*value)));
                 for value in all() {
-                    assert_eq!(rest.has(value), one.has(value) && !other.has(value), "{one:?} {other:?}");
+                    assert_eq!(rest.has(value), set.has(value) && !other.has(value), "{set:?} {other:?}");
                 }
             }
         }

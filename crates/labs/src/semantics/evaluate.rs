@@ -1,8 +1,9 @@
-//! Values of expressions in a store.
+//! Evaluates expressions in a store.
 //!
-//! A value may be undefined: also that of a variable which the kind of the agent does not have. Arithmetic and comparisons pass that on, as do `and` and `!`; `or` is true if one
-//! side is (thesis, Tables 3.5 and 3.6). Conditions are read from the left: what stands behind a false left side of
-//! `and`, or a true one of `or`, causes no fault.
+//! A value may be undefined. Reading a variable that the agent's type lacks also yields the undefined value.
+//! Arithmetic, comparisons, `and` and `!` propagate it, while `or` is true if either operand is true (thesis,
+//! Tables 3.5 and 3.6). Conditions are evaluated from left to right. The right operand causes no runtime
+//! error if the left operand of `and` is false or the left operand of `or` is true.
 
 use std::rc::Rc;
 
@@ -11,20 +12,20 @@ use rustc_hash::FxHashMap;
 
 use super::domain::Domain;
 use crate::ast::Operator;
-use crate::model::{AgentId, Expr, System, Who};
+use crate::model::{AgentId, AgentRef, Expr, System};
 use crate::number::{Fault, Width, apply};
 
-/// A number, or undefined.
+/// An integer, or `None` for the undefined value.
 pub type Value = Option<i64>;
 
-/// Why an expression has no value, not even an undefined one.
+/// The reason why evaluation yields no value, not even the undefined one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Halt {
-    /// The run leaves the language.
+    /// A runtime error.
     Fault(Fault),
-    /// There is nothing to choose: the step is not possible.
+    /// A nondeterministic choice is empty, so the step is disabled.
     NoChoice,
-    /// A function of the C program, which is not here.
+    /// The expression calls an external C function, which cannot be evaluated.
     Foreign,
 }
 
@@ -34,32 +35,32 @@ impl From<Fault> for Halt {
     }
 }
 
-/// The choices made in a step, so that each combination is made once: [`Choices::advance`] goes on to the next.
+/// The nondeterministic choices made during a step. [`Choices::advance`] enumerates each combination once.
 #[derive(Clone, Debug, Default)]
 pub struct Choices {
-    /// What was chosen, and of how many.
+    /// For each choice, the selected alternative and the number of alternatives.
     made: Vec<(u64, u64)>,
     at: usize,
     open: Option<Open>,
 }
 
-/// Cells of which only the sets of their values are known: what is read is chosen.
+/// Cells that have a set of possible values instead of one value. Reading such a cell is a choice.
 #[derive(Clone, Debug)]
 struct Open {
     sets: Rc<[Domain]>,
-    /// What was chosen for cells, or assigned to them.
+    /// The values chosen for cells or assigned to them in the current combination.
     known: FxHashMap<usize, Value>,
     assigned: Vec<(usize, Value)>,
 }
 
 impl Choices {
-    /// The same with the values of cells among what is chosen: each that is read may be any of its set.
+    /// Creates choices that also cover cell values: a cell that is read may have any value in its set.
     pub(super) fn over(sets: Rc<[Domain]>) -> Self {
         let open = Open { sets, known: FxHashMap::default(), assigned: Vec::new() };
         Choices { open: Some(open), ..Choices::default() }
     }
 
-    /// One of so many, at least one.
+    /// Chooses one of `of` alternatives and returns its index. `of` must be at least 1.
     pub fn choose(&mut self, of: u64) -> u64 {
         self.at += 1;
         match self.made.get(self.at - 1) {
@@ -71,7 +72,7 @@ impl Choices {
         }
     }
 
-    /// Goes on to the next combination, if there is one.
+    /// Advances to the next combination. Returns `false` if there is none.
     pub fn advance(&mut self) -> bool {
         if let Some(open) = &mut self.open {
             open.known.clear();
@@ -88,7 +89,7 @@ impl Choices {
         false
     }
 
-    /// The value of a cell that is read.
+    /// Reads a cell, choosing its value if it has a set of values.
     fn read(&mut self, cell: usize, cells: &[Value]) -> Value {
         let Some(open) = &self.open else { return cells[cell] };
         if let Some(known) = open.known.get(&cell) {
@@ -102,7 +103,7 @@ impl Choices {
         value
     }
 
-    /// A cell is assigned.
+    /// Records an assignment to a cell.
     pub(super) fn assign(&mut self, cell: usize, value: Value) {
         if let Some(open) = &mut self.open {
             open.known.insert(cell, value);
@@ -110,7 +111,7 @@ impl Choices {
         }
     }
 
-    /// The cells assigned in this combination whose values are not in their sets.
+    /// Returns the assignments in this combination whose value lies outside the cell's set.
     pub(super) fn strays(&self) -> impl Iterator<Item = (usize, Value)> {
         let open = self.open.iter();
         open.flat_map(|open| {
@@ -119,53 +120,55 @@ impl Choices {
     }
 }
 
-/// Where expressions are evaluated.
+/// The context in which expressions are evaluated.
 pub struct Evaluator<'a> {
     /// The system.
     pub system: &'a System,
     /// The values of all cells.
     pub cells: &'a [Value],
-    /// The agent that acts; of a link the sender.
+    /// The acting agent, or the sender in a link predicate.
     pub first: Option<AgentId>,
-    /// Of a link the receiver; of a pick the candidate.
+    /// The receiver in a link predicate, or the candidate of a `pick`.
     pub second: Option<AgentId>,
     /// The locals of the block.
     pub locals: &'a [Value],
-    /// How wide numbers are.
+    /// The integer width.
     pub width: Width,
-    /// The agents bound by quantifiers.
+    /// The agents bound by quantifiers, outermost first.
     pub(super) bound: Vec<AgentId>,
 }
 
 impl<'a> Evaluator<'a> {
-    /// For an expression about the store alone.
+    /// Creates an evaluator without an acting agent or locals.
     pub fn new(system: &'a System, cells: &'a [Value], width: Width) -> Self {
         Evaluator { system, cells, first: None, second: None, locals: &[], width, bound: Vec::new() }
     }
 
-    /// Whether a condition is true: neither false nor undefined.
+    /// Whether `condition` is true, as opposed to false or undefined.
     ///
     /// # Errors
-    /// It has no value.
+    /// Evaluation halts; see [`Halt`].
     pub fn is_true(&mut self, condition: &Expr, choices: &mut Choices) -> Result<bool, Halt> {
         Ok(self.value(condition, choices)?.is_some_and(|value| value != 0))
     }
 
-    /// The value of an expression.
+    /// Evaluates `expr`.
     ///
     /// # Errors
-    /// It has none.
+    /// Evaluation halts; see [`Halt`].
     pub fn value(&mut self, expr: &Expr, choices: &mut Choices) -> Result<Value, Halt> {
         Ok(match expr {
             Expr::Number(number) => Some(self.width.fit(*number)?),
-            Expr::Id(who) => self.agent(who, choices)?.and_then(|agent| i64::try_from(agent.index()).ok()),
+            Expr::Id(agent_ref) => {
+                self.agent(agent_ref, choices)?.and_then(|agent| i64::try_from(agent.index()).ok())
+            }
             Expr::Environment(at, indices) => {
                 let variable = &self.system.environment[*at];
                 let flat = self.flat(&variable.extents, indices, choices)?;
                 flat.and_then(|flat| choices.read(variable.offset + flat, self.cells))
             }
-            Expr::Of(who, name, indices) => {
-                let Some(agent) = self.agent(who, choices)? else { return Ok(None) };
+            Expr::Of(agent_ref, name, indices) => {
+                let Some(agent) = self.agent(agent_ref, choices)? else { return Ok(None) };
                 let place = &self.system.names[*name].places[self.system.agents[agent]];
                 let Some(place) = place else { return Ok(None) };
                 let flat = self.flat(&place.extents, indices, choices)?;
@@ -203,9 +206,9 @@ impl<'a> Evaluator<'a> {
                 let mut all = Some(i64::from(*is_universal));
                 for agent in self.system.agents_of(*kind) {
                     self.bound.push(agent);
-                    let one = self.value(body, choices);
+                    let truth = self.value(body, choices);
                     self.bound.pop();
-                    all = if *is_universal { and(all, one?) } else { or(all, one?) };
+                    all = if *is_universal { and(all, truth?) } else { or(all, truth?) };
                     let is_decided = if *is_universal { all.is_none() } else { all == Some(1) };
                     if is_decided {
                         break;
@@ -217,9 +220,9 @@ impl<'a> Evaluator<'a> {
                 let mut count = Some(0);
                 for agent in self.system.agents_of(*kind) {
                     self.bound.push(agent);
-                    let one = self.value(body, choices);
+                    let truth = self.value(body, choices);
                     self.bound.pop();
-                    count = count.zip(one?).map(|(count, one)| count + i64::from(one != 0));
+                    count = count.zip(truth?).map(|(count, truth)| count + i64::from(truth != 0));
                 }
                 count.map(|count| self.width.fit(count)).transpose()?
             }
@@ -275,13 +278,13 @@ impl<'a> Evaluator<'a> {
         }
     }
 
-    /// The agent that is meant; none, if its number is undefined.
-    fn agent(&mut self, who: &Who, choices: &mut Choices) -> Result<Option<AgentId>, Halt> {
-        Ok(match who {
-            Who::First => Some(self.first.ok_or(Fault::NoAgent)?),
-            Who::Second => Some(self.second.ok_or(Fault::NoAgent)?),
-            Who::Bound(at) => Some(*self.bound.get(*at).ok_or(Fault::NoAgent)?),
-            Who::Agent(number) => match self.value(number, choices)? {
+    /// Returns the referenced agent, or `None` if its ID is undefined.
+    fn agent(&mut self, agent_ref: &AgentRef, choices: &mut Choices) -> Result<Option<AgentId>, Halt> {
+        Ok(match agent_ref {
+            AgentRef::First => Some(self.first.ok_or(Fault::NoAgent)?),
+            AgentRef::Second => Some(self.second.ok_or(Fault::NoAgent)?),
+            AgentRef::Bound(at) => Some(*self.bound.get(*at).ok_or(Fault::NoAgent)?),
+            AgentRef::Agent(number) => match self.value(number, choices)? {
                 Some(number) => {
                     let agent =
                         usize::try_from(number).ok().filter(|agent| *agent < self.system.agents.len());
@@ -292,10 +295,10 @@ impl<'a> Evaluator<'a> {
         })
     }
 
-    /// The position of an element, by rows; none, if an index is undefined.
+    /// Returns the row-major position of an array element, or `None` if an index is undefined.
     ///
     /// # Errors
-    /// An index is outside of the array.
+    /// An index is out of range, or its evaluation halts.
     pub fn flat(
         &mut self,
         extents: &[usize],
@@ -316,12 +319,12 @@ impl<'a> Evaluator<'a> {
     }
 }
 
-/// `and`: undefined if a side is.
+/// Computes `and`, which is undefined if either operand is undefined.
 fn and(left: Value, right: Value) -> Value {
     left.zip(right).map(|(left, right)| i64::from(left != 0 && right != 0))
 }
 
-/// `or`: true if a side is, else undefined if a side is.
+/// Computes `or`, which is true if either operand is true, and otherwise undefined if either is undefined.
 fn or(left: Value, right: Value) -> Value {
     if left.is_some_and(|left| left != 0) || right.is_some_and(|right| right != 0) {
         return Some(1);

@@ -1,4 +1,4 @@
-//! All reachable states, and all transitions between them.
+//! Builds the full state space: all reachable states and the transitions between them.
 
 use std::ops::Deref;
 
@@ -12,24 +12,24 @@ use super::store::Store;
 use crate::model::{Expr, System};
 use crate::number::Fault;
 
-/// The reachable states of a system.
+/// The reachable state space of a system.
 #[derive(Clone, Debug)]
 pub struct Space {
     graph: Graph<State, Label>,
     /// The first step found that causes a runtime error.
     pub fault: Option<FaultyStep>,
-    /// The states in which some step leads out of the language.
+    /// The states in which some step causes a runtime error.
     pub faulty: FxHashSet<usize>,
 }
 
 /// A step that causes a runtime error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultyStep {
-    /// The position of its source among the states.
+    /// The index of the source state.
     pub state: usize,
-    /// Its label.
+    /// The label of the step.
     pub label: Label,
-    /// The error.
+    /// The runtime error.
     pub fault: Fault,
 }
 
@@ -42,45 +42,45 @@ impl Deref for Space {
 }
 
 impl Space {
-    /// How many different stores there are.
+    /// Returns the number of distinct stores.
     pub fn stores(&self) -> usize {
         self.states.iter().map(|state| &state.store).collect::<FxHashSet<&Store>>().len()
     }
 
-    /// How many stores belong to a state in which nothing can happen.
+    /// Returns the number of distinct stores among the states without successors.
     pub fn stuck_stores(&self) -> usize {
         let stuck = (0..self.states.len()).filter(|state| self.is_stuck(*state));
         stuck.map(|state| &self.states[state].store).collect::<FxHashSet<&Store>>().len()
     }
 
-    /// Whether nothing can happen in a state.
+    /// Whether `state` has neither a successor nor a step that causes a runtime error.
     pub(super) fn is_stuck(&self, state: usize) -> bool {
         self.transitions[state].is_empty() && !self.faulty.contains(&state)
     }
 
-    /// How many steps lead to a state, at least.
+    /// Returns the length of a shortest path to `state`.
     pub fn depth(&self, state: usize) -> usize {
         self.path_to(state).len()
     }
 }
 
-/// Why there is no space.
+/// The reason why the state space could not be built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoSpace {
-    /// There are more states than allowed.
+    /// The state limit was exceeded.
     TooMany,
-    /// A limit of the run was reached.
+    /// The budget is exhausted.
     Stopped(Stop),
-    /// An assumption leaves the language.
+    /// An assumption causes a runtime error.
     Fault(Fault),
-    /// A function of the C program would be called.
+    /// An assumption calls an external C function.
     Foreign,
 }
 
-/// The initial values that all assumptions allow, in the order in which they are written.
+/// Returns the initial valuations that satisfy all assumptions. The last cell varies fastest.
 ///
 /// # Errors
-/// They can't be listed.
+/// There are more than `max`, an assumption cannot be evaluated, or the budget is exhausted.
 pub fn initial_values(
     system: &System,
     rules: &Rules,
@@ -125,18 +125,18 @@ fn no_space(halt: Halt) -> NoSpace {
     }
 }
 
-/// Whether a formula is true of these values.
+/// Whether `formula` is true for the values in `cells`.
 ///
 /// # Errors
-/// It has no value.
+/// Evaluation halts; see [`Halt`].
 pub fn holds_in(system: &System, formula: &Expr, cells: &[Value], rules: &Rules) -> Result<bool, Halt> {
     Evaluator::new(system, cells, rules.width).is_true(formula, &mut Choices::default())
 }
 
-/// All states of a system, breadth first, not going on behind those that `ends`.
+/// Explores the state space breadth-first. States whose store satisfies `ends` are not expanded.
 ///
 /// # Errors
-/// There are too many, or a limit was reached.
+/// There are more than `max_states` states, an assumption cannot be evaluated, or a limit is reached.
 pub fn explore(
     system: &System,
     rules: Rules,
@@ -147,10 +147,10 @@ pub fn explore(
     explore_by(&mut Stepper::new(system, rules), max_states, budget, ends)
 }
 
-/// The same by a stepper, whose limit of outcomes is one of the space too.
+/// Like [`explore`], but uses `stepper`, whose limit on outcomes also applies.
 ///
 /// # Errors
-/// There are too many, or a limit was reached.
+/// There are more than `max_states` states, an assumption cannot be evaluated, or a limit is reached.
 pub fn explore_by(
     stepper: &mut Stepper<'_>,
     max_states: usize,

@@ -1,10 +1,11 @@
-//! Whether sets of values, one for each cell, are an *inductive invariant*: all initial values are in them, and no
-//! step leads out of them. A formula that is true of all values in them is then true in every reachable state.
+//! Checks that sets of values, one per cell, form an *inductive invariant*: they contain all initial values,
+//! and no step leaves them. A formula that is true for all values in the sets is then true in every reachable
+//! state.
 //!
-//! In: a system, the sets, a formula; wherever the sets come from. Out: that it is so, or why that was not shown.
-//! Every action is carried out by the rules ([`Stepper`]), on all values in the sets of the cells that it reads;
-//! nothing is joined or widened. The values of different cells are taken to have nothing to do with each other, and
-//! an agent to be anywhere in its process.
+//! The input is a system, a formula and the sets, which are not trusted. The output is success or the reason
+//! for rejection. The reference semantics ([`Stepper`]) executes every action on all combinations of values
+//! of the cells that it reads, without joins or widening. The check treats cells as independent, and assumes
+//! that an agent can be at any point of its process.
 
 use std::rc::Rc;
 
@@ -20,43 +21,43 @@ use super::explore::initial_values;
 use super::step::{Rules, Stepper};
 use super::store::Store;
 use crate::ast::Operator;
-use crate::model::{AgentId, Expr, KindId, Statement, System, Who};
+use crate::model::{AgentId, AgentRef, Expr, KindId, Statement, System};
 
-/// The most combinations of values on which actions, links and formulas are tried.
+/// The maximum number of value combinations on which actions, link predicates and formulas are evaluated.
 pub const MAX_CASES: u64 = 1 << 18;
 
-/// The most parts of expressions that are evaluated for that, with quantifiers written out.
+/// The maximum number of expression nodes to evaluate, with quantifiers expanded.
 const MAX_PARTS: u64 = 1 << 24;
 
-/// The most terms of a kind.
+/// The maximum number of terms per agent type.
 const MAX_TERMS: usize = 10_000;
 
-/// The maximum work for listing the steps of a kind, in the units of [`Control::work`].
+/// The maximum work for listing the steps of an agent type, in the units of [`Control::work`].
 const MAX_CONTROL_WORK: u64 = 1 << 19;
 
-/// Why it is not shown that sets are inductive, or that a formula is true of all values in them.
+/// The reason why the sets were not shown to be inductive or to imply the formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejection {
-    /// The formula is not true of all values in the sets.
+    /// The formula is not true for all values in the sets.
     Formula,
-    /// This cell may have an initial value that is not in its set, or there may be no initial state.
+    /// This cell may have an initial value outside its set. `None` means that there may be no initial state.
     Initial(Option<usize>),
-    /// An agent may assign to this cell a value that is not in its set.
+    /// This agent may assign this cell a value outside its set.
     Step(AgentId, usize),
-    /// An agent may receive in this cell a value that is not in its set.
+    /// This agent may receive a value outside the set of this cell.
     Message(AgentId, usize),
-    /// On some values in the sets the language is left; that may be reached or not.
+    /// Some values in the sets cause a runtime error, which may or may not be reachable.
     Fault,
-    /// It is too much work.
+    /// The check exceeds its work limits.
     TooMuch,
-    /// A limit of the run was reached.
+    /// The budget is exhausted.
     Stopped(Stop),
 }
 
-/// Shows that the sets are inductive, and that the formula is true of all values in them.
+/// Checks that `sets` form an inductive invariant and imply `formula`.
 ///
 /// # Errors
-/// That was not shown.
+/// The reason why the check failed.
 pub fn implies(
     system: &System,
     rules: Rules,
@@ -80,17 +81,19 @@ struct Check<'a> {
     system: &'a System,
     rules: Rules,
     sets: Rc<[Domain]>,
-    /// Per agent a number, the same for agents of a kind whose cells have the same sets.
+    /// The equivalence class of each agent. Agents are equivalent if they have the same type and the same
+    /// sets.
     classes: Vec<usize>,
     budget: &'a Budget,
-    /// How many combinations may still be tried.
+    /// The number of combinations that may still be tried.
     left: u64,
-    /// How many parts of expressions may still be evaluated.
+    /// The number of expression nodes that may still be evaluated.
     parts: u64,
 }
 
 impl<'a> Check<'a> {
-    /// Tries all combinations of choices, the values of cells that are read among them, in expressions of this size.
+    /// Calls `case` for every combination of choices, including the values of the cells that it reads. Each
+    /// call is charged `size` expression nodes.
     fn each(
         &mut self,
         size: u64,
@@ -116,7 +119,8 @@ impl<'a> Check<'a> {
         Evaluator::new(self.system, cells, self.rules.width)
     }
 
-    /// That a formula is true of all values. What is to hold together, or for all agents, is shown part by part.
+    /// Checks that `formula` is true for all values. Conjuncts and the instances of a `forall` are checked
+    /// separately.
     fn is_true(&mut self, formula: &Expr, bound: &mut Vec<AgentId>) -> Result<(), Rejection> {
         match formula {
             Expr::Binary(Operator::And, parts) => parts.iter().try_for_each(|part| self.is_true(part, bound)),
@@ -139,15 +143,15 @@ impl<'a> Check<'a> {
         }
     }
 
-    /// That there is an initial state, and all initial values are in the sets.
+    /// Checks that an initial state exists and that the sets contain all initial values.
     fn begins(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         if !system.assumptions.is_empty() {
-            let all = system.initial.iter().map(|one| one.count());
+            let all = system.initial.iter().map(|initial| initial.count());
             if all.fold(1, u64::saturating_mul) > self.left {
                 return Err(Rejection::TooMuch);
             }
-            // Assumptions that have no value are for others to report.
+            // The caller reports assumptions that cannot be evaluated.
             match initial_values(system, &self.rules, usize::MAX, self.budget) {
                 Ok(initial) if !initial.is_empty() => {
                     let outside = |cells: &Vec<Value>| {
@@ -164,7 +168,7 @@ impl<'a> Check<'a> {
         stray.map_or(Ok(()), |cell| Err(Rejection::Initial(Some(cell))))
     }
 
-    /// That what agents assign is in the sets, whatever their guards allow.
+    /// Checks that every enabled action assigns only values in the sets.
     fn steps(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         let mut stepper = Stepper::new(system, self.rules);
@@ -174,7 +178,7 @@ impl<'a> Check<'a> {
             let mut known = FxHashSet::default();
             for agent in system.agents_of(kind) {
                 let is_known = !known.insert(self.classes[agent.index()]);
-                for edge in edges.iter().filter(|edge| !is_known || tells_apart(system, edge)) {
+                for edge in edges.iter().filter(|edge| !is_known || depends_on_agent(system, edge)) {
                     let size = size_of(system, edge).saturating_add(Store::size(system) as u64 / 8);
                     self.each(size, |choices| match stepper.act(&state, agent, edge, choices) {
                         Ok(Some(_)) => match choices.strays().next() {
@@ -190,38 +194,38 @@ impl<'a> Check<'a> {
         Ok(())
     }
 
-    /// That what agents receive is in the sets, from whomever they may hear.
+    /// Checks that every value that an agent may receive from a linked agent is in the sets.
     fn messages(&mut self) -> Result<(), Rejection> {
         let system = self.system;
         for (tuple, of) in system.tuples.enumerate() {
             let link = &system.stigmergies[of.stigmergy].link;
             let holders: Vec<AgentId> = system.holders(tuple).collect();
             let is_general = !names_agents(link);
-            // Whether one may hear another, by what is known of both.
+            // Caches whether two agents may be linked, keyed by their classes.
             let mut known: FxHashMap<[usize; 2], bool> = FxHashMap::default();
             for sender in &holders {
-                for receiver in holders.iter().filter(|one| *one != sender) {
+                for receiver in holders.iter().filter(|holder| *holder != sender) {
                     let mut evaluator = self.evaluator(&[]);
                     (evaluator.first, evaluator.second) = (Some(*sender), Some(*receiver));
-                    let both = [*sender, *receiver].map(|one| self.classes[one.index()]);
+                    let both = [*sender, *receiver].map(|agent| self.classes[agent.index()]);
                     self.left = self.left.checked_sub(1).ok_or(Rejection::TooMuch)?;
-                    let mut hears = false;
+                    let mut receives = false;
                     if let Some(known) = known.get(&both).filter(|_| is_general) {
-                        hears = *known;
+                        receives = *known;
                     } else {
                         self.each(system.size(link), |choices| {
                             match evaluator.is_true(link, choices) {
-                                Ok(is_linked) => hears |= is_linked,
+                                Ok(is_linked) => receives |= is_linked,
                                 Err(Halt::NoChoice) => {}
                                 Err(Halt::Fault(_) | Halt::Foreign) => return Err(Rejection::Fault),
                             }
                             Ok(())
                         })?;
                     }
-                    known.insert(both, hears);
+                    known.insert(both, receives);
                     let mut cells = system.cells_of(tuple, *sender).zip(system.cells_of(tuple, *receiver));
                     let stray = cells.find(|(from, to)| !self.sets[*to].includes(&self.sets[*from]));
-                    if let (true, Some((_, cell))) = (hears, stray) {
+                    if let (true, Some((_, cell))) = (receives, stray) {
                         return Err(Rejection::Message(*receiver, cell));
                     }
                 }
@@ -231,7 +235,8 @@ impl<'a> Check<'a> {
     }
 }
 
-/// Per agent a number, the same for agents of a kind whose cells have the same sets.
+/// Returns the equivalence class of each agent. Agents are equivalent if they have the same type and the same
+/// sets.
 fn classes(system: &System, sets: &[Domain]) -> Vec<usize> {
     let mut known = IndexSet::with_hasher(FxBuildHasher);
     let class = |(agent, kind): (AgentId, &KindId)| {
@@ -242,15 +247,17 @@ fn classes(system: &System, sets: &[Domain]) -> Vec<usize> {
     system.agents.enumerate().map(class).collect()
 }
 
-/// Whether an expression may be another for another agent that has the same values. (Quantifiers look at agents in
-/// order, and not at all of them.)
+/// Whether `expr` may evaluate differently for two agents with the same values. Quantifiers count, because
+/// they visit agents in order and may stop early.
 fn names_agents(expr: &Expr) -> bool {
-    matches!(expr, Expr::Id(_) | Expr::Of(Who::Agent(_), ..) | Expr::Quantified { .. } | Expr::Count { .. })
-        || expr.parts().into_iter().any(names_agents)
+    matches!(
+        expr,
+        Expr::Id(_) | Expr::Of(AgentRef::Agent(_), ..) | Expr::Quantified { .. } | Expr::Count { .. }
+    ) || expr.parts().into_iter().any(names_agents)
 }
 
-/// Whether a step may be another for another agent that has the same values.
-fn tells_apart(system: &System, edge: &Edge) -> bool {
+/// Whether `edge` may behave differently for two agents with the same values.
+fn depends_on_agent(system: &System, edge: &Edge) -> bool {
     let in_statement = |statement: &Statement| {
         matches!(statement, Statement::Pick { .. }) || statement.expressions().into_iter().any(names_agents)
     };
@@ -259,7 +266,7 @@ fn tells_apart(system: &System, edge: &Edge) -> bool {
         || actions.any(in_statement)
 }
 
-/// How many parts the guards and the action of a step have.
+/// Returns the number of expression nodes in the guards and the action of `edge`.
 fn size_of(system: &System, edge: &Edge) -> u64 {
     let guards = edge.guards.iter().map(|(guard, _)| system.size(&system.guards[*guard].condition));
     let of_statement = |statement: &Statement| match statement {
@@ -275,7 +282,8 @@ fn size_of(system: &System, edge: &Edge) -> u64 {
     guards.chain(action.map(of_statement)).fold(1, u64::saturating_add)
 }
 
-/// The steps of agents of a kind, wherever they are; those that differ in what comes after are one.
+/// Returns the steps of all reachable terms of an agent type. Steps that differ only in their residual
+/// process are merged.
 fn edges(mut control: Control<'_>, kind: KindId) -> Result<Vec<Edge>, Rejection> {
     let mut open: Vec<TermId> = vec![control.initial(kind)];
     let mut known: FxHashSet<TermId> = open.iter().copied().collect();

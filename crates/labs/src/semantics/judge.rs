@@ -1,39 +1,40 @@
-//! Whether a run shows that a property is violated, by the definition of its modality
-//! (`docs/reference/labs.md`).
+//! Decides whether a run is a counterexample to a property, by the definition of its modality (see
+//! `docs/reference/labs.md`).
 //!
-//! In: a run that the rules have gone through, wherever it comes from. Out: a [`Judgement`]. Nothing is searched,
-//! but the states behind the end of a run for `fairly` and `fairly_inf`.
+//! The input is a run that has been replayed on the reference semantics, and the output is a [`Judgment`].
+//! Only `fairly` and `fairly_inf` require a search, of the states that are reachable from the end of the run.
 
 use paramcheck_text::limits::Budget;
 
 use super::evaluate::Halt;
 use super::explore::holds_in;
-use super::run::{Behind, Ending, Replayed};
+use super::run::{Closure, Ending, Replayed};
 use super::step::Rules;
 use super::store::Store;
 use crate::model::{Expr, Modality, Property, System, Within};
 
-/// The most states behind the end of a run that are searched.
-pub const MAX_STATES_BEHIND: usize = 100_000;
-/// The most values, messages and ranks that they have together.
-const MAX_SIZE_BEHIND: usize = 1 << 26;
+/// The maximum number of states to search from the end of a run.
+pub const MAX_CLOSURE_STATES: usize = 100_000;
+/// The maximum total number of values, pending messages and ranks in these states.
+const MAX_CLOSURE_SIZE: usize = 1 << 26;
 
-/// What a run shows of a property.
+/// The conclusion that a run allows about a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Judgement {
-    /// That it is violated; by a formula that can't be reached any more, in a closed set of so many states.
+pub enum Judgment {
+    /// The run is a counterexample. If the formula has become unreachable, this contains the size of the
+    /// closed set of states that shows it.
     Violated(Option<usize>),
-    /// Nothing: why, in words.
+    /// The run is not a counterexample, for the given reason.
     Nothing(&'static str),
-    /// There are too many states behind its end.
+    /// Too many states are reachable from the end of the run.
     TooMuch,
 }
 
-/// What a run shows of a property. With `max_steps` the property is about runs of at most so many steps. The
-/// budget is for what lies behind its end.
+/// Decides whether the run `replayed` violates `property`. With `max_steps`, the property applies to runs of
+/// at most that many steps. `budget` limits the search from the end of the run.
 ///
 /// # Errors
-/// A formula has no value in the run.
+/// Evaluating a formula fails in some state of the run.
 pub fn judge(
     system: &System,
     rules: Rules,
@@ -42,44 +43,44 @@ pub fn judge(
     ending: &Ending,
     max_steps: Option<usize>,
     budget: &Budget,
-) -> Result<Judgement, Halt> {
+) -> Result<Judgment, Halt> {
     let truths = |formula: &Expr| -> Result<Vec<bool>, Halt> {
         let stores = replayed.states.iter().map(|state| &state.store.cells);
         stores.map(|cells| holds_in(system, formula, cells, &rules)).collect()
     };
     let holds = truths(&property.formula)?;
-    let (never, in_the_end) = (holds.iter().all(|holds| !holds), holds[holds.len() - 1]);
-    let is_long = max_steps.is_some_and(|most| holds.len() > most);
+    let (never, holds_at_end) = (holds.iter().all(|holds| !holds), holds[holds.len() - 1]);
+    let is_long = max_steps.is_some_and(|limit| holds.len() > limit);
     let is_over = matches!(ending, Ending::Stuck | Ending::BackTo(_)) || is_long;
-    let goes_on = "the run could go on, and the formula become true later";
+    let continues = "the run could go on, and the formula become true later";
     let met = "the formula is true somewhere in the run";
     Ok(match &property.modality {
         Modality::Always if holds.iter().all(|holds| *holds) => {
-            Judgement::Nothing("the formula is true in all of its states")
+            Judgment::Nothing("the formula is true in all of its states")
         }
-        Modality::Always => Judgement::Violated(None),
+        Modality::Always => Judgment::Violated(None),
         Modality::Eventually { is_finally } => {
             let is_last = *is_finally && max_steps.is_some();
-            match (if is_last { !in_the_end } else { never }, is_over) {
-                (true, true) => Judgement::Violated(None),
-                (true, false) => Judgement::Nothing(goes_on),
-                (false, _) => Judgement::Nothing(met),
+            match (if is_last { !holds_at_end } else { never }, is_over) {
+                (true, true) => Judgment::Violated(None),
+                (true, false) => Judgment::Nothing(continues),
+                (false, _) => Judgment::Nothing(met),
             }
         }
-        Modality::Fairly if !never => Judgement::Nothing(met),
+        Modality::Fairly if !never => Judgment::Nothing(met),
         Modality::Fairly | Modality::FairlyInfinite => {
             let lacks =
                 |store: &Store| holds_in(system, &property.formula, &store.cells, &rules) == Ok(false);
-            let most = MAX_STATES_BEHIND.min(MAX_SIZE_BEHIND / Store::size(system).max(1));
-            match replayed.behind(most, budget, lacks) {
-                Behind::Closed(states) => Judgement::Violated(Some(states)),
-                Behind::Other => Judgement::Nothing("the formula can be reached from where the run ends"),
-                Behind::TooMuch => Judgement::TooMuch,
+            let limit = MAX_CLOSURE_STATES.min(MAX_CLOSURE_SIZE / Store::size(system).max(1));
+            match replayed.closure(limit, budget, lacks) {
+                Closure::Closed(states) => Judgment::Violated(Some(states)),
+                Closure::Other => Judgment::Nothing("the formula can be reached from where the run ends"),
+                Closure::TooMuch => Judgment::TooMuch,
             }
         }
         Modality::Ltl(temporal) => match temporal.is_violated(system, &replayed.states, ending, &rules)? {
-            true => Judgement::Violated(None),
-            false => Judgement::Nothing("it satisfies the formula, or may if it goes on"),
+            true => Judgment::Violated(None),
+            false => Judgment::Nothing("it satisfies the formula, or may if it goes on"),
         },
         Modality::Scope { is_open, opens, closes, within } => {
             let first = within.first().map(&truths).transpose()?;
@@ -91,20 +92,20 @@ pub fn judge(
                 first,
             };
             if scopes.is_violated(*is_open, ending) {
-                Judgement::Violated(None)
+                Judgment::Violated(None)
             } else {
-                Judgement::Nothing("every scope in the run is as it should be")
+                Judgment::Nothing("every scope in the run is as it should be")
             }
         }
     })
 }
 
-/// Per state of a run what is true there.
+/// The truth values of a scope property's formulas in each state of a run.
 struct Scopes {
     opens: Vec<bool>,
     closes: Vec<bool>,
     holds: Vec<bool>,
-    /// What is to come before; of `precedes` alone.
+    /// The values of the left operand of `precedes`, or `None` for the other patterns.
     first: Option<Vec<bool>>,
     is_universal: bool,
 }
@@ -115,7 +116,7 @@ impl Scopes {
         let mut from = 0;
         while let Some(begin) = (from..length).find(|at| self.opens[*at] && !self.closes[*at]) {
             match (begin..length).find(|at| self.closes[*at]) {
-                Some(end) if !self.is_fine(begin, end) => return true,
+                Some(end) if !self.is_satisfied(begin, end) => return true,
                 Some(end) => from = end + 1,
                 None => {
                     let is_forever = match ending {
@@ -123,17 +124,17 @@ impl Scopes {
                         Ending::BackTo(step) => begin <= *step,
                         Ending::Open | Ending::Fault(..) => false,
                     };
-                    // What must not happen has happened, however the run goes on.
+                    // A violation of `always` or `precedes` is final, however the run continues.
                     let is_lost = self.is_universal || self.first.is_some();
-                    return is_open && (is_forever || is_lost) && !self.is_fine(begin, length);
+                    return is_open && (is_forever || is_lost) && !self.is_satisfied(begin, length);
                 }
             }
         }
         false
     }
 
-    /// Whether the states of a scope are as they should be.
-    fn is_fine(&self, from: usize, to: usize) -> bool {
+    /// Whether the states at positions `from..to` satisfy the pattern.
+    fn is_satisfied(&self, from: usize, to: usize) -> bool {
         let holds = &self.holds[from..to];
         match &self.first {
             _ if self.is_universal => holds.iter().all(|holds| *holds),

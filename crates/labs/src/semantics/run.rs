@@ -1,9 +1,9 @@
-//! Runs as evidence, and their replay by the rules: what was found by other means is believed when the rules
-//! have gone the same way.
+//! Runs as evidence, and their replay. A run that an engine found is trusted only after the reference
+//! semantics has reproduced it.
 //!
-//! In: a [`Run`], stores with the steps between them. Out: the states that the rules come through, or the
-//! first step that they do not make. A store may belong to several states, which differ in what is left to
-//! do; of these the ways to the last state are kept.
+//! The input is a [`Run`]: a sequence of stores and step labels. The output is the corresponding states, or
+//! the first step that is impossible. Several states can have the same store and differ only in their
+//! residual processes, so the replay keeps every path that matches the run.
 
 use std::collections::BTreeSet;
 
@@ -19,119 +19,120 @@ use super::store::Store;
 use crate::model::{AgentId, System};
 use crate::number::Fault;
 
-/// A run.
+/// A finite run, recorded as stores and step labels.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// The values in the beginning.
+    /// The initial values of the cells.
     pub initial: Vec<Value>,
-    /// The steps, and the stores after them.
+    /// The steps, each with the store after it.
     pub steps: Vec<(Label, Store)>,
 }
 
-/// How a run ends.
+/// The way a run ends.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// It goes on, or whether it does is of no matter.
+    /// The run may continue, or its continuation is irrelevant.
     Open,
-    /// Nothing can happen any more.
+    /// The last state has no successors.
     Stuck,
-    /// It comes back to the state before the step of this number, from 0.
+    /// The run is a lasso: it returns to the state before the step with this zero-based index.
     BackTo(usize),
-    /// One more step leaves the language.
+    /// The next step causes a runtime error.
     Fault(Label, Fault),
 }
 
-/// A run that violates a property.
+/// A counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
     /// The run.
     pub run: Run,
-    /// How it ends.
+    /// The way the run ends.
     pub ending: Ending,
-    /// Of what can always still be reached: how many states were searched from the end of the run.
+    /// For `fairly` and `fairly_inf`, the number of states that were searched from the end of the run.
     pub searched: Option<usize>,
 }
 
-/// Why a run is none.
+/// The reason why a replay failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoRun {
-    /// An assumption does not allow these values in the beginning, or they are no initial values.
+    /// The first store is not initial, or violates an assumption.
     Initial,
-    /// The rules do not make the step of this number, from 0.
+    /// The step with this zero-based index is impossible.
     Step(usize),
-    /// It does not end so.
+    /// The run does not end as claimed.
     Ending,
-    /// A step has too many outcomes: whether it is a run is not known.
+    /// A step has too many outcomes, so the validity of the run is unknown.
     TooMuch,
-    /// The budget is exhausted: whether it is a run is not known.
+    /// The budget is exhausted, so the validity of the run is unknown.
     Stopped(Stop),
 }
 
-/// The most outcomes of an agent's choices in a state that a replay looks at.
+/// The maximum number of outcomes that a replay tries for one agent in one state.
 pub const MAX_OUTCOMES: usize = 1 << 20;
 
-/// The most values that are made for all outcomes of a replay together: some seconds of work.
-const MAX_MADE: u64 = 1 << 30;
+/// The maximum number of values that a replay creates for all outcomes together. This takes a few seconds.
+const MAX_CREATED: u64 = 1 << 30;
 
 /// The cost of one unit of work on terms, in values created. Terms are kept until the end of a replay.
 const TERM_COST: u64 = 1 << 9;
 
-/// A run that the rules have gone through.
+/// A run that has been replayed successfully.
 #[derive(Debug)]
 pub struct Replayed<'a> {
-    /// Its states, the initial one first.
+    /// The states of the run, starting with the initial state.
     pub states: Vec<State>,
-    /// All states that are possible at each position.
+    /// All states that match the run, for each position.
     layers: Vec<Vec<Reached>>,
     stepper: Stepper<'a>,
 }
 
-/// A state that is possible at some position of a run.
+/// A state that matches the run at some position.
 #[derive(Debug)]
 struct Reached {
     state: State,
-    /// The position of its predecessor in the previous layer.
+    /// The index of its predecessor in the previous layer.
     parent: usize,
 }
 
-/// What lies behind the end of a run.
+/// The result of searching the states that are reachable from the end of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Behind {
-    /// So many states, all of them as wanted, and no step leads out of them.
+pub enum Closure {
+    /// The reachable states form a closed set of this size, and all satisfy the predicate.
     Closed(usize),
-    /// One that is not as wanted, whichever way the run went.
+    /// On every path that matches the run, a state that violates the predicate is reachable.
     Other,
-    /// More than could be looked at.
+    /// The search reached a limit.
     TooMuch,
 }
 
 impl Replayed<'_> {
-    /// Where what an agent does in the step of this number, from 0, is written; messages are nowhere.
-    pub fn place(&mut self, step: usize, label: &Label) -> Option<Span> {
+    /// Returns the source span of the action in the step with the zero-based index `step`. Messages have no
+    /// span.
+    pub fn step_span(&mut self, step: usize, label: &Label) -> Option<Span> {
         let (before, after) = (self.states.get(step)?, self.states.get(step + 1)?);
-        self.stepper.place_of(before, label, &Ok(after.clone()))
+        self.stepper.step_span(before, label, &Ok(after.clone()))
     }
 
-    /// Where the step of this agent is written that leads out of the language from the end of the run.
-    pub fn fault_place(&mut self, label: &Label, fault: Fault) -> Option<Span> {
-        self.stepper.place_of(self.states.last()?, label, &Err(fault))
+    /// Returns the source span of the step `label` that causes `fault` at the end of the run.
+    pub fn fault_span(&mut self, label: &Label, fault: Fault) -> Option<Span> {
+        self.stepper.step_span(self.states.last()?, label, &Err(fault))
     }
 
-    /// What lies behind the end of the run: a closed set of states as wanted, of at most so many. A run that may
-    /// have gone several ways is left to one behind which such a set lies.
-    pub fn behind(&mut self, most: usize, budget: &Budget, is_such: impl Fn(&Store) -> bool) -> Behind {
+    /// Checks that at most `limit` states are reachable from the end of the run, and that all satisfy
+    /// `predicate`. If several paths match the run, `states` is set to a path for which this holds.
+    pub fn closure(&mut self, limit: usize, budget: &Budget, predicate: impl Fn(&Store) -> bool) -> Closure {
         let ends: Vec<State> =
             self.layers.last().into_iter().flatten().map(|end| end.state.clone()).collect();
-        let mut found = Behind::Other;
+        let mut found = Closure::Other;
         let own = self.stepper.control().budget.clone();
         self.stepper.set_budget(budget);
         for (number, end) in ends.into_iter().enumerate() {
-            match closed(&mut self.stepper, end, most, budget, &is_such) {
-                Behind::Other => {}
-                Behind::TooMuch => found = Behind::TooMuch,
-                Behind::Closed(states) => {
-                    self.states = way(&self.layers, number);
-                    found = Behind::Closed(states);
+            match closed(&mut self.stepper, end, limit, budget, &predicate) {
+                Closure::Other => {}
+                Closure::TooMuch => found = Closure::TooMuch,
+                Closure::Closed(states) => {
+                    self.states = path_to(&self.layers, number);
+                    found = Closure::Closed(states);
                     break;
                 }
             }
@@ -141,21 +142,21 @@ impl Replayed<'_> {
     }
 }
 
-/// The set of all states that can be reached from one: closed, if all were looked at.
+/// Explores the states reachable from `from`, and checks that all satisfy `predicate`.
 fn closed(
     stepper: &mut Stepper<'_>,
     from: State,
-    most: usize,
+    limit: usize,
     budget: &Budget,
-    is_such: impl Fn(&Store) -> bool,
-) -> Behind {
+    predicate: impl Fn(&Store) -> bool,
+) -> Closure {
     let mut pace = budget.pace();
-    let graph = Graph::explore([from], most, |state, each| {
-        if !is_such(&state.store) {
-            return Err(Behind::Other);
+    let graph = Graph::explore([from], limit, |state, each| {
+        if !predicate(&state.store) {
+            return Err(Closure::Other);
         }
         if stepper.is_cut() || pace().is_err() {
-            return Err(Behind::TooMuch);
+            return Err(Closure::TooMuch);
         }
         for next in stepper.successors(state).into_iter().filter_map(|(_, outcome)| outcome.ok()) {
             each((), next);
@@ -163,25 +164,25 @@ fn closed(
         Ok(())
     });
     match graph {
-        // With outcomes that were not looked at, others may lie behind.
-        Ok(_) if stepper.is_cut() => Behind::TooMuch,
-        Ok(graph) => Behind::Closed(graph.states.len()),
-        Err(cut) => cut.into_error(Behind::TooMuch),
+        // The omitted outcomes may lead to further states.
+        Ok(_) if stepper.is_cut() => Closure::TooMuch,
+        Ok(graph) => Closure::Closed(graph.states.len()),
+        Err(cut) => cut.into_error(Closure::TooMuch),
     }
 }
 
-/// Goes through a run by the rules. Its states, the initial one first.
+/// Replays `run` on the reference semantics. Returns its states, starting with the initial state.
 ///
 /// # Errors
-/// It is no run.
+/// The run is invalid, or too expensive to replay.
 pub fn replay(system: &System, rules: Rules, run: &Run, ending: &Ending) -> Result<Vec<State>, NoRun> {
     replay_all(system, rules, run, ending, &Budget::unlimited()).map(|replayed| replayed.states)
 }
 
-/// Like [`replay`], but stops when `budget` is exhausted, and returns more than the states.
+/// Like [`replay`], but stops when `budget` is exhausted, and returns a [`Replayed`] for further analysis.
 ///
 /// # Errors
-/// It is no run, or that is not known.
+/// The run is invalid, or a limit is reached.
 pub fn replay_all<'a>(
     system: &'a System,
     rules: Rules,
@@ -193,7 +194,7 @@ pub fn replay_all<'a>(
     let assumed = |formula| holds_in(system, formula, &run.initial, &rules) == Ok(true);
     let has_values = run.initial.len() == system.initial.len()
         && run.initial.iter().zip(&system.initial).all(allowed)
-        && system.assumptions.iter().all(|one| assumed(&one.formula));
+        && system.assumptions.iter().all(|assumption| assumed(&assumption.formula));
     if !has_values {
         return Err(NoRun::Initial);
     }
@@ -205,12 +206,12 @@ pub fn replay_all<'a>(
         let mut next: Vec<Reached> = Vec::new();
         for (parent, Reached { state, .. }) in layers[number].iter().enumerate() {
             budget.check().map_err(NoRun::Stopped)?;
-            if is_overworked(&stepper) {
+            if exceeds_work_limit(&stepper) {
                 return Err(NoRun::TooMuch);
             }
-            for outcome in
-                stepper.outcomes(state, label, &|one| one.as_ref().is_ok_and(|one| one.store == *store))
-            {
+            for outcome in stepper.outcomes(state, label, &|next_state| {
+                next_state.as_ref().is_ok_and(|next_state| next_state.store == *store)
+            }) {
                 if let Ok(state) = outcome
                     && !next.iter().any(|known| known.state == state)
                 {
@@ -223,25 +224,25 @@ pub fn replay_all<'a>(
         }
         layers.push(next);
     }
-    let ways = layers[run.steps.len()].len();
-    let mut all = (0..ways).map(|end| way(&layers, end));
+    let paths = layers[run.steps.len()].len();
+    let mut all = (0..paths).map(|end| path_to(&layers, end));
     let labels: Vec<&Label> = run.steps.iter().map(|(label, _)| label).collect();
-    let found = all.find(|states| ends_so(&mut stepper, rules.fairness, states, &labels, ending));
+    let found = all.find(|states| ends_as_claimed(&mut stepper, rules.fairness, states, &labels, ending));
     match found {
         Some(states) => Ok(Replayed { states, layers, stepper }),
-        None if is_overworked(&stepper) || stepper.is_cut() => Err(undecided(&stepper)),
+        None if exceeds_work_limit(&stepper) || stepper.is_cut() => Err(undecided(&stepper)),
         None => Err(NoRun::Ending),
     }
 }
 
-/// Whether a replay has taken all the work that it may.
-fn is_overworked(stepper: &Stepper<'_>) -> bool {
+/// Whether a replay has exceeded its work limit.
+fn exceeds_work_limit(stepper: &Stepper<'_>) -> bool {
     let outcomes = stepper.tried().saturating_mul(stepper.cost() as u64);
-    outcomes.saturating_add(stepper.control_work().saturating_mul(TERM_COST)) > MAX_MADE
+    outcomes.saturating_add(stepper.control_work().saturating_mul(TERM_COST)) > MAX_CREATED
 }
 
-/// The states on the way to one of the last.
-fn way(layers: &[Vec<Reached>], end: usize) -> Vec<State> {
+/// Returns the path to the state with index `end` in the last layer.
+fn path_to(layers: &[Vec<Reached>], end: usize) -> Vec<State> {
     let (mut at, mut states) = (end, Vec::new());
     for layer in layers.iter().rev() {
         states.push(layer[at].state.clone());
@@ -251,8 +252,8 @@ fn way(layers: &[Vec<Reached>], end: usize) -> Vec<State> {
     states
 }
 
-/// Whether the run through these states, by these steps, ends so, as far as that is known.
-fn ends_so(
+/// Whether the run with these `states` and `labels` is known to end as `ending` claims.
+fn ends_as_claimed(
     stepper: &mut Stepper<'_>,
     fairness: Fairness,
     states: &[State],
@@ -268,27 +269,29 @@ fn ends_so(
                 && states[*step] == *last
                 && is_fair(stepper, fairness, &states[*step..], &labels[*step..])
         }
-        Ending::Fault(label, fault) => !stepper.outcomes(last, label, &|one| *one == Err(*fault)).is_empty(),
+        Ending::Fault(label, fault) => {
+            !stepper.outcomes(last, label, &|outcome| *outcome == Err(*fault)).is_empty()
+        }
     }
 }
 
-/// Whether going round through these states by these steps forever is fair; the last state is the first again.
+/// Whether repeating a cycle forever is fair. The last of `states` equals the first.
 fn is_fair(stepper: &mut Stepper<'_>, fairness: Fairness, states: &[State], labels: &[&Label]) -> bool {
     if fairness == Fairness::None {
         return true;
     }
-    let mut able: Vec<BTreeSet<AgentId>> = Vec::new();
+    let mut enabled: Vec<BTreeSet<AgentId>> = Vec::new();
     for state in &states[..labels.len()] {
-        able.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
-        // Who can do what was not looked at is not known to rest.
-        if stepper.is_cut() || is_overworked(stepper) {
+        enabled.push(stepper.successors(state).iter().map(|(label, _)| label.agent()).collect());
+        // If outcomes were omitted, an agent that seems disabled may be enabled.
+        if stepper.is_cut() || exceeds_work_limit(stepper) {
             return false;
         }
     }
-    starved(fairness, &able, &labels.iter().map(|label| label.agent()).collect()).is_none()
+    starved(fairness, &enabled, &labels.iter().map(|label| label.agent()).collect()).is_none()
 }
 
-/// The cells that differ between two stores, with their values in the second.
+/// Returns the cells that differ between two stores, with their values in `after`.
 pub fn changes(before: &Store, after: &Store) -> Vec<(usize, Value)> {
     let both = before.cells.iter().zip(&after.cells).enumerate();
     both.filter(|(_, (before, after))| before != after).map(|(cell, (_, after))| (cell, *after)).collect()

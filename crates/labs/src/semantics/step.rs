@@ -1,4 +1,4 @@
-//! The steps of a system: agents act, and messages are sent (thesis, Tables 3.7 and 3.8).
+//! The transition relation of a system: agent actions and stigmergy messages (thesis, Tables 3.7 and 3.8).
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -17,58 +17,58 @@ mod message;
 
 pub use paramcheck_temporal::system::Fairness;
 
-/// Which rules for messages a run follows.
+/// A variant of the rules for stigmergy messages.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Semantics {
-    /// Those of the papers.
+    /// The rules of the papers.
     #[default]
     Paper,
-    /// Those of SLiVER: who is as new as the sender of a question does not answer; what an action assigns it
-    /// does not confirm.
+    /// The rules of SLiVER. An agent whose copy is as new as the sender's does not respond to a confirmation,
+    /// and an action does not confirm the variables that it assigns.
     Sliver,
 }
 
-/// Who acts next.
+/// The scheduling policy, which determines the agents that may act next.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Schedule {
-    /// Any agent that can.
+    /// Any enabled agent may act.
     #[default]
     Free,
-    /// Agents take turns: a turn waits for messages of its agent, and passes an agent that can't act.
+    /// Agents take turns. The turn waits for an agent's pending messages, and skips an agent that cannot act.
     RoundRobin,
-    /// Agents take turns, and a turn never passes.
+    /// Agents take turns, and no agent is ever skipped.
     StrictTurns,
 }
 
-/// The rules of a run.
+/// The options that select the semantics of a system.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Rules {
-    /// The rules for messages.
+    /// The rules for stigmergy messages.
     pub semantics: Semantics,
-    /// Who acts next.
+    /// The scheduling policy.
     pub schedule: Schedule,
-    /// The fairness assumption. The steps of an agent are its actions and its messages. It has no effect where agents
-    /// take turns.
+    /// The fairness assumption. The steps of an agent are its actions and its messages. It has no effect if
+    /// agents take turns.
     pub fairness: Fairness,
     /// Whether all messages are delivered within the step that causes them.
     pub is_sync: bool,
-    /// How wide numbers are.
+    /// The integer width.
     pub width: Width,
 }
 
-/// A state: a store, and what each agent has left to do.
+/// A global state: a store, and the residual process of each agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    /// What is known.
+    /// The variables, pending messages and timestamps.
     pub store: Store,
-    /// Per agent what is left to do.
+    /// The residual process of each agent.
     pub terms: Vec<TermId>,
 }
 
-/// What happens in a step.
+/// The label of a step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Label {
-    /// An agent acts.
+    /// An agent executes an action.
     Act(AgentId),
     /// An agent propagates a tuple.
     Propagate(AgentId, TupleId),
@@ -77,7 +77,7 @@ pub enum Label {
 }
 
 impl Label {
-    /// Who acts, or sends.
+    /// Returns the agent that acts or sends.
     pub fn agent(&self) -> AgentId {
         match self {
             Label::Act(agent) | Label::Propagate(agent, _) | Label::Confirm(agent, _) => *agent,
@@ -85,50 +85,50 @@ impl Label {
     }
 }
 
-/// What a step leads to.
+/// The result of a step: a successor state or a runtime error.
 pub type Outcome = Result<State, Fault>;
 
-/// The most values that the successors of one state have together: 256 MiB.
+/// The maximum total number of values in the successors of one state: 256 MiB.
 const MAX_KEPT: usize = 1 << 24;
-/// The most values that are made for them, those of outcomes that are dropped included.
-const MAX_MADE: usize = 1 << 28;
+/// The maximum number of values created for the successors of one state, including discarded outcomes.
+const MAX_CREATED: usize = 1 << 28;
 
-/// The number of outcomes that are tried between two checks of the budget.
+/// The number of outcomes tried between two budget checks.
 const TRIES_PER_CHECK: u64 = 16;
-/// With more values in a state, the budget is checked for every outcome and every message.
+/// The state size, in values, above which the budget is checked for every outcome and every message.
 const MAX_SMALL_SIZE: usize = 1 << 10;
 
-/// Which outcome of a step is looked for.
+/// A predicate that selects outcomes of a step.
 type Wanted<'w> = &'w dyn Fn(&Outcome) -> bool;
 
-/// Makes the steps of a system. Memory and work for one state are bounded; see [`Stepper::is_cut`].
+/// Computes the successors of states. The memory and work per state are bounded; see [`Stepper::is_cut`].
 #[derive(Debug)]
 pub struct Stepper<'a> {
     system: &'a System,
     rules: Rules,
     control: Control<'a>,
-    /// So many outcomes of what an agent can do are tried.
+    /// The maximum number of outcomes to try for one agent in one state.
     max_outcomes: usize,
-    /// Whether outcomes were left out in the current state, and in an earlier one.
+    /// Whether outcomes were omitted in the current state, and whether they were omitted in an earlier one.
     is_cut: bool,
     was_cut: bool,
     /// The limit that ended a listing. No step is listed afterwards.
     stop: Cell<Option<Stop>>,
     tried: u64,
-    /// The outcomes tried in this state since the last check of the budget.
+    /// The number of outcomes tried in this state, which paces the budget checks.
     unchecked: u64,
-    /// How many more outcomes may be tried in this state, and how many more kept.
+    /// The number of outcomes that may still be tried in this state, and the number that may still be kept.
     tries_left: usize,
     room_left: usize,
 }
 
 impl<'a> Stepper<'a> {
-    /// For runs of a system by these rules.
+    /// Creates a stepper for `system` under `rules`.
     pub fn new(system: &'a System, rules: Rules) -> Self {
         Self::limited(system, rules, usize::MAX)
     }
 
-    /// The same, but no more outcomes than these are tried of what an agent can do in a state.
+    /// Like [`Stepper::new`], but tries at most `max_outcomes` outcomes for one agent in one state.
     pub fn limited(system: &'a System, rules: Rules, max_outcomes: usize) -> Self {
         Stepper {
             system,
@@ -145,7 +145,7 @@ impl<'a> Stepper<'a> {
         }
     }
 
-    /// Makes it stop listing steps when `budget` is exhausted; see [`Stepper::stop`].
+    /// Makes the stepper stop listing steps when `budget` is exhausted; see [`Stepper::stop`].
     #[must_use]
     pub fn within(mut self, budget: &Budget) -> Self {
         self.set_budget(budget);
@@ -158,32 +158,33 @@ impl<'a> Stepper<'a> {
         self.was_cut |= self.stop.take().is_some();
     }
 
-    /// The system.
+    /// Returns the system.
     pub fn system(&self) -> &'a System {
         self.system
     }
 
-    /// The rules.
+    /// Returns the semantic options.
     pub fn rules(&self) -> Rules {
         self.rules
     }
 
-    /// Whether outcomes were left out, in any state so far.
+    /// Whether outcomes were omitted in any state so far.
     pub fn is_cut(&self) -> bool {
         self.was_cut || self.is_last_cut()
     }
 
-    /// Whether outcomes were left out of the latest listing. If so, an empty list is no deadlock.
+    /// Whether outcomes were omitted from the latest listing. If so, an empty list does not imply a deadlock.
     pub fn is_last_cut(&self) -> bool {
         self.is_cut || self.stop().is_some()
     }
 
-    /// Returns the limit that ended a listing, if the budget is exhausted. Then [`Stepper::is_cut`] holds.
+    /// Returns the limit that ended a listing, if the budget is exhausted. In that case, [`Stepper::is_cut`]
+    /// holds.
     pub fn stop(&self) -> Option<Stop> {
         self.stop.get()
     }
 
-    /// How many outcomes were tried, in all states so far.
+    /// Returns the number of outcomes tried in all states so far.
     pub fn tried(&self) -> u64 {
         self.tried
     }
@@ -193,36 +194,37 @@ impl<'a> Stepper<'a> {
         self.control.work()
     }
 
-    /// What is left to do, and the steps of it.
+    /// Returns the process terms and their steps.
     pub fn control(&mut self) -> &mut Control<'a> {
         &mut self.control
     }
 
-    /// The state in which a run with these values begins.
+    /// Returns the initial state with the values `cells`.
     pub fn initial(&mut self, cells: Vec<Value>) -> State {
         let terms = self.system.agents.iter().map(|kind| self.control.initial(*kind)).collect();
         State { store: Store::new(self.system, cells), terms }
     }
 
-    /// How many values a state has.
+    /// Returns the number of values in a state.
     fn size(&self) -> usize {
         (Store::size(self.system) + self.system.agents.len()).max(1)
     }
 
-    /// How many values are made for an outcome, about: each message that is sent within it copies the state.
+    /// Estimates the number of values created for one outcome. Each synchronous message copies the state.
     pub(super) fn cost(&self) -> usize {
         let sends = self.rules.is_sync && !self.system.tuples.is_empty();
         self.size().saturating_mul(if sends { self.system.agents.len().max(1) } else { 1 })
     }
 
-    /// Grants the work and the memory for one state.
+    /// Resets the work and memory allowance for a new state.
     fn begin(&mut self) {
         self.was_cut |= std::mem::take(&mut self.is_cut);
         self.unchecked = 0;
-        (self.tries_left, self.room_left) = (MAX_MADE / self.cost(), MAX_KEPT / self.size());
+        (self.tries_left, self.room_left) = (MAX_CREATED / self.cost(), MAX_KEPT / self.size());
     }
 
-    /// Whether they are used up; asked where more is wanted, which is left out then.
+    /// Whether the allowance is used up. The caller then omits further outcomes, so the listing is marked as
+    /// cut.
     fn is_spent(&mut self) -> bool {
         let is_spent = self.tries_left == 0 || self.room_left == 0 || self.is_out_of_budget();
         self.is_cut |= is_spent;
@@ -235,7 +237,7 @@ impl<'a> Stepper<'a> {
         self.is_stopped(self.unchecked.is_multiple_of(TRIES_PER_CHECK))
     }
 
-    /// Whether the budget is exhausted. For a small system it is checked only if that `is_due`.
+    /// Whether the budget is exhausted. For a small system, the budget is checked only if `is_due`.
     fn is_stopped(&self, is_due: bool) -> bool {
         if self.stop().is_none() && (is_due || self.size() > MAX_SMALL_SIZE) {
             self.stop.set(self.control.budget.check().err());
@@ -243,14 +245,14 @@ impl<'a> Stepper<'a> {
         self.stop().is_some()
     }
 
-    /// Returns the first steps of an agent; none, if they are cut.
+    /// Returns the first steps of an agent, or an empty list if the listing is cut.
     fn edges(&mut self, state: &State, agent: AgentId) -> Vec<Edge> {
         if self.stop().is_some() {
             return Vec::new();
         }
         self.control.edges(state.terms[agent.index()]).unwrap_or_else(|cut| {
             match cut {
-                // Other agents would repeat the work.
+                // Give up on the whole state, since other agents would repeat the work.
                 Cut::TooMany => (self.is_cut, self.tries_left) = (true, 0),
                 Cut::Stopped(stop) => self.stop.set(Some(stop)),
             }
@@ -258,7 +260,7 @@ impl<'a> Stepper<'a> {
         })
     }
 
-    /// All steps of a state, unless [`Stepper::is_last_cut`] holds afterwards.
+    /// Returns the steps from `state`. The list is complete unless [`Stepper::is_last_cut`] holds afterward.
     pub fn successors(&mut self, state: &State) -> Vec<(Label, Outcome)> {
         self.begin();
         let mut all = Vec::new();
@@ -267,7 +269,7 @@ impl<'a> Stepper<'a> {
             if self.stop().is_some() {
                 return all;
             }
-            all.extend(outcomes.into_iter().map(|one| (Label::Act(agent), one)));
+            all.extend(outcomes.into_iter().map(|outcome| (Label::Act(agent), outcome)));
         }
         for label in self.messages(state) {
             if self.is_spent() {
@@ -279,8 +281,8 @@ impl<'a> Stepper<'a> {
         all
     }
 
-    /// Outcomes of one step that are as wanted: the first of each action that has any. No other step is made, so this
-    /// can be had where all successors are too many.
+    /// Returns outcomes of the step `label` that satisfy `wanted`, at most one per action. No other step is
+    /// computed, so this works even if the state has too many successors to list.
     pub(super) fn outcomes(&mut self, state: &State, label: &Label, wanted: Wanted<'_>) -> Vec<Outcome> {
         self.begin();
         match label {
@@ -294,7 +296,7 @@ impl<'a> Stepper<'a> {
         }
     }
 
-    /// The agents whom the schedule lets act.
+    /// Returns the agents that the schedule allows to act.
     fn scheduled(&mut self, state: &State) -> Vec<AgentId> {
         let agents = self.system.agents.len();
         let order = (0..agents).map(|ahead| AgentId::new((state.store.turn + ahead) % agents));
@@ -305,9 +307,9 @@ impl<'a> Stepper<'a> {
         }
     }
 
-    /// Whether a turn stays with an agent: it passes only one that is known to have nothing to do.
+    /// Whether the turn stays with `agent`. An agent is skipped only if it is known to have no step.
     fn keeps_turn(&mut self, state: &State, agent: AgentId) -> bool {
-        // What is tried here is tried again, and counted then.
+        // If the agent keeps the turn, its outcomes are tried again and counted then.
         let (was_cut, tried) = (std::mem::take(&mut self.is_cut), self.tried);
         let keeps = state.store.is_pending(self.system, agent)
             || !self.acts_of(state, agent, Some(&|_| true)).is_empty()
@@ -319,8 +321,8 @@ impl<'a> Stepper<'a> {
         keeps
     }
 
-    /// What an agent can do: nothing, while it has messages to send. All of it, or per action the first outcome
-    /// that is wanted.
+    /// Returns the outcomes of an agent's actions. There are none while it has pending messages. With
+    /// `wanted`, returns only the first matching outcome of each action.
     fn acts_of(&mut self, state: &State, agent: AgentId, wanted: Option<Wanted<'_>>) -> Vec<Outcome> {
         if state.store.is_pending(self.system, agent) {
             return Vec::new();
@@ -341,9 +343,9 @@ impl<'a> Stepper<'a> {
                 self.tries_left -= 1;
                 self.tried += 1;
                 let outcome = self.outcome(state, agent, &edge, &mut choices);
-                let outcome = outcome.filter(|one| wanted.is_none_or(|wanted| wanted(one)));
+                let outcome = outcome.filter(|outcome| wanted.is_none_or(|wanted| wanted(outcome)));
                 let is_found = outcome.is_some() && wanted.is_some();
-                if let Some(outcome) = outcome.filter(|one| all.last() != Some(one)) {
+                if let Some(outcome) = outcome.filter(|outcome| all.last() != Some(outcome)) {
                     self.room_left -= 1;
                     all.push(outcome);
                 }
@@ -355,7 +357,8 @@ impl<'a> Stepper<'a> {
         all
     }
 
-    /// What an action leads to with these choices, if it is possible and the budget is not exhausted.
+    /// Returns the outcome of `edge` under `choices`, or `None` if the step is disabled or the budget is
+    /// exhausted.
     fn outcome(&self, state: &State, agent: AgentId, edge: &Edge, choices: &mut Choices) -> Option<Outcome> {
         match self.act(state, agent, edge, choices) {
             Ok(Some(store)) => {
@@ -365,14 +368,15 @@ impl<'a> Stepper<'a> {
                 if self.rules.is_sync { self.delivered(state) } else { Some(Ok(state)) }
             }
             Err(Halt::Fault(fault)) => Some(Err(fault)),
-            // Not possible, or a function that is not here; the latter is refused beforehand.
+            // The step is disabled or calls an external function. Systems with such calls are rejected
+            // beforehand.
             Ok(None) | Err(Halt::NoChoice | Halt::Foreign) => None,
         }
     }
 
-    /// Where in the source what an agent does from one state to the next is written, or where what leads out
-    /// of the language is: the action, or the guard that leaves one out. Messages have no place.
-    pub fn place_of(&mut self, before: &State, label: &Label, after: &Outcome) -> Option<Span> {
+    /// Returns the source span of the step from `before` to `after`, which may be a runtime error. This is
+    /// the span of the action, or of the guard whose body is skipped. Messages have no span.
+    pub fn step_span(&mut self, before: &State, label: &Label, after: &Outcome) -> Option<Span> {
         let Label::Act(agent) = *label else { return None };
         let mut left = self.max_outcomes;
         for edge in self.control.edges(before.terms[agent.index()]).ok()? {
@@ -392,7 +396,7 @@ impl<'a> Stepper<'a> {
         None
     }
 
-    /// The store after a step, if it is possible.
+    /// Returns the store after `agent` takes `edge`, or `None` if the step is disabled.
     pub(super) fn act(
         &self,
         state: &State,
@@ -438,7 +442,7 @@ impl<'a> Stepper<'a> {
         Ok(Some(store))
     }
 
-    /// Carries out an action; whether it is possible.
+    /// Executes `action` on `cells`. Returns `false` if it is disabled.
     fn execute(
         &self,
         action: &Action,
@@ -488,7 +492,7 @@ impl<'a> Stepper<'a> {
         Ok(true)
     }
 
-    /// Where a value goes; nowhere, if an index is undefined.
+    /// Returns the cell or local that `target` refers to, or `None` if an index is undefined.
     fn place(
         &self,
         target: &Target,
@@ -512,7 +516,7 @@ impl<'a> Stepper<'a> {
         })
     }
 
-    /// The agents of a kind that satisfy a condition, other than the one that acts.
+    /// Returns the agents of type `kind` that satisfy `condition`, excluding the acting agent.
     fn candidates(
         &self,
         kind: Option<KindId>,
@@ -534,7 +538,7 @@ impl<'a> Stepper<'a> {
     }
 }
 
-/// Where a value goes.
+/// The destination of an assignment.
 enum Assigned {
     Cell(usize),
     Local(usize),

@@ -1,30 +1,32 @@
-//! What agents and environment know: values, pending messages, and who has newer values.
+//! The data part of a state: variable values, pending messages and timestamps.
 //!
-//! Timestamps exist only as an order: of each tuple every agent that has a copy has a rank, the oldest 0, agents
-//! with the same value from the same assignment the same rank. Ranks have no gaps, so equal orders are equal.
+//! Only the order of timestamps matters, so each copy of a tuple has a *rank* instead. The oldest copy has
+//! rank 0, and copies that stem from the same assignment have the same rank. Ranks have no gaps, so each
+//! order has a unique representation.
 
 use paramcheck_text::index::Idx;
 
 use super::evaluate::Value;
 use crate::model::{AgentId, System, TupleId};
 
-/// A store.
+/// The variable values, pending messages and timestamp ranks of a state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Store {
     /// The value of each cell.
     pub cells: Vec<Value>,
-    /// Per agent and tuple: whether a value is to be confirmed.
+    /// For each tuple and agent, whether a confirmation is pending.
     confirm: Vec<bool>,
-    /// Per agent and tuple: whether a value is to be propagated.
+    /// For each tuple and agent, whether a propagation is pending.
     propagate: Vec<bool>,
-    /// Per tuple and agent the rank; 0 for agents without a copy.
+    /// For each tuple and agent, the rank of the agent's copy, or 0 if it has none.
     ranks: Vec<u32>,
-    /// Whose turn it is, if agents take turns.
+    /// The agent whose turn it is, if agents take turns.
     pub turn: usize,
 }
 
 impl Store {
-    /// The store of these values, with nothing pending; the order is that of the agents, the last newest.
+    /// Creates a store with the values `cells` and no pending messages. Copies are ranked by agent ID, so the
+    /// last agent has the newest.
     pub fn new(system: &System, cells: Vec<Value>) -> Self {
         let (agents, tuples) = (system.agents.len(), system.tuples.len());
         let mut ranks = vec![0; agents * tuples];
@@ -37,7 +39,7 @@ impl Store {
         Store { cells, confirm: pending.clone(), propagate: pending, ranks, turn: 0 }
     }
 
-    /// How many values, messages and ranks a store of a system has.
+    /// Returns the number of values, pending-message flags and ranks in a store of `system`.
     pub fn size(system: &System) -> usize {
         system.initial.len() + 3 * system.agents.len() * system.tuples.len()
     }
@@ -46,29 +48,29 @@ impl Store {
         tuple.index() * system.agents.len() + agent.index()
     }
 
-    /// Whether the agent has to confirm its values of a tuple.
+    /// Whether `agent` has to confirm its copy of `tuple`.
     pub fn confirms(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
         self.confirm[self.at(system, agent, tuple)]
     }
 
-    /// Whether the agent has to propagate its values of a tuple.
+    /// Whether `agent` has to propagate its copy of `tuple`.
     pub fn propagates(&self, system: &System, agent: AgentId, tuple: TupleId) -> bool {
         self.propagate[self.at(system, agent, tuple)]
     }
 
-    /// Sets whether the agent has to confirm its values of a tuple.
+    /// Sets whether `agent` has to confirm its copy of `tuple`.
     pub fn set_confirms(&mut self, system: &System, agent: AgentId, tuple: TupleId, is_pending: bool) {
         let at = self.at(system, agent, tuple);
         self.confirm[at] = is_pending;
     }
 
-    /// Sets whether the agent has to propagate its values of a tuple.
+    /// Sets whether `agent` has to propagate its copy of `tuple`.
     pub fn set_propagates(&mut self, system: &System, agent: AgentId, tuple: TupleId, is_pending: bool) {
         let at = self.at(system, agent, tuple);
         self.propagate[at] = is_pending;
     }
 
-    /// Whether the agent has messages to send: then it does nothing else.
+    /// Whether `agent` has pending messages, which prevent it from acting.
     pub fn is_pending(&self, system: &System, agent: AgentId) -> bool {
         system
             .tuples
@@ -76,29 +78,30 @@ impl Store {
             .any(|tuple| self.confirms(system, agent, tuple) || self.propagates(system, agent, tuple))
     }
 
-    /// How new the agent's values of a tuple are, among those who have copies.
+    /// Returns the rank of the agent's copy of `tuple`. Newer copies have higher ranks.
     pub fn rank(&self, system: &System, agent: AgentId, tuple: TupleId) -> u32 {
         self.ranks[self.at(system, agent, tuple)]
     }
 
-    /// Sets how new the agent's values of a tuple are. The caller leaves no gap between the ranks of a tuple.
+    /// Sets the rank of the agent's copy of `tuple`. The caller must leave no gaps between the ranks of a
+    /// tuple.
     pub fn set_rank(&mut self, system: &System, agent: AgentId, tuple: TupleId, rank: u32) {
         let at = self.at(system, agent, tuple);
         self.ranks[at] = rank;
     }
 
-    /// Makes the agent the strictly newest.
+    /// Makes the agent's copy of `tuple` strictly newer than all others.
     pub fn renew(&mut self, system: &System, agent: AgentId, tuple: TupleId) {
         let newest = system
             .holders(tuple)
-            .map(|one| self.rank(system, one, tuple))
+            .map(|holder| self.rank(system, holder, tuple))
             .fold(self.rank(system, agent, tuple), u32::max);
         let at = self.at(system, agent, tuple);
         self.ranks[at] = newest + 1;
         self.close_gaps(system, tuple);
     }
 
-    /// Gives these agents the rank of another.
+    /// Gives the copies of `agents` the same rank as the copy of the agent `with`.
     pub fn level(&mut self, system: &System, agents: &[AgentId], with: AgentId, tuple: TupleId) {
         let rank = self.rank(system, with, tuple);
         for agent in agents {
@@ -109,7 +112,8 @@ impl Store {
     }
 
     fn close_gaps(&mut self, system: &System, tuple: TupleId) {
-        let mut used: Vec<u32> = system.holders(tuple).map(|one| self.rank(system, one, tuple)).collect();
+        let mut used: Vec<u32> =
+            system.holders(tuple).map(|holder| self.rank(system, holder, tuple)).collect();
         used.sort_unstable();
         used.dedup();
         for agent in system.holders(tuple) {

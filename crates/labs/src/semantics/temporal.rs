@@ -1,4 +1,4 @@
-//! The values of LTL formulas in a state and on a run, by their definition.
+//! Evaluates LTL formulas in a state and on a run, directly by their definition.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_temporal::letter::Letter;
@@ -10,10 +10,10 @@ use super::step::{Rules, State};
 use crate::model::{System, Temporal};
 
 impl Temporal {
-    /// The atoms that are true in a state.
+    /// Returns the set of atoms that are true in `state`.
     ///
     /// # Errors
-    /// One has no value.
+    /// Evaluating an atom fails.
     pub fn letter(&self, system: &System, state: &State, rules: &Rules) -> Result<Letter, Halt> {
         let mut values = Vec::new();
         for (condition, bound) in self.atoms() {
@@ -24,12 +24,13 @@ impl Temporal {
         Ok(letter(values.into_iter()))
     }
 
-    /// All atoms are about states.
+    /// Returns the formula's alphabet, in which every atom is a state predicate.
     pub(super) fn alphabet(&self) -> Alphabet {
         Alphabet::new(&vec![Kind::State; self.atoms().count()])
     }
 
-    /// Whether the run through these states violates the formula, however it continues if it is open.
+    /// Whether the run through `states` violates the formula. An open run must violate it for every
+    /// continuation.
     pub(super) fn is_violated(
         &self,
         system: &System,
@@ -47,7 +48,7 @@ impl Temporal {
         let end = match ending {
             Ending::Stuck => End::Stops,
             Ending::BackTo(step) => {
-                // The last state is the first of the cycle again.
+                // The last state repeats the first state of the cycle.
                 positions.pop();
                 End::Loop(*step)
             }

@@ -16,7 +16,7 @@ fn space(system: &System, rules: Rules) -> Space {
     explore(system, rules, 10_000, &Budget::unlimited(), |_| false).expect("small")
 }
 
-/// The way to a state, as evidence.
+/// Returns a shortest run to `state`.
 fn run_to(space: &Space, state: usize) -> Run {
     let path = space.path_to(state);
     let steps = path.iter().map(|(source, step)| {
@@ -52,7 +52,7 @@ fn runs_are_replayed_and_forged_ones_are_not() {
 }
 
 #[test]
-fn a_run_ends_as_it_says() {
+fn replay_checks_how_a_run_ends() {
     let text = "system { spawn = A: 1 } agent A { interface = x: 0; a[2]: 0
         Behavior = (x <- 1; x <- 0; Behavior) ++ (a[0] <- 1; a[2] <- 1) ++ (a[1] <- 1; Nil) }";
     let system = system(text);
@@ -77,7 +77,7 @@ fn a_run_ends_as_it_says() {
 }
 
 #[test]
-fn conditions_are_read_from_the_left() {
+fn conditions_are_evaluated_from_left_to_right() {
     let verdict = |condition: &str| {
         let text = format!(
             "system {{ environment = u: undef; a[2]: 1  spawn = A: 1 }}
@@ -106,7 +106,7 @@ fn conditions_are_read_from_the_left() {
 }
 
 #[test]
-fn a_turn_waits_for_messages_and_passes_who_can_do_nothing() {
+fn round_robin_waits_for_messages_and_skips_blocked_agents() {
     let text = "system { spawn = A: 1, B: 1 }
         stigmergy S { link = true  v: 0 }
         agent A { stigmergies = S  Behavior = v <~ 1; Nil }
@@ -118,7 +118,7 @@ fn a_turn_waits_for_messages_and_passes_who_can_do_nothing() {
         decide(&system, &space(&system, rules), &system.properties[0], &rules).expect("a value")
     };
     assert!(matches!(result(Schedule::Free), CheckResult::Violated(_)));
-    // B's first turn comes when A may still have its message; A's second when it is sent.
+    // B's first turn may come while A's message is pending. A's second turn comes after the message is sent.
     let turns = Rules { schedule: Schedule::RoundRobin, ..Rules::default() };
     let all = space(&system, turns);
     let most = all.states.iter().map(|state| state.store.cells[1]).max().flatten();
@@ -128,7 +128,7 @@ fn a_turn_waits_for_messages_and_passes_who_can_do_nothing() {
 }
 
 #[test]
-fn what_can_only_fault_is_not_stuck() {
+fn a_state_with_only_a_runtime_error_is_not_a_deadlock() {
     let text = "system { spawn = A: 1 } agent A { interface = x: 0  Behavior = x <- 1; x <- x / 0; Nil }
         check { P = finally forall A a, x of a = 5 }";
     let system = system(text);

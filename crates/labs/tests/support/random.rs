@@ -1,11 +1,11 @@
-//! Random systems of agents as text, the same for the same seed. Small, so that all states can be listed by the
-//! rules on process terms, and with all that the language has.
+//! Generates the source text of random LAbS systems from a seed. The systems cover the features of the
+//! language, and are small enough for the reference semantics to explore.
 //!
-//! Included by the tests of several crates; not a test by itself.
+//! The tests of several crates include this file. It contains no tests itself.
 
 use std::fmt::Write as _;
 
-/// Numbers by chance (SplitMix64).
+/// A pseudorandom number generator (SplitMix64).
 pub(crate) struct Chance(u64);
 
 impl Chance {
@@ -13,7 +13,7 @@ impl Chance {
         Chance(seed.wrapping_mul(0x2545_f491_4f6c_dd1d))
     }
 
-    /// One of so many numbers from 0.
+    /// Returns a number in `0..of`.
     pub(crate) fn below(&mut self, of: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.0;
@@ -31,7 +31,7 @@ impl Chance {
     }
 }
 
-/// The kinds, and what each has.
+/// A generated agent type.
 struct Kind {
     name: &'static str,
     agents: u64,
@@ -42,17 +42,17 @@ struct Writer {
     chance: Chance,
     kinds: Vec<Kind>,
     agents: u64,
-    /// The kind that acts.
+    /// The index of the agent type being generated.
     own: usize,
     locals: Vec<String>,
-    /// Whether something is picked: the name of what is.
+    /// The picked agent that is in scope, such as `q[0]`.
     picked: Option<String>,
     has_faults: bool,
-    /// Whether no number of an agent is said, so that agents of a kind are alike.
+    /// Whether the system avoids agent IDs, so that agents of the same type are symmetric.
     is_anonymous: bool,
 }
 
-/// A system; of each fourth seed one whose agents are alike.
+/// Returns the system for `seed`. Every fourth seed yields a system with symmetric agents.
 pub(crate) fn system(seed: u64) -> String {
     let mut chance = Chance::new(seed);
     let is_anonymous = seed % 4 == 3;
@@ -142,7 +142,7 @@ impl Writer {
         let (name, has_stigmergy) = (kind.name, kind.has_stigmergy);
         let (x, y) = (self.init(), self.init());
         let mut out = format!("agent {name} {{\n  interface = x: {x}; y: {y}");
-        // An attribute of one kind alone.
+        // Only one agent type has this attribute.
         if self.own == 0 {
             let _ = write!(out, "; z[2]: {}", self.init());
         }
@@ -177,7 +177,7 @@ impl Writer {
         }
     }
 
-    /// A process that ends; what is composed is in parentheses.
+    /// Generates a nonrecursive process. Composite processes are parenthesized.
     fn process(&mut self, depth: u32) -> String {
         if depth == 0 {
             return match self.chance.below(12) {
@@ -263,7 +263,7 @@ impl Writer {
         }
     }
 
-    /// A number, mostly from 0 to 2.
+    /// Generates an expression whose value is usually between 0 and 2.
     fn number(&mut self, depth: u32) -> String {
         if depth == 0 {
             return self.small();
@@ -301,10 +301,10 @@ impl Writer {
             (7 | 8, _) if has_stigmergy => self.pick(&["s", "t", "u", "v[0]", "v[1]"]).to_owned(),
             (9, _) if !self.is_anonymous => {
                 let others = if self.has_faults { self.agents + 1 } else { self.agents };
-                let who = self.chance.below(others);
+                let agent = self.chance.below(others);
                 let all_have = self.kinds.iter().all(|kind| kind.has_stigmergy);
                 let name = if all_have { self.pick(&["x", "y", "s"]) } else { self.pick(&["x", "y"]) };
-                format!("({name} of {who})")
+                format!("({name} of {agent})")
             }
             (10 | 11, _) => "y".to_owned(),
             _ => "x".to_owned(),

@@ -9,8 +9,8 @@ use itertools::Itertools;
 use paramcheck_driver::editor::{Cursor, IndexBuilder, Name};
 use paramcheck_interface::editor::{Category, Completion, Index, SymbolKind};
 use paramcheck_labs::ast::{
-    Arrow, Assignment, Declaration, Definition, Expr, ExprKind, Initial, Modality, Pick, Process,
-    ProcessKind, Property, Section, Statement, SystemSection, Variable, Who, Within,
+    AgentRef, Arrow, Assignment, Declaration, Definition, Expr, ExprKind, Initial, Modality, Pick, Process,
+    ProcessKind, Property, Section, Statement, SystemSection, Variable, Within,
 };
 use paramcheck_labs::parser::parse;
 use paramcheck_labs::vocabulary::Labs;
@@ -184,7 +184,7 @@ impl<'a> Indexer<'a> {
                     && self.shared.contains(name.text.as_str());
                 self.builder.mention(PROCESS, if is_shared { "" } else { self.agent }, name);
             }
-            ProcessKind::Parenthesised(inner) => self.process(inner),
+            ProcessKind::Parenthesized(inner) => self.process(inner),
         }
         self.builder.leave(scope);
     }
@@ -229,11 +229,11 @@ impl<'a> Indexer<'a> {
         }
     }
 
-    fn owner(&mut self, owner: &'a Who) {
+    fn owner(&mut self, owner: &'a AgentRef) {
         match owner {
-            Who::Party { .. } => {}
-            Who::Name(name) => self.name(name),
-            Who::Agent(agent) => self.expression(agent),
+            AgentRef::Party { .. } => {}
+            AgentRef::Name(name) => self.name(name),
+            AgentRef::Agent(agent) => self.expression(agent),
         }
     }
 
@@ -260,7 +260,7 @@ impl<'a> Indexer<'a> {
             ExprKind::Negative(inner)
             | ExprKind::Not(inner)
             | ExprKind::Absolute(inner)
-            | ExprKind::Parenthesised(inner) => self.expression(inner),
+            | ExprKind::Parenthesized(inner) => self.expression(inner),
             ExprKind::Binary(_, left, right) | ExprKind::AnyOf(left, right) => {
                 self.expression(left);
                 self.expression(right);

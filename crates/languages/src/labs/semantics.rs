@@ -10,7 +10,7 @@ use paramcheck_interface::{
 use paramcheck_labs::model::{Initial, Modality, Property, System};
 use paramcheck_labs::semantics::evaluate;
 use paramcheck_labs::semantics::explore::{holds_in, initial_values};
-use paramcheck_labs::semantics::judge::{Judgement, judge};
+use paramcheck_labs::semantics::judge::{Judgment, judge};
 use paramcheck_labs::semantics::run::{self, Ending, MAX_OUTCOMES, NoRun, replay_all};
 use paramcheck_labs::semantics::step::{Label, Outcome, State, Stepper};
 use paramcheck_text::index::Idx;
@@ -134,7 +134,7 @@ impl<'a> Reference<'a> {
     }
 
     fn span(&self, from: &State, step: &Transition) -> Option<Span> {
-        self.stepper.borrow_mut().place_of(from, &step.label, &step.outcome)
+        self.stepper.borrow_mut().step_span(from, &step.label, &step.outcome)
     }
 
     fn atlas(&self) -> &Atlas {
@@ -186,9 +186,9 @@ impl<'a> Reference<'a> {
             }
         };
         Ok(match judge(system, *rules, property, &mut replayed, &ending, self.recorder.max_steps, budget) {
-            Ok(Judgement::Violated(_)) => Truth::Violated,
-            Ok(Judgement::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
-            Ok(Judgement::TooMuch) => too_expensive(),
+            Ok(Judgment::Violated(_)) => Truth::Violated,
+            Ok(Judgment::Nothing(reason)) => Truth::NotViolated(reason.to_owned()),
+            Ok(Judgment::TooMuch) => too_expensive(),
             Err(_) => Truth::NotViolated("the formula causes a runtime error".to_owned()),
         })
     }

@@ -197,7 +197,7 @@ impl<'a> Indexer<'a> {
         let scope = self.builder.enter();
         match &expr.kind {
             ExprKind::Name(name) | ExprKind::Property(name) => _ = self.name(suffix(name, expr.span)),
-            ExprKind::Call(name, _) | ExprKind::Place(name) => _ = self.name(name.into()),
+            ExprKind::Call(name, _) | ExprKind::Location(name) => _ = self.name(name.into()),
             ExprKind::Qualified(owner, field) => self.qualified(owner, field),
             ExprKind::Quantified { variable, kinds, .. } => {
                 kinds.iter().for_each(|kind| _ = self.name(kind.into()));

@@ -1,4 +1,4 @@
-//! The parts of a tree that are of one kind, in source order.
+//! Iterates over the nodes of one kind in a syntax tree, in source order.
 
 use super::{
     Action, Agent, Command, Declaration, Expr, File, Instance, ItemKind, PartKind, Process, ProcessKind,
@@ -6,7 +6,7 @@ use super::{
 use paramcheck_text::source::Span;
 
 impl File {
-    /// Its agents.
+    /// Returns the agent definitions.
     pub fn agents(&self) -> impl Iterator<Item = &Agent> {
         self.items.iter().filter_map(|item| match &item.kind {
             ItemKind::Agent(agent) => Some(agent),
@@ -14,7 +14,8 @@ impl File {
         })
     }
 
-    /// Its outermost expressions, except for properties. Those of an agent's commands follow its others.
+    /// Returns the outermost expressions, excluding properties. Within an agent, the expressions of commands
+    /// come last.
     pub(crate) fn model_expressions(&self) -> Vec<&Expr> {
         let mut found = Vec::new();
         for item in &self.items {
@@ -28,7 +29,7 @@ impl File {
         found
     }
 
-    /// Its instances.
+    /// Returns the instances.
     pub fn instances(&self) -> impl Iterator<Item = &Instance> {
         self.items.iter().flat_map(|item| match &item.kind {
             ItemKind::System(all) => all.as_slice(),
@@ -38,7 +39,7 @@ impl File {
 }
 
 impl Agent {
-    /// Its local variables.
+    /// Returns the local variables.
     pub fn locals(&self) -> impl Iterator<Item = &Declaration> {
         self.parts.iter().flat_map(|part| match &part.kind {
             PartKind::Local(all) => all.as_slice(),
@@ -46,7 +47,7 @@ impl Agent {
         })
     }
 
-    /// Its processes, each followed by its operands.
+    /// Returns the agent's processes and subprocesses, in preorder.
     pub(crate) fn processes(&self) -> Vec<&Process> {
         let repeated = self.parts.iter().rev().filter_map(|part| match &part.kind {
             PartKind::Repeat(process) => Some(process),
@@ -57,14 +58,14 @@ impl Agent {
             found.push(process);
             match &process.kind {
                 ProcessKind::Choice(all) | ProcessKind::Sequence(all) => open.extend(all.iter().rev()),
-                ProcessKind::Rep(inner) | ProcessKind::Parenthesised(inner) => open.push(inner),
+                ProcessKind::Rep(inner) | ProcessKind::Parenthesized(inner) => open.push(inner),
                 ProcessKind::Command(_) => {}
             }
         }
         found
     }
 
-    /// Its commands, with their places.
+    /// Returns the commands with their spans.
     pub fn commands(&self) -> Vec<(Span, &Command)> {
         let commands = self.processes().into_iter().filter_map(|process| match &process.kind {
             ProcessKind::Command(command) => Some((process.span, &**command)),
@@ -73,7 +74,7 @@ impl Agent {
         commands.collect()
     }
 
-    /// Appends its outermost expressions to `found`.
+    /// Appends the agent's outermost expressions to `found`.
     fn expressions<'a>(&'a self, found: &mut Vec<&'a Expr>) {
         for part in &self.parts {
             match &part.kind {

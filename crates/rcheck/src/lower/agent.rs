@@ -1,4 +1,4 @@
-//! Agents and instances: conditions, values of property variables, commands.
+//! Lowering of agents and instances: their conditions, relabelings and commands.
 
 use rustc_hash::FxHashSet;
 
@@ -17,7 +17,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// Looks at the bodies of all guards, used or not, with values of the right types for the parameters.
+/// Type-checks the body of every guard, including unused ones, with placeholder values for the parameters.
 pub(super) fn guards(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     for (position, guard) in names.guards.iter().enumerate() {
         let scope = ModelScope {
@@ -27,24 +27,25 @@ pub(super) fn guards(context: &mut Context<'_>, names: &Names<'_>, system: &Syst
             messages: Messages::All,
             has_channel: true,
             has_properties: true,
-            place: "a guard",
+            description: "a guard",
         };
         let parameters = guard.tree.parameters.iter().zip(&guard.types);
-        let parameters = parameters.map(|(one, ty)| (one.name.text.as_str(), constant(0, *ty))).collect();
+        let parameters =
+            parameters.map(|(parameter, ty)| (parameter.name.text.as_str(), constant(0, *ty))).collect();
         context.guards.push(position);
         Lowering { names, system, scope: &scope }.body(context, &guard.tree.body, &parameters);
         context.guards.pop();
     }
 }
 
-/// Fills in the agents.
+/// Lowers the agent definitions into `system`.
 pub(super) fn agents(context: &mut Context<'_>, names: &Names<'_>, system: &mut System) {
     for (id, agent) in names.agents.enumerate() {
         system.agents[id] = AgentLowering { names, system, id }.agent(context, agent.tree);
     }
 }
 
-/// Makes one agent.
+/// Lowers one agent definition.
 struct AgentLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
@@ -52,7 +53,7 @@ struct AgentLowering<'a, 'f> {
 }
 
 impl AgentLowering<'_, '_> {
-    fn scope(&self, place: &'static str) -> ModelScope<'_, '_> {
+    fn scope(&self, description: &'static str) -> ModelScope<'_, '_> {
         ModelScope {
             names: self.names,
             system: self.system,
@@ -60,7 +61,7 @@ impl AgentLowering<'_, '_> {
             messages: Messages::None,
             has_channel: false,
             has_properties: false,
-            place,
+            description,
         }
     }
 
@@ -95,19 +96,20 @@ impl AgentLowering<'_, '_> {
         self.of(context, scope, expr, Type::Bool)
     }
 
-    /// The value of an expression. One that is wrong is reported, and the system not used.
+    /// Lowers an expression of type `ty`. After an error, returns a placeholder; the system is then
+    /// discarded.
     fn of(&self, context: &mut Context<'_>, scope: &ModelScope<'_, '_>, expr: &Expr, ty: Type) -> Term<Atom> {
         let lowering = Lowering { names: self.names, system: self.system, scope };
         lowering.of(context, expr, ty).unwrap_or(Term::Constant(1))
     }
 
     fn relabel(&self, context: &mut Context<'_>, agent: &mut Agent, all: &[(Ident, Expr)]) {
-        let mut places: Vec<Option<Span>> = vec![None; self.system.properties.len()];
+        let mut spans: Vec<Option<Span>> = vec![None; self.system.properties.len()];
         for (name, value) in all {
             let Some(Global::Property(id)) = self.names.global(&name.text) else {
                 let message = format!("there is no property variable `{}`", name.text);
                 let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
-                let known = self.system.properties.iter().map(|one| one.name.as_str());
+                let known = self.system.properties.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
                     Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
                     None => diagnostic.help("declare it: `property-variables: name : type`"),
@@ -116,7 +118,7 @@ impl AgentLowering<'_, '_> {
             };
             let ty = self.system.properties[id].ty;
             agent.relabels[id] = Some(self.of(context, &self.scope("`relabel`"), value, ty));
-            if let Some(first) = places[id.index()].replace(name.span) {
+            if let Some(first) = spans[id.index()].replace(name.span) {
                 context.report(assigned_twice(name, "relabeled", first));
             }
         }
@@ -127,8 +129,8 @@ impl AgentLowering<'_, '_> {
         let data = self.data(context, &command.data);
         let sent: FxHashSet<MessageId> = data.iter().map(|(id, _)| *id).collect();
         let action = self.action(context, &command.action, &sent);
-        let hears = !matches!(command.action, ast::Action::Send(..));
-        let (messages, guard, update) = match hears {
+        let receives = !matches!(command.action, ast::Action::Send(..));
+        let (messages, guard, update) = match receives {
             true => (Messages::All, "this condition", "an assignment"),
             false => {
                 (Messages::None, "the condition of a sending command", "an assignment of a sending command")
@@ -164,16 +166,16 @@ impl AgentLowering<'_, '_> {
                 Action::Send { channel, to: self.condition(context, &scope, to) }
             }
             ast::Action::Receive(channel) => Action::Receive { channel: self.channel(context, channel) },
-            ast::Action::Get(whom) => {
+            ast::Action::Get(provider) => {
                 let scope = ModelScope { has_properties: true, ..self.scope("`GET@`") };
                 let lowering = Lowering { names: self.names, system: self.system, scope: &scope };
-                match lowering.any(context, whom) {
+                match lowering.any(context, provider) {
                     Some(Value { term, ty: Type::Location, .. }) => Action::GetFrom(term),
                     Some(Value { term, ty: Type::Bool, .. }) => Action::GetBy(term),
                     Some(_) => {
                         let message =
                             "behind `GET@` stands an instance, or a condition on property variables";
-                        context.report(Diagnostic::new(&codes::WRONG_TYPE, message, whom.span, ""));
+                        context.report(Diagnostic::new(&codes::WRONG_TYPE, message, provider.span, ""));
                         Action::GetBy(Term::Constant(1))
                     }
                     None => Action::GetBy(Term::Constant(1)),
@@ -199,7 +201,7 @@ impl AgentLowering<'_, '_> {
         value.term
     }
 
-    /// What is sent.
+    /// Lowers the data that a command sends.
     fn data(&self, context: &mut Context<'_>, all: &[Assignment]) -> Vec<(MessageId, Term<Atom>)> {
         let scope = self.scope("the data of a message");
         let target = |context: &mut Context<'_>, name: &Ident| match self.names.global(&name.text) {
@@ -207,7 +209,7 @@ impl AgentLowering<'_, '_> {
             _ => {
                 let message = format!("there is no message variable `{}`", name.text);
                 let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
-                let known = self.system.messages.iter().map(|one| one.name.as_str());
+                let known = self.system.messages.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
                     Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
                     None => diagnostic.help("declare it: `message-structure: NAME : type`"),
@@ -218,7 +220,7 @@ impl AgentLowering<'_, '_> {
         self.assignments(context, &scope, all, "sent", target)
     }
 
-    /// What is assigned.
+    /// Lowers a command's assignments to local variables.
     fn update(
         &self,
         context: &mut Context<'_>,
@@ -234,7 +236,7 @@ impl AgentLowering<'_, '_> {
             let agent = &self.system.agents[self.id].name;
             let message = format!("`{agent}` has no local variable `{}`", name.text);
             let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
-            let near = nearest(&name.text, locals.iter().map(|one| one.name.as_str()));
+            let near = nearest(&name.text, locals.iter().map(|variable| variable.name.as_str()));
             context.report(match (near, self.names.global(&name.text)) {
                 (_, Some(global)) => {
                     diagnostic.help(format!("`{}` is {}; only locals are assigned", name.text, global.what()))
@@ -255,21 +257,21 @@ impl AgentLowering<'_, '_> {
         verb: &str,
         target: impl Fn(&mut Context<'_>, &Ident) -> Option<(I, Type)>,
     ) -> Vec<(I, Term<Atom>)> {
-        let mut made: Vec<(I, Term<Atom>)> = Vec::new();
-        let mut places: Vec<Span> = Vec::new();
+        let mut lowered: Vec<(I, Term<Atom>)> = Vec::new();
+        let mut spans: Vec<Span> = Vec::new();
         for Assignment { name, value } in all {
             let Some((id, ty)) = target(context, name) else { continue };
-            let first = made.iter().zip(&places).find(|((other, _), _)| *other == id);
+            let first = lowered.iter().zip(&spans).find(|((other, _), _)| *other == id);
             if let Some((_, first)) = first {
                 let diagnostic = assigned_twice(name, verb, *first);
                 context.report(diagnostic);
                 continue;
             }
             let value = self.of(context, scope, value, ty);
-            made.push((id, value));
-            places.push(name.span);
+            lowered.push((id, value));
+            spans.push(name.span);
         }
-        made
+        lowered
     }
 }
 
@@ -280,7 +282,7 @@ fn assigned_twice(name: &Ident, verb: &str, first: Span) -> Diagnostic {
         .help("all happens at once, so there is one value for each")
 }
 
-/// Adds the instances.
+/// Lowers the instances into `system`.
 pub(super) fn instances(context: &mut Context<'_>, names: &Names<'_>, system: &mut System) {
     for tree in &names.instances {
         let Some(agent) = names.agent(context, &tree.agent) else { continue };
@@ -291,7 +293,7 @@ pub(super) fn instances(context: &mut Context<'_>, names: &Names<'_>, system: &m
             bounds: Vec::new(),
         });
     }
-    if !context.is_sound() || system.instances.len() != names.instances.len() {
+    if !context.is_error_free() || system.instances.len() != names.instances.len() {
         return;
     }
     let mut inits = Vec::new();

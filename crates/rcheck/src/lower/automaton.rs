@@ -1,8 +1,9 @@
-//! Structure automata: locations between commands, numbered as the published tool numbers them.
+//! Builds structure automata, whose edges are commands. Locations are numbered as in the published tool.
 //!
-//! Location 0 is start and end of the process. Each `;` takes the next number before its operands are
-//! numbered, the left one first. In today's syntax `a; b; c` is `(a; b); c`, in the article's `a; (b; c)`.
-//! `rep` loops where it starts: nothing behind it is ever reached.
+//! Location 0 is both the start and the end of the process. Each `;` takes the next number, and then its
+//! operands are numbered from left to right. `a; b; c` means `(a; b); c` in the current syntax and
+//! `a; (b; c)` in the article's. `rep` loops back to its start, so a process that follows it in a sequence is
+//! unreachable.
 
 use super::context::Context;
 use crate::ast::{Command, Process, ProcessKind};
@@ -27,12 +28,12 @@ pub(super) struct Automaton<'f> {
 }
 
 impl<'f> Automaton<'f> {
-    /// Without edges.
+    /// Creates an automaton with one location and no edges.
     pub(super) fn new(syntax: Syntax) -> Automaton<'f> {
         Automaton { syntax, locations: 1, edges: Vec::new() }
     }
 
-    /// Adds the edges of the whole process.
+    /// Adds the edges of an agent's top-level process.
     pub(super) fn process(&mut self, context: &mut Context<'_>, process: &'f Process) {
         self.between(context, process, 0, 0);
     }
@@ -42,17 +43,18 @@ impl<'f> Automaton<'f> {
         self.locations - 1
     }
 
-    /// The recursion is bounded by that of the parser.
+    /// Adds the edges of `process`, leading from `source` to `target`. The parser's nesting limit bounds the
+    /// recursion.
     fn between(&mut self, context: &mut Context<'_>, process: &'f Process, source: usize, target: usize) {
         match &process.kind {
             ProcessKind::Choice(all) => {
-                for one in all {
-                    self.between(context, one, source, target);
+                for alternative in all {
+                    self.between(context, alternative, source, target);
                 }
             }
             ProcessKind::Sequence(all) => self.sequence(context, all, source, target),
             ProcessKind::Rep(inner) => self.between(context, inner, source, source),
-            ProcessKind::Parenthesised(inner) => self.between(context, inner, source, target),
+            ProcessKind::Parenthesized(inner) => self.between(context, inner, source, target),
             ProcessKind::Command(command) => {
                 self.edges.push(Edge { command, span: process.span, source, target });
             }
@@ -75,17 +77,17 @@ impl<'f> Automaton<'f> {
             };
             self.between(context, process, source, next);
             source = next;
-            if let (ProcessKind::Rep(_), Some(behind)) = (&process.bare().kind, all.get(position + 1)) {
-                context.report(unreachable(self.syntax, process.span, behind));
+            if let (ProcessKind::Rep(_), Some(successor)) = (&process.bare().kind, all.get(position + 1)) {
+                context.report(unreachable(self.syntax, process.span, successor));
             }
         }
     }
 }
 
-/// What stands behind a `rep`.
-fn unreachable(syntax: Syntax, rep: Span, behind: &Process) -> Diagnostic {
+/// Builds the warning for a process that follows a `rep`.
+fn unreachable(syntax: Syntax, rep: Span, successor: &Process) -> Diagnostic {
     let message = "nothing behind `rep …;` is ever reached: `rep` has no way out";
-    let diagnostic = Diagnostic::new(&codes::UNREACHABLE, message, behind.span, "this is never reached")
+    let diagnostic = Diagnostic::new(&codes::UNREACHABLE, message, successor.span, "this is never reached")
         .label(rep, "this goes on forever");
     diagnostic.help(match syntax {
         Syntax::Today => {

@@ -1,19 +1,19 @@
-//! The limits and the state that all steps of lowering share.
+//! The limits and the state that all phases of lowering share.
 
 use paramcheck_text::diagnostic::Diagnostic;
 
-/// The most instances of a system.
+/// The maximum number of instances in a system.
 pub const MAX_INSTANCES: usize = 10_000;
 
-/// The most nodes of all expressions, with guards inlined and quantifiers expanded.
+/// The maximum total number of expression nodes, with guards inlined and quantifiers expanded.
 pub const MAX_NODES: usize = 1_000_000;
 
-/// What the steps share.
+/// The shared state of lowering.
 pub(super) struct Context<'f> {
     pub(super) diagnostics: Vec<Diagnostic>,
-    /// The guards that are being inlined.
+    /// The stack of guards that are being inlined.
     pub(super) guards: Vec<usize>,
-    /// Nodes made so far.
+    /// The number of nodes created so far.
     pub(super) nodes: usize,
     pub(super) text: &'f str,
 }
@@ -23,7 +23,7 @@ impl Context<'_> {
         self.diagnostics.push(diagnostic);
     }
 
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_error_free(&self) -> bool {
         !self.diagnostics.iter().any(Diagnostic::is_error)
     }
 }

@@ -1,8 +1,9 @@
-//! What values the locals of an instance may have in the beginning: intervals, from the conditions on them.
+//! Computes an interval of possible initial values for each local of each instance, from the initial
+//! conditions.
 //!
-//! A variable of type `int` must be confined by them to finitely many values; for all others they spare who
-//! enumerates initial states most of the work. Intervals are narrowed to a fixed point, or for a few rounds;
-//! what they leave out satisfies the conditions in no way.
+//! The conditions must restrict a variable of type `int` to finitely many values. For the other types, the
+//! intervals save most of the work of enumerating initial states. Intervals are narrowed until they reach a
+//! fixed point or a limit on rounds. They over-approximate: no value outside them satisfies the conditions.
 
 use super::context::Context;
 use super::names::Names;
@@ -13,13 +14,13 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::index::Idx;
 
-/// How often conditions are gone through, at most.
+/// The maximum number of passes over the conditions.
 const MAX_ROUNDS: usize = 20;
 
-/// How many values are tried to find one initial state of an instance.
+/// The maximum number of values to try when searching for one initial state of an instance.
 const MAX_TRIED: usize = 10_000;
 
-/// The least and the greatest value; the extreme numbers are no bounds.
+/// A closed interval. `i64::MIN` and `i64::MAX` mean that it is unbounded on that side.
 type Interval = (i64, i64);
 
 const ALL: Interval = (i64::MIN, i64::MAX);
@@ -50,7 +51,7 @@ pub(super) fn bounds(context: &mut Context<'_>, names: &Names<'_>, system: &mut 
     for (instance, bounds) in system.instances.iter_mut().zip(all) {
         instance.bounds = bounds;
     }
-    if context.is_sound() {
+    if context.is_error_free() {
         satisfiable(context, names, system);
     }
 }
@@ -58,7 +59,7 @@ pub(super) fn bounds(context: &mut Context<'_>, names: &Names<'_>, system: &mut 
 fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: InstanceId, local: LocalId) {
     let instance = &system.instances[id];
     let agent = &names.agents[instance.agent];
-    let declared = agent.places[local];
+    let declared = agent.spans[local];
     let name = &system.agents[instance.agent].locals[local].name;
     let init = agent.tree.parts.iter().find_map(|part| match &part.kind {
         PartKind::Init(init) => Some(init.span),
@@ -92,30 +93,30 @@ fn satisfiable(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     }
 }
 
-/// Narrows the bounds to values for which the condition can be what is wanted. The recursion is bounded by
-/// the height of terms.
+/// Narrows `bounds` to the values for which `term` can have the truth value `wanted`. The height of the term
+/// bounds the recursion.
 fn narrow(term: &Expr, wanted: bool, myself: i64, bounds: &mut [Interval]) {
     match (term, wanted) {
         (Term::Not(inner), _) => narrow(inner, !wanted, myself, bounds),
         (Term::All(all), true) | (Term::Any(all), false) => {
-            for one in all {
-                narrow(one, wanted, myself, bounds);
+            for operand in all {
+                narrow(operand, wanted, myself, bounds);
             }
         }
         (Term::Any(all), true) | (Term::All(all), false) => {
-            let ways = all.iter().map(|one| {
-                let mut way = bounds.to_vec();
-                narrow(one, wanted, myself, &mut way);
-                way
+            let branches = all.iter().map(|operand| {
+                let mut branch = bounds.to_vec();
+                narrow(operand, wanted, myself, &mut branch);
+                branch
             });
-            let ways: Vec<Vec<Interval>> = ways.collect();
-            any_of(&ways, bounds);
+            let branches: Vec<Vec<Interval>> = branches.collect();
+            any_of(&branches, bounds);
         }
         (Term::Implies(left, right), true) => {
-            let [mut one, mut other] = [bounds.to_vec(), bounds.to_vec()];
-            narrow(left, false, myself, &mut one);
+            let [mut first, mut other] = [bounds.to_vec(), bounds.to_vec()];
+            narrow(left, false, myself, &mut first);
             narrow(right, true, myself, &mut other);
-            any_of(&[one, other], bounds);
+            any_of(&[first, other], bounds);
         }
         (Term::Implies(left, right), false) => {
             narrow(left, true, myself, bounds);
@@ -134,12 +135,14 @@ fn narrow(term: &Expr, wanted: bool, myself: i64, bounds: &mut [Interval]) {
     }
 }
 
-/// What is possible in one of the ways.
-fn any_of(ways: &[Vec<Interval>], bounds: &mut [Interval]) {
-    let possible = || ways.iter().filter(|way| way.iter().all(|(low, high)| low <= high));
+/// Sets `bounds` to the interval hull of the satisfiable alternatives.
+fn any_of(branches: &[Vec<Interval>], bounds: &mut [Interval]) {
+    let possible = || branches.iter().filter(|branch| branch.iter().all(|(low, high)| low <= high));
     for (position, bound) in bounds.iter_mut().enumerate() {
-        let of = || possible().filter_map(|way| way.get(position));
-        if let (Some(low), Some(high)) = (of().map(|way| way.0).min(), of().map(|way| way.1).max()) {
+        let of = || possible().filter_map(|branch| branch.get(position));
+        if let (Some(low), Some(high)) =
+            (of().map(|branch| branch.0).min(), of().map(|branch| branch.1).max())
+        {
             *bound = (low, high);
         }
     }
@@ -168,12 +171,12 @@ fn compare(comparison: Comparison, left: &Expr, right: &Expr, myself: i64, bound
     meet(bounds, *local, with);
 }
 
-/// What values a term may have; if in doubt, all.
+/// Over-approximates the possible values of `term`.
 fn interval(term: &Expr, myself: i64, bounds: &[Interval]) -> Interval {
     let exact = |numbers: [i128; 4]| {
         let fit = |number: i128| i64::try_from(number).ok();
         let [least, greatest] =
-            [numbers.iter().min(), numbers.iter().max()].map(|one| one.copied().and_then(fit));
+            [numbers.iter().min(), numbers.iter().max()].map(|number| number.copied().and_then(fit));
         match (least, greatest) {
             (Some(low), Some(high)) => (low, high),
             _ => ALL,
@@ -203,7 +206,7 @@ fn interval(term: &Expr, myself: i64, bounds: &[Interval]) -> Interval {
                 Arithmetic::Divide => ALL,
             }
         }
-        // Conditions.
+        // The remaining terms are Boolean.
         _ => (0, 1),
     }
 }

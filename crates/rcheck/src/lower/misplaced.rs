@@ -1,18 +1,18 @@
-//! Temporal operators, observations and quantifiers in the model: they belong to properties.
+//! Rejects temporal operators, observations and quantifiers outside properties.
 
 use super::context::Context;
 use crate::ast::{Expr, ExprKind, File};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 
-/// Reports each.
+/// Reports every such construct in the model.
 pub(super) fn report(file: &File, context: &mut Context<'_>) {
     for expr in file.model_expressions() {
-        look(expr, context);
+        visit(expr, context);
     }
 }
 
-fn look(expr: &Expr, context: &mut Context<'_>) {
+fn visit(expr: &Expr, context: &mut Context<'_>) {
     if let Some(what) = what(&expr.kind) {
         let message = format!("{what} in the model");
         context.report(
@@ -20,10 +20,10 @@ fn look(expr: &Expr, context: &mut Context<'_>) {
                 .help("only properties, behind `SPEC`, speak of runs and messages"),
         );
     }
-    expr.children(&mut |child| look(child, context));
+    expr.children(&mut |child| visit(child, context));
 }
 
-/// What an expression is that only properties have.
+/// Describes the construct `kind`, if it is allowed only in properties.
 pub(super) fn what(kind: &ExprKind) -> Option<String> {
     Some(match kind {
         ExprKind::Temporal(operator, _) => format!("the temporal operator `{}`", operator.spelling()),

@@ -1,7 +1,8 @@
-//! What the names of a file are, and the types of variables.
+//! Collects the names that a file declares, and resolves the types of variables.
 //!
-//! Enums, their values, channels, message and property variables, guards, agents and instances are one space
-//! of names; the locals and labels of an agent are another each, which shares no name with the first.
+//! Enums, their values, channels, message variables, property variables, guards, agents and instances share
+//! one global namespace. Each agent has its own namespace for locals and labels, which must not shadow a
+//! global name.
 
 use rustc_hash::FxHashMap;
 
@@ -18,7 +19,7 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// What a name of the file is.
+/// The meaning of a global name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Global {
     Enum,
@@ -56,12 +57,12 @@ pub(super) struct Guard<'f> {
 pub(super) struct Agent<'f> {
     pub(super) tree: &'f ast::Agent,
     pub(super) locals: FxHashMap<&'f str, LocalId>,
-    /// The places of the locals.
-    pub(super) places: IndexVec<LocalId, Span>,
+    /// The span of each local's declaration.
+    pub(super) spans: IndexVec<LocalId, Span>,
     pub(super) labels: FxHashMap<&'f str, Span>,
 }
 
-/// All names of a file.
+/// All names that a file declares.
 pub(super) struct Names<'f> {
     pub(super) globals: FxHashMap<&'f str, (Global, Span)>,
     pub(super) guards: Vec<Guard<'f>>,
@@ -71,12 +72,12 @@ pub(super) struct Names<'f> {
 }
 
 impl<'f> Names<'f> {
-    /// The global with this name.
+    /// Looks up a global name.
     pub(super) fn global(&self, name: &str) -> Option<Global> {
         self.globals.get(name).map(|(global, _)| *global)
     }
 
-    /// The property variable with this name. Another name is reported.
+    /// Looks up a property variable, and reports an error if there is none with this name.
     pub(super) fn property(
         &self,
         context: &mut Context<'_>,
@@ -87,7 +88,7 @@ impl<'f> Names<'f> {
         if let Some(Global::Property(id)) = self.global(name) {
             return Some(id);
         }
-        let near = nearest(name, system.properties.iter().map(|one| one.name.as_str()));
+        let near = nearest(name, system.properties.iter().map(|variable| variable.name.as_str()));
         let message = format!("there is no property variable `{name}`");
         let help = near.map(|near| format!("did you mean `@{near}`?"));
         context
@@ -95,7 +96,7 @@ impl<'f> Names<'f> {
         None
     }
 
-    /// The agent with this name. Another is reported.
+    /// Looks up an agent type, and reports an error if there is none with this name.
     pub(super) fn agent(&self, context: &mut Context<'_>, name: &Ident) -> Option<AgentId> {
         if let Some(Global::Agent(id)) = self.global(&name.text) {
             return Some(id);
@@ -116,7 +117,7 @@ impl<'f> Names<'f> {
     }
 }
 
-/// Declares `name`; one that is taken is reported.
+/// Declares `name`. If it is already declared, reports an error and returns `false`.
 fn declare<'f>(
     context: &mut Context<'_>,
     globals: &mut FxHashMap<&'f str, (Global, Span)>,
@@ -131,14 +132,14 @@ fn declare<'f>(
     true
 }
 
-/// A name that is taken.
+/// Builds the diagnostic for a duplicate name.
 pub(super) fn taken(name: &Ident, what: &str, first: Span) -> Diagnostic {
     let message = format!("the name `{}` is taken: it is {what}", name.text);
     Diagnostic::new(&codes::DUPLICATE, message, name.span, "again").label(first, "here it is first")
 }
 
-/// The names of a file, and a system with enums, variables and instances. The types of variables need the
-/// enums, wherever these are.
+/// Collects the names of `file`, and creates a system with its enums, variables and empty agents. Enums are
+/// collected first, because a variable's type may be declared after the variable.
 pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System, Names<'f>) {
     let mut system = empty(file.syntax);
     let mut names = Names {
@@ -154,10 +155,10 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
             ItemKind::Channels(_) | ItemKind::Enum(..) | ItemKind::System(_) | ItemKind::Spec(_) => {}
             ItemKind::Messages(all) | ItemKind::Properties(all) => {
                 let is_message = matches!(item.kind, ItemKind::Messages(_));
-                for one in all {
-                    let Some(ty) = types.of(context, one) else { continue };
-                    let variable = Variable { name: one.name.text.clone(), ty };
-                    let mut is_new = |global| declare(context, &mut names.globals, &one.name, global);
+                for declaration in all {
+                    let Some(ty) = types.of(context, declaration) else { continue };
+                    let variable = Variable { name: declaration.name.text.clone(), ty };
+                    let mut is_new = |global| declare(context, &mut names.globals, &declaration.name, global);
                     if is_message && is_new(Global::Message(Idx::new(system.messages.len()))) {
                         system.messages.push(variable);
                     } else if !is_message && is_new(Global::Property(Idx::new(system.properties.len()))) {
@@ -168,7 +169,8 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
             ItemKind::Guard(guard) => {
                 let global = Global::Guard(names.guards.len());
                 declare(context, &mut names.globals, &guard.name, global);
-                let types = guard.parameters.iter().filter_map(|one| types.of(context, one)).collect();
+                let types =
+                    guard.parameters.iter().filter_map(|parameter| types.of(context, parameter)).collect();
                 names.guards.push(Guard { tree: guard, types });
             }
             ItemKind::Agent(agent) => {
@@ -177,7 +179,7 @@ pub(super) fn collect<'f>(context: &mut Context<'_>, file: &'f File) -> (System,
                 names.agents.push(Agent {
                     tree: agent,
                     locals: FxHashMap::default(),
-                    places: IndexVec::new(),
+                    spans: IndexVec::new(),
                     labels: FxHashMap::default(),
                 });
             }
@@ -210,7 +212,7 @@ fn empty(syntax: Syntax) -> System {
     }
 }
 
-/// Enums by name; the channels are one.
+/// Declares the enums and returns their types by name. `channel` counts as an enum.
 fn enums<'f>(
     context: &mut Context<'_>,
     file: &'f File,
@@ -259,7 +261,7 @@ fn declare_channels<'f>(
     }
 }
 
-/// Gives the names of types their meaning.
+/// Resolves type names.
 struct Types<'a, 'f> {
     enums: &'a FxHashMap<&'f str, Type>,
     syntax: Syntax,
@@ -340,8 +342,8 @@ fn instances<'f>(context: &mut Context<'_>, file: &'f File, names: &mut Names<'f
     }
 }
 
-/// Parameters of guards must differ from one another and from all names of the file; in the article's syntax
-/// they may hide a channel.
+/// Checks that the parameters of each guard differ from one another and from all global names. In the
+/// article's syntax, a parameter may shadow a channel.
 fn parameters(context: &mut Context<'_>, file: &File, names: &Names<'_>) {
     for guard in &names.guards {
         let mut seen: FxHashMap<&str, Span> = FxHashMap::default();
@@ -372,11 +374,11 @@ fn locals<'f>(
         if let Some((global, span)) = globals.get(name.text.as_str()) {
             context.report(taken(name, global.what(), *span));
         } else if let Some(first) = agent.locals.get(name.text.as_str()) {
-            context.report(taken(name, "a local variable", agent.places[*first]));
+            context.report(taken(name, "a local variable", agent.spans[*first]));
         } else if let Some(ty) = ty {
             let local = variables.push(Variable { name: name.text.clone(), ty });
             agent.locals.insert(&name.text, local);
-            agent.places.push(name.span);
+            agent.spans.push(name.span);
         }
     }
     variables
@@ -388,7 +390,7 @@ fn labels<'f>(
     agent: &mut Agent<'f>,
 ) {
     for label in agent.tree.commands().into_iter().filter_map(|(_, command)| command.label.as_ref()) {
-        let local = agent.locals.get(label.text.as_str()).and_then(|local| agent.places.get(*local));
+        let local = agent.locals.get(label.text.as_str()).and_then(|local| agent.spans.get(*local));
         if let Some((global, span)) = globals.get(label.text.as_str()) {
             context.report(taken(label, global.what(), *span));
         } else if let Some(span) = local {
@@ -401,7 +403,7 @@ fn labels<'f>(
     }
 }
 
-/// Variables of quantifiers must differ from those around them and from all names of the file.
+/// Checks that each bound variable differs from those of enclosing quantifiers and from all global names.
 fn bound_variables(context: &mut Context<'_>, file: &File, names: &Names<'_>) {
     for item in &file.items {
         if let ItemKind::Spec(formula) = &item.kind {

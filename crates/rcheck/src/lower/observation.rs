@@ -1,9 +1,9 @@
-//! Observations: conditions on messages.
+//! Lowering of observations, which are conditions on messages.
 
 use super::context::Context;
 use super::names::{Global, Names};
 use super::scope::constant;
-use super::spec::{Bound, Who, constant_of, identity, no_value, who};
+use super::spec::{Bound, InstanceRef, constant_of, identity, instance_ref, no_value};
 use super::value::{Lowering, Scope, Value};
 use crate::ast::{Expr, ExprKind, Level, Operator, Word};
 use crate::model::{Action, MessageAtom, Observation, System, Type};
@@ -14,8 +14,8 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// The observation that is written so.
-pub(super) fn make(
+/// Lowers `expr` as an observation.
+pub(super) fn lower(
     context: &mut Context<'_>,
     names: &Names<'_>,
     system: &System,
@@ -25,7 +25,7 @@ pub(super) fn make(
     ObservationLowering { names, system, bound }.observation(context, expr, Nesting::Outside)
 }
 
-/// The position of a part of an observation, relative to quantifiers over property variables.
+/// Whether a subexpression of an observation lies inside a quantifier over property variables.
 #[derive(Clone, Copy, PartialEq)]
 enum Nesting {
     Outside,
@@ -39,12 +39,12 @@ struct ObservationLowering<'a, 'f> {
 }
 
 impl ObservationLowering<'_, '_> {
-    /// The recursion is bounded by the height of trees.
+    /// Lowers a subexpression of an observation. The height of the tree bounds the recursion.
     fn observation(&self, context: &mut Context<'_>, expr: &Expr, nesting: Nesting) -> Option<Observation> {
         context.nodes += 1;
         match &expr.kind {
             ExprKind::Truth(truth) => Some(Observation::Truth(*truth)),
-            ExprKind::Parenthesised(inner) => self.observation(context, inner, nesting),
+            ExprKind::Parenthesized(inner) => self.observation(context, inner, nesting),
             ExprKind::Not(inner) => {
                 Some(Observation::Not(Box::new(self.observation(context, inner, nesting)?)))
             }
@@ -57,7 +57,9 @@ impl ObservationLowering<'_, '_> {
                 Some(Observation::Addressed { is_universal: *is_universal, body: Box::new(body) })
             }
             ExprKind::Chain(first, rest)
-                if rest.iter().all(|(one, _)| one.level() < Level::Comparison && !one.is_temporal()) =>
+                if rest
+                    .iter()
+                    .all(|(operator, _)| operator.level() < Level::Comparison && !operator.is_temporal()) =>
             {
                 self.chain(context, first, rest, nesting)
             }
@@ -73,22 +75,22 @@ impl ObservationLowering<'_, '_> {
         nesting: Nesting,
     ) -> Option<Observation> {
         let operands = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
-        let made: Vec<Option<Observation>> =
+        let lowered: Vec<Option<Observation>> =
             operands.map(|operand| self.observation(context, operand, nesting)).collect();
-        let made: Option<Vec<Observation>> = made.into_iter().collect();
-        let mut made = made?.into_iter();
+        let lowered: Option<Vec<Observation>> = lowered.into_iter().collect();
+        let mut lowered = lowered?.into_iter();
         Some(match rest.first().map_or(Level::And, |(operator, _)| operator.level()) {
-            Level::And => Observation::All(made.collect()),
-            Level::Or => Observation::Any(made.collect()),
+            Level::And => Observation::All(lowered.collect()),
+            Level::Or => Observation::Any(lowered.collect()),
             Level::Implies => {
-                let last = made.next_back()?;
-                made.rfold(last, |right, left| {
+                let last = lowered.next_back()?;
+                lowered.rfold(last, |right, left| {
                     Observation::Any(vec![Observation::Not(Box::new(left)), right])
                 })
             }
             _ => {
-                let first = made.next()?;
-                made.fold(first, |left, right| Observation::Iff(Box::new(left), Box::new(right)))
+                let first = lowered.next()?;
+                lowered.fold(first, |left, right| Observation::Iff(Box::new(left), Box::new(right)))
             }
         })
     }
@@ -104,8 +106,8 @@ impl ObservationLowering<'_, '_> {
         Some(Observation::Addressed { is_universal: true, body: Box::new(atom) })
     }
 
-    /// All values of the property variables are gone through that are mentioned here or in a send guard: they
-    /// must be finitely many.
+    /// Checks that the property variables in `body` and in all send guards have finite types, because
+    /// evaluation enumerates their values.
     fn check_properties(&self, context: &mut Context<'_>, body: &Observation, span: Span) -> Option<()> {
         let mut mentioned = body.properties();
         for command in self.system.agents.iter().flat_map(|agent| &agent.commands) {
@@ -114,7 +116,9 @@ impl ObservationLowering<'_, '_> {
             }
         }
         let infinite = mentioned.iter().filter_map(|id| self.system.properties.get(*id));
-        let Some(infinite) = infinite.into_iter().find(|one| one.ty == Type::Int) else { return Some(()) };
+        let Some(infinite) = infinite.into_iter().find(|variable| variable.ty == Type::Int) else {
+            return Some(());
+        };
         let message = format!("`{}` has infinitely many values", infinite.name);
         context.report(
             Diagnostic::new(&codes::INT_PROPERTY, message, span, "this speaks of all of them")
@@ -128,7 +132,7 @@ impl Scope for ObservationLowering<'_, '_> {
     type Atom = MessageAtom;
 
     fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<MessageAtom>> {
-        if let Some(Who { instance, .. }) = who(self.names, self.system, self.bound, name) {
+        if let Some(InstanceRef { instance, .. }) = instance_ref(self.names, self.system, self.bound, name) {
             return Some(constant(instance.index(), Type::Location));
         }
         let global = self.names.global(name);
@@ -178,15 +182,16 @@ impl Scope for ObservationLowering<'_, '_> {
 
     fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<MessageAtom>> {
         if of.text != "supplier" {
-            let who = who(self.names, self.system, self.bound, &of.text);
-            let identity = who.and_then(|who| identity(self.names, who, &field.text));
-            return identity.or_else(|| self.place(context, of));
+            let instance_ref = instance_ref(self.names, self.system, self.bound, &of.text);
+            let identity =
+                instance_ref.and_then(|instance_ref| identity(self.names, instance_ref, &field.text));
+            return identity.or_else(|| self.location(context, of));
         }
         let id = self.names.property(context, self.system, &field.text, of.span.to(field.span))?;
         Some(Value::atom(MessageAtom::SupplierProperty(id), self.system.properties[id].ty))
     }
 
-    fn place(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<MessageAtom>> {
+    fn location(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<MessageAtom>> {
         let message = "an observation speaks of a message, not of a state";
         context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, of.span, "").help(format!(
             "say it beside: `{0}-x & <<O>> φ` of the state before the step, `<<O>> ({0}-x & φ)` of that \

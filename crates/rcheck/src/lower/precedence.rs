@@ -1,7 +1,8 @@
-//! Warnings where standard LTL precedence (NuSMV's) would group a property differently.
+//! Warns where standard LTL precedence (NuSMV's) would group a property differently.
 //!
-//! The parentheses of the source divide a property into regions. Each region is flattened into its operators and
-//! operands and grouped again by the standard rules. A reading is the set of the spans that it groups.
+//! The parentheses of the source divide a property into regions. Each region is flattened into its operators
+//! and operands, and regrouped by the standard rules. A *reading* is represented by the set of spans that it
+//! groups.
 
 use std::collections::BTreeSet;
 
@@ -13,10 +14,10 @@ use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::reading::excerpt;
 use paramcheck_text::source::Span;
 
-/// The levels of the binary operators in standard LTL, the loosest first.
+/// The precedence levels of the binary operators in standard LTL, from lowest to highest.
 const STANDARD: [Level; 5] = [Level::Implies, Level::Iff, Level::Or, Level::And, Level::Until];
 
-/// The start and end of each subformula that has a binary operator at its top.
+/// The start and end offset of each subformula whose top operator is binary.
 type Groups = BTreeSet<(usize, usize)>;
 
 /// An operator or operand of a region, with the span of the subformula that it starts.
@@ -61,11 +62,11 @@ pub(super) fn check(formula: &Expr, text: &str, diagnostics: &mut Vec<Diagnostic
     parenthesized(text, formula.span, &added)
 }
 
-/// A part of a formula without parentheses.
+/// A maximal part of a formula that contains no parentheses.
 #[derive(Default)]
 struct Region {
     pieces: Vec<Piece>,
-    /// The reading of the parser.
+    /// The parser's reading.
     groups: Groups,
 }
 
@@ -88,7 +89,7 @@ impl Region {
                 return;
             }
             // The parser added these parentheses (`--as-rcheck`); the source does not have them.
-            ExprKind::Parenthesised(body) if body.span == expr.span => return self.flatten(body, inner),
+            ExprKind::Parenthesized(body) if body.span == expr.span => return self.flatten(body, inner),
             ExprKind::Not(body) | ExprKind::Temporal(_, body) => (Piece::Prefix(expr.span), body),
             ExprKind::Observed { observation, body, .. } => {
                 inner.push(observation);
@@ -105,8 +106,8 @@ impl Region {
     }
 }
 
-/// The standard reading, and the operands that need parentheses in R-CHECK to keep their prefix operator from
-/// extending to the right.
+/// Returns the standard reading, and the operands that need parentheses in R-CHECK to keep their prefix
+/// operator from extending to the right.
 fn standard_groups(pieces: &[Piece]) -> (Groups, Groups) {
     let (mut groups, mut prefixed) = (Groups::new(), Groups::new());
     let mut open = vec![pieces];
@@ -138,7 +139,7 @@ fn standard_groups(pieces: &[Piece]) -> (Groups, Groups) {
     (groups, prefixed)
 }
 
-/// The start and end of a subformula.
+/// Returns the start and end offset of a subformula.
 fn extent(pieces: &[Piece]) -> Option<(usize, usize)> {
     match (pieces.first()?, pieces.last()?) {
         (Piece::Prefix(first) | Piece::Quantifier(first) | Piece::Operand(first), Piece::Operand(last)) => {
@@ -148,7 +149,7 @@ fn extent(pieces: &[Piece]) -> Option<(usize, usize)> {
     }
 }
 
-/// The text in `span` with parentheses around each group, on one line and without comments.
+/// Returns the text in `span` with parentheses around each group, on one line and without comments.
 fn parenthesized(text: &str, span: Span, groups: &Groups) -> String {
     let mut marks: Vec<(usize, &str)> =
         groups.iter().flat_map(|(start, end)| [(*start, "("), (*end, ")")]).collect();

@@ -1,19 +1,20 @@
-//! Warnings where the published tool reads a text otherwise than it is read here.
+//! Warns where the published tool parses a text differently.
 //!
-//! Its grammar has `&`, `|`, `->`, `U`, `R` and `W` on one level, from the left, arithmetic looser than
-//! these, and `rep` takes everything to its right. One warning for each part of a text without parentheses
-//! that differs, unless both readings are true alike. In the article's syntax the tool takes `F a & b` as `F
-//! (a & b)` where both are conditions on states.
+//! In its grammar, `&`, `|`, `->`, `U`, `R` and `W` have equal precedence and are left-associative,
+//! arithmetic has lower precedence than these, and `rep` extends as far to the right as possible. Each
+//! unparenthesized expression that parses differently gets one warning, unless the two readings are logically
+//! equivalent. In the article's syntax, the tool parses `F a & b` as `F (a & b)` if `a` and `b` are state
+//! conditions.
 
 use crate::ast::{Agent, Expr, ExprKind, File, ItemKind, Level, Operator, Process, ProcessKind};
 use crate::vocabulary::Syntax;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 
-/// So many different operands are compared by all their truth values.
+/// The maximum number of distinct operands for which two readings are compared by truth table.
 const MAX_OPERANDS: usize = 10;
 
-/// Warns of all.
+/// Reports all such differences in `file`.
 pub(super) fn warn(file: &File, text: &str, diagnostics: &mut Vec<Diagnostic>) {
     let mut reader = Reader { syntax: file.syntax, text, diagnostics };
     for expr in file.model_expressions() {
@@ -38,7 +39,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Warns of the first `rep` that has alternatives to its right.
+    /// Warns about the first `rep` in a choice that has further alternatives to its right.
     fn repetition(&mut self, all: &[Process]) {
         if self.syntax == Syntax::Article {
             return;
@@ -54,13 +55,14 @@ impl Reader<'_> {
         if let Some(rep) = before.iter().find(ends_in_rep) {
             let message = "the published tool takes `rep` to go on to the closing parenthesis";
             self.diagnostics.push(
-                Diagnostic::new(&codes::READ_OTHERWISE, message, rep.span, "here it ends with this")
+                Diagnostic::new(&codes::PARSED_DIFFERENTLY, message, rep.span, "here it ends with this")
                     .help("with `rep` as the last alternative, both read the same"),
             );
         }
     }
 
-    /// `is_within` an expression without parentheses that has been looked at.
+    /// Checks `expr` and its operands. `is_within` means that `expr` belongs to an unparenthesized expression
+    /// that has already been checked.
     fn expr(&mut self, expr: &Expr, is_within: bool) {
         let is_chain = chain(expr).is_some();
         match self.syntax {
@@ -71,9 +73,9 @@ impl Reader<'_> {
             Syntax::Article => self.article(expr),
             Syntax::Today => {}
         }
-        // A comparison is an operand of the operators around it, not their continuation.
-        let goes_on = is_chain || is_within && matches!(expr.kind, ExprKind::Chain(..));
-        expr.children(&mut |child| self.expr(child, goes_on));
+        // A comparison is an operand of the surrounding chain, not a continuation of it.
+        let continues = is_chain || is_within && matches!(expr.kind, ExprKind::Chain(..));
+        expr.children(&mut |child| self.expr(child, continues));
     }
 
     fn warn(&mut self, expr: &Expr) {
@@ -90,10 +92,11 @@ impl Reader<'_> {
                     .to_owned(),
             ),
         };
-        self.diagnostics.push(Diagnostic::new(&codes::READ_OTHERWISE, message, expr.span, label).help(help));
+        self.diagnostics
+            .push(Diagnostic::new(&codes::PARSED_DIFFERENTLY, message, expr.span, label).help(help));
     }
 
-    /// `F a & b` with conditions on states.
+    /// Warns about `F a & b`, where `a` and `b` are state conditions.
     fn article(&mut self, expr: &Expr) {
         let ExprKind::Chain(first, rest) = &expr.kind else { return };
         let ExprKind::Temporal(operator, body) = &first.kind else { return };
@@ -104,7 +107,7 @@ impl Reader<'_> {
                 format!("the article's tool takes `{word}` to reach over the conditions that follow");
             self.diagnostics.push(
                 Diagnostic::new(
-                    &codes::READ_OTHERWISE,
+                    &codes::PARSED_DIFFERENTLY,
                     message,
                     expr.span,
                     "here it takes the next comparison",
@@ -115,13 +118,13 @@ impl Reader<'_> {
     }
 }
 
-/// The first operand and the rest of a chain that is no comparison.
+/// Splits a chain other than a comparison into its first operand and the rest.
 fn chain(expr: &Expr) -> Option<(&Expr, &[(Operator, Expr)])> {
     let ExprKind::Chain(first, rest) = &expr.kind else { return None };
     (!is_comparison(rest)).then_some((first, rest))
 }
 
-fn leans_right(rest: &[(Operator, Expr)]) -> bool {
+fn is_right_nested(rest: &[(Operator, Expr)]) -> bool {
     rest.len() > 1 && rest.iter().all(|(operator, _)| *operator == Operator::Implies)
 }
 
@@ -139,7 +142,7 @@ fn is_temporal(expr: &Expr) -> bool {
     found
 }
 
-/// Whether arithmetic without parentheses is compared.
+/// Whether `expr` is a comparison with an unparenthesized arithmetic operand.
 fn compares_sums(expr: &Expr) -> bool {
     let ExprKind::Chain(first, rest) = &expr.kind else { return false };
     let is_sum = |expr: &Expr| {
@@ -149,7 +152,8 @@ fn compares_sums(expr: &Expr) -> bool {
     is_comparison(rest) && (is_sum(first) || rest.iter().any(|(_, operand)| is_sum(operand)))
 }
 
-/// Whether an expression is read otherwise. Operands are what stands between the operators of logic.
+/// Whether the tool's reading of `expr` may have a different value. The operands are the subexpressions
+/// between logical operators.
 fn differs(expr: &Expr, text: &str) -> bool {
     let mut operands: Vec<&Expr> = Vec::new();
     let mut operators: Vec<Operator> = Vec::new();
@@ -162,11 +166,11 @@ fn differs(expr: &Expr, text: &str) -> bool {
     }
     let is_logic = |operator: &Operator| operator.level() <= Level::And && *operator != Operator::Iff;
     if !operators.iter().all(is_logic) {
-        // Of numbers both readings are the same; of `U` and the like it is not worked out whether they are.
+        // For arithmetic, both readings agree. For `<->` and temporal operators, assume that they differ.
         return operators.iter().any(|operator| operator.level() <= Level::Until);
     }
     let texts: Vec<&str> =
-        operands.iter().map(|one| text.get(one.span.start..one.span.end).unwrap_or("")).collect();
+        operands.iter().map(|operand| text.get(operand.span.start..operand.span.end).unwrap_or("")).collect();
     let mut distinct = texts.clone();
     distinct.sort_unstable();
     distinct.dedup();
@@ -186,7 +190,7 @@ fn differs(expr: &Expr, text: &str) -> bool {
     })
 }
 
-/// Both readings with all their parentheses, if they are short.
+/// Returns our reading and the tool's, fully parenthesized, if the expression is short.
 fn written(expr: &Expr, text: &str) -> Option<[String; 2]> {
     const MAX_SHOWN: usize = 60;
     let mut operands: Vec<&Expr> = Vec::new();
@@ -209,8 +213,8 @@ fn ours_written(expr: &Expr, shown: &impl Fn(&Expr) -> String) -> String {
     let Some((first, rest)) = chain(expr) else { return shown(expr) };
     let inner =
         |expr: &Expr| chain(expr).map_or_else(|| shown(expr), |_| format!("({})", ours_written(expr, shown)));
-    if leans_right(rest) {
-        let operands: Vec<String> = rest.iter().map(|(_, one)| inner(one)).collect();
+    if is_right_nested(rest) {
+        let operands: Vec<String> = rest.iter().map(|(_, operand)| inner(operand)).collect();
         let (nested, last) = operands.split_at(operands.len() - 1);
         let right = nested.iter().rfold(last.concat(), |right, left| format!("({left} -> {right})"));
         return format!("{} -> {right}", inner(first));
@@ -220,7 +224,7 @@ fn ours_written(expr: &Expr, shown: &impl Fn(&Expr) -> String) -> String {
     })
 }
 
-/// Operands and operators of logic, from left to right.
+/// Collects the operands and operators of nested chains, from left to right.
 fn flatten<'a>(expr: &'a Expr, operands: &mut Vec<&'a Expr>, operators: &mut Vec<Operator>) {
     let Some((first, rest)) = chain(expr) else { return operands.push(expr) };
     flatten(first, operands, operators);
@@ -230,18 +234,20 @@ fn flatten<'a>(expr: &'a Expr, operands: &mut Vec<&'a Expr>, operators: &mut Vec
     }
 }
 
-/// Whether the tree leans to the left all the way.
+/// Whether the tree is entirely left-nested.
 fn is_left_nested(expr: &Expr) -> bool {
     let Some((first, rest)) = chain(expr) else { return true };
-    !leans_right(rest) && rest.iter().all(|(_, operand)| chain(operand).is_none()) && is_left_nested(first)
+    !is_right_nested(rest)
+        && rest.iter().all(|(_, operand)| chain(operand).is_none())
+        && is_left_nested(first)
 }
 
-/// The truth of our reading, with truth values of the operands from left to right.
+/// Evaluates our reading. `next` yields the truth values of the operands from left to right.
 fn ours(expr: &Expr, next: &mut impl Iterator<Item = bool>) -> bool {
     let Some((first, rest)) = chain(expr) else { return next.next().unwrap_or(true) };
     let mut values = vec![ours(first, next)];
     values.extend(rest.iter().map(|(_, operand)| ours(operand, next)));
-    // A chain has one operator, and all three may be grouped from the right.
+    // A chain repeats one operator, and each of `&`, `|` and `->` can be grouped from the right.
     let last = values[rest.len()];
     values.iter().zip(rest).rfold(last, |right, (left, (operator, _))| apply(*operator, *left, right))
 }

@@ -1,4 +1,4 @@
-//! Which agents must relabel which property variables.
+//! Checks that agents relabel the property variables that other instances use to address them.
 
 use rustc_hash::FxHashSet;
 
@@ -9,28 +9,29 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::source::Span;
 
-/// Every agent that may be addressed must relabel what send guards and `GET@` of other instances mention.
+/// Reports each agent that can be addressed but does not relabel a property variable mentioned in another
+/// instance's send guard or `GET@`.
 pub(super) fn check(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
     let count = |agent| system.instances.iter().filter(|instance| instance.agent == agent).count();
     let counts: Vec<(AgentId, usize)> = system.agents.indices().map(|agent| (agent, count(agent))).collect();
     let mut reported: FxHashSet<(AgentId, PropertyId)> = FxHashSet::default();
-    for (asking, _) in counts.iter().filter(|(_, count)| *count > 0) {
-        for command in &system.agents[*asking].commands {
+    for (sender, _) in counts.iter().filter(|(_, count)| *count > 0) {
+        for command in &system.agents[*sender].commands {
             let (Action::Send { to: condition, .. } | Action::GetBy(condition)) = &command.action else {
                 continue;
             };
             let is_get = matches!(command.action, Action::GetBy(_));
             let mentioned = condition.properties();
-            for (asked, count) in &counts {
-                let agent = &system.agents[*asked];
-                let supplies = agent.commands.iter().any(|one| matches!(one.action, Action::Supply { .. }));
-                if *count <= usize::from(asking == asked) || is_get && !supplies {
+            for (addressee, count) in &counts {
+                let agent = &system.agents[*addressee];
+                let supplies = agent.commands.iter().any(|own| matches!(own.action, Action::Supply { .. }));
+                if *count <= usize::from(sender == addressee) || is_get && !supplies {
                     continue;
                 }
                 for id in &mentioned {
                     let is_relabeled = agent.relabels.get(*id).is_some_and(Option::is_some);
-                    if !is_relabeled && reported.insert((*asked, *id)) {
-                        missing_relabel(context, names, system, *asked, *id, command.span);
+                    if !is_relabeled && reported.insert((*addressee, *id)) {
+                        missing_relabel(context, names, system, *addressee, *id, command.span);
                     }
                 }
             }
@@ -46,7 +47,7 @@ fn missing_relabel(
     id: PropertyId,
     mention: Span,
 ) {
-    let variable = system.properties.get(id).map_or("", |one| one.name.as_str());
+    let variable = system.properties.get(id).map_or("", |property| property.name.as_str());
     let tree = names.agents[agent].tree;
     let message = format!("`{}` does not relabel `{variable}`", tree.name.text);
     let what = format!("this command asks for `{variable}` of all others");

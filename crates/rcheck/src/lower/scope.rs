@@ -1,4 +1,4 @@
-//! What names mean in a part of the model.
+//! Name resolution for the expressions of the model, as opposed to properties.
 
 use rustc_hash::FxHashSet;
 
@@ -15,16 +15,16 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// What message variables mean in a part of the model.
+/// The message variables that an expression may read.
 #[derive(Clone, Copy)]
 pub(super) enum Messages<'a> {
     None,
     All,
-    /// Those that the command sends.
+    /// Only the variables that the command sends.
     Sent(&'a FxHashSet<MessageId>),
 }
 
-/// The meaning of names in a part of the model.
+/// The names that are in scope in one part of the model.
 pub(super) struct ModelScope<'a, 'f> {
     pub(super) names: &'a Names<'f>,
     pub(super) system: &'a System,
@@ -32,13 +32,13 @@ pub(super) struct ModelScope<'a, 'f> {
     pub(super) messages: Messages<'a>,
     pub(super) has_channel: bool,
     pub(super) has_properties: bool,
-    /// How to speak of the part.
-    pub(super) place: &'static str,
+    /// The description of this part in diagnostics.
+    pub(super) description: &'static str,
 }
 
 impl ModelScope<'_, '_> {
     fn misplaced(&self, context: &mut Context<'_>, what: &str, span: Span) {
-        let message = format!("{what} has no value in {}", self.place);
+        let message = format!("{what} has no value in {}", self.description);
         context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, ""));
     }
 
@@ -140,12 +140,12 @@ impl Scope for ModelScope<'_, '_> {
         }
     }
 
-    // These are read in properties and observations alone.
+    // The parser accepts qualified names only in properties and observations.
     fn qualified(&self, _: &mut Context<'_>, _: &Ident, _: &Ident) -> Option<Value<Atom>> {
         None
     }
 
-    fn place(&self, _: &mut Context<'_>, _: &Ident) -> Option<Value<Atom>> {
+    fn location(&self, _: &mut Context<'_>, _: &Ident) -> Option<Value<Atom>> {
         None
     }
 

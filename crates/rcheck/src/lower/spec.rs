@@ -1,4 +1,5 @@
-//! Properties: temporal operators, quantifiers over instances expanded, conditions on states.
+//! Lowering of properties: temporal operators, state conditions, and quantifiers over instances, which are
+//! expanded.
 
 use std::collections::BTreeMap;
 
@@ -18,18 +19,18 @@ use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// What a variable of a quantifier stands for. Where there is no instance of a kind, what is claimed of such
-/// is looked at all the same, of one that is not there.
+/// An instance and its agent type. If a quantifier ranges over a type without instances, its body is still
+/// type-checked, with a placeholder instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Who {
+pub(super) struct InstanceRef {
     pub(super) agent: AgentId,
     pub(super) instance: InstanceId,
 }
 
-/// What variables of quantifiers stand for, the innermost last.
-pub(super) type Bound = Vec<(String, Span, Who)>;
+/// The bound variables and their instances, innermost last.
+pub(super) type Bound = Vec<(String, Span, InstanceRef)>;
 
-/// Adds the properties.
+/// Lowers the properties into `system`.
 pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, system: &mut System) {
     let mut specs = Vec::new();
     for item in &file.items {
@@ -49,30 +50,31 @@ pub(super) fn specs(context: &mut Context<'_>, file: &File, names: &Names<'_>, s
     system.specs = specs;
 }
 
-/// Makes one property.
+/// Lowers one property.
 struct SpecLowering<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
     bound: Bound,
     observations: Vec<Observation>,
-    /// Types of what is qualified by the variable of a quantifier: they are the same for all instances.
+    /// The type of each field that is accessed through a bound variable. It must be the same for all
+    /// instances.
     fields: BTreeMap<(Span, String), (Type, AgentId)>,
 }
 
 impl SpecLowering<'_, '_> {
-    /// The recursion is bounded by the height of trees.
+    /// Lowers a subformula. The height of the tree bounds the recursion.
     fn formula(&mut self, context: &mut Context<'_>, expr: &Expr) -> Option<Formula> {
         context.nodes += 1;
         if context.nodes > MAX_NODES {
             let message = "too large once quantifiers are expanded";
-            if !context.diagnostics.iter().any(|one| one.code == &codes::TOO_LARGE) {
+            if !context.diagnostics.iter().any(|diagnostic| diagnostic.code == &codes::TOO_LARGE) {
                 let help = format!("there may be {MAX_NODES} nodes");
                 context.report(Diagnostic::new(&codes::TOO_LARGE, message, expr.span, "").help(help));
             }
             return None;
         }
         match &expr.kind {
-            ExprKind::Parenthesised(inner) => self.formula(context, inner),
+            ExprKind::Parenthesized(inner) => self.formula(context, inner),
             ExprKind::Not(inner) => Some(not(self.formula(context, inner)?)),
             ExprKind::Temporal(operator, inner) => {
                 let inner = self.formula(context, inner)?;
@@ -83,12 +85,12 @@ impl SpecLowering<'_, '_> {
                 })
             }
             ExprKind::Observed { is_diamond, observation, body } => {
-                let made = observation::make(context, self.names, self.system, &self.bound, observation);
+                let lowered = observation::lower(context, self.names, self.system, &self.bound, observation);
                 let body = self.formula(context, body);
-                let (made, body) = (made?, body?);
-                let known = self.observations.iter().position(|one| *one == made);
+                let (lowered, body) = (lowered?, body?);
+                let known = self.observations.iter().position(|earlier| *earlier == lowered);
                 let observation = known.unwrap_or_else(|| {
-                    self.observations.push(made);
+                    self.observations.push(lowered);
                     self.observations.len() - 1
                 });
                 let modality = if *is_diamond { Modality::Diamond } else { Modality::Box };
@@ -97,7 +99,9 @@ impl SpecLowering<'_, '_> {
             ExprKind::Quantified { is_universal, variable, kinds, body } => {
                 self.quantified(context, *is_universal, variable, kinds, body)
             }
-            ExprKind::Chain(first, rest) if rest.iter().all(|(one, _)| one.level() < Level::Comparison) => {
+            ExprKind::Chain(first, rest)
+                if rest.iter().all(|(operator, _)| operator.level() < Level::Comparison) =>
+            {
                 self.chain(context, first, rest)
             }
             _ => self.state(context, expr),
@@ -118,20 +122,20 @@ impl SpecLowering<'_, '_> {
         rest: &[(Operator, Expr)],
     ) -> Option<Formula> {
         let operands = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
-        let made: Vec<Option<Formula>> = operands.map(|operand| self.formula(context, operand)).collect();
-        let made: Option<Vec<Formula>> = made.into_iter().collect();
-        let mut made = made?.into_iter();
+        let lowered: Vec<Option<Formula>> = operands.map(|operand| self.formula(context, operand)).collect();
+        let lowered: Option<Vec<Formula>> = lowered.into_iter().collect();
+        let mut lowered = lowered?.into_iter();
         let level = rest.first().map_or(Level::And, |(operator, _)| operator.level());
         Some(match level {
-            Level::And => all(made.collect()),
-            Level::Or => any(made.collect()),
+            Level::And => all(lowered.collect()),
+            Level::Or => any(lowered.collect()),
             Level::Implies => {
-                let last = made.next_back()?;
-                made.rfold(last, |right, left| any(vec![not(left), right]))
+                let last = lowered.next_back()?;
+                lowered.rfold(last, |right, left| any(vec![not(left), right]))
             }
             _ => {
-                let first = made.next()?;
-                rest.iter().zip(made).fold(first, |left, ((operator, _), right)| {
+                let first = lowered.next()?;
+                rest.iter().zip(lowered).fold(first, |left, ((operator, _), right)| {
                     let operator = match operator {
                         Operator::Until => Binary::Until,
                         Operator::Release => Binary::Release,
@@ -161,14 +165,14 @@ impl SpecLowering<'_, '_> {
                 false => agents.push(self.names.agent(context, kind)?),
             }
         }
-        let mut made = Vec::new();
-        let mut is_sound = true;
-        for (instance, one) in self.system.instances.enumerate() {
-            if agents.contains(&one.agent) {
-                let who = Who { agent: one.agent, instance };
-                match self.with(context, variable, who, body) {
-                    Some(formula) => made.push(formula),
-                    None => is_sound = false,
+        let mut lowered = Vec::new();
+        let mut is_error_free = true;
+        for (instance, declared) in self.system.instances.enumerate() {
+            if agents.contains(&declared.agent) {
+                let instance_ref = InstanceRef { agent: declared.agent, instance };
+                match self.with(context, variable, instance_ref, body) {
+                    Some(formula) => lowered.push(formula),
+                    None => is_error_free = false,
                 }
             }
             if context.nodes > MAX_NODES {
@@ -178,42 +182,44 @@ impl SpecLowering<'_, '_> {
         if !all_agents {
             for agent in agents {
                 if !self.system.instances.iter().any(|instance| instance.agent == agent) {
-                    let who = Who { agent, instance: InstanceId::new(0) };
-                    is_sound &= self.with(context, variable, who, body).is_some();
+                    let instance_ref = InstanceRef { agent, instance: InstanceId::new(0) };
+                    is_error_free &= self.with(context, variable, instance_ref, body).is_some();
                 }
             }
         }
-        let formula = if is_universal { all(made) } else { any(made) };
-        is_sound.then_some(formula)
+        let formula = if is_universal { all(lowered) } else { any(lowered) };
+        is_error_free.then_some(formula)
     }
 
     fn with(
         &mut self,
         context: &mut Context<'_>,
         variable: &Ident,
-        who: Who,
+        instance_ref: InstanceRef,
         body: &Expr,
     ) -> Option<Formula> {
-        self.bound.push((variable.text.clone(), variable.span, who));
+        self.bound.push((variable.text.clone(), variable.span, instance_ref));
         self.note_fields(context, body);
         let formula = self.formula(context, body);
         self.bound.pop();
         formula
     }
 
-    /// Checks that what the innermost variable qualifies has one type for all its instances.
+    /// Checks that each field accessed through the innermost bound variable has the same type in all
+    /// instances.
     fn note_fields(&mut self, context: &mut Context<'_>, body: &Expr) {
         if let ExprKind::Qualified(of, field) = &body.kind
-            && let Some((variable, place, who)) = self.bound.last()
+            && let Some((variable, binder_span, instance_ref)) = self.bound.last()
             && *variable == of.text
-            && let Some(ty) = field_type(self.names, self.system, who.agent, &field.text)
+            && let Some(ty) = field_type(self.names, self.system, instance_ref.agent, &field.text)
         {
-            let (known, first) = *self.fields.entry((*place, field.text.clone())).or_insert((ty, who.agent));
+            let (known, first) =
+                *self.fields.entry((*binder_span, field.text.clone())).or_insert((ty, instance_ref.agent));
             if !known.fits(ty) {
-                let [one, other] = [(known, first), (ty, who.agent)].map(|(ty, agent)| {
+                let [earlier, other] = [(known, first), (ty, instance_ref.agent)].map(|(ty, agent)| {
                     format!("{} of `{}`", type_name(self.system, ty), self.system.agents[agent].name)
                 });
-                let message = format!("`{}` is {one}, and {other}", field.text);
+                let message = format!("`{}` is {earlier}, and {other}", field.text);
                 context.report(Diagnostic::new(&codes::WRONG_TYPE, message, field.span, ""));
             }
         }
@@ -228,18 +234,18 @@ fn not(formula: Formula) -> Formula {
     }
 }
 
-/// Conjunction; of conditions on states alone, one such condition.
-fn all(made: Vec<Formula>) -> Formula {
-    match states(&made) {
+/// Builds a conjunction. If all operands are state conditions, the result is a single state condition.
+fn all(lowered: Vec<Formula>) -> Formula {
+    match states(&lowered) {
         Some(terms) => Formula::Atom(State(Term::All(terms))),
-        None => Formula::And(made),
+        None => Formula::And(lowered),
     }
 }
 
-fn any(made: Vec<Formula>) -> Formula {
-    match states(&made) {
+fn any(lowered: Vec<Formula>) -> Formula {
+    match states(&lowered) {
         Some(terms) => Formula::Atom(State(Term::Any(terms))),
-        None => Formula::Or(made),
+        None => Formula::Or(lowered),
     }
 }
 
@@ -252,15 +258,15 @@ fn iff(left: Formula, right: Formula) -> Formula {
     }
 }
 
-fn states(made: &[Formula]) -> Option<Vec<Term<StateAtom>>> {
-    let terms = made.iter().map(|one| match one {
+fn states(lowered: &[Formula]) -> Option<Vec<Term<StateAtom>>> {
+    let terms = lowered.iter().map(|formula| match formula {
         Formula::Atom(State(term)) => Some(term.clone()),
         _ => None,
     });
     terms.collect()
 }
 
-/// The type of a local variable or label of an agent.
+/// Returns the type of a local variable or label of `agent`.
 fn field_type(names: &Names<'_>, system: &System, agent: AgentId, field: &str) -> Option<Type> {
     let named = &names.agents[agent];
     if let Some(local) = named.locals.get(field) {
@@ -270,30 +276,35 @@ fn field_type(names: &Names<'_>, system: &System, agent: AgentId, field: &str) -
     named.labels.contains_key(field).then_some(Type::Bool).or(identity)
 }
 
-/// `k-name` is the instance `k` itself, unless its agent has a local or a label called `name`.
+/// `k-name` denotes the instance `k` itself, unless its agent has a local or a label called `name`.
 const NAME: &str = "name";
 
-/// The value of `of-field`, if it is the identity of an instance.
-pub(super) fn identity<A>(names: &Names<'_>, of: Who, field: &str) -> Option<Value<A>> {
+/// Returns the value of `of-field`, if it denotes the instance itself.
+pub(super) fn identity<A>(names: &Names<'_>, of: InstanceRef, field: &str) -> Option<Value<A>> {
     let named = &names.agents[of.agent];
     let is_hidden = named.locals.contains_key(NAME) || named.labels.contains_key(NAME);
     (field == NAME && !is_hidden).then(|| constant(of.instance.index(), Type::Location))
 }
 
-/// The instance that a name stands for: the variable of a quantifier, or its own.
-pub(super) fn who(names: &Names<'_>, system: &System, bound: &Bound, name: &str) -> Option<Who> {
-    if let Some((_, _, who)) = bound.iter().rev().find(|(variable, _, _)| variable == name) {
-        return Some(*who);
+/// Resolves `name` as a bound variable or as the name of an instance.
+pub(super) fn instance_ref(
+    names: &Names<'_>,
+    system: &System,
+    bound: &Bound,
+    name: &str,
+) -> Option<InstanceRef> {
+    if let Some((_, _, instance_ref)) = bound.iter().rev().find(|(variable, _, _)| variable == name) {
+        return Some(*instance_ref);
     }
     match names.global(name) {
         Some(Global::Instance(instance)) => {
-            Some(Who { agent: system.instances.get(instance)?.agent, instance })
+            Some(InstanceRef { agent: system.instances.get(instance)?.agent, instance })
         }
         _ => None,
     }
 }
 
-/// A constant of the model.
+/// Returns the value of `global`, if it is a constant.
 pub(super) fn constant_of<A>(global: Global) -> Option<Value<A>> {
     Some(match global {
         Global::Case(id, case) => constant(case, Type::Enum(id)),
@@ -303,7 +314,7 @@ pub(super) fn constant_of<A>(global: Global) -> Option<Value<A>> {
     })
 }
 
-/// The meaning of names in conditions on states.
+/// The names that are in scope in a state condition.
 struct StateScope<'a, 'f> {
     names: &'a Names<'f>,
     system: &'a System,
@@ -311,11 +322,12 @@ struct StateScope<'a, 'f> {
 }
 
 impl StateScope<'_, '_> {
-    fn who(&self, context: &mut Context<'_>, of: &Ident) -> Option<Who> {
-        let found = who(self.names, self.system, &self.lowering.bound, &of.text);
+    fn instance_ref(&self, context: &mut Context<'_>, of: &Ident) -> Option<InstanceRef> {
+        let found = instance_ref(self.names, self.system, &self.lowering.bound, &of.text);
         if found.is_none() {
             let message = format!("there is no instance `{}`", of.text);
-            let known: Vec<&str> = self.names.instances.iter().map(|one| one.name.text.as_str()).collect();
+            let known: Vec<&str> =
+                self.names.instances.iter().map(|instance| instance.name.text.as_str()).collect();
             let is_kind = self.system.agents.iter().any(|agent| agent.name == of.text);
             let help = match nearest(&of.text, known.iter().copied()) {
                 _ if is_kind => "it is a kind of agents: name an instance, or quantify over them".to_owned(),
@@ -332,7 +344,9 @@ impl Scope for StateScope<'_, '_> {
     type Atom = StateAtom;
 
     fn name(&self, context: &mut Context<'_>, name: &str, span: Span, _: bool) -> Option<Value<StateAtom>> {
-        if let Some(Who { instance, .. }) = who(self.names, self.system, &self.lowering.bound, name) {
+        if let Some(InstanceRef { instance, .. }) =
+            instance_ref(self.names, self.system, &self.lowering.bound, name)
+        {
             return Some(constant(instance.index(), Type::Location));
         }
         let global = self.names.global(name);
@@ -367,8 +381,8 @@ impl Scope for StateScope<'_, '_> {
     }
 
     fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<StateAtom>> {
-        let who @ Who { agent, instance } = self.who(context, of)?;
-        if let Some(value) = identity(self.names, who, &field.text) {
+        let instance_ref @ InstanceRef { agent, instance } = self.instance_ref(context, of)?;
+        if let Some(value) = identity(self.names, instance_ref, &field.text) {
             return Some(value);
         }
         let named = &self.names.agents[agent];
@@ -398,8 +412,8 @@ impl Scope for StateScope<'_, '_> {
         None
     }
 
-    fn place(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<StateAtom>> {
-        let Who { agent, instance } = self.who(context, of)?;
+    fn location(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<StateAtom>> {
+        let InstanceRef { agent, instance } = self.instance_ref(context, of)?;
         let last = self.system.agents[agent].locations as i64 - 1;
         Some(Value::atom(StateAtom::Location(instance), Type::Range(0, last)))
     }
@@ -420,7 +434,7 @@ impl Scope for StateScope<'_, '_> {
     }
 }
 
-/// At most a few names.
+/// Formats the first few of `names` as a list.
 fn listed(names: &[&str]) -> String {
     const MAX_SHOWN: usize = 6;
     let shown: Vec<String> = names.iter().take(MAX_SHOWN).map(|name| format!("`{name}`")).collect();
@@ -428,7 +442,7 @@ fn listed(names: &[&str]) -> String {
     format!("{}{more}", shown.join(", "))
 }
 
-/// A name that has no value in a property.
+/// Builds the diagnostic for a name that has no value in a property.
 pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, span: Span) -> Diagnostic {
     if let Some(global) = global {
         let message = format!("`{name}`, {}, has no value in a state", global.what());
@@ -452,7 +466,7 @@ pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, sp
     known.sort_unstable();
     match (owner, nearest(name, known)) {
         (Some(owner), _) => diagnostic.help(format!("say of which instance: `{}-{name}`", owner.name.text)),
-        // As in the article's formulas.
+        // The article's formulas write `ch` for the channel.
         (None, _) if name == "ch" => {
             diagnostic.help("the channel is `chan`; in the article's syntax, `channel`")
         }

@@ -1,4 +1,5 @@
-//! Tests of lowering: locations, names and types beyond the examples of the codes, bounds of nesting.
+//! Tests of lowering: location numbers, nesting limits, and the name and type errors that the examples of the
+//! diagnostic codes do not cover.
 
 use pretty_assertions::assert_eq;
 
@@ -12,7 +13,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 fn codes(text: &str) -> Vec<&'static str> {
-    load(text, Options::default()).diagnostics.iter().map(|one| one.code.id).collect()
+    load(text, Options::default()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
 fn system(text: &str) -> System {
@@ -21,7 +22,7 @@ fn system(text: &str) -> System {
     loaded.system.unwrap()
 }
 
-/// The edges of a process, by label.
+/// Returns the label, source and target of each edge of a process.
 fn edges(process: &str, is_article: bool) -> Vec<(String, usize, usize)> {
     let (head, command) =
         if is_article { ("channels: c\n", "<TRUE> c? []") } else { ("enum channel {c}\n", "{true} c? []") };
@@ -38,11 +39,13 @@ fn edges(process: &str, is_article: bool) -> Vec<(String, usize, usize)> {
     let loaded = load(&text, Options::default());
     let agents = loaded.system.unwrap().agents;
     let commands = agents.iter().flat_map(|agent| agent.commands.clone());
-    commands.map(|one| (one.label.unwrap().replace('_', ""), one.source, one.target)).collect()
+    commands
+        .map(|command| (command.label.unwrap().replace('_', ""), command.source, command.target))
+        .collect()
 }
 
 #[test]
-fn locations_are_numbered_as_the_tool_does() {
+fn locations_are_numbered_as_in_the_published_tool() {
     let of = |process, is_article| -> String {
         let edges = edges(process, is_article);
         edges.iter().map(|(label, source, target)| format!("{source}{label}{target} ")).collect()
@@ -65,14 +68,14 @@ const MODEL: &str = "enum channel {c, d}\nenum color {red}\nmessage-structure: M
     system = A(one, true) || A(two, true) || B(three, true)\n";
 
 #[test]
-fn a_model_that_is_right_has_no_message() {
-    let made = system(MODEL);
-    assert_eq!(made.channels, ["*", "c", "d"]);
-    assert_eq!(made.instances.as_slice()[1].bounds, [(0, 0), (0, 0), (1, 1), (1, 1)]);
+fn a_valid_model_has_no_diagnostics() {
+    let model = system(MODEL);
+    assert_eq!(model.channels, ["*", "c", "d"]);
+    assert_eq!(model.instances.as_slice()[1].bounds, [(0, 0), (0, 0), (1, 1), (1, 1)]);
 }
 
 #[test]
-fn properties_are_checked_for_what_they_name() {
+fn properties_are_resolved_and_type_checked() {
     let of = |spec: &str| codes(&format!("{MODEL}SPEC {spec}"));
     for right in [
         "forall k : A . G (k-x -> k-n = 0)",
@@ -86,7 +89,7 @@ fn properties_are_checked_for_what_they_name() {
         assert_eq!(of(right), [""; 0], "{right}");
     }
     for (wrong, code) in [
-        // The color of B and the truth of A.
+        // `x` is a color in B and a Boolean in A.
         ("forall k : A | B . G (k-x = k-x)", "E1007"),
         ("x", "E1002"),
         ("forall k : C . true", "E1004"),
@@ -113,28 +116,30 @@ fn properties_are_checked_for_what_they_name() {
 
 #[test]
 fn quantifiers_are_expanded_in_the_order_of_the_system() {
-    let made =
+    let model =
         system(&format!("{MODEL}SPEC forall k : A . k-x; SPEC exists k : A . forall j : A . k = j | F j-x"));
-    let Formula::Atom(State(Term::All(all))) = &made.specs[0].formula else { panic!("{:?}", made.specs[0]) };
-    let ids: Vec<_> = made.instances.indices().collect();
+    let Formula::Atom(State(Term::All(all))) = &model.specs[0].formula else {
+        panic!("{:?}", model.specs[0])
+    };
+    let ids: Vec<_> = model.instances.indices().collect();
     assert_eq!(all[..], [0, 1].map(|at| Term::Atom(StateAtom::Local(ids[at], Idx::new(0)))));
-    let Formula::Or(any) = &made.specs[1].formula else { panic!("{:?}", made.specs[1]) };
+    let Formula::Or(any) = &model.specs[1].formula else { panic!("{:?}", model.specs[1]) };
     assert_eq!(any.len(), 2);
 }
 
 #[test]
-fn a_quantifier_over_nothing_is_checked_all_the_same() {
+fn an_empty_quantifier_is_still_type_checked() {
     let text = "message-structure: M : bool\nagent A local: x : bool repeat: ( {true} *! (true)()[] )\n\
                 agent B local: y : bool repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\nSPEC ";
-    let made = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
-    let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    let holds = |spec| check(&made, &space, &made.specs[spec], Fairness::None) == CheckResult::Holds;
+    let model = system(&format!("{text} forall k : B . k-y; SPEC exists k : B . k-y"));
+    let space = explore(&model, 10, &Budget::unlimited()).unwrap();
+    let holds = |spec| check(&model, &space, &model.specs[spec], Fairness::None) == CheckResult::Holds;
     assert!(holds(0) && !holds(1));
     assert_eq!(codes(&format!("{text} forall k : B . k-x")), ["E1006"]);
 }
 
 #[test]
-fn what_is_nested_as_deep_as_may_be_has_a_meaning() {
+fn maximally_nested_expressions_are_lowered() {
     let wide: String = (0..90).map(|_| "(one-x -> (one-x | ").collect();
     let spec = format!("{wide} one-x{}", ")".repeat(180));
     let mut text = "message-structure: M : bool\n".to_owned();
@@ -144,17 +149,22 @@ fn what_is_nested_as_deep_as_may_be_has_a_meaning() {
     }
     text += &format!("guard g(b : bool) := {guard};\n");
     text += "agent A local: x : bool init: !x repeat: ( {g(!x)} *! (g(x))(M := x)[x := !x] )\nsystem = A(one, true)\n";
-    // Too deep for the parser, or just not.
+    // The first property exceeds the parser's nesting limit, and the second is just within it.
     assert_eq!(codes(&format!("{text}SPEC {spec}")), ["E0906"]);
     let half: String = (0..49).map(|_| "(F one-x -> G (one-x | ").collect();
-    let made = load(&format!("{text}SPEC {half} one-x{}", ")".repeat(98)), Options::default()).system;
-    let made = made.unwrap_or_else(|| system(&format!("{text}SPEC true")));
-    assert!(explore(&made, 10, &Budget::unlimited()).is_ok());
+    let model = load(&format!("{text}SPEC {half} one-x{}", ")".repeat(98)), Options::default()).system;
+    let model = model.unwrap_or_else(|| system(&format!("{text}SPEC true")));
+    assert!(explore(&model, 10, &Budget::unlimited()).is_ok());
     let chain = format!("{text}SPEC one-x{}", " -> one-x".repeat(200));
-    assert!(load(&chain, Options { as_rcheck: true }).diagnostics.iter().all(|one| one.code.id != "E0908"));
-    let made = load(&chain, Options::default()).system.unwrap();
-    let space = explore(&made, 10, &Budget::unlimited()).unwrap();
-    assert_eq!(check(&made, &space, &made.specs[0], Fairness::None), CheckResult::Holds);
+    assert!(
+        load(&chain, Options { as_rcheck: true })
+            .diagnostics
+            .iter()
+            .all(|diagnostic| diagnostic.code.id != "E0908")
+    );
+    let model = load(&chain, Options::default()).system.unwrap();
+    let space = explore(&model, 10, &Budget::unlimited()).unwrap();
+    assert_eq!(check(&model, &space, &model.specs[0], Fairness::None), CheckResult::Holds);
     let chain = format!("{text}SPEC F one-x{}", " <-> F one-x".repeat(60));
     assert!(load(&chain, Options::default()).system.is_some());
 }
@@ -174,7 +184,7 @@ fn copies_of_guard_arguments_count_towards_the_size_limit() {
 }
 
 #[test]
-fn an_agent_that_nobody_asks_need_not_relabel() {
+fn an_agent_that_is_never_addressed_need_not_relabel() {
     let text = |system: &str| {
         format!(
             "message-structure: M : bool\nproperty-variables: p : bool\n\

@@ -1,7 +1,8 @@
-//! Expressions: names resolved, guards inlined, types checked.
+//! Lowering of expressions: resolves names, inlines guards and checks types.
 //!
-//! Model, states and messages have one grammar and different atoms; a [`Scope`] says which. What is wrong is
-//! reported once, where it stands; whatever contains it has no value and says nothing.
+//! Expressions in the model, in state conditions and in observations share one grammar but have different
+//! atoms, which a [`Scope`] provides. An error is reported once, where it occurs. The enclosing expressions
+//! then yield `None` without further diagnostics.
 
 use rustc_hash::FxHashMap;
 
@@ -14,7 +15,7 @@ use paramcheck_text::diagnostic::codes::rcheck::meaning as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// How high a term may be.
+/// The maximum height of a term.
 const MAX_HEIGHT: usize = 250;
 
 /// A term, its type and its height.
@@ -35,12 +36,12 @@ impl<A> Value<A> {
     }
 }
 
-/// What names mean where an expression stands. What has no meaning there is reported by it.
+/// Resolves the names in one kind of expression. Each method reports names that are not valid there.
 pub(super) trait Scope {
-    /// What values depend on.
+    /// The atoms of the resulting terms.
     type Atom: Copy;
 
-    /// A name that is no parameter of a guard; `is_inlined` in the body of a guard.
+    /// Resolves a name that is not a guard parameter. `is_inlined` is true in the body of a guard.
     fn name(
         &self,
         context: &mut Context<'_>,
@@ -48,22 +49,22 @@ pub(super) trait Scope {
         span: Span,
         is_inlined: bool,
     ) -> Option<Value<Self::Atom>>;
-    /// `@name`
+    /// Resolves `@name`.
     fn property(&self, context: &mut Context<'_>, name: &str, span: Span) -> Option<Value<Self::Atom>>;
-    /// A word.
+    /// Resolves a built-in value.
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<Self::Atom>>;
-    /// `of-field`
+    /// Resolves `of-field`.
     fn qualified(&self, context: &mut Context<'_>, of: &Ident, field: &Ident) -> Option<Value<Self::Atom>>;
-    /// `of-automaton-state`
-    fn place(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<Self::Atom>>;
-    /// What is no value: temporal operators and the like.
+    /// Resolves `of-automaton-state`.
+    fn location(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<Self::Atom>>;
+    /// Reports a construct that has no value, such as a temporal operator.
     fn other(&self, context: &mut Context<'_>, expr: &Expr);
 }
 
-/// The arguments of the guard that is inlined, by parameter.
+/// The arguments of the guard being inlined, keyed by parameter name.
 type Arguments<'f, A> = FxHashMap<&'f str, Value<A>>;
 
-/// Makes values in a scope.
+/// Lowers expressions in a scope.
 pub(super) struct Lowering<'a, 'f, S: Scope> {
     pub(super) names: &'a Names<'f>,
     pub(super) system: &'a System,
@@ -71,23 +72,23 @@ pub(super) struct Lowering<'a, 'f, S: Scope> {
 }
 
 impl<'f, S: Scope> Lowering<'_, 'f, S> {
-    /// The value of an expression, of whatever type.
+    /// Lowers an expression of any type.
     pub(super) fn any(&self, context: &mut Context<'_>, expr: &Expr) -> Option<Value<S::Atom>> {
         self.value(context, expr, None)
     }
 
-    /// The value of an expression, which must be of this type.
+    /// Lowers an expression that must have type `ty`.
     pub(super) fn of(&self, context: &mut Context<'_>, expr: &Expr, ty: Type) -> Option<Term<S::Atom>> {
         let value = self.value(context, expr, None)?;
         self.check(context, value, ty, expr.span).map(|value| value.term)
     }
 
-    /// The value of a condition.
+    /// Lowers a Boolean expression.
     pub(super) fn condition(&self, context: &mut Context<'_>, expr: &Expr) -> Option<Term<S::Atom>> {
         self.of(context, expr, Type::Bool)
     }
 
-    /// Looks at the body of a guard.
+    /// Type-checks the body of a guard.
     pub(super) fn body(&self, context: &mut Context<'_>, body: &Expr, arguments: &Arguments<'_, S::Atom>) {
         if let Some(value) = self.value(context, body, Some(arguments)) {
             self.check(context, value, Type::Bool, body.span);
@@ -125,7 +126,7 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             ExprKind::Number(number) => Value::new(Term::Constant(*number), Type::Range(*number, *number)),
             ExprKind::Name(name) => match arguments.and_then(|arguments| arguments.get(name.as_str())) {
                 Some(argument) => {
-                    // Every use copies the argument, so nested guards can double its size again and again.
+                    // Every use copies the argument, so each level of nested guards can double its size.
                     let mut copy = argument.clone();
                     context.nodes += size(&mut copy.term);
                     copy
@@ -136,12 +137,12 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             ExprKind::Word(Word::Star) => Value::new(Term::Constant(BROADCAST), Type::Channel),
             ExprKind::Word(word) => self.scope.word(context, *word, expr.span)?,
             ExprKind::Qualified(of, field) => self.scope.qualified(context, of, field)?,
-            ExprKind::Place(of) => self.scope.place(context, of)?,
+            ExprKind::Location(of) => self.scope.location(context, of)?,
             ExprKind::Call(guard, actual) => self.call(context, guard, actual, expr.span, arguments)?,
             ExprKind::Not(inner) => self.unary(context, Term::Not, Type::Bool, inner, arguments)?,
             ExprKind::Negative(inner) => self.unary(context, Term::Negative, Type::Int, inner, arguments)?,
             ExprKind::Chain(first, rest) => self.chain(context, expr, first, rest, arguments)?,
-            ExprKind::Parenthesised(inner) => self.value(context, inner, arguments)?,
+            ExprKind::Parenthesized(inner) => self.value(context, inner, arguments)?,
             ExprKind::Temporal(..)
             | ExprKind::Observed { .. }
             | ExprKind::Quantified { .. }
@@ -156,7 +157,7 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         Some(value)
     }
 
-    /// An operator with one operand, which has the type of the result.
+    /// Lowers a unary operation whose operand and result have type `ty`.
     fn unary(
         &self,
         context: &mut Context<'_>,
@@ -208,13 +209,13 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         arguments: Option<&Arguments<'_, S::Atom>>,
     ) -> Option<Value<S::Atom>> {
         let values = [left, right].map(|side| self.value(context, side, arguments));
-        let [Some(one), Some(other)] = values else { return None };
+        let [Some(left_value), Some(other)] = values else { return None };
         let comparison = comparison(operator)?;
         let span = left.span.to(right.span);
         let is_ordered = !matches!(comparison, Comparison::Equal | Comparison::NotEqual);
-        if !one.ty.fits(other.ty) || is_ordered && !one.ty.is_number() {
-            let names = [one.ty, other.ty].map(|ty| type_name(self.system, ty));
-            let (message, help) = match one.ty.fits(other.ty) {
+        if !left_value.ty.fits(other.ty) || is_ordered && !left_value.ty.is_number() {
+            let names = [left_value.ty, other.ty].map(|ty| type_name(self.system, ty));
+            let (message, help) = match left_value.ty.fits(other.ty) {
                 true => {
                     let message = format!("`{}` compares numbers, not {}", operator.spelling(), names[0]);
                     (message, "only `=` and `!=` compare all types")
@@ -233,8 +234,8 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             );
             return None;
         }
-        let height = one.height.max(other.height) + 1;
-        let term = Term::Compare(comparison, Box::new(one.term), Box::new(other.term));
+        let height = left_value.height.max(other.height) + 1;
+        let term = Term::Compare(comparison, Box::new(left_value.term), Box::new(other.term));
         Some(Value { term, ty: Type::Bool, height })
     }
 
@@ -268,15 +269,15 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             return None;
         }
         let mut inner = Arguments::default();
-        let mut is_sound = true;
+        let mut is_error_free = true;
         for ((parameter, ty), expr) in parameters.iter().zip(&guard.types).zip(actual) {
             let value = self.value(context, expr, arguments);
             match value.and_then(|value| self.check(context, value, *ty, expr.span)) {
                 Some(value) => drop(inner.insert(parameter.name.text.as_str(), value)),
-                None => is_sound = false,
+                None => is_error_free = false,
             }
         }
-        if !is_sound {
+        if !is_error_free {
             return None;
         }
         context.guards.push(id);
@@ -288,7 +289,7 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
     }
 }
 
-/// Operands of one strength as one term.
+/// Combines the operands of a chain into one term.
 fn folded<A>(level: Level, values: Vec<Value<A>>, rest: &[(Operator, Expr)], ty: Type) -> Value<A> {
     let highest = values.iter().map(|value| value.height).max().unwrap_or(0);
     let count = values.len();
@@ -297,7 +298,7 @@ fn folded<A>(level: Level, values: Vec<Value<A>>, rest: &[(Operator, Expr)], ty:
     let (term, height) = match level {
         Level::And => (Term::All(terms.collect()), highest + 1),
         Level::Or => (Term::Any(terms.collect()), highest + 1),
-        Level::Iff => (leaning(terms, rest, |_, left, right| Term::Iff(left, right)), nested),
+        Level::Iff => (fold_left(terms, rest, |_, left, right| Term::Iff(left, right)), nested),
         Level::Implies => {
             let last = terms.next_back().unwrap_or(Term::Constant(1));
             let join = |right, left| Term::Implies(Box::new(left), Box::new(right));
@@ -305,14 +306,14 @@ fn folded<A>(level: Level, values: Vec<Value<A>>, rest: &[(Operator, Expr)], ty:
         }
         _ => {
             let join = |operator, left, right| Term::Compute(arithmetic(operator), left, right);
-            (leaning(terms, rest, join), nested)
+            (fold_left(terms, rest, join), nested)
         }
     };
     Value { term, ty, height }
 }
 
-/// Terms joined from the left.
-fn leaning<A>(
+/// Joins `terms` left-associatively.
+fn fold_left<A>(
     mut terms: impl Iterator<Item = Term<A>>,
     rest: &[(Operator, Expr)],
     join: impl Fn(Operator, Box<Term<A>>, Box<Term<A>>) -> Term<A>,
@@ -344,14 +345,14 @@ fn comparison(operator: Operator) -> Option<Comparison> {
     })
 }
 
-/// The number of nodes of a term.
+/// Returns the number of nodes in `term`.
 fn size<A>(term: &mut Term<A>) -> usize {
     1 + term.operands_mut().into_iter().map(size).sum::<usize>()
 }
 
 fn too_large<T>(context: &mut Context<'_>, span: Span) -> Option<T> {
     let message = "too large once guards are inlined and quantifiers expanded";
-    if !context.diagnostics.iter().any(|one| one.code == &codes::TOO_LARGE) {
+    if !context.diagnostics.iter().any(|diagnostic| diagnostic.code == &codes::TOO_LARGE) {
         let help = format!("at most {MAX_NODES} nodes, at most {MAX_HEIGHT} within one another");
         context.report(Diagnostic::new(&codes::TOO_LARGE, message, span, "").help(help));
     }
@@ -370,7 +371,7 @@ fn unknown_guard(context: &mut Context<'_>, names: &Names<'_>, name: &Ident) {
     });
 }
 
-/// How to speak of a type.
+/// Describes a type for a diagnostic.
 pub(super) fn type_name(system: &System, ty: Type) -> String {
     match ty {
         Type::Bool => "a condition".to_owned(),

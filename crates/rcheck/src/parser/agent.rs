@@ -1,6 +1,6 @@
-//! Agents and their parts.
+//! Parses agent definitions.
 
-use super::expression::{Names, Place, Scope, expression};
+use super::expression::{Context, Names, Scope, expression};
 use super::input::{Input, ParseResult, RcheckInput, name, sign};
 use super::item::section;
 use super::process::process;
@@ -11,7 +11,8 @@ use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// An agent, behind the word. A mistake in one part does not hide one in the next.
+/// Parses an agent definition after its keyword. The parser recovers after each part, so one error does not
+/// hide the next.
 pub(crate) fn agent<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Agent> {
     let (mut rest, name) = name(input, "the name of an agent")?;
     let mut parts: Vec<Part> = Vec::new();
@@ -19,13 +20,13 @@ pub(crate) fn agent<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, A
     while rest.begins_part() {
         let start = rest.peek().span;
         match part(rest, names) {
-            Ok((behind, kind)) => {
-                let span = behind.span_from(start);
-                if let Some(first) = parts.iter().find(|one| is_same(&one.kind, &kind)) {
+            Ok((after, kind)) => {
+                let span = after.span_from(start);
+                if let Some(first) = parts.iter().find(|earlier| is_same(&earlier.kind, &kind)) {
                     report_twice(rest, first.span);
                 }
                 parts.push(Part { span, kind });
-                rest = behind;
+                rest = after;
             }
             Err(error) => {
                 is_whole = false;
@@ -51,9 +52,9 @@ pub(crate) fn agent<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, A
     Ok((rest, Agent { name, parts }))
 }
 
-fn is_same(one: &PartKind, other: &PartKind) -> bool {
-    std::mem::discriminant(one) == std::mem::discriminant(other)
-        && !matches!(one, PartKind::Local(_) | PartKind::Relabel(_))
+fn is_same(part: &PartKind, other: &PartKind) -> bool {
+    std::mem::discriminant(part) == std::mem::discriminant(other)
+        && !matches!(part, PartKind::Local(_) | PartKind::Relabel(_))
 }
 
 fn report_twice(input: Input<'_>, first: Span) {
@@ -75,7 +76,7 @@ fn unknown_part(input: Input<'_>) -> Diagnostic {
 
 fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
     let colon = |input: Input<'a>| sign(input, Symbol::Colon, &[Symbol::Assign, Symbol::Equal]);
-    let condition = |input| expression(input, Scope::new(Place::Plain, names));
+    let condition = |input| expression(input, Scope::new(Context::Plain, names));
     match input.kind() {
         TokenKind::Keyword(Keyword::Local) => {
             let (rest, ()) = colon(input.advance())?;
@@ -94,18 +95,18 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
                 return Ok((rest, PartKind::Relabel(relabels)));
             }
             loop {
-                let (behind, variable) = name(rest, "a property variable")?;
-                let (behind, ()) = sign(behind, Symbol::ToLeft, &[Symbol::Assign, Symbol::Equal])?;
-                let (behind, value) = condition(behind)?;
+                let (after, variable) = name(rest, "a property variable")?;
+                let (after, ()) = sign(after, Symbol::ToLeft, &[Symbol::Assign, Symbol::Equal])?;
+                let (after, value) = condition(after)?;
                 relabels.push((variable, value));
-                rest = behind.skip(Symbol::Comma);
-                let goes_on = rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::ToLeft);
-                if behind.at(Symbol::Comma) {
+                rest = after.skip(Symbol::Comma);
+                let continues = rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::ToLeft);
+                if after.at(Symbol::Comma) {
                     let message = "relabels are not separated by `,`";
-                    let place = behind.peek().span;
-                    behind.report(Diagnostic::new(&codes::WRONG_SIGN, message, place, "leave it out"));
+                    let comma = after.peek().span;
+                    after.report(Diagnostic::new(&codes::WRONG_SIGN, message, comma, "leave it out"));
                 }
-                if !goes_on {
+                if !continues {
                     return Ok((rest, PartKind::Relabel(relabels)));
                 }
             }

@@ -1,8 +1,8 @@
-//! Conditions, values, properties and observations: one grammar, as in both sources. What may stand where is
-//! a matter of meaning (`lower`), so that `F x` in a guard gets a message that says so.
+//! Parses conditions, values, properties and observations. As in both sources, they share one grammar.
+//! Lowering decides which constructs are allowed where, so that `F x` in a guard gets a specific diagnostic.
 //!
-//! Depth of recursion and height of trees are bounded. Read as the published tool reads, operators are
-//! grouped otherwise; the tree then has parentheses where ours would not be the same.
+//! The recursion depth and the height of the resulting tree are bounded. With `--as-rcheck`, operators are
+//! grouped as in the published tool, and the tree gets parentheses where this differs from our grouping.
 
 use rustc_hash::FxHashSet;
 
@@ -15,34 +15,34 @@ use paramcheck_text::reading::operators::{Next, Start, operators};
 use paramcheck_text::reading::{Failure, Ident, Spelled};
 use paramcheck_text::source::Span;
 
-/// How high the tree of an expression may be: how many operators that nest may follow one another.
+/// The maximum height of an expression tree, which limits the length of a chain of operators that nest.
 const MAX_HEIGHT: usize = 250;
 
-/// Where an expression stands.
+/// The context in which an expression appears.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Place {
-    /// In the model.
+pub(crate) enum Context {
+    /// The model.
     Plain,
-    /// Between `<` and `>` of a command.
+    /// The precondition of a command, between `<` and `>`.
     ArticleGuard,
-    /// In a property.
+    /// A property.
     Spec,
-    /// In an observation.
+    /// An observation.
     Observation,
-    /// Between `<` and `>` of an observation.
+    /// An observation between `<` and `>`.
     ArticleObservation,
 }
 
-/// The names that can stand before the `-` of a qualified name.
+/// The names that may precede the `-` of a qualified name.
 #[derive(Clone, Copy)]
 pub(crate) struct Names<'s> {
     instances: &'s FxHashSet<&'s str>,
-    /// The variable of the innermost quantifier, and those around it.
+    /// The innermost bound variable, and the names outside its quantifier.
     bound: Option<(&'s str, &'s Names<'s>)>,
 }
 
 impl<'s> Names<'s> {
-    /// These instances.
+    /// Creates the set of names outside all quantifiers.
     pub(crate) fn new(instances: &'s FxHashSet<&'s str>) -> Names<'s> {
         Names { instances, bound: None }
     }
@@ -59,26 +59,26 @@ impl<'s> Names<'s> {
     }
 }
 
-/// Where an expression stands, and how deep.
+/// The context and nesting depth of an expression.
 #[derive(Clone, Copy)]
 pub(crate) struct Scope<'s> {
-    place: Place,
+    context: Context,
     names: Names<'s>,
     depth: usize,
 }
 
 impl<'s> Scope<'s> {
-    /// Not within anything yet.
-    pub(crate) fn new(place: Place, names: Names<'s>) -> Scope<'s> {
-        Scope { place, names, depth: 0 }
+    /// Creates a scope at depth 0.
+    pub(crate) fn new(context: Context, names: Names<'s>) -> Scope<'s> {
+        Scope { context, names, depth: 0 }
     }
 
-    /// At another place, as deep.
-    fn at(self, place: Place) -> Scope<'s> {
-        Scope { place, ..self }
+    /// Returns a scope of the same depth in another context.
+    fn at(self, context: Context) -> Scope<'s> {
+        Scope { context, ..self }
     }
 
-    /// One level deeper, for what begins at `input`.
+    /// Returns the scope one level deeper, or fails at `input` if the nesting limit is reached.
     fn deeper<'a>(self, input: Input<'a>) -> Result<Scope<'s>, Failure<'a, Rcheck>> {
         if self.depth >= MAX_DEPTH {
             return Err(input.error(too_deep(input.peek().span)));
@@ -86,40 +86,40 @@ impl<'s> Scope<'s> {
         Ok(Scope { depth: self.depth + 1, ..self })
     }
 
-    /// Within brackets that close by themselves.
+    /// Returns the scope inside parentheses, where `>` no longer ends the expression.
     fn enclosed(self) -> Scope<'s> {
-        match self.place {
-            Place::ArticleGuard => self.at(Place::Plain),
-            Place::ArticleObservation => self.at(Place::Observation),
+        match self.context {
+            Context::ArticleGuard => self.at(Context::Plain),
+            Context::ArticleObservation => self.at(Context::Observation),
             _ => self,
         }
     }
 }
 
 /// An expression and the height of its tree.
-struct Tall {
+struct Subtree {
     expr: Expr,
     height: usize,
 }
 
-impl Tall {
-    fn atom(span: Span, kind: ExprKind) -> Tall {
-        Tall { expr: Expr { span, kind }, height: 1 }
+impl Subtree {
+    fn atom(span: Span, kind: ExprKind) -> Subtree {
+        Subtree { expr: Expr { span, kind }, height: 1 }
     }
 
-    fn above(self, span: Span, kind: impl FnOnce(Box<Expr>) -> ExprKind) -> Tall {
-        Tall { height: self.height + 1, expr: Expr { span, kind: kind(Box::new(self.expr)) } }
+    fn above(self, span: Span, kind: impl FnOnce(Box<Expr>) -> ExprKind) -> Subtree {
+        Subtree { height: self.height + 1, expr: Expr { span, kind: kind(Box::new(self.expr)) } }
     }
 }
 
-/// An expression, as far as it goes.
+/// Parses the longest expression that starts at `input`.
 pub(crate) fn expression<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Expr> {
-    let (rest, tall) = binary(input, scope, 0)?;
-    Ok((rest, tall.expr))
+    let (rest, subtree) = binary(input, scope, 0)?;
+    Ok((rest, subtree.expr))
 }
 
-/// How tightly an operator binds as the file is read: in our reading as its level says, in that of the
-/// published tool all of logic alike, and arithmetic less than that.
+/// Returns the precedence of `operator`. With `as_rcheck`, all logical operators have equal precedence, and
+/// arithmetic has lower precedence than they do.
 fn strength(operator: Operator, as_rcheck: bool) -> u8 {
     match operator.level() {
         level if !as_rcheck => level as u8,
@@ -130,37 +130,37 @@ fn strength(operator: Operator, as_rcheck: bool) -> u8 {
     }
 }
 
-/// Operands joined by operators that bind at least so tightly.
-fn binary<'a>(input: Input<'a>, scope: Scope<'_>, least: u8) -> ParseResult<'a, Tall> {
+/// Parses operands joined by operators of precedence `least` or higher.
+fn binary<'a>(input: Input<'a>, scope: Scope<'_>, least: u8) -> ParseResult<'a, Subtree> {
     let as_rcheck = input.language().as_rcheck;
     operators(
         input,
-        |input, _| operand(input, scope).map(|(rest, tall)| (rest, Start::Operand(tall))),
+        |input, _| operand(input, scope).map(|(rest, subtree)| (rest, Start::Operand(subtree))),
         |input, pending, _| {
             let found =
-                operator(input, scope.place).filter(|(found, _)| strength(*found, as_rcheck) >= least);
+                operator(input, scope.context).filter(|(found, _)| strength(*found, as_rcheck) >= least);
             let Some((operator, rest)) = found else { return Ok((input, Next::End)) };
             let (level, sign) = (strength(operator, as_rcheck), input.peek().span);
             if let Some(first) = pending.infix(level).filter(|_| operator.level() == Level::Comparison) {
                 return input.fail(chained(sign, first.sign));
             }
             let join = move |left, right, _| match joined(left, operator, right, as_rcheck) {
-                tall if tall.height > MAX_HEIGHT => Err(too_high(sign)),
-                tall => Ok(tall),
+                subtree if subtree.height > MAX_HEIGHT => Err(too_high(sign)),
+                subtree => Ok(subtree),
             };
             Ok((rest, Next::Left(level, Box::new(join))))
         },
     )
 }
 
-/// `left operator right`, where the operands stand in parentheses that our reading needs. What is joined
-/// already by operators of the same strength becomes longer.
-fn joined(left: Tall, operator: Operator, right: Tall, as_rcheck: bool) -> Tall {
+/// Builds `left operator right`, and parenthesizes the operands where our precedence requires it. If `left`
+/// is a chain of the same precedence, it is extended.
+fn joined(left: Subtree, operator: Operator, right: Subtree, as_rcheck: bool) -> Subtree {
     let level = operator.level();
     let span = left.expr.span.to(right.expr.span);
     let right = enclosed_below(right, level.tighter());
     let nests = !matches!(operator, Operator::And | Operator::Or);
-    // Implications in a row lean to the right, but not to the published tool.
+    // Implication is right-associative, except in the published tool.
     let is_apart = level == Level::Comparison || level == Level::Implies && as_rcheck;
     match left.expr.kind {
         ExprKind::Chain(first, mut rest)
@@ -168,26 +168,26 @@ fn joined(left: Tall, operator: Operator, right: Tall, as_rcheck: bool) -> Tall 
         {
             let height = if nests { left.height + 1 } else { left.height }.max(right.height + 1);
             rest.push((operator, right.expr));
-            Tall { expr: Expr { span, kind: ExprKind::Chain(first, rest) }, height }
+            Subtree { expr: Expr { span, kind: ExprKind::Chain(first, rest) }, height }
         }
         _ => {
             let least = if is_apart || level == Level::Implies { level.tighter() } else { level };
             let left = enclosed_below(left, least);
             let height = left.height.max(right.height) + 1;
             let kind = ExprKind::Chain(Box::new(left.expr), vec![(operator, right.expr)]);
-            Tall { expr: Expr { span, kind }, height }
+            Subtree { expr: Expr { span, kind }, height }
         }
     }
 }
 
-/// In parentheses, if it binds less tightly.
-fn enclosed_below(tall: Tall, least: Level) -> Tall {
-    match &tall.expr.kind {
+/// Parenthesizes an expression if its precedence is below `least`.
+fn enclosed_below(subtree: Subtree, least: Level) -> Subtree {
+    match &subtree.expr.kind {
         ExprKind::Chain(_, rest) if rest.first().is_some_and(|(operator, _)| operator.level() < least) => {
-            let span = tall.expr.span;
-            tall.above(span, ExprKind::Parenthesised)
+            let span = subtree.expr.span;
+            subtree.above(span, ExprKind::Parenthesized)
         }
-        _ => tall,
+        _ => subtree,
     }
 }
 
@@ -203,10 +203,10 @@ fn chained(span: Span, first: Span) -> Diagnostic {
         .help("write two comparisons, joined by `&`: `a < b & b < c`")
 }
 
-/// The operator that is next, and the input behind it.
-fn operator(input: Input<'_>, place: Place) -> Option<(Operator, Input<'_>)> {
+/// Returns the operator at `input` and the input after it.
+fn operator(input: Input<'_>, context: Context) -> Option<(Operator, Input<'_>)> {
     let operator =
-        Operator::find(input.word()).filter(|_| !(input.at(Symbol::Greater) && closes(input, place)))?;
+        Operator::find(input.word()).filter(|_| !(input.at(Symbol::Greater) && closes(input, context)))?;
     match input.kind() {
         TokenKind::Symbol(Symbol::DoubleAmpersand) if !input.is_article() => {
             input.report_other_syntax(input.peek().span, "`&`");
@@ -220,40 +220,40 @@ fn operator(input: Input<'_>, place: Place) -> Option<(Operator, Input<'_>)> {
     Some((operator, input.advance()))
 }
 
-/// Whether the `>` that is next closes what a `<` began.
-fn closes(input: Input<'_>, place: Place) -> bool {
-    match place {
-        Place::ArticleObservation => true,
-        Place::ArticleGuard => {
-            let behind = input.advance();
-            let is_channel = behind.kind() == TokenKind::Name
-                || behind.at(Symbol::Star)
-                || matches!(behind.kind(), TokenKind::Keyword(Keyword::Get | Keyword::Supply));
+/// Whether the `>` at `input` is a closing bracket rather than a comparison.
+fn closes(input: Input<'_>, context: Context) -> bool {
+    match context {
+        Context::ArticleObservation => true,
+        Context::ArticleGuard => {
+            let after = input.advance();
+            let is_channel = after.kind() == TokenKind::Name
+                || after.at(Symbol::Star)
+                || matches!(after.kind(), TokenKind::Keyword(Keyword::Get | Keyword::Supply));
             is_channel
-                && (behind.is_ahead(1, Symbol::Not)
-                    || behind.is_ahead(1, Symbol::Query)
-                    || behind.is_ahead(1, Symbol::At))
+                && (after.is_ahead(1, Symbol::Not)
+                    || after.is_ahead(1, Symbol::QuestionMark)
+                    || after.is_ahead(1, Symbol::At))
         }
         _ => false,
     }
 }
 
-// Frames of recursive functions are kept small: each way is a function of its own, as are messages.
+// Each alternative and each diagnostic is a separate function, to keep the recursive stack frames small.
 
-fn operand<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
+fn operand<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Subtree> {
     match input.kind() {
         TokenKind::Symbol(symbol) => operand_of_sign(input, scope, symbol),
         TokenKind::Keyword(keyword) => operand_of_word(input, scope, keyword),
         TokenKind::Number => {
             let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
-            Ok((rest, Tall::atom(input.peek().span, ExprKind::Number(number))))
+            Ok((rest, Subtree::atom(input.peek().span, ExprKind::Number(number))))
         }
         TokenKind::Name => named(input, scope),
         _ => input.expected("an expression"),
     }
 }
 
-fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> ParseResult<'a, Tall> {
+fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> ParseResult<'a, Subtree> {
     let start = input.peek().span;
     match symbol {
         Symbol::Not | Symbol::Minus => {
@@ -264,12 +264,12 @@ fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> Pa
         Symbol::LeftParen => {
             let (rest, inner) = binary(input.advance(), scope.deeper(input)?.enclosed(), 0)?;
             let (rest, ()) = rest.close(start, Symbol::RightParen)?;
-            Ok((rest, inner.above(rest.span_from(start), ExprKind::Parenthesised)))
+            Ok((rest, inner.above(rest.span_from(start), ExprKind::Parenthesized)))
         }
-        Symbol::Star => Ok((input.advance(), Tall::atom(start, ExprKind::Word(Word::Star)))),
+        Symbol::Star => Ok((input.advance(), Subtree::atom(start, ExprKind::Word(Word::Star)))),
         Symbol::At => {
             let (rest, variable) = name(input.advance(), "a property variable behind `@`")?;
-            Ok((rest, Tall::atom(rest.span_from(start), ExprKind::Property(variable.text))))
+            Ok((rest, Subtree::atom(rest.span_from(start), ExprKind::Property(variable.text))))
         }
         Symbol::DoubleLess | Symbol::Less => observed(input, scope, symbol, Symbol::Less),
         Symbol::DoubleLeftBracket | Symbol::LeftBracket => {
@@ -280,16 +280,16 @@ fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> Pa
     }
 }
 
-fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> ParseResult<'a, Tall> {
+fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> ParseResult<'a, Subtree> {
     let span = input.peek().span;
-    let word = |word| Ok((input.advance(), Tall::atom(span, ExprKind::Word(word))));
+    let word = |word| Ok((input.advance(), Subtree::atom(span, ExprKind::Word(word))));
     match keyword {
         Keyword::True | Keyword::False => {
             let is_capital = matches!(input.word(), "TRUE" | "FALSE");
             if is_capital && !input.is_article() {
                 input.report_other_syntax(span, &format!("`{}`", input.word().to_lowercase()));
             }
-            Ok((input.advance(), Tall::atom(span, ExprKind::Truth(keyword == Keyword::True))))
+            Ok((input.advance(), Subtree::atom(span, ExprKind::Truth(keyword == Keyword::True))))
         }
         Keyword::Chan => {
             if input.is_article() {
@@ -317,22 +317,27 @@ fn operand_of_word<'a>(input: Input<'a>, scope: Scope<'_>, keyword: Keyword) -> 
     }
 }
 
-/// What an operator before its operand takes: in today's syntax everything to its right, in the article's the
-/// next comparison.
-fn reach<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
+/// Parses the operand of a temporal prefix operator. In the current syntax, it extends as far to the right as
+/// possible. In the article's syntax, it is the next comparison.
+fn reach<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Subtree> {
     let least = if input.is_article() { Level::Comparison as u8 } else { 0 };
     binary(input, scope, least)
 }
 
-/// `F φ`
-fn temporal<'a>(input: Input<'a>, scope: Scope<'_>, operator: Temporal) -> ParseResult<'a, Tall> {
+/// Parses `X φ`, `F φ` or `G φ`.
+fn temporal<'a>(input: Input<'a>, scope: Scope<'_>, operator: Temporal) -> ParseResult<'a, Subtree> {
     let (rest, body) = reach(input.advance(), scope.deeper(input)?)?;
     let span = rest.span_from(input.peek().span);
     Ok((rest, body.above(span, |body| ExprKind::Temporal(operator, body))))
 }
 
-/// `<<O>> φ`, `[[O]] φ`, `<O> φ`, `[O] φ`
-fn observed<'a>(input: Input<'a>, scope: Scope<'_>, sign: Symbol, single: Symbol) -> ParseResult<'a, Tall> {
+/// Parses `<<O>> φ`, `[[O]] φ`, `<O> φ` or `[O] φ`.
+fn observed<'a>(
+    input: Input<'a>,
+    scope: Scope<'_>,
+    sign: Symbol,
+    single: Symbol,
+) -> ParseResult<'a, Subtree> {
     let start = input.peek().span;
     let inner = scope.deeper(input)?;
     let is_single = sign == single;
@@ -343,13 +348,13 @@ fn observed<'a>(input: Input<'a>, scope: Scope<'_>, sign: Symbol, single: Symbol
         (false, true) => Symbol::RightBracket,
         (false, false) => Symbol::DoubleRightBracket,
     };
-    let place = if is_diamond && is_single { Place::ArticleObservation } else { Place::Observation };
-    let (rest, observation) = binary(input.advance(), inner.at(place), 0)?;
+    let context = if is_diamond && is_single { Context::ArticleObservation } else { Context::Observation };
+    let (rest, observation) = binary(input.advance(), inner.at(context), 0)?;
     if !rest.at(closing) {
         return rest.fail(rest.unclosed(start, closing));
     }
     let rest = rest.advance();
-    if is_single != input.is_article() && scope.place == Place::Spec {
+    if is_single != input.is_article() && scope.context == Context::Spec {
         let written = input.slice(observation.expr.span);
         let right = match (is_diamond, is_single) {
             (true, true) => format!("`<<{written}>>`"),
@@ -363,11 +368,11 @@ fn observed<'a>(input: Input<'a>, scope: Scope<'_>, sign: Symbol, single: Symbol
     let height = observation.height.max(body.height) + 1;
     let kind =
         ExprKind::Observed { is_diamond, observation: Box::new(observation.expr), body: Box::new(body.expr) };
-    Ok((rest, Tall { expr: Expr { span: rest.span_from(start), kind }, height }))
+    Ok((rest, Subtree { expr: Expr { span: rest.span_from(start), kind }, height }))
 }
 
-/// `forall k : A | B . φ`, `/\ k : A . φ`
-fn quantified<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> ParseResult<'a, Tall> {
+/// Parses `forall k : A | B . φ` or `/\ k : A . φ`, and their existential forms.
+fn quantified<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> ParseResult<'a, Subtree> {
     let start = input.peek().span;
     let is_word = matches!(input.kind(), TokenKind::Keyword(_));
     if is_word == input.is_article() {
@@ -387,7 +392,7 @@ fn quantified<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> Par
     Ok((rest, body.above(span, |body| ExprKind::Quantified { is_universal, variable, kinds, body })))
 }
 
-/// `k : A | B .`
+/// Parses `k : A | B .`.
 fn binder(input: Input<'_>) -> ParseResult<'_, (Ident, Vec<Ident>)> {
     let (rest, variable) = name(input, "the variable of a quantifier")?;
     let (rest, ()) = sign(rest, Symbol::Colon, &[Symbol::Assign, Symbol::Equal])?;
@@ -402,8 +407,8 @@ fn binder(input: Input<'_>) -> ParseResult<'_, (Ident, Vec<Ident>)> {
     Ok((rest.advance(), (variable, kinds)))
 }
 
-/// `forall(e)`, `exists(e)` in an observation
-fn addressed<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> ParseResult<'a, Tall> {
+/// Parses `forall(e)` or `exists(e)` in an observation.
+fn addressed<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> ParseResult<'a, Subtree> {
     let start = input.peek().span;
     let scope = scope.deeper(input)?.enclosed();
     let (rest, paren) = open(input.advance(), Symbol::LeftParen, "")?;
@@ -413,41 +418,42 @@ fn addressed<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> Pars
     Ok((rest, body.above(span, |body| ExprKind::Addressed { is_universal, body })))
 }
 
-/// `x`, `g(…)`, `k-x`, `k-automaton-state`
-fn named<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
+/// Parses `x`, `g(…)`, `k-x` or `k-automaton-state`.
+fn named<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Subtree> {
     let span = input.peek().span;
     if input.at_word("channel") {
         if !input.is_article() {
             input.report_other_syntax(span, "`chan`");
         }
-        return Ok((input.advance(), Tall::atom(span, ExprKind::Word(Word::Chan))));
+        return Ok((input.advance(), Subtree::atom(span, ExprKind::Word(Word::Chan))));
     }
-    // The article's screenshots have this spelling too. In today's syntax it is a name.
+    // The article's screenshots also use this spelling. In the current syntax, it is an ordinary name.
     if input.is_article() && matches!(input.word(), "True" | "False") {
-        return Ok((input.advance(), Tall::atom(span, ExprKind::Truth(input.at_word("True")))));
+        return Ok((input.advance(), Subtree::atom(span, ExprKind::Truth(input.at_word("True")))));
     }
     if input.is_ahead(1, Symbol::LeftParen) && is_call(input) {
         return call(input, scope);
     }
-    let qualifies = match scope.place {
-        // No name alone is a number there: without blanks, `z-p` is meant as qualified even if `z` is unknown.
-        Place::Spec => {
+    let qualifies = match scope.context {
+        // In a property, an unqualified name is never a number. So `z-p` without spaces is a qualified name,
+        // even if `z` is unknown.
+        Context::Spec => {
             let field = input.advance().advance().peek();
             scope.names.has(input.word()) || field.kind == TokenKind::Name && field.span.start == span.end + 1
         }
-        Place::Observation | Place::ArticleObservation => {
+        Context::Observation | Context::ArticleObservation => {
             input.word() == "supplier" || scope.names.has(input.word())
         }
-        Place::Plain | Place::ArticleGuard => false,
+        Context::Plain | Context::ArticleGuard => false,
     };
     if qualifies && input.is_ahead(1, Symbol::Minus) {
         return qualified(input);
     }
-    Ok((input.advance(), Tall::atom(span, ExprKind::Name(input.word().to_owned()))))
+    Ok((input.advance(), Subtree::atom(span, ExprKind::Name(input.word().to_owned()))))
 }
 
-/// Whether the parentheses behind the name that is next are those of its arguments: `c! x (M := 1)` has data
-/// there, and so has `c! x ()`, while `c! g() ()` has both.
+/// Whether the parentheses after the name at `input` contain arguments. In `c! x (M := 1)` and `c! x ()`,
+/// they contain the message data instead. `c! g() ()` has both.
 fn is_call(input: Input<'_>) -> bool {
     let inside = input.advance().advance();
     if inside.at(Symbol::RightParen) {
@@ -456,7 +462,7 @@ fn is_call(input: Input<'_>) -> bool {
     !inside.is_ahead(1, Symbol::Assign)
 }
 
-fn call<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
+fn call<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Subtree> {
     let guard = input.ident();
     let inner = scope.deeper(input)?.enclosed();
     let (rest, paren) = open(input.advance(), Symbol::LeftParen, "")?;
@@ -465,22 +471,22 @@ fn call<'a>(input: Input<'a>, scope: Scope<'_>) -> ParseResult<'a, Tall> {
         false => rest.list(Symbol::Comma, |input| binary(input, inner, 0))?,
     };
     let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
-    let height = arguments.iter().map(|one| one.height).max().unwrap_or(0) + 1;
+    let height = arguments.iter().map(|argument| argument.height).max().unwrap_or(0) + 1;
     let span = rest.span_from(guard.span);
-    let arguments = arguments.into_iter().map(|one| one.expr).collect();
-    Ok((rest, Tall { expr: Expr { span, kind: ExprKind::Call(guard, arguments) }, height }))
+    let arguments = arguments.into_iter().map(|argument| argument.expr).collect();
+    Ok((rest, Subtree { expr: Expr { span, kind: ExprKind::Call(guard, arguments) }, height }))
 }
 
-/// `k-x`, `k-automaton-state`
-fn qualified(input: Input<'_>) -> ParseResult<'_, Tall> {
+/// Parses `k-x` or `k-automaton-state`.
+fn qualified(input: Input<'_>) -> ParseResult<'_, Subtree> {
     let of = input.ident();
-    let behind = input.advance().advance();
-    let is_long = behind.at_hyphenated("automaton", "state");
-    if is_long || input.is_article() && behind.at_word("state") {
-        let rest = if is_long { behind.advance().advance().advance() } else { behind.advance() };
+    let after = input.advance().advance();
+    let is_long = after.at_hyphenated("automaton", "state");
+    if is_long || input.is_article() && after.at_word("state") {
+        let rest = if is_long { after.advance().advance().advance() } else { after.advance() };
         let span = rest.span_from(of.span);
-        return Ok((rest, Tall::atom(span, ExprKind::Place(of))));
+        return Ok((rest, Subtree::atom(span, ExprKind::Location(of))));
     }
-    let (rest, field) = name(behind, "a variable or label of the instance")?;
-    Ok((rest, Tall::atom(rest.span_from(of.span), ExprKind::Qualified(of, field))))
+    let (rest, field) = name(after, "a variable or label of the instance")?;
+    Ok((rest, Subtree::atom(rest.span_from(of.span), ExprKind::Qualified(of, field))))
 }

@@ -1,4 +1,4 @@
-//! What the parsers of R-CHECK share: looking ahead, names, lists, frequent messages.
+//! Helpers that the R-CHECK parsers share: lookahead, names, symbols and common diagnostics.
 
 use crate::vocabulary::{Keyword, Rcheck, Symbol, Syntax, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -6,30 +6,30 @@ use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::reading::{self, Ident};
 use paramcheck_text::source::Span;
 
-/// The tokens still to be read.
+/// The remaining tokens.
 pub(crate) type Input<'a> = reading::Input<'a, Rcheck>;
 
 /// The result of a parser.
 pub(crate) type ParseResult<'a, T> = reading::ParseResult<'a, Rcheck, T>;
 
-/// How deep parentheses, signs, quantifiers and `rep` may be nested.
+/// The maximum nesting depth of parentheses, prefix operators, quantifiers and `rep`.
 pub const MAX_DEPTH: usize = 100;
 
-/// How the parsers of R-CHECK read the next tokens.
+/// Lookahead on R-CHECK tokens.
 pub(crate) trait RcheckInput<'a>: Copy {
     /// Whether the file is in the article's syntax.
     fn is_article(self) -> bool;
-    /// Whether the next three tokens are two words with a hyphen between.
+    /// Whether the next three tokens are `first`, a hyphen and `second`.
     fn at_hyphenated(self, first: &str, second: &str) -> bool;
-    /// Whether a part of a file begins here, beyond doubt.
+    /// Whether a top-level item unambiguously starts here.
     fn begins_item(self) -> bool;
-    /// Whether a part of an agent begins here.
+    /// Whether a part of an agent definition starts here.
     fn begins_part(self) -> bool;
-    /// Whether the heading that was just read has no contents, which only the article's syntax allows.
+    /// Whether the heading that was just parsed has no contents, which only the article's syntax allows.
     fn at_empty_section(self) -> bool {
         self.is_article() && (self.begins_item() || self.begins_part())
     }
-    /// Reports a construct of the other syntax at `span`.
+    /// Reports a construct of the other syntax at `span`, and suggests `right` instead.
     fn report_other_syntax(self, span: Span, right: &str);
 }
 
@@ -48,7 +48,7 @@ impl<'a> RcheckInput<'a> for Input<'a> {
     fn begins_item(self) -> bool {
         match self.kind() {
             TokenKind::Keyword(Keyword::Enum | Keyword::Agent | Keyword::System | Keyword::Spec) => true,
-            TokenKind::Keyword(Keyword::Guard) => self.behind(1, Symbol::Minus).is_none(),
+            TokenKind::Keyword(Keyword::Guard) => self.symbol_before(1, Symbol::Minus).is_none(),
             TokenKind::Name => {
                 self.at_word("channels") && self.is_ahead(1, Symbol::Colon)
                     || self.at_hyphenated("message", "structure")
@@ -72,24 +72,24 @@ impl<'a> RcheckInput<'a> for Input<'a> {
             Syntax::Today => ("today's", "the article's"),
             Syntax::Article => ("the article's", "today's"),
         };
-        let why = match self.language().syntax {
+        let reason = match self.language().syntax {
             Syntax::Today => "a file with `channels:` is in the article's syntax, this has none",
             Syntax::Article => "this file has `channels:`, so it is in the article's syntax",
         };
         let message = format!("`{}` is {other} syntax, this file is in {this}", shown(self.slice(span)));
         self.report(
-            Diagnostic::new(&codes::OTHER_SYNTAX, message, span, "").help(format!("write {right}; {why}")),
+            Diagnostic::new(&codes::OTHER_SYNTAX, message, span, "").help(format!("write {right}; {reason}")),
         );
     }
 }
 
-/// A part of the text in a message, on one line.
+/// Shortens source text to one line for a diagnostic.
 fn shown(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     paramcheck_text::reading::shortened(&words.join(" "))
 }
 
-/// A name. A reserved word is reported, and taken as the name.
+/// Parses a name. A keyword is reported and then accepted.
 pub(crate) fn name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, Ident> {
     match input.kind() {
         TokenKind::Keyword(_) => input.report_reserved_word(what),
@@ -99,7 +99,7 @@ pub(crate) fn name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, 
     Ok((input.advance(), input.ident()))
 }
 
-/// Skips a sign that is next. Another one that is next in its place is reported, and taken for it.
+/// Consumes the symbol `right`. A symbol in `wrong` is reported and then accepted in its place.
 pub(crate) fn sign<'a>(input: Input<'a>, right: Symbol, wrong: &[Symbol]) -> ParseResult<'a, ()> {
     if input.at(right) {
         return Ok((input.advance(), ()));
@@ -112,7 +112,7 @@ pub(crate) fn sign<'a>(input: Input<'a>, right: Symbol, wrong: &[Symbol]) -> Par
     input.fail(mismatch(&codes::UNEXPECTED))
 }
 
-/// Skips an opening bracket that is next, and returns its place.
+/// Consumes an opening bracket and returns its span.
 pub(crate) fn open<'a>(input: Input<'a>, bracket: Symbol, what: &str) -> ParseResult<'a, Span> {
     let span = input.peek().span;
     if input.at(bracket) {
@@ -123,7 +123,7 @@ pub(crate) fn open<'a>(input: Input<'a>, bracket: Symbol, what: &str) -> ParseRe
     input.fail(Diagnostic::new(&codes::UNEXPECTED, message, span, format!("expected `{sign}`")))
 }
 
-/// What begins here is nested too deep.
+/// Builds the diagnostic for a construct that exceeds the nesting limit.
 pub(crate) fn too_deep(span: Span) -> Diagnostic {
     let message = format!("nested more than {MAX_DEPTH} deep");
     Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "")

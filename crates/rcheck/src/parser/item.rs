@@ -1,7 +1,7 @@
-//! Parts of a file. A mistake in one does not hide one in the next.
+//! Parses top-level items. The parser recovers after each item, so one error does not hide the next.
 
 use super::agent::agent;
-use super::expression::{Names, Place, Scope, expression};
+use super::expression::{Context, Names, Scope, expression};
 use super::input::{Input, ParseResult, RcheckInput, name, open, sign};
 use crate::ast::{Declaration, Guard, Instance, Item, ItemKind, TypeName};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
@@ -10,7 +10,7 @@ use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::nearest::nearest;
 use paramcheck_text::reading::Ident;
 
-/// One part of a file; `None` for what is reported and skipped.
+/// Parses one top-level item.
 pub(crate) fn item<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Option<Item>> {
     let start = input.peek().span;
     let (rest, kind) = match input.kind() {
@@ -28,7 +28,7 @@ pub(crate) fn item<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Op
     Ok((rest, Some(Item { span: rest.span_from(start), kind })))
 }
 
-/// What begins no part of a file.
+/// Fails at a token that cannot start an item.
 fn unknown(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     const WORDS: [&str; 6] = ["enum", "guard", "agent", "system", "SPEC", "channels"];
     let message = format!("expected a part of a file, found {}", input.found());
@@ -45,7 +45,7 @@ fn unknown(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     input.fail(diagnostic.help(help))
 }
 
-/// `enum NAME {a, b}`
+/// Parses `enum NAME {a, b}` after its keyword.
 fn enumeration(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     let (rest, enumeration) = name(input, "the name of an enum")?;
     if input.is_article() && enumeration.text == "channel" {
@@ -61,7 +61,7 @@ fn enumeration(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     Ok((rest, ItemKind::Enum(enumeration, cases)))
 }
 
-/// What begins with a word and a colon.
+/// Parses an item that starts with a heading and a colon, such as `message-structure:`.
 fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     if input.at_word("channels") {
         let (rest, names) =
@@ -86,12 +86,12 @@ fn header(input: Input<'_>) -> ParseResult<'_, ItemKind> {
     Ok((rest, kind))
 }
 
-/// The declarations after a heading such as `local:`. In the article's syntax there may be none.
+/// Parses the declarations after a heading such as `local:`. In the article's syntax, there may be none.
 pub(crate) fn section(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
     if input.at_empty_section() { Ok((input, Vec::new())) } else { declarations(input) }
 }
 
-/// `x : T, …`
+/// Parses `x : T, …`.
 fn declarations(input: Input<'_>) -> ParseResult<'_, Vec<Declaration>> {
     let (rest, declarations) = input.list(Symbol::Comma, declaration)?;
     if rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::Colon) && !rest.begins_item() {
@@ -127,7 +127,7 @@ fn type_name(input: Input<'_>) -> ParseResult<'_, TypeName> {
     Ok((input.advance(), ty))
 }
 
-/// A number, perhaps with a sign.
+/// Parses an integer with an optional minus sign.
 fn bound(input: Input<'_>) -> ParseResult<'_, i64> {
     let is_negative = input.at(Symbol::Minus);
     let rest = if is_negative { input.advance() } else { input };
@@ -138,7 +138,7 @@ fn bound(input: Input<'_>) -> ParseResult<'_, i64> {
     Ok((rest, if is_negative { -number } else { number }))
 }
 
-/// `NAME(x : T, …) := …;`
+/// Parses `NAME(x : T, …) := …;`.
 fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     let (rest, name) = name(input, "the name of a guard")?;
     let (rest, paren) = open(rest, Symbol::LeftParen, "behind the name of a guard")?;
@@ -148,7 +148,7 @@ fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     };
     let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
     let (rest, ()) = sign(rest, Symbol::Assign, &[Symbol::Equal, Symbol::Colon])?;
-    let (rest, body) = expression(rest, Scope::new(Place::Plain, names))?;
+    let (rest, body) = expression(rest, Scope::new(Context::Plain, names))?;
     let rest = match rest.at(Symbol::Semicolon) {
         true => rest.advance(),
         false => {
@@ -160,14 +160,14 @@ fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     Ok((rest, ItemKind::Guard(Guard { name, parameters, body })))
 }
 
-/// `= A(a, …) || …`
+/// Parses `= A(a, …) || …`.
 fn system<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     let (mut rest, ()) = sign(input, Symbol::Equal, &[Symbol::Assign, Symbol::Colon, Symbol::DoubleEqual])?;
     let mut instances = Vec::new();
     loop {
-        let (behind, instance) = instance(rest, names)?;
+        let (after, instance) = instance(rest, names)?;
         instances.push(instance);
-        rest = behind;
+        rest = after;
         let right = if rest.is_article() { Symbol::Bar } else { Symbol::DoubleBar };
         if rest.at(Symbol::Bar) || rest.at(Symbol::DoubleBar) {
             if !rest.at(right) {
@@ -176,8 +176,8 @@ fn system<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
             }
             rest = rest.advance();
         } else if rest.at(Symbol::Comma) {
-            let (behind, ()) = sign(rest, right, &[Symbol::Comma])?;
-            rest = behind;
+            let (after, ()) = sign(rest, right, &[Symbol::Comma])?;
+            rest = after;
         } else {
             let rest = rest.skip(Symbol::Semicolon);
             return Ok((rest, ItemKind::System(instances)));
@@ -197,17 +197,17 @@ fn instance<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Instance>
             ),
         );
     }
-    let (rest, init) = expression(rest.advance(), Scope::new(Place::Plain, names))?;
+    let (rest, init) = expression(rest.advance(), Scope::new(Context::Plain, names))?;
     let (rest, ()) = rest.close(paren, Symbol::RightParen)?;
     Ok((rest, Instance { span: rest.span_from(start), agent, name, init }))
 }
 
-/// `SPEC …`, with or without `;`
+/// Parses `SPEC …`, with an optional trailing `;`.
 fn spec<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     if !input.is_article() && input.word() != "SPEC" {
         input.report_other_syntax(input.peek().span, "`SPEC`");
     }
-    let (rest, formula) = expression(input.advance(), Scope::new(Place::Spec, names))?;
+    let (rest, formula) = expression(input.advance(), Scope::new(Context::Spec, names))?;
     let rest = rest.skip(Symbol::Semicolon);
     Ok((rest, ItemKind::Spec(formula)))
 }

@@ -1,6 +1,6 @@
-//! What agents do: choices, sequences, `rep`, commands.
+//! Parses processes: choices, sequences, `rep` and commands.
 
-use super::expression::{Names, Place, Scope, expression};
+use super::expression::{Context, Names, Scope, expression};
 use super::input::{Input, MAX_DEPTH, ParseResult, RcheckInput, name, open, sign, too_deep};
 use crate::ast::{Action, Assignment, Channel, Command, Expr, Process, ProcessKind};
 use crate::vocabulary::{Keyword, Symbol, TokenKind};
@@ -8,7 +8,7 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::rcheck::syntax as codes;
 use paramcheck_text::reading::operators::{Next, Start, operators};
 
-/// A process, as far as it goes.
+/// Parses the longest process that starts at `input`.
 pub(crate) fn process<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Process> {
     choice(input, names, 0)
 }
@@ -40,7 +40,7 @@ fn base<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a,
         TokenKind::Symbol(Symbol::LeftParen) => {
             let (rest, inner) = choice(input.advance(), names, depth + 1)?;
             let (rest, ()) = rest.close(start, Symbol::RightParen)?;
-            let kind = ProcessKind::Parenthesised(Box::new(inner));
+            let kind = ProcessKind::Parenthesized(Box::new(inner));
             Ok((rest, Process { span: rest.span_from(start), kind }))
         }
         TokenKind::Keyword(Keyword::Rep) => repetition(input, names, depth + 1),
@@ -48,7 +48,8 @@ fn base<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a,
     }
 }
 
-/// `rep P`. The published tool takes everything to its right; that is read as if it were in parentheses.
+/// Parses `rep P`. With `--as-rcheck`, the body extends as far to the right as possible, and gets parentheses
+/// in the tree.
 fn repetition<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResult<'a, Process> {
     let start = input.peek().span;
     let (rest, inner) = match input.language().as_rcheck {
@@ -57,7 +58,7 @@ fn repetition<'a>(input: Input<'a>, names: Names<'_>, depth: usize) -> ParseResu
             let (rest, inner) = choice(input.advance(), names, depth)?;
             match inner.kind {
                 ProcessKind::Choice(_) | ProcessKind::Sequence(_) => {
-                    (rest, Process { span: inner.span, kind: ProcessKind::Parenthesised(Box::new(inner)) })
+                    (rest, Process { span: inner.span, kind: ProcessKind::Parenthesized(Box::new(inner)) })
                 }
                 _ => (rest, inner),
             }
@@ -86,7 +87,7 @@ fn command<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Process> {
     Ok((rest, Process { span: rest.span_from(start), kind: ProcessKind::Command(Box::new(command)) }))
 }
 
-/// `{ψ}`, `<ψ>` in the article's syntax
+/// Parses `{ψ}`, or `<ψ>` in the article's syntax.
 fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Expr> {
     let span = input.peek().span;
     match input.kind() {
@@ -94,12 +95,12 @@ fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Expr> {
             if input.is_article() {
                 input.report_other_syntax(span, "`<`, and `>` behind the condition");
             }
-            let (rest, guard) = expression(input.advance(), Scope::new(Place::Plain, names))?;
+            let (rest, guard) = expression(input.advance(), Scope::new(Context::Plain, names))?;
             let (rest, ()) = rest.close(span, Symbol::RightBrace)?;
             Ok((rest, guard))
         }
         TokenKind::Symbol(Symbol::Less) => {
-            let (rest, guard) = expression(input.advance(), Scope::new(Place::ArticleGuard, names))?;
+            let (rest, guard) = expression(input.advance(), Scope::new(Context::ArticleGuard, names))?;
             if !rest.at(Symbol::Greater) {
                 return rest.fail(rest.unclosed(span, Symbol::Greater));
             }
@@ -128,11 +129,11 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
     let span = input.peek().span;
     match input.kind() {
         TokenKind::Keyword(Keyword::Get) => {
-            let (rest, whom) =
-                partner(input.advance(), |input| expression(input, Scope::new(Place::Plain, names)))?;
+            let (rest, provider) =
+                partner(input.advance(), |input| expression(input, Scope::new(Context::Plain, names)))?;
             let has_no_data = input.is_article() && rest.at(Symbol::LeftBracket);
             let (rest, data) = if has_no_data { (rest, Vec::new()) } else { data(rest, names)? };
-            Ok((rest, (Action::Get(whom), data)))
+            Ok((rest, (Action::Get(provider), data)))
         }
         TokenKind::Keyword(Keyword::Supply) => {
             let (rest, action) = partner(input.advance(), supply)?;
@@ -150,11 +151,11 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
             let channel = Channel { span, name };
             match rest.kind() {
                 TokenKind::Symbol(Symbol::Not) => {
-                    let (rest, guard) = expression(rest.advance(), Scope::new(Place::Plain, names))?;
+                    let (rest, guard) = expression(rest.advance(), Scope::new(Context::Plain, names))?;
                     let (rest, data) = data(rest, names)?;
                     Ok((rest, (Action::Send(channel, guard), data)))
                 }
-                TokenKind::Symbol(Symbol::Query) => {
+                TokenKind::Symbol(Symbol::QuestionMark) => {
                     Ok((rest.advance(), (Action::Receive(channel), Vec::new())))
                 }
                 _ => rest.expected("`!` or `?` behind the channel"),
@@ -164,7 +165,7 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
     }
 }
 
-/// `@(…)` after `GET` or `SUPPLY`. In the article's syntax the parentheses are optional.
+/// Parses `@(…)` after `GET` or `SUPPLY`. In the article's syntax, the parentheses are optional.
 fn partner<'a, T>(input: Input<'a>, inner: impl Fn(Input<'a>) -> ParseResult<'a, T>) -> ParseResult<'a, T> {
     let (rest, ()) = sign(input, Symbol::At, &[])?;
     if input.is_article() && !rest.at(Symbol::LeftParen) {
@@ -176,7 +177,7 @@ fn partner<'a, T>(input: Input<'a>, inner: impl Fn(Input<'a>) -> ParseResult<'a,
     Ok((rest, partner))
 }
 
-/// `any` or `myself`; in the article's syntax also `TRUE` or `SELF`.
+/// Parses `any` or `myself`. The article's syntax also allows `TRUE` and `SELF`.
 fn supply(input: Input<'_>) -> ParseResult<'_, Action> {
     let is_myself = match (input.word(), input.is_article()) {
         ("any", _) | ("TRUE" | "True" | "true", true) => false,
@@ -187,7 +188,7 @@ fn supply(input: Input<'_>) -> ParseResult<'_, Action> {
     Ok((input.advance(), Action::Supply { is_myself, span: input.peek().span }))
 }
 
-/// `(x := e, …)`
+/// Parses `(x := e, …)`.
 fn data<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignment>> {
     if !input.at(Symbol::LeftParen) {
         let message = format!("expected the data of the message in parentheses, found {}", input.found());
@@ -200,7 +201,7 @@ fn data<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignmen
     assignments(input, Symbol::RightParen, names)
 }
 
-/// `[x := e, …]`
+/// Parses `[x := e, …]`.
 fn update<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignment>> {
     if !input.at(Symbol::LeftBracket) {
         let message = format!("expected the assignments of the command in brackets, found {}", input.found());
@@ -222,7 +223,7 @@ fn assignments<'a>(input: Input<'a>, closing: Symbol, names: Names<'_>) -> Parse
     let (rest, all) = rest.list(Symbol::Comma, |input| {
         let (rest, name) = name(input, "a variable")?;
         let (rest, ()) = sign(rest, Symbol::Assign, &[Symbol::Equal, Symbol::ToLeft, Symbol::DoubleEqual])?;
-        let (rest, value) = expression(rest, Scope::new(Place::Plain, names))?;
+        let (rest, value) = expression(rest, Scope::new(Context::Plain, names))?;
         Ok((rest, Assignment { name, value }))
     })?;
     let (rest, ()) = rest.close(bracket, closing)?;

@@ -1,4 +1,4 @@
-//! Tests of the parser: how tightly things bind, both syntaxes, bounds.
+//! Tests of the parser: precedence, both syntaxes, and limits.
 
 use pretty_assertions::assert_eq;
 
@@ -8,10 +8,10 @@ use crate::print::print;
 const OURS: Options = Options { as_rcheck: false };
 
 fn codes(text: &str) -> Vec<&'static str> {
-    parse(text, OURS).diagnostics.iter().map(|one| one.code.id).collect()
+    parse(text, OURS).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
-/// A property with all its parentheses.
+/// Returns the tree of a property as text, without spans and parentheses.
 fn shown(formula: &str, head: &str) -> String {
     let text = format!("{head}SPEC {formula}");
     let parsed = parse(&text, OURS);
@@ -25,8 +25,8 @@ fn without_spans(text: &str) -> String {
         let end = at + shape[at..].find('}').unwrap();
         shape.replace_range(at..=end, "_");
     }
-    while let Some(at) = shape.find("Parenthesised(Expr { span: _, kind: ") {
-        let start = at + "Parenthesised(Expr { span: _, kind: ".len();
+    while let Some(at) = shape.find("Parenthesized(Expr { span: _, kind: ") {
+        let start = at + "Parenthesized(Expr { span: _, kind: ".len();
         let mut depth = 1;
         let length = shape[start..]
             .find(|letter| {
@@ -42,8 +42,8 @@ fn without_spans(text: &str) -> String {
 }
 
 #[track_caller]
-fn same(one: &str, other: &str) {
-    assert_eq!(shown(one, ""), shown(other, ""));
+fn same(text: &str, other: &str) {
+    assert_eq!(shown(text, ""), shown(other, ""));
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn operators_bind_as_usual() {
 }
 
 #[test]
-fn operators_before_their_operand_reach_to_the_end() {
+fn prefix_operators_extend_to_the_right() {
     same("G a -> b", "G (a -> b)");
     same("F a & F b", "F (a & (F b))");
     same("a & <<x>> b | c", "a & (<<x>> (b | c))");
@@ -65,9 +65,9 @@ fn operators_before_their_operand_reach_to_the_end() {
 }
 
 #[test]
-fn in_the_article_they_reach_over_the_next_comparison() {
+fn prefix_operators_take_one_comparison_in_the_article_syntax() {
     let head = "channels: c\n";
-    let same = |one: &str, other: &str| assert_eq!(shown(one, head), shown(other, head));
+    let same = |text: &str, other: &str| assert_eq!(shown(text, head), shown(other, head));
     same("G a = b & c", "(G (a = b)) & c");
     same("F <x> a = b -> c", "(F (<x> (a = b))) -> c");
     same("G [x] F <y> a", "G ([x] (F (<y> a)))");
@@ -75,15 +75,15 @@ fn in_the_article_they_reach_over_the_next_comparison() {
 }
 
 #[test]
-fn a_hyphen_behind_an_instance_names_a_variable() {
+fn a_hyphen_after_an_instance_forms_a_qualified_name() {
     let with = |spec: &str| {
         let text = format!("system = A(one, g(two, 1))\nSPEC {spec}");
         print(&parse(&text, OURS).file)
     };
     assert!(with("one-x - one-y < 2").ends_with("SPEC one-x - one-y < 2;\n"));
-    // This one is an argument.
+    // `two` is an argument, not an instance.
     assert!(with("two - x").ends_with("SPEC two - x;\n"));
-    // Without blanks an instance is meant, and lowering says that there is none.
+    // Without spaces, this is a qualified name. Lowering reports the unknown instance.
     assert!(with("two-x").ends_with("SPEC two-x;\n"));
     assert!(with("forall two : A . two - x").ends_with("SPEC forall two : A . two-x;\n"));
 }
@@ -92,9 +92,9 @@ fn a_hyphen_behind_an_instance_names_a_variable() {
 fn constructs_of_the_other_syntax_show_their_translation() {
     let translations = |text: &str| -> Vec<String> {
         let parsed = parse(text, OURS);
-        let help = parsed.diagnostics.iter().map(|one| {
-            assert_eq!(one.code.id, "E0911", "{text}");
-            let help = one.help.as_deref().unwrap_or("");
+        let help = parsed.diagnostics.iter().map(|diagnostic| {
+            assert_eq!(diagnostic.code.id, "E0911", "{text}");
+            let help = diagnostic.help.as_deref().unwrap_or("");
             help.split(';').next().unwrap_or("").trim_start_matches("write ").to_owned()
         });
         help.collect()
@@ -132,7 +132,7 @@ fn constructs_of_the_other_syntax_show_their_translation() {
 }
 
 #[test]
-fn what_is_nested_too_deep_is_rejected_and_no_less() {
+fn the_nesting_limit_is_exact() {
     let nested = |open: &str, inner: &str, close: &str, depth: usize| {
         format!("{}{inner}{}", open.repeat(depth), close.repeat(depth))
     };
@@ -159,7 +159,7 @@ fn what_is_nested_too_deep_is_rejected_and_no_less() {
 }
 
 #[test]
-fn long_texts_are_read() {
+fn long_texts_are_parsed() {
     let long = |part: &str, count: usize| vec![part; count].join("");
     assert_eq!(codes(&format!("SPEC a{}", long(" & a", 50_000))), [""; 0]);
     assert_eq!(codes(&format!("SPEC a{}", long(" + a", 50_000))), ["E0906"]);
@@ -173,7 +173,7 @@ fn long_texts_are_read() {
 }
 
 #[test]
-fn a_mistake_in_one_part_hides_none_in_the_next() {
+fn the_parser_recovers_after_each_part() {
     let text =
         "enum e {1}\nagent A local: x bool init: ) repeat: {x} c? [\nguard g( := 1\nsystem A(a)\nSPEC )";
     assert_eq!(codes(text).len(), 7, "{:#?}", parse(text, OURS).diagnostics);

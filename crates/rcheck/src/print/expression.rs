@@ -1,5 +1,5 @@
-//! Expressions: parentheses where operators bind otherwise, or where an operator before its operand would
-//! take what follows, or where standard LTL would read the text differently.
+//! Prints expressions. Parentheses are added where precedence requires them, where a prefix operator would
+//! absorb the following text, and where standard LTL would parse the text differently.
 
 use super::Printer;
 use crate::ast::{Expr, ExprKind, Level, Operator};
@@ -8,20 +8,19 @@ use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// How an expression stands in another one.
+/// The context of a subexpression.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Within {
-    /// How tightly it must bind.
+    /// The lowest precedence that needs no parentheses.
     least: Level,
-    /// How tightly the operator binds that comes next behind it, if there is one before the next bracket
-    /// closes.
+    /// The precedence of the operator that follows, if there is one before the next closing bracket.
     follows: Option<Level>,
     /// Whether a `>` would close a bracket.
     is_closed_by_greater: bool,
 }
 
 impl Within {
-    /// Alone.
+    /// Creates the context of an expression that is not an operand.
     pub(super) fn alone() -> Within {
         Within { least: Level::Iff, follows: None, is_closed_by_greater: false }
     }
@@ -52,7 +51,7 @@ impl Printer<'_> {
         }
     }
 
-    /// Without parentheses around it.
+    /// Prints `expr` without adding parentheses around it.
     fn bare(self, expr: &Expr, within: Within) -> Doc {
         let Span { start, .. } = expr.span;
         let operand = |inner: &Expr| self.expr(inner, Within { least: Level::Unary, ..within });
@@ -63,10 +62,10 @@ impl Printer<'_> {
             ExprKind::Property(name) => vec![self.text(format!("@{name}"), start)],
             ExprKind::Word(word) => vec![self.text(word.spelling(self.syntax), start)],
             ExprKind::Qualified(of, field) => {
-                vec![self.name(of), self.behind("-", of.span.end), self.name(field)]
+                vec![self.name(of), self.after("-", of.span.end), self.name(field)]
             }
-            ExprKind::Place(of) => {
-                // The published engine only knows the long spelling, so it is kept.
+            ExprKind::Location(of) => {
+                // The published engine accepts only the long spelling, so it is preserved.
                 let written = self.source.text.get(of.span.end..expr.span.end).unwrap_or_default();
                 let is_short = self.is_article() && !written.contains("automaton");
                 let state = if is_short { "-state" } else { "-automaton-state" };
@@ -90,7 +89,7 @@ impl Printer<'_> {
                 self.expr(body, Within::alone()),
                 self.last(")", expr.span),
             ],
-            ExprKind::Parenthesised(inner) => {
+            ExprKind::Parenthesized(inner) => {
                 let inside = self.expr(inner, Within::alone());
                 vec![self.text("(", start), Doc::Indented(vec![inside]), self.last(")", expr.span)]
             }
@@ -107,17 +106,18 @@ impl Printer<'_> {
         }
     }
 
-    /// The operand of a temporal prefix operator. Today's syntax would read `G a -> b` as `G (a -> b)` too, but a
-    /// reader would not.
+    /// Prints the operand of a temporal prefix operator. The current syntax parses `G a -> b` as `G (a -> b)`
+    /// anyway, but a reader would not.
     fn body(self, body: &Expr, within: Within) -> Doc {
         self.expr(body, Within { least: Level::Comparison, ..within })
     }
 
     fn call(self, span: Span, guard: &Ident, arguments: &[Expr]) -> Doc {
-        let all = arguments.iter().map(|one| (self.expr(one, Within::alone()), one.span)).collect();
+        let all =
+            arguments.iter().map(|argument| (self.expr(argument, Within::alone()), argument.span)).collect();
         let parts = vec![
             self.name(guard),
-            self.behind("(", guard.span.end),
+            self.after("(", guard.span.end),
             self.separated(all, ","),
             self.last(")", span),
         ];
@@ -126,7 +126,7 @@ impl Printer<'_> {
 
     fn chain(self, span: Span, first: &Expr, rest: &[(Operator, Expr)], within: Within) -> Doc {
         let level = rest.first().map_or(Level::Unary, |(operator, _)| operator.level());
-        // In standard LTL `<->` binds tighter than `->`.
+        // In standard LTL, `<->` binds tighter than `->`.
         let least = level.max(Level::Implies).tighter();
         let inner =
             |operand: &Expr, follows: Option<Level>| self.expr(operand, Within { least, follows, ..within });
@@ -147,10 +147,10 @@ impl Printer<'_> {
         self.group(parts, span).broken_if(is_broken)
     }
 
-    /// An operator, wherever it stands behind `end`; `==` and `&&` are written shorter.
+    /// Prints the operator that follows offset `end`. `==` and `&&` become `=` and `&`.
     fn operator(self, operator: Operator, end: usize) -> Doc {
         let spelling = operator.spelling();
-        let at = self.source.sign_behind(spelling, end);
+        let at = self.source.sign_after(spelling, end);
         Doc::Text(spelling.to_owned(), at)
     }
 
@@ -173,7 +173,7 @@ impl Printer<'_> {
             self.text(open, span.start),
             gap,
             inside,
-            self.behind(close, observation.span.end),
+            self.after(close, observation.span.end),
             Doc::Blank,
             self.body(body, within),
         ];
@@ -199,25 +199,25 @@ impl Printer<'_> {
             Doc::Blank,
             self.name(variable),
             Doc::Blank,
-            self.behind(":", variable.span.end),
+            self.after(":", variable.span.end),
             Doc::Blank,
         ];
         let mut end = variable.span.end;
         for (position, kind) in kinds.iter().enumerate() {
             if position > 0 {
-                parts.extend([Doc::Blank, self.behind("|", end), Doc::Blank]);
+                parts.extend([Doc::Blank, self.after("|", end), Doc::Blank]);
             }
             parts.push(self.name(kind));
             end = kind.span.end;
         }
-        parts.extend([Doc::Blank, self.behind(".", end), Doc::Line]);
+        parts.extend([Doc::Blank, self.after(".", end), Doc::Line]);
         parts.push(self.expr(body, Within::alone()));
         let is_broken = self.ends_line(end, body.span.start);
         self.group(vec![Doc::Indented(parts)], span).broken_if(is_broken)
     }
 }
 
-/// Whether an opening `<` or `[` and the first sign of an expression would be read as one.
+/// Whether an opening `<` or `[` would merge with the first symbol of `expr` into one token.
 pub(super) fn begins_with_sign(expr: &Expr, open: &str) -> bool {
     match &expr.kind {
         ExprKind::Negative(_) => open == "<",

@@ -1,4 +1,4 @@
-//! Parts of files and agents, in the order of the source.
+//! Prints top-level items and the parts of agents, in source order.
 
 use super::Printer;
 use super::expression::Within;
@@ -7,7 +7,7 @@ use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
-/// Parts of a file of one group stand together.
+/// Returns the group of an item. Blank lines separate different groups, and consecutive agents.
 fn group_of(item: &Item) -> usize {
     match item.kind {
         ItemKind::Channels(_) | ItemKind::Enum(..) => 0,
@@ -44,7 +44,7 @@ impl Printer<'_> {
                 Doc::Blank,
                 self.name(name),
                 Doc::Blank,
-                self.behind("{", name.span.end),
+                self.after("{", name.span.end),
                 Doc::Indented(vec![self.names(cases)]),
                 self.last("}", item.span),
             ],
@@ -60,19 +60,19 @@ impl Printer<'_> {
                 self.text("SPEC", start),
                 Doc::Blank,
                 Doc::Indented(vec![self.expr(formula, Within::alone())]),
-                self.behind(";", formula.span.end),
+                self.after(";", formula.span.end),
             ],
         };
         self.group(parts, item.span)
     }
 
-    /// A word with a colon, and what it is about.
+    /// Prints a heading and its contents.
     fn headed(self, head: &str, span: Span, inside: Doc) -> Doc {
         let parts = vec![self.text(head, span.start), Doc::Blank, Doc::Indented(vec![inside])];
         self.group(parts, span)
     }
 
-    /// A heading and its declarations, if any.
+    /// Prints a heading and its declarations, if any.
     fn section(self, head: &str, span: Span, all: &[Declaration]) -> Doc {
         if all.is_empty() {
             return self.text(head, span.start);
@@ -97,7 +97,7 @@ impl Printer<'_> {
             let parts = vec![
                 self.name(name),
                 Doc::Blank,
-                self.behind(":", name.span.end),
+                self.after(":", name.span.end),
                 Doc::Blank,
                 self.text(ty, span.start),
             ];
@@ -114,13 +114,13 @@ impl Printer<'_> {
             self.text("guard", span.start),
             Doc::Blank,
             self.name(name),
-            self.behind("(", name.span.end),
+            self.after("(", name.span.end),
             Doc::Indented(vec![self.declarations(parameters)]),
-            self.behind(")", end),
+            self.after(")", end),
             Doc::Blank,
-            self.behind(":=", end),
+            self.after(":=", end),
             Doc::Indented(vec![Doc::Line, self.expr(body, Within::alone())]),
-            self.behind(";", body.span.end),
+            self.after(";", body.span.end),
         ];
         self.group(parts, span).broken_if(self.ends_line(end, body.span.start))
     }
@@ -147,7 +147,7 @@ impl Printer<'_> {
                 for (variable, value) in all {
                     inside.push(if all.len() == 1 { Doc::Line } else { Doc::Hard });
                     inside.push(self.name(variable));
-                    inside.extend([Doc::Blank, self.behind("<-", variable.span.end), Doc::Blank]);
+                    inside.extend([Doc::Blank, self.after("<-", variable.span.end), Doc::Blank]);
                     inside.push(self.expr(value, Within::alone()));
                 }
                 let first = all.first().map_or(part.span.start, |(variable, _)| variable.span.start);
@@ -156,7 +156,7 @@ impl Printer<'_> {
                 self.group(parts, part.span).broken_if(is_broken)
             }
             PartKind::Repeat(process) => {
-                // A comment makes a line end here, if it stands alone.
+                // A comment after `repeat:` also moves the process to a new line.
                 let is_broken = self.ends_line(part.span.start, process.span.start)
                     || self.source.has_comment(part.span.start, process.span.start);
                 let inside = match is_broken {
@@ -179,7 +179,7 @@ impl Printer<'_> {
         let parts = vec![
             self.text("system", span.start),
             Doc::Blank,
-            self.behind("=", span.start.saturating_add("system".len())),
+            self.after("=", span.start.saturating_add("system".len())),
             Doc::Blank,
             Doc::Indented(inside),
         ];
@@ -190,9 +190,9 @@ impl Printer<'_> {
         let Instance { span, agent, name, init } = instance;
         let parts = vec![
             self.name(agent),
-            self.behind("(", agent.span.end),
+            self.after("(", agent.span.end),
             self.name(name),
-            self.behind(",", name.span.end),
+            self.after(",", name.span.end),
             Doc::Blank,
             self.expr(init, Within::alone()),
             self.last(")", *span),

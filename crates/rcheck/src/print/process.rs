@@ -1,4 +1,4 @@
-//! What agents do.
+//! Prints processes and commands.
 
 use super::Printer;
 use super::expression::{Within, begins_with_sign};
@@ -6,7 +6,7 @@ use crate::ast::{Action, Assignment, Channel, Command, Expr, ExprKind, Process, 
 use paramcheck_text::document::{Doc, Print};
 use paramcheck_text::source::Span;
 
-/// How tightly a process binds.
+/// The precedence of a process, from lowest to highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Strength {
     Choice,
@@ -29,7 +29,7 @@ impl Printer<'_> {
 
     fn within(self, process: &Process, least: Strength) -> Doc {
         if strength(process) < least {
-            return self.parenthesised(process.span, Doc::plain("("), process, Doc::plain(")"));
+            return self.parenthesized(process.span, Doc::plain("("), process, Doc::plain(")"));
         }
         match &process.kind {
             ProcessKind::Choice(all) => self.joined(process.span, all, "+", Strength::Sequence),
@@ -42,22 +42,22 @@ impl Printer<'_> {
                 ];
                 self.group(parts, process.span)
             }
-            ProcessKind::Parenthesised(inner) => {
+            ProcessKind::Parenthesized(inner) => {
                 let (open, close) = (self.text("(", process.span.start), self.last(")", process.span));
-                self.parenthesised(process.span, open, inner, close)
+                self.parenthesized(process.span, open, inner, close)
             }
             ProcessKind::Command(command) => self.command(process.span, command),
         }
     }
 
-    fn parenthesised(self, span: Span, open: Doc, inner: &Process, close: Doc) -> Doc {
+    fn parenthesized(self, span: Span, open: Doc, inner: &Process, close: Doc) -> Doc {
         let is_broken =
             self.ends_line(span.start, inner.span.start) || self.ends_line(inner.span.end, span.end);
         let inside = Doc::Indented(vec![Doc::Soft, self.within(inner, Strength::Choice)]);
         self.group(vec![open, inside, Doc::Soft, close], span).broken_if(is_broken)
     }
 
-    /// `a; b` and `a + b`: the sign ends a line, or begins one.
+    /// Prints `a; b` or `a + b`. At a line break, `;` ends the line and `+` starts the next.
     fn joined(self, span: Span, all: &[Process], sign: &str, least: Strength) -> Doc {
         let parts = all.iter().map(|process| (self.within(process, least), process.span)).collect();
         let (parts, is_broken) = match least {
@@ -70,12 +70,12 @@ impl Printer<'_> {
     fn command(self, span: Span, command: &Command) -> Doc {
         let mut parts = Vec::new();
         if let Some(label) = &command.label {
-            parts.extend([self.name(label), self.behind(":", label.span.end), Doc::Blank]);
+            parts.extend([self.name(label), self.after(":", label.span.end), Doc::Blank]);
         }
         self.guard(&mut parts, &command.guard);
         parts.push(Doc::Blank);
         let end = command.guard.span.end;
-        // Brackets are found from the end of the command backwards.
+        // Locate the brackets backward from the end of the command.
         let (update, at) =
             self.assignments("[", self.last("]", span), &command.update, span.end.saturating_sub(1));
         let data = |parts: &mut Vec<Doc>| {
@@ -86,32 +86,36 @@ impl Printer<'_> {
         };
         match &command.action {
             Action::Send(channel, to) => {
-                parts.extend([self.channel(channel), self.behind("!", channel.span.end), Doc::Blank]);
+                parts.extend([self.channel(channel), self.after("!", channel.span.end), Doc::Blank]);
                 parts.push(self.expr(to, Within::alone()));
-                if !matches!(to.kind, ExprKind::Parenthesised(_) | ExprKind::Call(..)) {
+                if !matches!(to.kind, ExprKind::Parenthesized(_) | ExprKind::Call(..)) {
                     parts.push(Doc::Blank);
                 }
                 data(&mut parts);
             }
             Action::Receive(channel) => {
-                parts.extend([self.channel(channel), self.behind("?", channel.span.end), Doc::Blank]);
+                parts.extend([self.channel(channel), self.after("?", channel.span.end), Doc::Blank]);
             }
-            Action::Get(whom) => {
-                parts.extend([self.behind("GET", end), Doc::plain("@("), self.expr(whom, Within::alone())]);
-                let mut behind = Vec::new();
-                let at = data(&mut behind);
+            Action::Get(provider) => {
+                parts.extend([
+                    self.after("GET", end),
+                    Doc::plain("@("),
+                    self.expr(provider, Within::alone()),
+                ]);
+                let mut after = Vec::new();
+                let at = data(&mut after);
                 parts.push(self.before(")", at));
-                parts.append(&mut behind);
+                parts.append(&mut after);
             }
             Action::Supply { is_myself, span } if self.is_article() => {
-                parts.extend([self.behind("SUPPLY", end), Doc::plain("@")]);
+                parts.extend([self.after("SUPPLY", end), Doc::plain("@")]);
                 parts.push(self.text(if *is_myself { "SELF" } else { "TRUE" }, span.start));
                 data(&mut parts);
             }
             Action::Supply { is_myself, span } => {
-                parts.extend([self.behind("SUPPLY", end), Doc::plain("@(")]);
+                parts.extend([self.after("SUPPLY", end), Doc::plain("@(")]);
                 parts.push(self.text(if *is_myself { "myself" } else { "any" }, span.start));
-                parts.push(self.behind(")", span.end));
+                parts.push(self.after(")", span.end));
                 data(&mut parts);
             }
         }
@@ -119,7 +123,7 @@ impl Printer<'_> {
         self.group(vec![Doc::Indented(parts)], span)
     }
 
-    /// `{ψ}`, `<ψ>`
+    /// Appends `{ψ}`, or `<ψ>` in the article's syntax.
     fn guard(self, parts: &mut Vec<Doc>, guard: &Expr) {
         let inside = self.expr(guard, Within::alone());
         let (open, close) = if self.is_article() { ("<", ">") } else { ("{", "}") };
@@ -127,10 +131,10 @@ impl Printer<'_> {
         if self.is_article() && begins_with_sign(guard, open) {
             parts.push(Doc::Blank);
         }
-        parts.extend([inside, self.behind(close, guard.span.end)]);
+        parts.extend([inside, self.after(close, guard.span.end)]);
     }
 
-    /// The bracket that precedes offset `end` in the source, and its offset.
+    /// Prints the bracket that precedes offset `end` in the source. Also returns its offset.
     fn bracket_before(self, bracket: &str, end: usize) -> (Doc, usize) {
         (self.before(bracket, end), self.source.word_before(bracket, end).unwrap_or(end))
     }
@@ -139,7 +143,8 @@ impl Printer<'_> {
         self.text(channel.name.as_deref().unwrap_or("*"), channel.span.start)
     }
 
-    /// Assignments in brackets, the closing one of which stands at `end`, and where the opening one stands.
+    /// Prints bracketed assignments whose closing bracket is at offset `end`. Also returns the offset of the
+    /// opening bracket.
     fn assignments(self, open: &str, close: Doc, all: &[Assignment], end: usize) -> (Vec<Doc>, usize) {
         let start = all.first().map_or(end, |first| first.name.span.start);
         let (open, at) = self.bracket_before(open, start);
@@ -148,7 +153,7 @@ impl Printer<'_> {
             let parts = vec![
                 self.name(name),
                 Doc::Blank,
-                self.behind(":=", name.span.end),
+                self.after(":=", name.span.end),
                 Doc::Blank,
                 self.expr(value, Within::alone()),
             ];

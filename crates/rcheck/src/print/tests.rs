@@ -1,4 +1,4 @@
-//! Tests of printer and formatter, and of the parser by them: random trees and texts, the corpus.
+//! Round-trip tests of the printer, formatter and parser, on random trees, random texts and the corpus.
 
 mod random;
 
@@ -17,7 +17,7 @@ use random::Random;
 
 const OURS: Options = Options { as_rcheck: false };
 
-/// The texts of the corpus.
+/// Returns the texts of the corpus.
 fn corpus() -> Vec<String> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/cases/rcheck");
     let mut texts = Vec::new();
@@ -31,7 +31,7 @@ fn corpus() -> Vec<String> {
     texts
 }
 
-/// A tree as text, without places.
+/// Returns the debug representation of a tree, without spans.
 fn shape(file: &File) -> String {
     let text = format!("{file:?}");
     let mut shape = String::new();
@@ -44,9 +44,9 @@ fn shape(file: &File) -> String {
     shape + rest
 }
 
-/// The shape of a tree without its parentheses.
+/// Like [`shape`], but also omits parentheses.
 fn bare_shape(file: &File) -> String {
-    const OPEN: &str = "Parenthesised(";
+    const OPEN: &str = "Parenthesized(";
     let mut text = shape(file);
     while let Some(at) = text.rfind(OPEN) {
         let inside = at + OPEN.len();
@@ -65,7 +65,7 @@ fn bare_shape(file: &File) -> String {
 }
 
 #[test]
-fn random_trees_are_read_as_they_were_printed() {
+fn random_trees_survive_a_round_trip() {
     for seed in 0..150 {
         let file = Random::new(seed).file();
         let text = print(&file);
@@ -73,9 +73,9 @@ fn random_trees_are_read_as_they_were_printed() {
         assert_eq!(parsed.diagnostics, [], "seed {seed}: {text}");
         assert_eq!(bare_shape(&parsed.file), bare_shape(&file), "seed {seed}: {text}");
         assert_eq!(print(&parsed.file), text, "seed {seed}");
-        // What has its parentheses gets no others.
+        // A tree that has all necessary parentheses gets no new ones.
         assert_eq!(shape(&parse(&print(&parsed.file), OURS).file), shape(&parsed.file), "seed {seed}");
-        // The canonical text has one form.
+        // Formatting does not change canonical text.
         assert_eq!(format(&text, OURS).unwrap(), text, "seed {seed}");
         if file.syntax == Syntax::Article {
             let today = format_to_today(&text, OURS).unwrap();
@@ -86,7 +86,7 @@ fn random_trees_are_read_as_they_were_printed() {
     }
 }
 
-/// Checks that a text keeps its tree and its comments when it is formatted.
+/// Checks that formatting preserves the tree and the comments of `text`. Returns whether `text` parses.
 #[track_caller]
 fn check_format(text: &str) -> bool {
     let Ok(formatted) = format(text, OURS) else { return false };
@@ -107,12 +107,12 @@ fn check_format(text: &str) -> bool {
 
 #[test]
 fn models_keep_tree_and_comments() {
-    // That of mixed syntaxes can't be read.
+    // The model that mixes the two syntaxes does not parse.
     assert_eq!(corpus().iter().filter(|text| check_format(text)).count(), 25 - 1);
 }
 
 #[test]
-fn comments_may_stand_anywhere() {
+fn comments_may_appear_anywhere() {
     let mut checked = 0;
     for (number, text) in corpus().iter().enumerate() {
         for round in 0..4 {
@@ -137,7 +137,7 @@ fn comments_may_stand_anywhere() {
 }
 
 #[test]
-fn a_comment_before_what_repeats_keeps_its_place() {
+fn a_comment_after_repeat_is_preserved() {
     for comment in ["/* note */", "// note\n", "/* two\n lines */"] {
         for what in [
             "( a: {true} *! (true)()[] )",
@@ -152,7 +152,7 @@ fn a_comment_before_what_repeats_keeps_its_place() {
 }
 
 #[test]
-fn any_words_are_read() {
+fn random_token_sequences_are_handled() {
     let words: Vec<String> = corpus().iter().flat_map(|text| random::tokens(text)).collect();
     let mut readable = 0;
     for seed in 0..600 {
@@ -166,7 +166,7 @@ fn any_words_are_read() {
 }
 
 #[test]
-fn damaged_models_are_read() {
+fn mutated_models_are_handled() {
     let texts = corpus();
     let words: Vec<String> = texts.iter().flat_map(|text| random::tokens(text)).collect();
     let mut readable = 0;
@@ -183,7 +183,7 @@ fn damaged_models_are_read() {
         let is_readable = check_format(&text);
         readable += usize::from(is_readable);
         assert_eq!(is_readable, parse(&text, OURS).diagnostics.is_empty());
-        // Whatever it is, it has a meaning or a message.
+        // Every text yields a system or an error.
         let loaded = crate::load(&text, OURS);
         assert!(loaded.system.is_some() || loaded.diagnostics.iter().any(Diagnostic::is_error), "{text}");
     }
@@ -191,7 +191,7 @@ fn damaged_models_are_read() {
 }
 
 #[test]
-fn the_articles_syntax_becomes_todays() {
+fn the_article_syntax_converts_to_the_current_syntax() {
     let text = "channels: c, d\nguard g(c : channel) := channel == c && TRUE;\nagent A local: x : bool\n\
                 repeat: (<x> c! g(d)()[]; <!x> *? []; // last\n b: <TRUE> d? [x := FALSE])\n\
                 system = A(i, TRUE) | A(j, FALSE)\nLTOL G [sender = i & !(channel = d)] i-x & F i-state = 1";
@@ -203,7 +203,7 @@ fn the_articles_syntax_becomes_todays() {
 }
 
 #[test]
-fn what_the_tool_reads_is_written_with_parentheses() {
+fn the_published_grouping_is_printed_with_parentheses() {
     let text = "SPEC a | b & c -> d -> e U f;\nagent A repeat: ( rep a: {true} *? [] + b: {true} *? [] )";
     let read = format(text, Options { as_rcheck: true }).unwrap();
     assert!(read.starts_with("SPEC (((a | b) & c -> d) -> e) U f;\n"), "{read}");

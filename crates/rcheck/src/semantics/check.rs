@@ -1,4 +1,4 @@
-//! Decides a property on all states of a system, with the textbook checker of the crate `reference`.
+//! Decides a property on the full state space, with the textbook checker of the crate `reference`.
 //!
 //! No run continues through a state with a runtime error, and no property holds if there is such a state.
 
@@ -17,7 +17,7 @@ use crate::model::{Spec, System};
 
 pub use paramcheck_temporal::system::Fairness;
 
-/// The number of atoms whose evaluation is one unit of work.
+/// The number of atom evaluations that count as one unit of work.
 const ATOMS_PER_UNIT: usize = 4;
 
 /// The result of [`check`].
@@ -25,15 +25,16 @@ const ATOMS_PER_UNIT: usize = 4;
 pub enum CheckResult {
     /// Every fair run satisfies the property.
     Holds,
-    /// This fair run does not. It consists of numbers of states and indices of their transitions.
+    /// This fair run violates the property. It consists of state indices and the indices of their
+    /// transitions.
     Violated(Run<usize, usize>),
     /// No run violates the property, but the model has a runtime error.
     Fault,
-    /// A limit was reached, or a condition or an observation has no value.
+    /// A limit was reached, or a condition or an observation could not be evaluated.
     Unknown(&'static str),
 }
 
-/// Decides a property of an explored system. The units of fairness are the instances.
+/// Decides a property of an explored system. Fairness applies to each instance.
 pub fn check(system: &System, space: &Space, spec: &Spec, fairness: Fairness) -> CheckResult {
     check_within(system, space, spec, fairness, &Budget::unlimited())
 }
@@ -73,7 +74,7 @@ fn decide(
         {
             _ if space.faulty.contains(&number) => kripke.add_state(alphabet.empty(), [], Extent::Partial),
             Ok((letter, steps)) => kripke.add_state(letter, steps, Extent::Complete),
-            // A missing value matters only if the search gets here.
+            // The evaluation error matters only if the search reaches this state.
             Err(error) => {
                 errors.push((number, error));
                 kripke.add_state(alphabet.empty(), [], Extent::Unexplored);

@@ -1,24 +1,24 @@
-//! The values of terms.
+//! Evaluates terms.
 
 use crate::model::{Arithmetic, Comparison, Term};
 
-/// Why a term has no value.
+/// The reason why a term has no value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoValue {
-    /// It is about something that is not there, such as what a message lacks.
+    /// The term mentions a value that is absent, such as a variable that the message lacks.
     Missing,
-    /// It divides by zero.
+    /// A division by zero.
     DivisionByZero,
-    /// It is too large a number.
+    /// A result does not fit in 64 bits.
     Overflow,
     /// A property variable would have a value outside its type.
     OutOfRange,
-    /// It speaks of too many values.
+    /// A quantifier ranges over too many values.
     TooMany,
 }
 
 impl NoValue {
-    /// What is wrong.
+    /// Describes the error.
     pub fn message(self) -> &'static str {
         match self {
             NoValue::Missing => "a value is missing",
@@ -30,11 +30,11 @@ impl NoValue {
     }
 }
 
-/// The value of a term whose atoms have these. Conditions are 0 or 1; of a conjunction, operands behind a
-/// false one have no influence. The recursion is bounded by the height of terms.
+/// Evaluates `term`, calling `atom` for the values of its atoms. Booleans are 0 or 1, and `&`, `|` and `->`
+/// short-circuit. The height of the term bounds the recursion.
 ///
 /// # Errors
-/// That there is none.
+/// An atom has no value, or an operation overflows or divides by zero.
 pub fn evaluate<A: Copy>(
     term: &Term<A>,
     atom: &mut dyn FnMut(A) -> Result<i64, NoValue>,
@@ -45,16 +45,16 @@ pub fn evaluate<A: Copy>(
         Term::Not(inner) => 1 - evaluate(inner, atom)?,
         Term::Negative(inner) => evaluate(inner, atom)?.checked_neg().ok_or(NoValue::Overflow)?,
         Term::All(all) => {
-            for one in all {
-                if evaluate(one, atom)? == 0 {
+            for operand in all {
+                if evaluate(operand, atom)? == 0 {
                     return Ok(0);
                 }
             }
             1
         }
         Term::Any(all) => {
-            for one in all {
-                if evaluate(one, atom)? != 0 {
+            for operand in all {
+                if evaluate(operand, atom)? != 0 {
                     return Ok(1);
                 }
             }

@@ -1,4 +1,4 @@
-//! All states of a small system, breadth first.
+//! Builds the state space of a small system by breadth-first search.
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
@@ -10,13 +10,13 @@ use super::step::{Fault, Halt, MAX_FEW_VALUES, Message, State, steps_within};
 use crate::model::System;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// All states, and the steps between them.
+/// The reachable states and the steps between them.
 #[derive(Clone, Debug)]
 pub struct Space {
     graph: Graph<State, Message>,
-    /// The first state that shows an error of the model. What would follow such a state is not explored.
+    /// The first state with a runtime error, and that error. The successors of such states are not explored.
     pub fault: Option<(usize, Fault)>,
-    /// The states that show one.
+    /// All states with a runtime error.
     pub faulty: BTreeSet<usize>,
 }
 
@@ -28,23 +28,23 @@ impl Deref for Space {
     }
 }
 
-/// Why a space is not complete.
+/// The reason why the state space is incomplete.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Incomplete {
-    /// There are more states than may be.
+    /// The state limit was exceeded.
     TooManyStates,
     /// A message could be received in too many ways.
     TooManySteps,
-    /// The initial states are not known.
+    /// The initial states could not be computed.
     Initial(NoStart),
-    /// A limit of the run.
+    /// The budget is exhausted.
     Stopped(Stop),
 }
 
-/// Explores a system that has at most so many states.
+/// Explores a system with at most `max_states` states.
 ///
 /// # Errors
-/// Why it could not be explored completely.
+/// The reason why the exploration is incomplete.
 pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Space, Incomplete> {
     let initial = initial_states(system, budget).map_err(Incomplete::Initial)?;
     if initial.len() > max_states {
@@ -72,7 +72,7 @@ pub fn explore(system: &System, max_states: usize, budget: &Budget) -> Result<Sp
 }
 
 impl Space {
-    /// How many pairs of states have a step from the one to the other.
+    /// Returns the number of pairs of states that are connected by a step.
     pub fn transitions(&self) -> usize {
         let targets = |steps: &Vec<(Message, usize)>| {
             steps.iter().map(|(_, target)| *target).collect::<BTreeSet<_>>().len()
@@ -80,7 +80,7 @@ impl Space {
         self.graph.transitions.iter().map(targets).sum()
     }
 
-    /// The states without a step.
+    /// Returns the states that have neither a step nor a runtime error.
     pub fn deadlocks(&self) -> Vec<usize> {
         let is_stuck =
             |state: &usize| self.graph.transitions[*state].is_empty() && !self.faulty.contains(state);

@@ -1,6 +1,7 @@
-//! The states to begin with: all values of the locals that satisfy the conditions.
+//! Enumerates the initial states: all values of the locals that satisfy the initial conditions.
 //!
-//! Per instance, variable by variable; a conjunct is looked at as soon as all that it mentions has a value.
+//! Each instance is handled by a backtracking search over its variables. A conjunct is evaluated as soon as
+//! all its variables have values.
 
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
@@ -9,18 +10,19 @@ use super::evaluate::{NoValue, evaluate};
 use super::step::State;
 use crate::model::{Atom, Expr, InstanceId, System, Term};
 
-/// The most values of the locals of one instance that are tried, and the most initial states.
+/// The maximum number of values to try for the locals of one instance, and the maximum number of initial
+/// states.
 pub const MAX_INITIAL: usize = 1_000_000;
 
-/// The number of values that are tried between two checks of the budget.
+/// The number of values tried between two budget checks.
 const TRIES_PER_CHECK: usize = 1 << 10;
 
-/// The reason why the initial states of a system are not known.
+/// The reason why the initial states could not be computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoStart {
-    /// There are too many, or too many values to try for them.
+    /// There are too many initial states, or too many values to try.
     TooManyInitial,
-    /// A condition on them has no value.
+    /// An initial condition of this instance could not be evaluated.
     NoValue(InstanceId, NoValue),
     /// The budget is exhausted.
     Stopped(Stop),
@@ -29,21 +31,21 @@ pub enum NoStart {
 /// The limits of a search for initial values.
 #[derive(Clone, Copy, Debug)]
 pub struct Quota {
-    /// The search ends when it has found this many.
+    /// The number of solutions after which the search stops.
     pub wanted: usize,
-    /// The maximum number of values that it tries.
+    /// The maximum number of values to try.
     pub tries: usize,
 }
 
 impl Quota {
-    /// All initial values, if [`MAX_INITIAL`] tries suffice.
+    /// The quota that finds all initial values, if [`MAX_INITIAL`] tries suffice.
     pub const ALL: Quota = Quota { wanted: usize::MAX, tries: MAX_INITIAL };
 }
 
-/// The initial values of the locals of an instance.
+/// Returns the initial valuations of the locals of an instance.
 ///
 /// # Errors
-/// More would have to be tried, or a condition has no value.
+/// The search exceeds `quota.tries`, or a condition cannot be evaluated.
 pub fn initial_values(system: &System, id: InstanceId, quota: Quota) -> Result<Vec<Vec<i64>>, NoStart> {
     search(system, id, &system.instances[id].bounds, quota, &Budget::unlimited())
 }
@@ -60,7 +62,7 @@ fn search(
     let mut conjuncts = Vec::new();
     conjuncts_of(&system.agents[instance.agent].init, &mut conjuncts);
     conjuncts_of(&instance.init, &mut conjuncts);
-    // Per variable what can be looked at once it has a value; the first place is for what mentions none.
+    // `ready[n]` contains the conjuncts that can be evaluated once the first `n` variables have values.
     let mut ready: Vec<Vec<&Expr>> = vec![Vec::new(); instance.bounds.len() + 1];
     for conjunct in conjuncts {
         let mentioned = conjunct
@@ -75,11 +77,11 @@ fn search(
 fn conjuncts_of<'a>(expr: &'a Expr, found: &mut Vec<&'a Expr>) {
     match expr {
         Term::All(all) => {
-            for one in all {
-                conjuncts_of(one, found);
+            for operand in all {
+                conjuncts_of(operand, found);
             }
         }
-        one => found.push(one),
+        conjunct => found.push(conjunct),
     }
 }
 
@@ -95,13 +97,13 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Finds all that are wanted. Without recursion: there may be very many variables.
+    /// Runs the search. It is iterative, because there may be very many variables.
     fn run(&mut self) -> Result<(), NoStart> {
         if !self.holds()? {
             return Ok(());
         }
         loop {
-            // Down, by the least value of the next variable.
+            // Descend: try the smallest value of the next variable.
             let mut candidate = match self.bounds.get(self.values.len()) {
                 Some((low, _)) => Some(*low),
                 None => {
@@ -112,7 +114,7 @@ impl Search<'_> {
                     None
                 }
             };
-            // Forward, by the next value of the last variable that has one.
+            // Advance: try the next value of the last variable that has values left.
             loop {
                 let Some(value) = candidate else {
                     let Some(last) = self.values.pop() else { return Ok(()) };
@@ -141,7 +143,7 @@ impl Search<'_> {
         }
     }
 
-    /// Whether what can be looked at now holds.
+    /// Whether the conjuncts that have just become ready hold.
     fn holds(&self) -> Result<bool, NoStart> {
         let Some(conjuncts) = self.ready.get(self.values.len()) else { return Ok(true) };
         for conjunct in conjuncts {
@@ -150,7 +152,7 @@ impl Search<'_> {
                 Atom::Myself => Ok(i64::from(self.id.number())),
                 Atom::Message(_) | Atom::Property(_) | Atom::Channel => Err(NoValue::Missing),
             };
-            if evaluate(conjunct, &mut atom).map_err(|why| NoStart::NoValue(self.id, why))? == 0 {
+            if evaluate(conjunct, &mut atom).map_err(|reason| NoStart::NoValue(self.id, reason))? == 0 {
                 return Ok(false);
             }
         }
@@ -177,8 +179,8 @@ pub fn is_initial(system: &System, state: &State) -> bool {
         && system.instances.indices().zip(&state.locals).all(begins)
 }
 
-/// The initial states of a system: all combinations of the initial values of its instances. A state is built only
-/// when it is asked for.
+/// The initial states of a system: all combinations of the initial values of its instances. States are built
+/// on demand.
 #[derive(Clone, Debug)]
 pub struct InitialStates {
     values: IndexVec<InstanceId, Vec<Vec<i64>>>,
@@ -186,12 +188,12 @@ pub struct InitialStates {
 }
 
 impl InitialStates {
-    /// Returns their number, which is at most [`MAX_INITIAL`].
+    /// Returns the number of states, which is at most [`MAX_INITIAL`].
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether there is none.
+    /// Whether there is no initial state.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
@@ -201,12 +203,12 @@ impl InitialStates {
         &self.values[id]
     }
 
-    /// Returns the state of this number, from 0. The last instance varies fastest.
+    /// Returns the state with the zero-based index `number`. The last instance varies fastest.
     pub fn get(&self, number: usize) -> Option<State> {
         (number < self.len).then(|| self.nth(number))
     }
 
-    /// Returns all states, in the order of their numbers.
+    /// Returns all states, in index order.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = State> + '_ {
         (0..self.len).map(|number| self.nth(number))
     }
@@ -225,7 +227,7 @@ impl InitialStates {
 /// Computes the initial states.
 ///
 /// # Errors
-/// There are more than [`MAX_INITIAL`], a condition has no value, or the budget is exhausted.
+/// There are more than [`MAX_INITIAL`], a condition cannot be evaluated, or the budget is exhausted.
 pub fn initial_states(system: &System, budget: &Budget) -> Result<InitialStates, NoStart> {
     let mut states = InitialStates { values: IndexVec::new(), len: 1 };
     for (id, instance) in system.instances.enumerate() {

@@ -1,4 +1,4 @@
-//! Whether a message satisfies an observation.
+//! Evaluates observations on messages.
 
 use super::evaluate::{NoValue, evaluate};
 use super::step::{Message, State, property};
@@ -6,45 +6,46 @@ use crate::model::{Action, Atom, Expr, MessageAtom, Observation, PropertyId, Sys
 use itertools::Itertools;
 use paramcheck_text::index::Idx;
 
-/// The most values of all property variables together that are gone through.
+/// The maximum number of valuations of the property variables that a quantifier enumerates.
 pub const MAX_ASSIGNMENTS: u64 = 1_000_000;
 
-/// What a message is held against: the system, and the state in which it is sent.
+/// The context in which an observation is evaluated.
 #[derive(Clone, Copy)]
 pub struct Environment<'a> {
     /// The system.
     pub system: &'a System,
-    /// The state.
+    /// The state in which the message is sent.
     pub state: &'a State,
     /// The message.
     pub message: &'a Message,
 }
 
 impl<'a> Environment<'a> {
-    /// Whether the message satisfies the observation.
+    /// Whether the message satisfies `observation`.
     ///
     /// # Errors
-    /// A computation without a value, or too many values of property variables.
+    /// A runtime error occurs, or the property variables have too many valuations.
     pub fn satisfies(self, observation: &Observation) -> Result<bool, NoValue> {
         self.holds(observation, None)
     }
 
-    /// `properties` has the values of the property variables within a quantifier over them.
+    /// Evaluates `observation`. Inside a quantifier, `properties` contains the values of the property
+    /// variables.
     fn holds(self, observation: &Observation, properties: Option<&[Option<i64>]>) -> Result<bool, NoValue> {
         Ok(match observation {
             Observation::Truth(truth) => *truth,
             Observation::Not(inner) => !self.holds(inner, properties)?,
             Observation::All(all) => {
-                for one in all {
-                    if !self.holds(one, properties)? {
+                for operand in all {
+                    if !self.holds(operand, properties)? {
                         return Ok(false);
                     }
                 }
                 true
             }
             Observation::Any(all) => {
-                for one in all {
-                    if self.holds(one, properties)? {
+                for operand in all {
+                    if self.holds(operand, properties)? {
                         return Ok(true);
                     }
                 }
@@ -58,7 +59,8 @@ impl<'a> Environment<'a> {
         })
     }
 
-    /// An atom is false if the message lacks something that it is about, even where that would not matter.
+    /// Evaluates an atom. It is false if the message lacks any value that it mentions, even if that value
+    /// would not affect the result.
     fn atom(self, term: &Term<MessageAtom>, properties: Option<&[Option<i64>]>) -> Result<bool, NoValue> {
         let mut is_lacking = false;
         term.atoms(&mut |atom| {
@@ -93,13 +95,13 @@ impl<'a> Environment<'a> {
         found.ok_or(NoValue::Missing)
     }
 
-    /// A property variable of the supplier.
+    /// Returns the value of a property variable of the supplier.
     fn of_supplier(self, id: PropertyId) -> Result<i64, NoValue> {
         let supplier = self.message.producer.0;
         property(self.system, supplier, self.locals(), id)
     }
 
-    /// The locals of the producer.
+    /// Returns the locals of the producer.
     fn locals(self) -> &'a [i64] {
         &self.state.locals[self.message.producer.0.index()]
     }
@@ -118,7 +120,7 @@ impl<'a> Environment<'a> {
             return self.holds(body, Some(&actual));
         }
         let Some(to) = self.send_guard() else { return Ok(is_universal) };
-        // Those that nothing mentions may have any value: they are left out.
+        // Variables that neither the send guard nor the body mentions are irrelevant, and are not enumerated.
         let mentioned = [to.properties(), body.properties()].concat();
         let (mut ranges, mut size) = (Vec::new(), 1_u64);
         // The first variable varies fastest.
@@ -150,7 +152,7 @@ impl<'a> Environment<'a> {
         }
     }
 
-    /// Whether the send guard holds of these values.
+    /// Whether the send guard `to` holds for these values of the property variables.
     fn addresses(self, to: &Expr, values: &[Option<i64>]) -> Result<bool, NoValue> {
         let value = evaluate(to, &mut |atom| match atom {
             Atom::Local(local) => self.locals().get(local.index()).copied().ok_or(NoValue::Missing),

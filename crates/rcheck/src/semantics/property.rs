@@ -1,6 +1,6 @@
-//! A property as an LTL formula over numbered atoms, and its value on a given run.
+//! Translates a property into an LTL formula over numbered atoms, and evaluates it on a given run.
 //!
-//! A run that has ended repeats its last state forever, without a message.
+//! A finite run is extended by repeating its last state forever, without a message.
 
 use paramcheck_reference::alphabet::{Alphabet, letter};
 use paramcheck_temporal::formula::{self as temporal, Atom};
@@ -24,7 +24,7 @@ enum Meaning<'a> {
     Observed(&'a Observation),
 }
 
-/// A property of a system.
+/// A property as an LTL formula, with the meaning of each atom.
 pub(super) struct Property<'a> {
     system: &'a System,
     meanings: Vec<Meaning<'a>>,
@@ -41,7 +41,7 @@ impl<'a> Property<'a> {
         property
     }
 
-    /// Takes a condition apart until each atom is about either a state or a step.
+    /// Decomposes a condition until each atom refers either to a state or to a step.
     fn condition(&mut self, term: &'a Term<StateAtom>) -> Ltl {
         if let Ok(constant) = evaluate(term, &mut |_| Err(NoValue::Missing)) {
             return if constant == 0 { Ltl::False } else { Ltl::True };
@@ -77,7 +77,8 @@ impl<'a> Property<'a> {
         self.meanings.len()
     }
 
-    /// The alphabet in which `PROGRESS` has the kind `progress`. Both states and steps give it a value.
+    /// Returns the alphabet in which `PROGRESS` has the kind `progress`. Both states and steps give it a
+    /// value.
     pub(super) fn alphabet(&self, progress: Kind) -> Alphabet {
         let kind = |meaning: &Meaning<'_>| match meaning {
             Meaning::Condition(_) | Meaning::Label(_, Moment::Enabled) => Kind::State,
@@ -118,23 +119,24 @@ impl<'a> Property<'a> {
     }
 }
 
-/// The value of a property on a run, by the definition of formulas. It is `None` if the run is open and the value
-/// depends on its continuation, or may: `F (a & !a)` has no value on an open run.
+/// Evaluates a property on a run, directly by the definition of the operators. Returns `None` if the run is
+/// open and the value may depend on its continuation. This is conservative: `F (a & !a)` has no value on an
+/// open run.
 ///
 /// # Errors
-/// A condition or an observation has no value.
+/// A condition or an observation cannot be evaluated.
 pub fn value(system: &System, spec: &Spec, run: &Run<&State, &Message>) -> Result<Option<bool>, NoValue> {
     let property = Property::new(system, spec);
-    let mut goes_on = Some(false);
+    let mut continues = Some(false);
     if let (End::Open, Some((last, _))) = (run.end, run.positions.last()) {
-        goes_on = steps(system, last).ok().map(|steps| !steps.is_empty());
+        continues = steps(system, last).ok().map(|steps| !steps.is_empty());
     }
     let mut positions = Vec::new();
     for &(state, message) in &run.positions {
-        let of_state = property.state_letter(state, message.is_some() || goes_on == Some(true))?;
+        let of_state = property.state_letter(state, message.is_some() || continues == Some(true))?;
         positions.push((of_state, message.map(|message| property.step_letter(state, message)).transpose()?));
     }
     // If the steps of the last state are unknown, so is `PROGRESS`, like any atom about the next step.
-    let alphabet = property.alphabet(if goes_on.is_some() { Kind::State } else { Kind::Step });
+    let alphabet = property.alphabet(if continues.is_some() { Kind::State } else { Kind::Step });
     Ok(alphabet.value(&property.formula, &Run { positions, end: run.end }))
 }

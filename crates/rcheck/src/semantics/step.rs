@@ -1,10 +1,12 @@
-//! Steps: what an agent offers in a state, and what the others do about it.
+//! The transition relation: the messages that instances can send in a state, and how the others react.
 //!
-//! A message on a channel is offered by a command ([`offers`]); the table of the rules gives each other agent
-//! its [`Role`]. If one blocks, there is no step; otherwise all that must receive do, each by any of its
-//! commands that are ready. Point to point, a supplier and a getter move alone. An assignment outside the
-//! type of its variable is a [`Fault`]: an error of the model. With [`System::as_rcheck`] it disables its
-//! command instead.
+//! A send command offers a message on a channel ([`offers`]), and every other instance gets a [`Role`] (see
+//! the table in `docs/reference/rcheck.md`). If any instance blocks, there is no step. Otherwise, each
+//! instance that must receive executes one of its ready commands. In a point-to-point step, only a supplier
+//! and a getter move.
+//!
+//! Assigning a value outside the type of a variable is a runtime error ([`Fault`]). With
+//! [`System::as_rcheck`], it disables the command instead.
 
 use itertools::Itertools;
 use paramcheck_text::source::Span;
@@ -20,17 +22,17 @@ mod exchange;
 
 pub use exchange::{Exchange, NotServed, exchanges};
 
-/// A state of all instances.
+/// A global state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct State {
-    /// Per instance the location of its structure automaton.
+    /// The location of each instance's structure automaton.
     pub locations: Vec<usize>,
-    /// Per instance the values of its locals.
+    /// The values of each instance's locals.
     pub locals: Vec<Vec<i64>>,
 }
 
 impl State {
-    /// The value of a local or location; other atoms are not about a state alone.
+    /// Returns the value of a local or a location. Other atoms depend on steps, and yield `None`.
     pub fn value(&self, atom: StateAtom) -> Option<i64> {
         match atom {
             StateAtom::Local(id, local) => self.locals.get(id.index())?.get(local.index()).copied(),
@@ -40,31 +42,31 @@ impl State {
     }
 }
 
-/// A command of an instance, by its position.
+/// An instance and the index of one of its commands.
 pub type Executed = (InstanceId, usize);
 
-/// What is sent in a step.
+/// The communication in a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// Who sends or supplies.
+    /// The command that sends or supplies.
     pub producer: Executed,
-    /// Who receives; point to point, who gets.
+    /// The commands that receive, or the getter's command in a point-to-point step.
     pub receivers: Vec<Executed>,
-    /// The channel; none point to point.
+    /// The channel, or `None` in a point-to-point step.
     pub channel: Option<i64>,
-    /// What the producer sends, by message variable.
+    /// The data that the producer sends, by message variable.
     pub data: Vec<Option<i64>>,
-    /// What the getter sends.
+    /// The data that the getter sends, by message variable.
     pub reply: Vec<Option<i64>>,
 }
 
 impl Message {
-    /// The commands that are executed, the producer's first.
+    /// Returns the executed commands, starting with the producer's.
     pub fn commands(&self) -> impl Iterator<Item = Executed> {
         std::iter::once(self.producer).chain(self.receivers.iter().copied())
     }
 
-    /// Whether this command is executed.
+    /// Whether the step executes this command.
     pub fn executes(&self, executed: Executed) -> bool {
         self.producer == executed || self.receivers.contains(&executed)
     }
@@ -73,31 +75,31 @@ impl Message {
 /// A step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// What is sent.
+    /// The communication.
     pub message: Message,
-    /// The state behind it.
+    /// The state after the step.
     pub target: State,
 }
 
-/// An error of the model that a state shows.
+/// A runtime error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// Whose command, relabel or guard.
+    /// The instance whose command, relabeling or guard fails.
     pub instance: InstanceId,
-    /// The command.
+    /// The span of the command.
     pub span: Span,
-    /// What is wrong.
+    /// A description of the error.
     pub message: String,
     /// Whether the command sends or assigns a value outside the range of the variable.
     pub is_out_of_range: bool,
 }
 
-/// Why the steps from a state are not known.
+/// The reason why the steps from a state could not be listed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Halt {
-    /// The state shows an error of the model.
+    /// The state has a runtime error.
     Fault(Fault),
-    /// A message has more than [`MAX_STEPS`], or all steps together are too large to be kept.
+    /// One message yields more than [`MAX_STEPS`] steps, or all steps together need too much memory.
     TooMany,
 }
 
@@ -116,78 +118,80 @@ impl From<Fault> for Halt {
     }
 }
 
-/// The most steps by one message: receivers with several commands multiply them.
+/// The maximum number of steps for one message. Each receiver with several ready commands multiplies their
+/// number.
 pub const MAX_STEPS: usize = 100_000;
 /// The maximum number of values in all steps from one state: 256 MiB.
 const MAX_VALUES: usize = 1 << 25;
-/// The same for a check that may be skipped: 32 MiB.
+/// Like `MAX_VALUES`, but for a check that may be skipped: 32 MiB.
 pub const MAX_FEW_VALUES: usize = 1 << 22;
-/// The memory that an instance takes in a step beside its locals, in values.
+/// The memory that an instance needs in a step in addition to its locals, counted in values.
 const INSTANCE_VALUES: usize = 8;
 
-/// What an agent does about a message on a channel: a cell of the table of the rules.
+/// The reaction of an instance to a message on a channel.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// It does not take part.
+    /// The instance does not take part.
     Stays(Reason),
-    /// It must receive, by any of these commands.
+    /// The instance must receive, with any one of these commands.
     Receives(Vec<usize>),
-    /// The message can't be sent.
+    /// The instance prevents the message from being sent.
     Blocks(Reason),
 }
 
-/// Why an agent does not receive.
+/// The reason why an instance does not receive a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reason {
     /// Its receive guard does not hold for the channel.
     NotConnected,
-    /// The send guard does not hold of it.
+    /// It does not satisfy the send guard.
     NotAddressed,
-    /// None of its commands can receive: per receiving command at its location, why.
+    /// None of its commands is ready. The list gives the reason for each receive command at its location.
     NotReady(Vec<(usize, NotReady)>),
 }
 
-/// Why a command can't receive a message.
+/// The reason why a command cannot receive a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotReady {
-    /// It receives on another channel.
+    /// The command receives on this other channel.
     OtherChannel(i64),
     /// The message lacks this message variable.
     Lacks(MessageId),
-    /// Its condition does not hold.
+    /// The precondition does not hold.
     Condition,
-    /// It would assign a value outside the range of the variable; only with [`System::as_rcheck`].
+    /// The command would assign a value outside the range of the variable. This occurs only with
+    /// [`System::as_rcheck`].
     OutOfRange,
 }
 
-/// A message that an agent could send as far as it is concerned.
+/// A message that an instance is ready to send, although others may block it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Offer {
-    /// The command.
+    /// The send command.
     pub sender: Executed,
     /// The channel.
     pub channel: i64,
-    /// What is sent, by message variable.
+    /// The data, by message variable.
     pub data: Vec<Option<i64>>,
-    /// What all others do.
+    /// The role of every other instance.
     pub roles: Vec<(InstanceId, Role)>,
 }
 
 impl Offer {
-    /// Whether no agent blocks it.
+    /// Whether no instance blocks the message.
     pub fn is_possible(&self) -> bool {
         !self.roles.iter().any(|(_, role)| matches!(role, Role::Blocks(_)))
     }
 }
 
-/// What atoms of the model are about, from the point of view of an instance.
+/// The context in which an instance evaluates an expression of the model.
 struct View<'a> {
     system: &'a System,
     id: InstanceId,
     locals: &'a [i64],
     data: &'a [Option<i64>],
     channel: Option<i64>,
-    /// Whose property variables the condition is about.
+    /// The instance that property variables refer to, and its locals.
     addressed: Option<(InstanceId, &'a [i64])>,
 }
 
@@ -213,8 +217,8 @@ impl View<'_> {
         self.disables(&command.update, &self.system.agent_of(self.id).locals)
     }
 
-    /// Whether one of the assignments leaves its range and thereby disables its command. An expression without a
-    /// value does not: it remains a fault if the step is taken.
+    /// Whether one of `assignments` is out of range and thereby disables its command. An expression without a
+    /// value does not disable it, and remains a runtime error if the step is taken.
     fn disables<I: Idx>(&self, assignments: &[(I, Expr)], variables: &IndexVec<I, Variable>) -> bool {
         let leaves = |(to, expr): &(I, Expr)| match (variables.get(*to), self.value(expr)) {
             (Some(variable), Ok(value)) => !is_within(self.system, variable.ty, value),
@@ -224,10 +228,10 @@ impl View<'_> {
     }
 }
 
-/// The value of a property variable of an instance.
+/// Returns the value of a property variable of the instance `of`.
 ///
 /// # Errors
-/// That it has none, or one outside of its type.
+/// The agent does not relabel the variable, evaluation fails, or the value is outside the variable's type.
 pub fn property(system: &System, of: InstanceId, locals: &[i64], id: PropertyId) -> Result<i64, NoValue> {
     let relabel = system.agent_of(of).relabels.get(id).and_then(Option::as_ref).ok_or(NoValue::Missing)?;
     let view = View { system, id: of, locals, data: &[], channel: None, addressed: None };
@@ -240,7 +244,7 @@ fn is_within(system: &System, ty: Type, value: i64) -> bool {
     system.bounds(ty).is_none_or(|(low, high)| low <= value && value <= high)
 }
 
-/// What the rules need to know at once: the system and a state.
+/// A system and its current state.
 #[derive(Clone, Copy)]
 struct Now<'a> {
     system: &'a System,
@@ -256,27 +260,27 @@ impl<'a> Now<'a> {
         &self.state.locals[id.index()]
     }
 
-    /// The commands at the location of an instance.
+    /// Returns the commands at the current location of an instance.
     fn commands(self, id: InstanceId) -> impl Iterator<Item = (usize, &'a Command)> {
         let location = self.state.locations[id.index()];
-        self.agent(id).commands.iter().enumerate().filter(move |(_, one)| one.source == location)
+        self.agent(id).commands.iter().enumerate().filter(move |(_, command)| command.source == location)
     }
 
     fn view(self, id: InstanceId, data: &'a [Option<i64>]) -> View<'a> {
         View { system: self.system, id, locals: self.locals(id), data, channel: None, addressed: None }
     }
 
-    fn fault(self, instance: InstanceId, command: &Command, why: NoValue) -> Fault {
-        let message = why.message().to_owned();
+    fn fault(self, instance: InstanceId, command: &Command, reason: NoValue) -> Fault {
+        let message = reason.message().to_owned();
         Fault { instance, span: command.span, message, is_out_of_range: false }
     }
 
-    /// What a command sends.
+    /// Evaluates the data that a command sends.
     fn data(self, id: InstanceId, command: &Command) -> Result<Vec<Option<i64>>, Fault> {
         let mut data = vec![None; self.system.messages.len()];
         let view = self.view(id, &[]);
         for (variable, expr) in &command.data {
-            let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
+            let value = view.value(expr).map_err(|reason| self.fault(id, command, reason))?;
             let declared = &self.system.messages[*variable];
             self.check_range(id, command, &declared.name, declared.ty, value)?;
             data[variable.index()] = Some(value);
@@ -300,7 +304,7 @@ impl<'a> Now<'a> {
         Err(Fault { instance, span: command.span, message, is_out_of_range: true })
     }
 
-    /// Executes a command of an instance, in the state that is to be.
+    /// Applies the update of a command to the successor state `target`.
     fn execute(
         self,
         target: &mut State,
@@ -311,7 +315,7 @@ impl<'a> Now<'a> {
         let command = &agent.commands[position];
         let view = self.view(id, data);
         for (local, expr) in &command.update {
-            let value = view.value(expr).map_err(|why| self.fault(id, command, why))?;
+            let value = view.value(expr).map_err(|reason| self.fault(id, command, reason))?;
             let declared = &agent.locals[*local];
             self.check_range(id, command, &declared.name, declared.ty, value)?;
             target.locals[id.index()][local.index()] = value;
@@ -320,13 +324,13 @@ impl<'a> Now<'a> {
         Ok(())
     }
 
-    /// What an instance does about a message.
+    /// Computes the reaction of instance `id` to `offer`.
     fn role(self, id: InstanceId, offer: &Offer, sender: &Command, to: &Expr) -> Result<Role, Fault> {
         let is_broadcast = offer.channel == BROADCAST;
         if !is_broadcast {
             let view = View { channel: Some(offer.channel), ..self.view(id, &[]) };
             let is_connected = view.value(&self.agent(id).receive_guard);
-            if is_connected.map_err(|why| self.fault(id, sender, why))? == 0 {
+            if is_connected.map_err(|reason| self.fault(id, sender, reason))? == 0 {
                 return Ok(Role::Stays(Reason::NotConnected));
             }
         }
@@ -336,7 +340,7 @@ impl<'a> Now<'a> {
             addressed: Some((id, self.locals(id))),
             ..self.view(offer.sender.0, &offer.data)
         };
-        if view.value(to).map_err(|why| self.fault(offer.sender.0, sender, why))? == 0 {
+        if view.value(to).map_err(|reason| self.fault(offer.sender.0, sender, reason))? == 0 {
             return Ok(rejects(Reason::NotAddressed));
         }
         let mut ready = Vec::new();
@@ -345,13 +349,13 @@ impl<'a> Now<'a> {
             let Action::Receive { channel } = &command.action else { continue };
             match self.readiness(id, command, channel, offer)? {
                 None => ready.push(position),
-                Some(why) => others.push((position, why)),
+                Some(reason) => others.push((position, reason)),
             }
         }
         Ok(if ready.is_empty() { rejects(Reason::NotReady(others)) } else { Role::Receives(ready) })
     }
 
-    /// Why a command can't receive a message; nothing if it can.
+    /// Returns the reason why `command` cannot receive `offer`, or `None` if it can.
     fn readiness(
         self,
         id: InstanceId,
@@ -360,31 +364,32 @@ impl<'a> Now<'a> {
         offer: &Offer,
     ) -> Result<Option<NotReady>, Fault> {
         let view = self.view(id, &offer.data);
-        let channel = view.value(channel).map_err(|why| self.fault(id, command, why))?;
+        let channel = view.value(channel).map_err(|reason| self.fault(id, command, reason))?;
         if channel != offer.channel {
             return Ok(Some(NotReady::OtherChannel(channel)));
         }
         if let Some(lacking) = lacks(command, &offer.data) {
             return Ok(Some(NotReady::Lacks(lacking)));
         }
-        let holds = view.value(&command.guard).map_err(|why| self.fault(id, command, why))?;
+        let holds = view.value(&command.guard).map_err(|reason| self.fault(id, command, reason))?;
         if holds == 0 {
             return Ok(Some(NotReady::Condition));
         }
         Ok(view.update_disables(command).then_some(NotReady::OutOfRange))
     }
 
-    /// What an instance can send on channels.
+    /// Returns the messages that an instance is ready to send on channels.
     fn offers_of(self, id: InstanceId) -> Result<Vec<Offer>, Fault> {
         let offer = |(position, command)| self.offer((id, position), command).transpose();
         self.commands(id).filter_map(offer).collect()
     }
 
-    /// The message of a command at its instance's location, if the command can send one.
+    /// Returns the message of `command`, which is at its instance's location, if the command is ready to
+    /// send.
     fn offer(self, sender @ (id, _): Executed, command: &Command) -> Result<Option<Offer>, Fault> {
         let Action::Send { channel, to } = &command.action else { return Ok(None) };
         let view = self.view(id, &[]);
-        let value = |expr| view.value(expr).map_err(|why| self.fault(id, command, why));
+        let value = |expr| view.value(expr).map_err(|reason| self.fault(id, command, reason));
         if value(&command.guard)? == 0 || view.data_disables(command) || view.update_disables(command) {
             return Ok(None);
         }
@@ -398,7 +403,7 @@ impl<'a> Now<'a> {
         Ok(Some(offer))
     }
 
-    /// The steps that an offer makes possible: all choices of the receivers.
+    /// Appends the steps for `offer`, one for each combination of the receivers' commands.
     fn steps_of(self, offer: &Offer, steps: &mut Vec<Step>, most: usize) -> Result<(), Halt> {
         if !offer.is_possible() {
             return Ok(());
@@ -430,15 +435,15 @@ impl<'a> Now<'a> {
     }
 }
 
-/// A message variable that a command needs and a message lacks.
+/// Returns a message variable that `command` reads and `data` lacks.
 fn lacks(command: &Command, data: &[Option<i64>]) -> Option<MessageId> {
     command.needs().filter(|id| data.get(id.index()).copied().flatten().is_none()).last()
 }
 
-/// What all agents can send on channels, whether or not somebody blocks it.
+/// Returns all messages that instances are ready to send on channels, including blocked ones.
 ///
 /// # Errors
-/// An error of the model.
+/// A runtime error occurs.
 pub fn offers(system: &System, state: &State) -> Result<Vec<Offer>, Fault> {
     let now = Now { system, state };
     let mut offers = Vec::new();
@@ -457,10 +462,10 @@ pub fn is_enabled(system: &System, state: &State, sender: Executed) -> bool {
     offer.is_some_and(|offer| offer.is_possible())
 }
 
-/// All steps from a state, in the order of the instances that send or supply.
+/// Returns all steps from `state`, ordered by the instance that sends or supplies.
 ///
 /// # Errors
-/// An error of the model, or too many steps.
+/// A runtime error occurs, or there are too many steps.
 pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
     steps_within(system, state, MAX_VALUES)
 }
@@ -468,7 +473,7 @@ pub fn steps(system: &System, state: &State) -> Result<Vec<Step>, Halt> {
 /// Like [`steps`], but all steps together may have at most `max_values` values of 8 bytes.
 ///
 /// # Errors
-/// An error of the model, or too many steps.
+/// A runtime error occurs, or there are too many steps.
 pub fn steps_within(system: &System, state: &State, max_values: usize) -> Result<Vec<Step>, Halt> {
     let now = Now { system, state };
     let size: usize = state.locals.iter().map(|locals| locals.len() + INSTANCE_VALUES).sum();
@@ -485,11 +490,11 @@ pub fn steps_within(system: &System, state: &State, max_values: usize) -> Result
     Ok(steps)
 }
 
-/// Returns the step that executes exactly these commands, that of the producer first, if there is one. Other steps
-/// are not listed, so this works where [`steps`] has too many.
+/// Returns the step that executes exactly the commands `executed`, if there is one. The producer's command
+/// must come first. Other steps are not listed, so this works even if [`steps`] finds too many.
 ///
 /// # Errors
-/// An error of the model.
+/// A runtime error occurs.
 pub fn step_by(system: &System, state: &State, executed: &[Executed]) -> Result<Option<Step>, Halt> {
     let now = Now { system, state };
     let Some((producer, receivers)) = executed.split_first() else { return Ok(None) };

@@ -1,4 +1,5 @@
-//! Tests of the rules, cell by cell, and of the check of properties against the definition on single runs.
+//! Tests of the communication rules, case by case, and of the property checker against direct evaluation on
+//! single runs.
 
 use pretty_assertions::assert_eq;
 
@@ -25,12 +26,12 @@ fn explored(system: &System) -> Space {
     explore(system, 10_000, &Budget::unlimited()).unwrap()
 }
 
-/// What a hearer does about the only message that can be sent, and how many steps there are.
-fn role(channel: &str, to: &str, data: &str, hearer: &str) -> (Role, usize) {
+/// Returns the receiver's role for the only message that can be sent, and the number of steps.
+fn role(channel: &str, to: &str, data: &str, receiver: &str) -> (Role, usize) {
     let text = format!(
         "enum channel {{c, d}}\nmessage-structure: M : 0..2, N : bool\nproperty-variables: p : bool\n\
          agent S local: n : 0..2 init: n = 1 receive-guard: false repeat: ( {{true}} {channel}! ({to})({data})[] )\n\
-         agent H local: x : bool, m : 0..2 init: !x & m = 0 relabel: p <- x receive-guard: chan = c repeat: ( {hearer} )\n\
+         agent H local: x : bool, m : 0..2 init: !x & m = 0 relabel: p <- x receive-guard: chan = c repeat: ( {receiver} )\n\
          system = S(s, true) || H(h, true)"
     );
     let system = system(&text);
@@ -41,15 +42,15 @@ fn role(channel: &str, to: &str, data: &str, hearer: &str) -> (Role, usize) {
 }
 
 #[test]
-fn each_cell_of_the_table() {
-    let hears = "{M = 1} c? [m := M] + {true} c? [] + {N} *? [] + {true} d? []";
-    let with = |channel, to| role(channel, to, "M := n", hears);
-    // Connected and addressed, ready.
+fn roles_follow_the_communication_rules() {
+    let receives = "{M = 1} c? [m := M] + {true} c? [] + {N} *? [] + {true} d? []";
+    let with = |channel, to| role(channel, to, "M := n", receives);
+    // Connected, addressed and ready.
     assert_eq!(with("c", "true"), (Role::Receives(vec![0, 1]), 2));
     // Not addressed.
     assert_eq!(with("c", "@p"), (Role::Blocks(Reason::NotAddressed), 0));
     assert_eq!(with("*", "@p"), (Role::Stays(Reason::NotAddressed), 1));
-    // Not connected, whether addressed and ready or not.
+    // Not connected, so it does not matter whether the receiver is addressed or ready.
     assert_eq!(with("d", "true"), (Role::Stays(Reason::NotConnected), 1));
     // Not ready: the message lacks `N`.
     let not_ready = vec![
@@ -66,7 +67,7 @@ fn each_cell_of_the_table() {
 
 #[test]
 fn the_send_guard_is_that_of_the_command() {
-    // The other command of the same sender would address the hearer.
+    // The sender's other command would address the receiver.
     let text = "enum channel {c}\nmessage-structure: M : bool\nproperty-variables: p : bool\n\
                 agent S receive-guard: false repeat: ( one: {true} *! (@p)(M := true)[] + two: {false} *! (!@p)()[] )\n\
                 agent H local: got : bool init: !got relabel: p <- false repeat: ( {M} *? [got := M] )\n\
@@ -131,7 +132,7 @@ fn formula(random: &mut Random, depth: u64) -> String {
     }
 }
 
-/// A random run: on until a position returns.
+/// Generates a random run that continues until it stops or repeats a position.
 fn lasso(random: &mut Random, space: &Space) -> Run<usize, usize> {
     let (mut positions, mut state) = (Vec::new(), 0);
     loop {
@@ -154,7 +155,7 @@ fn satisfies(system: &System, space: &Space, spec: &Spec, run: &Run<usize, usize
 }
 
 #[test]
-fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
+fn verdicts_agree_with_evaluation_on_single_runs() {
     let mut random = Random::new(5);
     let (mut held, mut violated) = (0, 0);
     for _ in 0..60 {
@@ -180,24 +181,24 @@ fn what_holds_holds_on_every_run_and_what_violates_it_is_one() {
                 violated += 1;
             }
         }
-        // What holds of all runs holds of the fair ones, and of those fewer still that are strongly fair.
+        // A property of all runs also holds under weak fairness, and then also under strong fairness.
         assert!(results[..3].is_sorted() && results[3..].is_sorted(), "{formula}: {results:?}");
-        // There is a fair run, which satisfies one of the two.
+        // A fair run exists, and it violates either the formula or its negation.
         assert!(!(results[2] && results[5]), "{formula}");
     }
     assert!(held > 10 && violated > 10, "{held} {violated}");
 }
 
 #[test]
-fn strong_fairness_asks_more_than_weak() {
-    // The door is open again and again, not all the time.
+fn strong_fairness_excludes_more_runs_than_weak() {
+    // The door is open infinitely often, but not continuously.
     let text = "enum channel {c}\nmessage-structure: M : bool\n\
                 agent Door local: open : bool init: open receive-guard: false repeat: ( {true} *! (false)()[open := !open] )\n\
                 agent Guest local: in : bool init: !in repeat: ( enter: {!in} *! (false)()[in := true] )\n\
                 system = Door(d, true) || Guest(g, true)\nSPEC F g-in";
-    let one = system(text);
-    let space = explored(&one);
-    assert_eq!(check(&one, &space, &one.specs[0], Fairness::Weak), CheckResult::Holds);
+    let first = system(text);
+    let space = explored(&first);
+    assert_eq!(check(&first, &space, &first.specs[0], Fairness::Weak), CheckResult::Holds);
     let text = "enum item {key, none}\nmessage-structure: ITEM : item\nproperty-variables: has : item\n\
                 agent Door local: has_ : item init: has_ = key relabel: has <- has_\n\
                   repeat: ( give: {has_ = key} SUPPLY@(any)(ITEM := key)[] + swap: {has_ = key} *! (false)()[has_ := none]\n\
@@ -211,7 +212,7 @@ fn strong_fairness_asks_more_than_weak() {
 }
 
 #[test]
-fn an_observation_of_what_a_message_lacks_is_false() {
+fn an_observation_of_a_missing_field_is_false() {
     let text = "enum channel {c}\nmessage-structure: M : bool, K : bool\n\
                 agent S receive-guard: false repeat: ( {true} c! (true)(M := true)[] )\n\
                 system = S(s, true)\n\
@@ -228,7 +229,7 @@ fn an_observation_of_what_a_message_lacks_is_false() {
 }
 
 #[test]
-fn faults_end_a_run_and_nothing_holds() {
+fn a_runtime_error_ends_the_run_and_prevents_proofs() {
     let with = |command: &str| {
         let text = format!(
             "enum channel {{c}}\nmessage-structure: M : 0..1\nagent A local: n : 0..2, k : int init: n = 0 & k = 0\n\

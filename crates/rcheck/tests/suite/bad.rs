@@ -1,4 +1,4 @@
-//! Texts that must be refused or warned of: each message, where it stands, and what remains true.
+//! Tests of models with errors or warnings: the diagnostics, their positions, and the resulting verdicts.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -29,7 +29,7 @@ fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
 }
 
 #[test]
-fn bad_texts_get_their_messages() {
+fn diagnostics_match_their_snapshots() {
     let names =
         fs::read_dir(folder()).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let files: Vec<String> = names.filter(|name| name.ends_with(".rcp")).collect();
@@ -37,17 +37,18 @@ fn bad_texts_get_their_messages() {
         let text = fs::read_to_string(folder().join(file)).unwrap();
         let loaded = load(&text, Options::default());
         let source = SourceFile::new(file, text.as_str());
-        let rendered: Vec<String> = loaded.diagnostics.iter().map(|one| render(&source, one)).collect();
+        let rendered: Vec<String> =
+            loaded.diagnostics.iter().map(|diagnostic| render(&source, diagnostic)).collect();
         insta::assert_snapshot!(file.trim_end_matches(".rcp"), rendered.join("\n\n"));
     }
     assert_eq!(files.len(), 10);
 }
 
 #[test]
-fn the_places_that_the_authors_list_are_those_reported() {
+fn errors_are_reported_on_the_lines_that_the_authors_list() {
     for (file, count) in [("duplicates.rcp", 17), ("ltol-in-expr.rcp", 7)] {
         let text = fs::read_to_string(folder().join(file)).unwrap();
-        // Their columns are not always those of the file.
+        // Compare lines only, because the listed columns do not always match the file.
         let line = |comment: &str| {
             let (_, place) = comment.rsplit_once("[Ln ")?;
             place.split_once(',')?.0.parse::<usize>().ok()
@@ -55,8 +56,11 @@ fn the_places_that_the_authors_list_are_those_reported() {
         let mut listed: Vec<usize> = text.lines().filter_map(line).collect();
         let source = SourceFile::new(file, text.as_str());
         let loaded = load(&text, Options::default());
-        let mut reported: Vec<usize> =
-            loaded.diagnostics.iter().map(|one| source.line_column(one.labels[0].span.start).0).collect();
+        let mut reported: Vec<usize> = loaded
+            .diagnostics
+            .iter()
+            .map(|diagnostic| source.line_column(diagnostic.labels[0].span.start).0)
+            .collect();
         listed.sort_unstable();
         reported.sort_unstable();
         assert_eq!(reported, listed, "{file}");
@@ -65,13 +69,13 @@ fn the_places_that_the_authors_list_are_those_reported() {
 }
 
 #[test]
-fn an_assignment_outside_its_range_is_an_error_of_the_model() {
+fn an_out_of_range_assignment_is_a_runtime_error() {
     let text = fs::read_to_string(folder().join("range.rcp")).unwrap();
     let system = load(&text, Options::default()).system.unwrap();
     let space = explore(&system, 1_000, &Budget::unlimited()).unwrap();
     let (state, fault) = space.fault.clone().expect("it has one");
     assert_eq!(fault.message, "`n := 3` leaves the range 0..2");
     assert_eq!(space.path_to(state).len(), 2);
-    // What is violated without it stays so; nothing holds.
+    // No run violates the properties, but the runtime error prevents a proof.
     assert_eq!(verdicts(&text, Options::default()), ["fault", "fault"]);
 }

@@ -1,4 +1,5 @@
-//! The codes of the diagnostics: each is given by its wrong example, and by it alone; the right one is right.
+//! Tests of the diagnostic codes: each wrong example causes exactly its code, and each corrected example
+//! causes none.
 
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
@@ -6,12 +7,12 @@ use paramcheck_text::diagnostic::codes::rcheck::{meaning, syntax};
 
 fn codes(text: &str) -> Vec<&'static str> {
     let mut found: Vec<&str> =
-        load(text, Options::default()).diagnostics.iter().map(|one| one.code.id).collect();
+        load(text, Options::default()).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();
     found.dedup();
     found
 }
 
-/// The indented text behind a line.
+/// Returns the indented block that follows the line `head`.
 fn example(explanation: &str, head: &str) -> String {
     let lines = explanation.lines().skip_while(|line| *line != head).skip(1);
     let lines = lines.take_while(|line| line.is_empty() || line.starts_with("    "));
@@ -19,8 +20,8 @@ fn example(explanation: &str, head: &str) -> String {
 }
 
 #[test]
-fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
-    // These would need examples of many lines, or are given by commands; there are tests of their own.
+fn each_code_is_caused_by_its_wrong_example_only() {
+    // These codes need long examples or are reported by commands. They have separate tests.
     let others = [
         syntax::TOO_MANY.id,
         meaning::TOO_LARGE.id,
@@ -44,7 +45,7 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
 }
 
 #[test]
-fn after_many_errors_there_is_one_more() {
+fn the_number_of_errors_is_capped() {
     let text = "agent\n".repeat(200);
     let found = load(&text, Options::default()).diagnostics;
     assert_eq!(found.len(), 51);
@@ -52,7 +53,7 @@ fn after_many_errors_there_is_one_more() {
 }
 
 #[test]
-fn what_becomes_too_large_is_rejected() {
+fn oversized_expansions_are_rejected() {
     let mut text = "message-structure: M : bool\nguard g0(b : bool) := b & b;\n".to_owned();
     for number in 1..40 {
         let before = number - 1;
@@ -60,7 +61,7 @@ fn what_becomes_too_large_is_rejected() {
     }
     text += "agent A local: x : bool init: g39(x) repeat: ( {true} *! (true)()[] )\nsystem = A(one, true)\n";
     assert_eq!(codes(&text), ["E1020"]);
-    // Quantifiers over many instances.
+    // Nested quantifiers over many instances.
     let instances: Vec<String> = (0..300).map(|number| format!("A(a{number}, true)")).collect();
     let text = format!(
         "message-structure: M : bool\nagent A local: x : bool init: !x repeat: ( {{true}} *! (true)()[] )\n\

@@ -1,4 +1,5 @@
-//! The models in `docs/reference/rcheck.md` are read without a message, and what they claim holds.
+//! Checks that the models in `docs/reference/rcheck.md` load without diagnostics and that their properties
+//! hold.
 
 use paramcheck_rcheck::load;
 use paramcheck_rcheck::parser::Options;
@@ -7,7 +8,7 @@ use paramcheck_rcheck::semantics::explore::explore;
 use paramcheck_text::limits::Budget;
 
 #[test]
-fn the_models_of_the_page_mean_what_it_says() {
+fn the_documented_models_satisfy_their_properties() {
     let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/rcheck.md");
     let page = std::fs::read_to_string(page).unwrap();
     let blocks = page.split("```rcheck\n").skip(1).map(|rest| rest.split("```").next().unwrap());

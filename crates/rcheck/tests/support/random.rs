@@ -1,11 +1,11 @@
-//! Random systems that have a meaning, in today's syntax, with properties.
+//! Generates valid random R-CHECK systems with properties, in the current syntax.
 //!
-//! Two kinds of agents with a local of each type, all property variables relabeled. What is bounded by
-//! itself keeps numbers small; a system that is `wild` leaves ranges now and then.
+//! A system has two agent types, each with one local of every type and a relabeling of every property
+//! variable. Assignments normally stay within their ranges. In a *wild* system, they sometimes do not.
 
 use paramcheck_text::random::Random;
 
-/// Makes texts.
+/// A generator of source texts.
 pub(crate) struct Systems {
     random: Random,
     is_wild: bool,
@@ -13,7 +13,7 @@ pub(crate) struct Systems {
     labels: usize,
 }
 
-/// What an expression may be about.
+/// The names that an expression may mention.
 #[derive(Clone, Copy, Default)]
 struct Environment<'a> {
     sent: &'a [usize],
@@ -25,18 +25,18 @@ const SENT: [&str; 5] = ["MB", "MN", "MI", "MC", "ML"];
 const LOCALS: [&str; 5] = ["b", "n", "i", "h", "l"];
 const PROPERTIES: [&str; 5] = ["pb", "pn", "pi", "ph", "pl"];
 
-/// The types, by their position in these lists.
+/// Types are identified by their position in these lists.
 const BOOL: usize = 0;
 
 impl Systems {
-    /// The same systems for the same seed.
+    /// Creates a generator. The same seed yields the same systems.
     pub(crate) fn new(seed: u64) -> Systems {
         let is_wild = seed.is_multiple_of(4);
         Systems { random: Random::new(seed), is_wild, divides: is_wild, labels: 0 }
     }
 
-    /// A system whose meaning tends to depend on `--as-rcheck`: it leaves ranges, and its properties use every label
-    /// of `u`, fields that messages lack, and `k-name`.
+    /// Generates a system whose verdicts tend to depend on `--as-rcheck`. It assigns out-of-range values, and
+    /// its properties use every label of `u`, fields that messages lack, and `k-name`.
     pub(crate) fn sensitive(seed: u64) -> String {
         let mut systems = Systems { is_wild: true, ..Systems::new(seed) };
         let mut text = systems.text(1);
@@ -59,7 +59,7 @@ impl Systems {
         of[at].to_owned()
     }
 
-    /// A constant of a type.
+    /// Generates a constant of type `ty`.
     fn constant(&mut self, ty: usize) -> String {
         match ty {
             0 => self.one(&["true", "false"]),
@@ -70,61 +70,65 @@ impl Systems {
         }
     }
 
-    /// An atom of a type.
-    fn atom(&mut self, ty: usize, sight: Environment<'_>) -> String {
+    /// Generates an atom of type `ty`.
+    fn atom(&mut self, ty: usize, visible: Environment<'_>) -> String {
         match self.below(7) {
             0 | 1 => self.constant(ty),
-            2 if sight.has_properties => format!("@{}", PROPERTIES[ty]),
-            3 if sight.has_channel && ty == 3 => "chan".to_owned(),
-            4 | 5 if sight.sent.contains(&ty) => SENT[ty].to_owned(),
-            6 if ty == 4 && !sight.has_properties => "myself".to_owned(),
+            2 if visible.has_properties => format!("@{}", PROPERTIES[ty]),
+            3 if visible.has_channel && ty == 3 => "chan".to_owned(),
+            4 | 5 if visible.sent.contains(&ty) => SENT[ty].to_owned(),
+            6 if ty == 4 && !visible.has_properties => "myself".to_owned(),
             _ => LOCALS[ty].to_owned(),
         }
     }
 
-    /// A value that can be assigned.
-    fn value(&mut self, ty: usize, sight: Environment<'_>) -> String {
+    /// Generates the right-hand side of an assignment.
+    fn value(&mut self, ty: usize, visible: Environment<'_>) -> String {
         match (ty, self.below(6)) {
-            (1, 0) if self.is_wild => format!("{} + 1", self.atom(ty, sight)),
-            (1, 1) if self.is_wild => format!("{} * {}", self.atom(ty, sight), self.atom(ty, sight)),
+            (1, 0) if self.is_wild => format!("{} + 1", self.atom(ty, visible)),
+            (1, 1) if self.is_wild => format!("{} * {}", self.atom(ty, visible), self.atom(ty, visible)),
             (1, 0) => "2 - n".to_owned(),
-            (BOOL, 0 | 1) => self.condition(1, sight),
-            _ => self.atom(ty, sight),
+            (BOOL, 0 | 1) => self.condition(1, visible),
+            _ => self.atom(ty, visible),
         }
     }
 
-    fn condition(&mut self, depth: usize, sight: Environment<'_>) -> String {
+    fn condition(&mut self, depth: usize, visible: Environment<'_>) -> String {
         let kind = if depth == 0 { self.below(3) } else { self.below(9) };
         match kind {
-            0 => self.atom(BOOL, sight),
+            0 => self.atom(BOOL, visible),
             1 | 2 => {
                 let ty = self.below(5);
                 let signs: &[&str] = if ty == 1 { &["=", "!=", "<", ">=", ">", "<="] } else { &["=", "!="] };
-                format!("({} {} {})", self.atom(ty, sight), self.one(signs), self.atom(ty, sight))
+                format!("({} {} {})", self.atom(ty, visible), self.one(signs), self.atom(ty, visible))
             }
-            3 => format!("!({})", self.condition(depth - 1, sight)),
+            3 => format!("!({})", self.condition(depth - 1, visible)),
             4 if self.divides => format!("((2 / n) {} 1)", self.one(&["=", ">"])),
             _ => {
                 let sign = self.one(&["&", "|", "->", "<->"]);
-                format!("({} {sign} {})", self.condition(depth - 1, sight), self.condition(depth - 1, sight))
+                format!(
+                    "({} {sign} {})",
+                    self.condition(depth - 1, visible),
+                    self.condition(depth - 1, visible)
+                )
             }
         }
     }
 
-    /// A condition that is often true.
-    fn guard(&mut self, sight: Environment<'_>) -> String {
-        if self.below(3) == 0 { "true".to_owned() } else { self.condition(1, sight) }
+    /// Generates a condition that is often true.
+    fn guard(&mut self, visible: Environment<'_>) -> String {
+        if self.below(3) == 0 { "true".to_owned() } else { self.condition(1, visible) }
     }
 
     fn some_types(&mut self) -> Vec<usize> {
         (0..5).filter(|_| self.below(2) == 0).collect()
     }
 
-    fn update(&mut self, sight: Environment<'_>) -> String {
+    fn update(&mut self, visible: Environment<'_>) -> String {
         let mut parts = Vec::new();
         for (ty, local) in LOCALS.iter().enumerate() {
             if self.below(4) == 0 {
-                parts.push(format!("{local} := {}", self.value(ty, sight)));
+                parts.push(format!("{local} := {}", self.value(ty, visible)));
             }
         }
         format!("[{}]", parts.join(", "))
@@ -134,8 +138,8 @@ impl Systems {
         let parts: Vec<String> = types
             .iter()
             .map(|ty| {
-                let sight = Environment::default();
-                format!("{} := {}", SENT[*ty], self.value(*ty, sight))
+                let visible = Environment::default();
+                format!("{} := {}", SENT[*ty], self.value(*ty, visible))
             })
             .collect();
         format!("({})", parts.join(", "))
@@ -149,10 +153,10 @@ impl Systems {
                 format!("k{}: ", self.labels)
             }
         };
-        let (types, heard) = (self.some_types(), self.some_types());
+        let (types, received) = (self.some_types(), self.some_types());
         let channel = self.one(&["*", "*", "c", "c", "d", "h"]);
         let plain = Environment::default();
-        let hears = Environment { sent: &heard, ..plain };
+        let receives = Environment { sent: &received, ..plain };
         let body = match self.below(9) {
             0..4 => {
                 let sees = Environment { sent: &types, has_properties: true, has_channel: true };
@@ -164,22 +168,27 @@ impl Systems {
                     self.update(plain)
                 )
             }
-            4..7 => format!("{{{}}} {channel}? {}", self.guard(hears), self.update(hears)),
+            4..7 => format!("{{{}}} {channel}? {}", self.guard(receives), self.update(receives)),
             7 => {
-                let whom = if self.below(2) == 0 {
+                let provider = if self.below(2) == 0 {
                     self.one(&["l", "u", "v"])
                 } else {
                     self.condition(1, Environment { has_properties: true, ..plain })
                 };
-                format!("{{{}}} GET@({whom}){}{}", self.guard(hears), self.data(&types), self.update(hears))
+                format!(
+                    "{{{}}} GET@({provider}){}{}",
+                    self.guard(receives),
+                    self.data(&types),
+                    self.update(receives)
+                )
             }
             _ => {
-                let whom = self.one(&["any", "any", "myself"]);
+                let provider = self.one(&["any", "any", "myself"]);
                 format!(
-                    "{{{}}} SUPPLY@({whom}){}{}",
-                    self.guard(hears),
+                    "{{{}}} SUPPLY@({provider}){}{}",
+                    self.guard(receives),
                     self.data(&types),
-                    self.update(hears)
+                    self.update(receives)
                 )
             }
         };
@@ -252,13 +261,14 @@ impl Systems {
 
     fn formula(&mut self, depth: usize) -> String {
         let kind = if depth == 0 { self.below(5) } else { self.below(16) };
-        let who = self.one(&["u", "v", "w"]);
+        let agent = self.one(&["u", "v", "w"]);
         match kind {
-            0 => format!("{who}-b"),
-            1 => format!("{who}-n {} {}", self.one(&["=", "<", "!="]), self.one(&["0", "1", "2"])),
-            2 => format!("{who}-automaton-state = {}", self.one(&["0", "1", "2"])),
+            0 => format!("{agent}-b"),
+            1 => format!("{agent}-n {} {}", self.one(&["=", "<", "!="]), self.one(&["0", "1", "2"])),
+            2 => format!("{agent}-automaton-state = {}", self.one(&["0", "1", "2"])),
             3 => self.one(&["PROGRESS", "true", "u-i = v-i", "w-l != v", "u-h = *"]),
-            // The first command of a kind is not always labeled: `?` is replaced by what is there.
+            // Not every command has a label, so `?` is a placeholder that is later replaced by an existing
+            // one.
             4 => "?".to_owned(),
             5 => format!("!({})", self.formula(depth - 1)),
             6 => format!("(X ({}))", self.formula(depth - 1)),
@@ -279,7 +289,7 @@ impl Systems {
         }
     }
 
-    /// A system with so many properties.
+    /// Generates a system with `specs` properties.
     pub(crate) fn text(&mut self, specs: usize) -> String {
         let first = self.agent("One");
         let labels = self.labels;
@@ -294,16 +304,16 @@ impl Systems {
         for _ in 0..specs {
             let formula = self.formula(2);
             let mut parts = formula.split('?');
-            let mut made = parts.next().unwrap_or("").to_owned();
+            let mut spec = parts.next().unwrap_or("").to_owned();
             for part in parts {
                 let label = match labels {
                     0 => "u-b".to_owned(),
                     labels => format!("{}-k{}", self.one(&["u", "w"]), 1 + self.below(labels)),
                 };
-                made += &label;
-                made += part;
+                spec += &label;
+                spec += part;
             }
-            text += &format!("SPEC {made};\n");
+            text += &format!("SPEC {spec};\n");
         }
         text
     }

@@ -98,7 +98,7 @@ fn run_to(stepper: &mut Stepper<'_>, tree: &Tree<State, Label>) -> ReplayedRun {
     let (mut from, steps) = tree.path();
     let (mut labels, mut stores, mut places) = (Vec::new(), vec![from.store.clone()], Vec::new());
     for (label, target) in steps {
-        places.push(stepper.place_of(from, label, &Ok(target.clone())));
+        places.push(stepper.step_span(from, label, &Ok(target.clone())));
         labels.push(label.clone());
         stores.push(target.store.clone());
         from = target;

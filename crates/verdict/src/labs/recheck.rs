@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
 use paramcheck_labs::model::{Property, System};
-use paramcheck_labs::semantics::judge::{Judgement, judge};
+use paramcheck_labs::semantics::judge::{Judgment, judge};
 use paramcheck_labs::semantics::run::{Ending, NoRun, Run, Violation, replay_all};
 use paramcheck_labs::semantics::step::Rules;
 use paramcheck_text::limits::{Budget, Stop};
@@ -98,12 +98,10 @@ pub(super) fn confirm(
             }
         })?;
     let closed = match judge(system, rules, property, &mut replayed, ending, steps, judging) {
-        Ok(Judgement::Violated(closed)) => closed.map(|states| ClosedSet { states, is_rechecked: true }),
+        Ok(Judgment::Violated(closed)) => closed.map(|states| ClosedSet { states, is_rechecked: true }),
         // What is too much to be searched again is reported as the search found it.
-        Ok(Judgement::TooMuch) => {
-            Some(ClosedSet { states: searched.ok_or(Stop::Work)?, is_rechecked: false })
-        }
-        Ok(Judgement::Nothing(why)) => {
+        Ok(Judgment::TooMuch) => Some(ClosedSet { states: searched.ok_or(Stop::Work)?, is_rechecked: false }),
+        Ok(Judgment::Nothing(why)) => {
             return Err(Bug::new(format!("its run does not violate it: {why}")).into());
         }
         Err(halt) => return Err(Bug::new(format!("a formula has no value in its run: {halt:?}")).into()),

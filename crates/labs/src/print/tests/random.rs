@@ -1,16 +1,18 @@
-//! Random trees, from a seed. They have parentheses here and there; those that are needed the printer adds.
+//! Generates random syntax trees from a seed. Parentheses are placed at random; the printer adds the
+//! necessary ones.
 
 use crate::ast::{
-    AgentSection, Arrow, Assignment, AssumeSection, Assumption, CheckSection, Declaration, Definition, Expr,
-    ExprKind, File, Initial, Modality, Operator, Pick, Process, ProcessKind, Property, Quantifier, Reference,
-    Section, Spawn, Statement, StigmergySection, SystemSection, Target, Tuple, Variable, Who, Within,
+    AgentRef, AgentSection, Arrow, Assignment, AssumeSection, Assumption, CheckSection, Declaration,
+    Definition, Expr, ExprKind, File, Initial, Modality, Operator, Pick, Process, ProcessKind, Property,
+    Quantifier, Reference, Section, Spawn, Statement, StigmergySection, SystemSection, Target, Tuple,
+    Variable, Within,
 };
-use crate::parser::expression::Place;
+use crate::parser::expression::Context;
 use crate::vocabulary::Labs;
 use paramcheck_text::reading::{Ident, TokenKind, lex};
 use paramcheck_text::source::Span;
 
-/// The tokens of a text.
+/// Splits `text` into tokens.
 pub(super) fn tokens(text: &str) -> Vec<String> {
     let tokens = lex(Labs, text).tokens;
     tokens
@@ -20,7 +22,7 @@ pub(super) fn tokens(text: &str) -> Vec<String> {
         .collect()
 }
 
-/// Names of variables: words that begin sections, parts and properties are not reserved.
+/// Variable names. The words that start sections, parts and modalities are not reserved.
 const LOW: [&str; 9] = ["x", "y", "agent", "spawn", "link", "from", "until", "c1", "dirX"];
 const UP: [&str; 5] = ["Behavior", "Move", "A", "B", "Left"];
 const EXTERN: [&str; 2] = ["_n", "_size"];
@@ -42,7 +44,7 @@ const OPERATORS: [Operator; 14] = [
     Operator::Or,
 ];
 
-/// Makes trees.
+/// A generator of syntax trees.
 pub(super) struct Random {
     state: u64,
 }
@@ -52,7 +54,7 @@ impl Random {
         Random { state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x2545_f491_4f6c_dd1d }
     }
 
-    /// A number below `bound`, by splitmix64.
+    /// Returns a number below `bound`, using SplitMix64.
     pub(super) fn below(&mut self, bound: usize) -> usize {
         self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = self.state;
@@ -65,9 +67,9 @@ impl Random {
         self.below(2) == 0
     }
 
-    fn many<T>(&mut self, least: usize, most: usize, mut one: impl FnMut(&mut Random) -> T) -> Vec<T> {
+    fn many<T>(&mut self, least: usize, most: usize, mut generate: impl FnMut(&mut Random) -> T) -> Vec<T> {
         let count = least + self.below(most - least + 1);
-        (0..count).map(|_| one(self)).collect()
+        (0..count).map(|_| generate(self)).collect()
     }
 
     fn name(&mut self, names: &[&str]) -> Ident {
@@ -89,7 +91,7 @@ impl Random {
                 1 => Section::Stigmergy(StigmergySection {
                     span,
                     name: random.name(&UP),
-                    link: Some(random.expr(Place::Pair, 3)),
+                    link: Some(random.expr(Context::Pair, 3)),
                     tuples: random.many(1, 3, |random| Tuple {
                         variables: random.many(1, 2, Random::variable),
                         initials: random.many(1, 2, Random::initial),
@@ -106,7 +108,7 @@ impl Random {
                     span,
                     assumptions: random.many(0, 2, |random| Assumption {
                         name: random.name(&UP),
-                        formula: random.formula(Place::Property),
+                        formula: random.formula(Context::Property),
                     }),
                 }),
                 _ => Section::Check(CheckSection { span, properties: random.many(0, 3, Random::property) }),
@@ -123,16 +125,16 @@ impl Random {
             3 => Modality::FairlyInfinite,
             _ => Modality::Scope {
                 is_open: self.flip(),
-                opens: self.formula(Place::Property),
-                closes: self.formula(Place::Property),
+                opens: self.formula(Context::Property),
+                closes: self.formula(Context::Property),
                 within: match self.below(3) {
                     0 => Within::ThereIs,
                     1 => Within::Always,
-                    _ => Within::Precedes(self.formula(Place::Property)),
+                    _ => Within::Precedes(self.formula(Context::Property)),
                 },
             },
         };
-        Property { name: self.name(&UP), modality, formula: self.formula(Place::Property) }
+        Property { name: self.name(&UP), modality, formula: self.formula(Context::Property) }
     }
 
     fn declarations(&mut self) -> Vec<Declaration> {
@@ -165,11 +167,11 @@ impl Random {
             1 => ProcessKind::Choice(operands(self)),
             2 | 10 => ProcessKind::Sequence(operands(self)),
             3 | 11 => ProcessKind::Guarded {
-                guard: self.expr(Place::Process, 3),
+                guard: self.expr(Context::Process, 3),
                 is_conditional: self.flip(),
                 body: Box::new(self.process(inner)),
             },
-            4 => ProcessKind::Parenthesised(Box::new(self.process(inner))),
+            4 => ProcessKind::Parenthesized(Box::new(self.process(inner))),
             5 => ProcessKind::Block(self.many(1, 3, Random::statement)),
             6 => ProcessKind::Skip,
             7 => ProcessKind::Nil,
@@ -189,7 +191,7 @@ impl Random {
             local: self.name(&LOW),
             count: self.constant(2),
             kind: self.flip().then(|| self.name(&UP)),
-            condition: self.flip().then(|| self.expr(Place::Pair, 3)),
+            condition: self.flip().then(|| self.expr(Context::Pair, 3)),
         })
     }
 
@@ -198,34 +200,34 @@ impl Random {
         let arrow = arrows[self.below(if is_in_block { 4 } else { 3 })];
         let targets = self.many(1, 2, |random| {
             let count = random.below(3);
-            let indices = random.many(0, count, |random| random.expr(Place::Process, 1));
+            let indices = random.many(0, count, |random| random.expr(Context::Process, 1));
             Target { name: random.name(&LOW), indices }
         });
         let values = if arrow == Arrow::Local && targets.len() == 1 {
             vec![match self.below(3) {
                 0 => self.count(),
-                _ => self.formula(Place::Process),
+                _ => self.formula(Context::Process),
             }]
         } else {
-            targets.iter().map(|_| self.expr(Place::Process, 3)).collect()
+            targets.iter().map(|_| self.expr(Context::Process, 3)).collect()
         };
         let span = Span::default();
         Assignment { span, targets, arrow, arrow_span: span, values }
     }
 
     fn count(&mut self) -> Expr {
-        let condition = Box::new(self.expr(Place::Process, 2));
+        let condition = Box::new(self.expr(Context::Process, 2));
         let kind = ExprKind::Count { kind: self.name(&UP), variable: self.name(&LOW), condition };
         Expr { span: Span::default(), kind }
     }
 
-    fn formula(&mut self, place: Place) -> Expr {
+    fn formula(&mut self, context: Context) -> Expr {
         let quantifiers = self.many(0, 2, |random| Quantifier {
             is_universal: random.flip(),
             kind: random.name(&UP),
             variable: random.name(&LOW),
         });
-        let body = self.expr(place, 3);
+        let body = self.expr(context, 3);
         if quantifiers.is_empty() {
             return body;
         }
@@ -233,53 +235,56 @@ impl Random {
     }
 
     fn constant(&mut self, depth: usize) -> Expr {
-        self.expr(Place::Constant, depth)
+        self.expr(Context::Constant, depth)
     }
 
-    fn expr(&mut self, place: Place, depth: usize) -> Expr {
+    fn expr(&mut self, context: Context, depth: usize) -> Expr {
         let inner = depth.saturating_sub(1);
-        let boxed = |random: &mut Random| Box::new(random.expr(place, inner));
+        let boxed = |random: &mut Random| Box::new(random.expr(context, inner));
         let kind = match if depth == 0 { self.below(5) } else { self.below(18) } {
             0 => ExprKind::Number(i64::try_from(self.below(20)).unwrap()),
             1 => ExprKind::Extern(self.name(&EXTERN).text),
             2 => ExprKind::Truth(self.flip()),
             3 => {
-                let is_owned = matches!(place, Place::Pair | Place::Property) && self.flip();
-                ExprKind::Id(is_owned.then(|| Box::new(self.who(place, 0))))
+                let is_owned = matches!(context, Context::Pair | Context::Property) && self.flip();
+                ExprKind::Id(is_owned.then(|| Box::new(self.agent_ref(context, 0))))
             }
-            4 | 5 if place != Place::Constant => {
+            4 | 5 if context != Context::Constant => {
                 let count = self.below(2);
                 ExprKind::Reference(Reference {
                     name: self.name(&LOW),
-                    indices: self.many(0, count, |random| random.expr(place, inner)),
-                    of: (depth > 0 && self.flip()).then(|| Box::new(self.who(place, inner))),
+                    indices: self.many(0, count, |random| random.expr(context, inner)),
+                    of: (depth > 0 && self.flip()).then(|| Box::new(self.agent_ref(context, inner))),
                 })
             }
             4 | 5 => ExprKind::Number(7),
             6 => ExprKind::Negative(boxed(self)),
             7 => ExprKind::Not(boxed(self)),
-            8 if place != Place::Constant => ExprKind::AnyOf(boxed(self), boxed(self)),
+            8 if context != Context::Constant => ExprKind::AnyOf(boxed(self), boxed(self)),
             9 => ExprKind::Absolute(boxed(self)),
             10 => ExprKind::Extreme {
                 is_max: self.flip(),
-                operands: Box::new([self.expr(place, inner), self.expr(place, inner)]),
+                operands: Box::new([self.expr(context, inner), self.expr(context, inner)]),
             },
-            11 => ExprKind::If(Box::new([(); 3].map(|()| self.expr(place, inner)))),
-            12 => ExprKind::Foreign("f".to_owned(), self.many(0, 2, |random| random.expr(place, inner))),
-            13 => ExprKind::Parenthesised(boxed(self)),
-            // `[a..b]` is a range where initial values stand.
+            11 => ExprKind::If(Box::new([(); 3].map(|()| self.expr(context, inner)))),
+            12 => ExprKind::Foreign("f".to_owned(), self.many(0, 2, |random| random.expr(context, inner))),
+            13 => ExprKind::Parenthesized(boxed(self)),
+            // This arm also replaces `[a..b]` in a constant, where it would parse as a range of initial
+            // values.
             _ => ExprKind::Binary(OPERATORS[self.below(OPERATORS.len())], boxed(self), boxed(self)),
         };
         Expr { span: Span::default(), kind }
     }
 
-    fn who(&mut self, place: Place, depth: usize) -> Who {
+    fn agent_ref(&mut self, context: Context, depth: usize) -> AgentRef {
         let span = Span::default();
-        match place {
-            Place::Pair => Who::Party { is_second: self.flip(), span },
-            Place::Process => Who::Agent(self.expr(place, depth)),
-            Place::Property | Place::Constant if self.flip() => Who::Name(self.name(&LOW)),
-            Place::Property | Place::Constant => Who::Agent(Expr { span, kind: ExprKind::Number(3) }),
+        match context {
+            Context::Pair => AgentRef::Party { is_second: self.flip(), span },
+            Context::Process => AgentRef::Agent(self.expr(context, depth)),
+            Context::Property | Context::Constant if self.flip() => AgentRef::Name(self.name(&LOW)),
+            Context::Property | Context::Constant => {
+                AgentRef::Agent(Expr { span, kind: ExprKind::Number(3) })
+            }
         }
     }
 }

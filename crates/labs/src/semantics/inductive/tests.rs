@@ -17,7 +17,7 @@ fn range(low: i64, high: i64) -> Domain {
     Domain::new([(low, high)], false)
 }
 
-/// The sets of `e`, both of `a`, and `x` and `v` of both agents.
+/// Returns inductive sets for `e`, both elements of `a`, and `x` and `v` of each agent.
 fn right() -> Vec<Domain> {
     vec![range(0, 3), range(1, 4), range(1, 4), range(0, 3), range(0, 1), range(0, 3), range(0, 1)]
 }
@@ -31,7 +31,7 @@ fn checked(text: &str, sets: Vec<Domain>) -> Result<(), Rejection> {
 #[test]
 fn inductive_sets_are_accepted() {
     assert_eq!(checked(SYSTEM, right()), Ok(()));
-    // They need not be the least.
+    // The sets need not be minimal.
     let mut larger = right();
     larger[1] = range(0, 9);
     assert_eq!(checked(SYSTEM, larger), Ok(()));
@@ -51,17 +51,17 @@ fn wrong_sets_are_rejected() {
     assert_eq!(with(0, range(0, 2)), Err(Rejection::Step(agent(0), 0)));
     assert_eq!(with(2, range(1, 3)), Err(Rejection::Step(agent(0), 2)));
     assert_eq!(with(5, range(0, 2)), Err(Rejection::Step(agent(1), 5)));
-    // An element outside of the array.
+    // An index is out of range.
     assert_eq!(with(4, range(-1, 1)), Err(Rejection::Fault));
     assert_eq!(checked(SYSTEM, right().split_off(1)), Err(Rejection::Initial(None)));
-    // Undefined is a value.
+    // The undefined value counts as a member.
     let mut sets = right();
     sets[3] = Domain::new([(0, 3)], true);
     assert_eq!(checked(SYSTEM, sets), Err(Rejection::Formula));
 }
 
 #[test]
-fn what_is_received_must_be_in_the_set() {
+fn received_values_must_be_in_the_set() {
     let text = |link: &str| {
         format!(
             "system {{ spawn = A: 2 }} stigmergy S {{ link = {link}  v: id }}
@@ -72,7 +72,7 @@ fn what_is_received_must_be_in_the_set() {
     assert_eq!(checked(&text("true"), vec![range(0, 1), range(0, 1)]), Ok(()));
     let own = vec![range(0, 0), range(1, 1)];
     assert_eq!(checked(&text("true"), own.clone()), Err(Rejection::Message(AgentId::new(1), 1)));
-    // Nobody hears anybody.
+    // No two agents are linked.
     assert_eq!(checked(&text("v of 1 = v of 2"), own.clone()), Ok(()));
     assert_eq!(checked(&text("1 / v of 1 = 0"), own), Err(Rejection::Fault));
 }
@@ -114,13 +114,13 @@ fn agents_with_the_same_values_may_differ() {
         )
     };
     let sets = || vec![range(1, 1), range(1, 1), range(0, 1), range(0, 1)];
-    // What the second agent does alone.
+    // Only the second agent leaves the sets.
     assert_eq!(checked(&text("a[id] <-- 1 + id"), sets()), Err(Rejection::Step(AgentId::new(1), 1)));
     assert_eq!(
         checked(&text("x = 1 and x of 0 = 0 -> x <- 1 + id"), sets()),
         Err(Rejection::Step(AgentId::new(1), 3))
     );
-    // The first one need not look at the second, which might divide by 0.
+    // The first agent can stop before it reads the second agent's `x`, which may cause a division by zero.
     let looks = "x = 1 -> { u := exists A b, 1 / x of b > 0; x <- u }";
     assert_eq!(checked(&text(looks), sets()), Err(Rejection::Fault));
     assert_eq!(checked(&text("x = 1 -> x <- 0"), sets()), Ok(()));

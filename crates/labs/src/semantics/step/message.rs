@@ -1,4 +1,5 @@
-//! Messages: which are to be sent, and what sending one does to those who hear it (thesis, Table 3.8).
+//! Stigmergy messages: lists the pending ones, and computes their effect on the receivers (thesis, Table
+//! 3.8).
 
 use super::{Label, Outcome, Semantics, State, Stepper};
 use crate::model::{AgentId, TupleId};
@@ -12,7 +13,7 @@ enum Message {
 }
 
 impl Stepper<'_> {
-    /// The messages that are to be sent.
+    /// Returns the pending messages.
     pub(super) fn messages(&self, state: &State) -> Vec<Label> {
         let (system, store, mut all) = (self.system, &state.store, Vec::new());
         for agent in self.system.agents.indices() {
@@ -24,7 +25,7 @@ impl Stepper<'_> {
         all
     }
 
-    /// What a step leads to, if it is a message.
+    /// Returns the outcome of the step `label`, or `None` if it is not a message.
     pub(super) fn sent(&self, state: &State, label: &Label) -> Option<Outcome> {
         match *label {
             Label::Act(_) => None,
@@ -33,7 +34,7 @@ impl Stepper<'_> {
         }
     }
 
-    /// An agent sends what it has of a tuple: propagated, or as a question.
+    /// Sends the sender's copy of `tuple`, as a propagation or as a confirmation request.
     fn message(&self, state: &State, sender: AgentId, tuple: TupleId, kind: Message) -> Outcome {
         let is_confirm = kind == Message::Confirm;
         let system = self.system;
@@ -48,11 +49,11 @@ impl Stepper<'_> {
         let rank = before.rank(system, sender, tuple);
         let values: Vec<Value> = system.cells_of(tuple, sender).map(|cell| before.cells[cell]).collect();
         let mut older = Vec::new();
-        for receiver in system.holders(tuple).filter(|one| *one != sender) {
+        for receiver in system.holders(tuple).filter(|holder| *holder != sender) {
             let known = before.rank(system, receiver, tuple);
-            let hears =
+            let receives =
                 known < rank || is_confirm && (known > rank || self.rules.semantics == Semantics::Paper);
-            if !hears {
+            if !receives {
                 continue;
             }
             let mut evaluator = Evaluator::new(system, &before.cells, self.rules.width);
@@ -75,8 +76,8 @@ impl Stepper<'_> {
         Ok(State { store, terms: state.terms.clone() })
     }
 
-    /// The state when all messages are delivered: of the lowest agent first, its questions before what it
-    /// propagates, tuples in order. `None` if the budget is exhausted.
+    /// Delivers all pending messages, or returns `None` if the budget is exhausted. Messages are ordered by
+    /// agent ID, then confirmations before propagations, then by tuple.
     pub(super) fn delivered(&self, mut state: State) -> Option<Outcome> {
         let tuples = || self.system.tuples.indices();
         let mut sent: u8 = 0;

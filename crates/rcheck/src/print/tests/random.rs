@@ -1,4 +1,5 @@
-//! Random trees, from a seed. They have parentheses here and there; those that are needed the printer adds.
+//! Generates random syntax trees from a seed. Parentheses are placed at random; the printer adds the
+//! necessary ones.
 
 use crate::ast::{
     Action, Agent, Assignment, Channel, Command, Declaration, Expr, ExprKind, File, Guard, Instance, Item,
@@ -9,7 +10,7 @@ use paramcheck_text::random::Random as Numbers;
 use paramcheck_text::reading::{Ident, TokenKind, lex};
 use paramcheck_text::source::Span;
 
-/// The tokens of a text.
+/// Splits `text` into tokens.
 pub(super) fn tokens(text: &str) -> Vec<String> {
     let tokens = lex(Rcheck::default(), text).tokens;
     let tokens = tokens.iter().filter(|token| token.kind != TokenKind::End);
@@ -38,15 +39,15 @@ const OPERATORS: [Operator; 17] = [
     Operator::Divide,
 ];
 
-/// Where an expression stands.
+/// The context in which an expression appears.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
+enum Context {
     Plain,
     Spec,
     Observation,
 }
 
-/// Makes trees.
+/// A generator of syntax trees.
 pub(super) struct Random {
     numbers: Numbers,
     syntax: Syntax,
@@ -95,7 +96,11 @@ impl Random {
                 3 => {
                     let parameters =
                         if self.below(2) == 0 { Vec::new() } else { self.some(3, Random::declaration) };
-                    ItemKind::Guard(Guard { name: self.name(), parameters, body: self.expr(Place::Plain, 3) })
+                    ItemKind::Guard(Guard {
+                        name: self.name(),
+                        parameters,
+                        body: self.expr(Context::Plain, 3),
+                    })
                 }
                 _ => ItemKind::Agent(self.agent()),
             });
@@ -104,10 +109,10 @@ impl Random {
             span: Span::default(),
             agent: self.name(),
             name: Ident { text: name.to_owned(), span: Span::default() },
-            init: self.expr(Place::Plain, 2),
+            init: self.expr(Context::Plain, 2),
         });
         items.push(ItemKind::System(instances.into()));
-        items.extend((0..self.below(4)).map(|_| ItemKind::Spec(self.expr(Place::Spec, 5))));
+        items.extend((0..self.below(4)).map(|_| ItemKind::Spec(self.expr(Context::Spec, 5))));
         let items = items.into_iter().map(|kind| Item { span: Span::default(), kind }).collect();
         File { syntax: self.syntax, items }
     }
@@ -118,14 +123,14 @@ impl Random {
             parts.push(PartKind::Local(self.some(3, Random::declaration)));
         }
         if self.below(2) == 0 {
-            parts.push(PartKind::Init(self.expr(Place::Plain, 3)));
+            parts.push(PartKind::Init(self.expr(Context::Plain, 3)));
         }
         if self.below(2) == 0 {
-            let relabel = |random: &mut Random| (random.name(), random.expr(Place::Plain, 2));
+            let relabel = |random: &mut Random| (random.name(), random.expr(Context::Plain, 2));
             parts.push(PartKind::Relabel(self.some(3, relabel)));
         }
         if self.below(2) == 0 {
-            parts.push(PartKind::ReceiveGuard(self.expr(Place::Plain, 3)));
+            parts.push(PartKind::ReceiveGuard(self.expr(Context::Plain, 3)));
         }
         parts.push(PartKind::Repeat(self.process(3)));
         let parts = parts.into_iter().map(|kind| Part { span: Span::default(), kind }).collect();
@@ -149,45 +154,48 @@ impl Random {
         if self.below(5) > 0 {
             return process;
         }
-        Process { span: Span::default(), kind: ProcessKind::Parenthesised(Box::new(process)) }
+        Process { span: Span::default(), kind: ProcessKind::Parenthesized(Box::new(process)) }
     }
 
     fn assignments(&mut self) -> Vec<Assignment> {
-        let one =
-            |random: &mut Random| Assignment { name: random.name(), value: random.expr(Place::Plain, 2) };
-        if self.below(3) == 0 { Vec::new() } else { self.some(2, one) }
+        let assignment =
+            |random: &mut Random| Assignment { name: random.name(), value: random.expr(Context::Plain, 2) };
+        if self.below(3) == 0 { Vec::new() } else { self.some(2, assignment) }
     }
 
     fn command(&mut self) -> Command {
         let name = (self.below(3) > 0).then(|| self.name().text);
         let channel = Channel { span: Span::default(), name };
         let action = match self.below(4) {
-            0 => Action::Send(channel, self.expr(Place::Plain, 3)),
+            0 => Action::Send(channel, self.expr(Context::Plain, 3)),
             1 => Action::Receive(channel),
-            2 => Action::Get(self.expr(Place::Plain, 3)),
+            2 => Action::Get(self.expr(Context::Plain, 3)),
             _ => Action::Supply { is_myself: self.below(2) == 0, span: Span::default() },
         };
         let data = if matches!(action, Action::Receive(_)) { Vec::new() } else { self.assignments() };
         Command {
             label: (self.below(2) == 0).then(|| self.name()),
-            guard: self.expr(Place::Plain, 3),
+            guard: self.expr(Context::Plain, 3),
             action,
             data,
             update: self.assignments(),
         }
     }
 
-    fn expr(&mut self, place: Place, depth: usize) -> Expr {
-        let kind =
-            if depth == 0 || self.below(5) == 0 { self.atom(place) } else { self.compound(place, depth - 1) };
+    fn expr(&mut self, context: Context, depth: usize) -> Expr {
+        let kind = if depth == 0 || self.below(5) == 0 {
+            self.atom(context)
+        } else {
+            self.compound(context, depth - 1)
+        };
         let expr = Expr { span: Span::default(), kind };
         if self.below(8) > 0 {
             return expr;
         }
-        Expr { span: Span::default(), kind: ExprKind::Parenthesised(Box::new(expr)) }
+        Expr { span: Span::default(), kind: ExprKind::Parenthesized(Box::new(expr)) }
     }
 
-    fn atom(&mut self, place: Place) -> ExprKind {
+    fn atom(&mut self, context: Context) -> ExprKind {
         let instance = Ident { text: "i".to_owned(), span: Span::default() };
         match self.below(8) {
             0 => ExprKind::Truth(self.below(2) == 0),
@@ -196,57 +204,57 @@ impl Random {
             3 => ExprKind::Word(
                 [Word::Chan, Word::Star, Word::Myself, Word::Sender, Word::Getter][self.below(5)],
             ),
-            4 if place == Place::Spec => {
+            4 if context == Context::Spec => {
                 ExprKind::Qualified(instance, Ident { text: "x".to_owned(), span: Span::default() })
             }
-            5 if place == Place::Spec => ExprKind::Place(instance),
+            5 if context == Context::Spec => ExprKind::Location(instance),
             _ => ExprKind::Name(self.name().text),
         }
     }
 
-    fn compound(&mut self, place: Place, depth: usize) -> ExprKind {
-        let inner = |random: &mut Random, place| Box::new(random.expr(place, depth));
+    fn compound(&mut self, context: Context, depth: usize) -> ExprKind {
+        let inner = |random: &mut Random, context| Box::new(random.expr(context, depth));
         match self.below(12) {
-            0 => ExprKind::Not(inner(self, place)),
-            1 => ExprKind::Negative(inner(self, place)),
+            0 => ExprKind::Not(inner(self, context)),
+            1 => ExprKind::Negative(inner(self, context)),
             2 => {
-                let arguments = self.some(2, |random| random.expr(place, depth));
+                let arguments = self.some(2, |random| random.expr(context, depth));
                 ExprKind::Call(self.name(), arguments)
             }
-            3 if place == Place::Spec => {
-                let body = inner(self, place);
+            3 if context == Context::Spec => {
+                let body = inner(self, context);
                 ExprKind::Temporal(
                     [Temporal::Next, Temporal::Finally, Temporal::Globally][self.below(3)],
                     body,
                 )
             }
-            4 | 5 if place == Place::Spec => ExprKind::Observed {
+            4 | 5 if context == Context::Spec => ExprKind::Observed {
                 is_diamond: self.below(2) == 0,
-                observation: inner(self, Place::Observation),
-                body: inner(self, place),
+                observation: inner(self, Context::Observation),
+                body: inner(self, context),
             },
-            6 if place == Place::Spec => ExprKind::Quantified {
+            6 if context == Context::Spec => ExprKind::Quantified {
                 is_universal: self.below(2) == 0,
                 variable: Ident { text: "k".to_owned(), span: Span::default() },
                 kinds: self.some(2, Random::name),
-                body: inner(self, place),
+                body: inner(self, context),
             },
-            7 if place == Place::Observation => {
-                ExprKind::Addressed { is_universal: self.below(2) == 0, body: inner(self, place) }
+            7 if context == Context::Observation => {
+                ExprKind::Addressed { is_universal: self.below(2) == 0, body: inner(self, context) }
             }
-            _ => self.chain(place, depth),
+            _ => self.chain(context, depth),
         }
     }
 
-    fn chain(&mut self, place: Place, depth: usize) -> ExprKind {
+    fn chain(&mut self, context: Context, depth: usize) -> ExprKind {
         let operator = OPERATORS[self.below(OPERATORS.len())];
         let level = operator.level();
-        let same: Vec<Operator> = OPERATORS.into_iter().filter(|one| one.level() == level).collect();
+        let same: Vec<Operator> = OPERATORS.into_iter().filter(|other| other.level() == level).collect();
         let most = if level == crate::ast::Level::Comparison { 1 } else { 3 };
-        let first = Box::new(self.expr(place, depth));
+        let first = Box::new(self.expr(context, depth));
         let rest = self.some(most, |random| {
             let operator = same[random.below(same.len())];
-            (operator, random.expr(place, depth))
+            (operator, random.expr(context, depth))
         });
         ExprKind::Chain(first, rest)
     }

@@ -1,45 +1,46 @@
-//! Point to point: whether a supplier and a getter can exchange their data, and why not.
+//! Point-to-point communication: decides whether a supplier and a getter can exchange data, and if not, why.
 
 use super::{Executed, Fault, Message, Now, State, Step, View, lacks};
 use crate::model::{Action, Command, InstanceId, MessageId, System};
 
-/// Why a `SUPPLY` does not serve a `GET`.
+/// The reason why a `SUPPLY` does not serve a `GET`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotServed {
-    /// The getter names another instance, or asks for properties that the supplier has not.
+    /// The getter names another instance, or the supplier does not satisfy the getter's condition.
     NotAddressed,
-    /// It serves only those who name it.
+    /// The supplier serves only getters that name it.
     NotNamed,
-    /// One of them needs this message variable, and the other does not send it.
+    /// One side reads this message variable, and the other does not send it.
     Lacks(MessageId),
-    /// The condition of this instance's command does not hold.
+    /// The precondition of this instance's command does not hold.
     Condition(InstanceId),
-    /// This instance would send or assign a value outside its range; only with [`System::as_rcheck`].
+    /// This instance would send or assign a value that is out of range. This occurs only with
+    /// [`System::as_rcheck`].
     OutOfRange(InstanceId),
 }
 
-/// A `SUPPLY` and a `GET` at whose locations two instances are.
+/// A `SUPPLY` and a `GET` at the current locations of two instances.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exchange {
-    /// Who would supply.
+    /// The `SUPPLY` command.
     pub supplier: Executed,
-    /// Who would get.
+    /// The `GET` command.
     pub getter: Executed,
-    /// Their step.
+    /// The resulting step, or the reason why there is none.
     pub step: Result<Step, NotServed>,
 }
 
-/// All exchanges in which an instance would supply, possible or not.
+/// Returns all exchanges with `supplier` as the supplier, including the disabled ones.
 ///
 /// # Errors
-/// An error of the model.
+/// A runtime error occurs.
 pub fn exchanges(system: &System, state: &State, supplier: InstanceId) -> Result<Vec<Exchange>, Fault> {
     let now = Now { system, state };
     let mut all = Vec::new();
     for (position, command) in now.commands(supplier) {
         let Action::Supply { is_myself } = &command.action else { continue };
         for getter in system.instances.indices().filter(|getter| *getter != supplier) {
-            for (other, getting) in now.commands(getter).filter(|(_, one)| one.action.gets()) {
+            for (other, getting) in now.commands(getter).filter(|(_, command)| command.action.gets()) {
                 let step =
                     now.exchange([(supplier, position, command), (getter, other, getting)], *is_myself)?;
                 all.push(Exchange { supplier: (supplier, position), getter: (getter, other), step });
@@ -50,21 +51,22 @@ pub fn exchanges(system: &System, state: &State, supplier: InstanceId) -> Result
 }
 
 impl Now<'_> {
-    /// The step in which a supplier and a getter exchange their data, if they can.
+    /// Computes the step in which a supplier and a getter exchange data, or the reason why they cannot.
     fn exchange(
         self,
         [(supplier, position, command), (getter, other, getting)]: [(InstanceId, usize, &Command); 2],
         is_myself: bool,
     ) -> Result<Result<Step, NotServed>, Fault> {
         let meets = match &getting.action {
-            Action::GetFrom(whom) => {
-                let whom = self.view(getter, &[]).value(whom);
-                whom.map_err(|why| self.fault(getter, getting, why))? == i64::from(supplier.number())
+            Action::GetFrom(provider) => {
+                let provider = self.view(getter, &[]).value(provider);
+                provider.map_err(|reason| self.fault(getter, getting, reason))?
+                    == i64::from(supplier.number())
             }
             Action::GetBy(condition) if !is_myself => {
                 let addressed = Some((supplier, self.locals(supplier)));
                 let view = View { addressed, ..self.view(getter, &[]) };
-                view.value(condition).map_err(|why| self.fault(getter, getting, why))? != 0
+                view.value(condition).map_err(|reason| self.fault(getter, getting, reason))? != 0
             }
             _ => return Ok(Err(NotServed::NotNamed)),
         };
@@ -81,9 +83,9 @@ impl Now<'_> {
         if let Some(variable) = lacks(command, &reply).or_else(|| lacks(getting, &data)) {
             return Ok(Err(NotServed::Lacks(variable)));
         }
-        for (id, heard, command) in [(supplier, &reply, command), (getter, &data, getting)] {
-            let view = self.view(id, heard);
-            if view.value(&command.guard).map_err(|why| self.fault(id, command, why))? == 0 {
+        for (id, received, command) in [(supplier, &reply, command), (getter, &data, getting)] {
+            let view = self.view(id, received);
+            if view.value(&command.guard).map_err(|reason| self.fault(id, command, reason))? == 0 {
                 return Ok(Err(NotServed::Condition(id)));
             }
             if view.update_disables(command) {
