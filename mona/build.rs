@@ -99,7 +99,7 @@ fn source() -> PathBuf {
     };
     if let Some(missing) = FILES.iter().find(|file| !source.join(file).is_file()) {
         fail(&if named {
-            format!("MONA_SRC={} is no source tree of MONA: {missing} is missing", source.display())
+            format!("MONA_SRC={} is not a MONA source tree: {missing} is missing", source.display())
         } else {
             "the source of MONA is missing. Run mona/vendor, or set MONA_SRC to an unpacked tree, \
              or build without the feature mona"

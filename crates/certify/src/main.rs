@@ -34,14 +34,14 @@ Usage: paramcheck-certify MODEL CERTIFICATE [ERROR] [--fairness WHICH] [--show-s
 
   MODEL          the model that the certificate is about
   CERTIFICATE    a file written by `paramcheck --certificate`
-  ERROR          the error's definition, instead of the model's or the certificate's: 'two = #busy >= 2'
-                 or that of the live property: 'served = waits ~> holds'
-  --fairness     what a live property is granted: as-written (the default), none, weak or strong
+  ERROR          a definition that overrides the model's and the certificate's: 'two = #busy >= 2'
+                 or, for a liveness property: 'served = waits ~> holds'
+  --fairness     the fairness assumption for liveness: as-written (the default), none, weak or strong
   --show-system  print the lowered system that is checked, before the verdict
-  --help         this text
-  --version      the version
+  --help         print this help
+  --version      print the version
 
-Exit code: 0 accepted, 1 refused, 2 the input can't be read";
+Exit code: 0 accepted, 1 rejected, 2 invalid input";
 
 const ACCEPTED: u8 = 0;
 const REJECTED: u8 = 1;
@@ -68,7 +68,7 @@ fn main() -> ExitCode {
         [model, certificate, error] => match error.to_str() {
             Some(error) => run(model, certificate, Some(error)),
             // Another error than the one in question would be checked.
-            None => Err("error: ERROR is no text in UTF-8".to_owned()),
+            None => Err("error: ERROR is not valid UTF-8".to_owned()),
         },
         _ => Err(HELP.to_owned()),
     };
@@ -90,7 +90,7 @@ fn certify(
     let mut text = read(certificate)?;
     // Messages quote its strings.
     text.text = blank_json(&text.text).into_owned();
-    let unreadable = |error| format!("error: `{}` is no certificate: {error}", text.name);
+    let unreadable = |error| format!("error: `{}` is not a certificate: {error}", text.name);
     if matches!(serde_json::from_str(&text.text), Ok(Heading { live: Some(_) })) {
         let certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
         return certify_live(system, &certificate, definition, fairness);
@@ -98,7 +98,8 @@ fn certify(
     let certificate: Certificate = serde_json::from_str(&text.text).map_err(unreadable)?;
     if fairness.is_some() {
         return Err(
-            "error: the certificate is about an error, and `--fairness` is for live properties".to_owned()
+            "error: the certificate is for a safety property, but `--fairness` is for liveness properties"
+                .to_owned(),
         );
     }
     let known = system.error_named(&certificate.error);
@@ -121,11 +122,11 @@ fn certify(
             let (name, formula) = (system.name(), print_formula(system, &error.formula));
             (ACCEPTED, format!("accepted: no instance of {name} reaches `{}` ({formula}){whose}", error.name))
         }
-        Err(reason) => (REJECTED, format!("refused: {reason}{whose}")),
+        Err(reason) => (REJECTED, format!("rejected: {reason}{whose}")),
     })
 }
 
-/// The same for a live property.
+/// The same for a liveness property.
 fn certify_live(
     system: &System,
     certificate: &LivenessCertificate,
@@ -138,7 +139,9 @@ fn certify_live(
         Some("weak") => system.fairness.throughout(Strength::Weak),
         Some("strong") => system.fairness.throughout(Strength::Strong),
         Some(other) => {
-            return Err(format!("error: `--fairness` is as-written, none, weak or strong, not `{other}`"));
+            return Err(format!(
+                "error: `--fairness` must be as-written, none, weak or strong, not `{other}`"
+            ));
         }
     };
     let name = &certificate.live;
@@ -147,18 +150,18 @@ fn certify_live(
         (None, Some(known)) => (known, ""),
         (None, None) => {
             let claimed = define_live(system, &format!("{name} = {}", certificate.property)).map_err(|_| {
-                format!("error: the certificate is about `{name}`, a live property that the model does not define")
+                format!("error: the certificate is about `{name}`, a liveness property that the model does not define")
             })?;
             (claimed, "; the certificate defines this property, the model does not")
         }
     };
     Ok(match live::check(system, &property, &granted, certificate, &Budget::unlimited()) {
         Ok(()) => (ACCEPTED, format!("accepted: {}{whose}", live::statement(system, &property, &granted))),
-        Err(reason) => (REJECTED, format!("refused: {reason}{whose}")),
+        Err(reason) => (REJECTED, format!("rejected: {reason}{whose}")),
     })
 }
 
-/// The live property that the text defines.
+/// The liveness property that the text defines.
 fn define_live(system: &System, text: &str) -> Result<NamedLiveness, String> {
     let lowered = match parse_live_definition(text) {
         (Some(definition), diagnostics) if diagnostics.is_empty() => lower_live(system, &definition),

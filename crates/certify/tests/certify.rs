@@ -67,7 +67,7 @@ fn an_error_may_be_defined_in_the_call() {
     assert!(code == 2 && errors.contains("`exclusion`, an error that the model does not define"), "{errors}");
     assert_eq!(call.run(&["exclusion = #busy >= 2"]).0, 0);
     let (code, output, _) = call.run(&["exclusion = #busy >= 1"]);
-    assert!(code == 1 && output.starts_with("refused: the certificate's formula is"), "{output}");
+    assert!(code == 1 && output.starts_with("rejected: the certificate's formula is"), "{output}");
     let (code, _, errors) = call.run(&["exclusion = #bsy >= 2"]);
     assert!(code == 2 && errors.contains("^^^"), "{errors}");
 }
@@ -81,7 +81,7 @@ fn forged_certificates_are_rejected() {
             forged.replace_range(at..at + right.len(), wrong);
             let (code, output, errors) = Call::new(MODEL, &forged).run::<&str>(&[]);
             assert_eq!((code, errors.as_str()), (1, ""), "{output}");
-            assert!(output.starts_with("refused: "), "{output}");
+            assert!(output.starts_with("rejected: "), "{output}");
             rejected += 1;
         }
     }
@@ -92,7 +92,7 @@ fn forged_certificates_are_rejected() {
 fn a_certificate_of_another_model_is_rejected() {
     let other = MODEL.replace("(Node(x), Node[busy](y))", "(Node[busy](x), Node[busy](y))");
     let (code, output, _) = Call::new(&other, CERTIFICATE).run::<&str>(&[]);
-    assert!(code == 1 && output.starts_with("refused: "), "{output}");
+    assert!(code == 1 && output.starts_with("rejected: "), "{output}");
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn bad_input_is_shown() {
     assert_eq!((code, output.as_str()), (2, ""));
     assert!(errors.contains("model.rs:1:") && errors.contains("^^^^^^"), "{errors}");
     let (code, _, errors) = Call::new(MODEL, "{").run::<&str>(&[]);
-    assert!(code == 2 && errors.contains("certificate.json` is no certificate: EOF"), "{errors}");
+    assert!(code == 2 && errors.contains("certificate.json` is not a certificate: EOF"), "{errors}");
     let (code, _, errors) = result(program().args(["/nonexistent", "/nonexistent"]).output().expect("runs"));
     assert!(code == 2 && errors.contains("cannot read `/nonexistent`"), "{errors}");
 }
@@ -162,7 +162,7 @@ fn an_error_that_is_no_text_is_bad_input() {
     use std::os::unix::ffi::OsStrExt;
     let call = Call::new(MODEL, CERTIFICATE);
     let (code, output, errors) = call.run(&[std::ffi::OsStr::from_bytes(b"two = #busy >= 2\xff")]);
-    assert_eq!((code, output.as_str(), errors.as_str()), (2, "", "error: ERROR is no text in UTF-8\n"));
+    assert_eq!((code, output.as_str(), errors.as_str()), (2, "", "error: ERROR is not valid UTF-8\n"));
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_live_property_is_checked_under_the_fairness_that_is_granted() {
     assert_eq!(["none", "strong", "some"].map(|word| call.run(&["--fairness", word]).0), [1, 0, 2]);
 
     let bare = Call::new(MODEL, certificate);
-    assert!(bare.run::<&str>(&[]).1.starts_with("refused: the certificate assumes more fairness"));
+    assert!(bare.run::<&str>(&[]).1.starts_with("rejected: the certificate assumes more fairness"));
     let (code, output, _) = bare.run(&["--fairness", "weak"]);
     assert!(code == 0 && output.contains("the certificate defines this property"), "{output}");
     assert_eq!(bare.run(&["served = terminates", "--fairness", "weak"]).0, 1);

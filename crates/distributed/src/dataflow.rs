@@ -52,7 +52,7 @@ pub struct Summary {
     /// The level that the latest search reached.
     pub level: u64,
     /// Why a round failed, if one did.
-    pub broke_off: Option<String>,
+    pub abort_reason: Option<String>,
 }
 
 struct State {
@@ -122,7 +122,7 @@ impl Dataflow {
             rounds: state.finished(),
             bytes_sent: self.links.iter().map(|link| link.bytes_sent()).sum(),
             level: state.round.level,
-            broke_off: state.failure.clone().map(|(_, reason)| reason),
+            abort_reason: state.failure.clone().map(|(_, reason)| reason),
         }
     }
 

@@ -55,8 +55,8 @@ impl Folder {
             .map_err(failed)?;
         // Some shared file systems have no locks: that is no reason to refuse them.
         if let Err(TryLockError::WouldBlock) = lock.try_lock() {
-            let message = format!("another process keeps its checkpoints in `{}`", path.display());
-            return Err(Problem::new(message, "let it end, or name another folder"));
+            let message = format!("another process is writing checkpoints to `{}`", path.display());
+            return Err(Problem::new(message, "wait for that process to finish, or choose another folder"));
         }
         paramcheck_files::remove_leftovers(&path);
         let manifest = serde_json::to_vec_pretty(&identity).map_err(io::Error::from).map_err(failed)?;
@@ -66,8 +66,8 @@ impl Folder {
         } else if resumes {
             compare(&path.join(MANIFEST), &identity)?;
         } else {
-            let message = format!("`{}` has the checkpoints of an earlier run", path.display());
-            return Err(Problem::new(message, "go on from there with --resume, or name another folder"));
+            let message = format!("`{}` contains checkpoints of an earlier run", path.display());
+            return Err(Problem::new(message, "continue that run with --resume, or choose another folder"));
         }
         Ok(Folder { path, workers: shape.workers, manifest, problem: OnceLock::new(), _lock: lock })
     }
@@ -128,7 +128,7 @@ impl Checkpoints for Folder {
             let message = format!("the checkpoint `{}` is damaged: {error}", path.display());
             self.fail(Problem::new(
                 message,
-                "remove this file: --resume then goes on from the level before it",
+                "remove this file: --resume then continues from the previous level",
             ))
         })
     }
@@ -142,7 +142,7 @@ fn compare(manifest: &Path, identity: &Identity) -> Result<(), Problem> {
     identity.difference(&kept).map_or(Ok(()), |what| {
         let help =
             "resume with the program, model and options of that run, or start afresh in another folder";
-        Err(Problem::new(format!("`{name}` is of a run that differs in: {what}"), help))
+        Err(Problem::new(format!("`{name}` belongs to a run that differs in: {what}"), help))
     })
 }
 
@@ -168,9 +168,9 @@ fn write_whole(path: &Path, fill: impl FnOnce(&mut dyn Write) -> io::Result<()>)
 fn unwritable(path: &Path, error: &io::Error) -> Problem {
     let (reason, help) = match error.kind() {
         ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
-            ("the disk is full".to_owned(), "make room or move the folder, then go on with --resume")
+            ("the disk is full".to_owned(), "free some space or move the folder, then continue with --resume")
         }
-        _ => (error.to_string(), "give --checkpoint a folder that you may write to"),
+        _ => (error.to_string(), "give --checkpoint a writable folder"),
     };
     Problem::new(format!("cannot write `{}`: {reason}", path.display()), help)
 }

@@ -18,7 +18,7 @@ impl Hosts {
     /// A line is no address, or repeats one; or there is none.
     pub fn parse(text: &str) -> Result<Hosts, Diagnostic> {
         let wrong = |span, label: &str| {
-            Diagnostic::new(&UNREADABLE, "cannot read the hosts", span, label)
+            Diagnostic::new(&UNREADABLE, "cannot read the hosts file", span, label)
                 .help("write one line for each process, as in `10.0.0.1:2101` or `left.example.org:2101`")
         };
         let (mut addresses, mut offset) = (Vec::new(), 0);
@@ -36,7 +36,7 @@ impl Hosts {
             addresses.push(address);
         }
         if addresses.is_empty() {
-            Err(wrong(Span::new(0, 0), "there are none"))
+            Err(wrong(Span::new(0, 0), "no hosts are listed"))
         } else {
             Ok(Hosts(addresses))
         }
@@ -54,7 +54,7 @@ fn mistake(address: &str) -> Option<&'static str> {
         return Some("a port is a number from 1 to 65535");
     }
     let is_name = !host.is_empty() && host.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c));
-    (!is_name && address.parse::<SocketAddr>().is_err()).then_some("this is no name or address of a host")
+    (!is_name && address.parse::<SocketAddr>().is_err()).then_some("not a valid host name or address")
 }
 
 #[cfg(test)]

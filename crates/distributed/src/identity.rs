@@ -21,8 +21,8 @@ impl Identity {
     /// Its file can't be read.
     pub fn of_program() -> Result<Identity, Problem> {
         let hash = executable_hash().map_err(|error| {
-            let help = "it is compared with other processes and with checkpoints: make it readable";
-            Problem::new(format!("cannot read the file of this program: {error}"), help)
+            let help = "make the executable readable: its hash is compared with other processes and with checkpoints";
+            Problem::new(format!("cannot read this program's executable: {error}"), help)
         })?;
         Ok(Identity([("the program".to_owned(), hash)].into()))
     }

@@ -87,7 +87,7 @@ impl Meeting {
         identity.add("--workers", &self.workers.to_string());
         identity.add("the hosts", &addresses.join("\n"));
         let listener = listen(&addresses[process]).map_err(|error| {
-            let help = "--process counts the hosts from 0: is that this machine, and is the port free?";
+            let help = "check that this address belongs to this machine (--process counts from 0) and that the port is free";
             Problem::new(format!("cannot listen at {}: {error}", addresses[process]), help)
         });
         let problem = listener.as_ref().err().or(folder.as_ref().err()).cloned();
@@ -133,8 +133,8 @@ impl Meeting {
                 }
                 (_, None) => return Ok(sockets),
                 (_, Some(missing)) if is_late => {
-                    let message = format!("no answer from {missing} within {} s", patience.as_secs_f64());
-                    let help = "start the same command for each host, with its --process, and let firewalls pass \
+                    let message = format!("no response from {missing} within {} s", patience.as_secs_f64());
+                    let help = "run the same command on each host with its own --process, and make sure no firewall blocks \
                                 the ports; --patience SECONDS waits longer";
                     return Err(NotMet::Missing(Problem::new(message, help)));
                 }
@@ -161,7 +161,10 @@ fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + C
     numbers.sort_unstable();
     if let Some(pair) = numbers.windows(2).find(|pair| pair[0] == pair[1]) {
         let message = format!("two processes were started with --process {}", pair[0]);
-        return Some(Problem::new(message, "give each the number of its host in the file, counted from 0"));
+        return Some(Problem::new(
+            message,
+            "give each process the position of its host in the hosts file, counting from 0",
+        ));
     }
     let about = |Hello { process, identity, problem, .. }: &Hello| match own.identity.difference(identity) {
         Some(what) => Some(Problem::new(

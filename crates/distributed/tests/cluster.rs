@@ -54,7 +54,7 @@ fn parcels_of_any_size_reach_their_peers() {
         }
         round(&cluster, 0, Some(9), 200_000).unwrap();
         let (summary, remote) = (cluster.summary(), 2 * (cluster.shape().processes as u64 - 1));
-        assert_eq!((summary.rounds, summary.level, summary.broke_off), (201, 9, None));
+        assert_eq!((summary.rounds, summary.level, summary.abort_reason), (201, 9, None));
         assert!(summary.bytes_sent >= 2 * remote * 200_000 * 8);
     };
     work(0, Dataflow::local(1));
@@ -69,7 +69,7 @@ fn who_leaves_spoils_no_round_but_the_next() {
             round(&cluster, 0, None, 1000).unwrap();
             if process != 1 {
                 assert_eq!(round(&cluster, 0, None, 1), Err(Stop::Lost));
-                assert_eq!(cluster.summary().broke_off.unwrap(), "process 1 has ended");
+                assert_eq!(cluster.summary().abort_reason.unwrap(), "process 1 has ended");
             }
         });
     }

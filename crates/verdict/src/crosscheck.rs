@@ -114,7 +114,7 @@ pub fn compare(
     };
     if let Some(SizeTotal { size, instances, .. }) = observed.sizes.iter().find(is_wrong) {
         return Err(Bug::new(format!(
-            "the smallest size is said to be {smallest}, but size {size} has {instances} instances"
+            "the verdict gives the smallest size as {smallest}, but size {size} has {instances} instances"
         )));
     }
     let claim = match &verdict.status {
@@ -174,7 +174,7 @@ fn check_claim(name: &str, claim: Status<(), usize, usize>, seen: Seen) -> Resul
             format!("`{name}` is proved, but exploration finds a counterexample of size {size}")
         }
         (Status::Unknown(explored), Some((size, _))) if size <= explored => {
-            format!("`{name}` is said to hold up to size {explored}, but it is violated at size {size}")
+            format!("`{name}` is reported to hold up to size {explored}, but it is violated at size {size}")
         }
         (Status::Violated(size), _) if size <= seen.holds_up_to => {
             format!("`{name}` is violated at size {size}, but exploration finds no such counterexample")

@@ -112,7 +112,7 @@ pub fn program(
         }
         "promela" => promela::promela(program, budget),
         "smv" => smv::smv(program, budget),
-        _ => return Err(Bug::new(format!("`{format}` is no format of programs")).into()),
+        _ => return Err(Bug::new(format!("`{format}` is not a program format")).into()),
     };
     text.map_err(|reason| match reason {
         NotWritable::Stopped(stop) => stop.into(),
@@ -160,9 +160,11 @@ pub fn not_writable(reason: impl Display) -> Failure {
 pub fn not_encoded(reason: NotEncoded) -> Failure {
     match reason {
         NotEncoded::Stopped(stop) => stop.into(),
-        NotEncoded::Triples | NotEncoded::Conditions => {
-            Failure::input(&TOO_LARGE, reason.to_string(), "let fewer processes synchronize in parallel")
-        }
+        NotEncoded::Triples | NotEncoded::Conditions => Failure::input(
+            &TOO_LARGE,
+            reason.to_string(),
+            "reduce the number of parallel processes that synchronize",
+        ),
     }
 }
 

@@ -100,7 +100,7 @@ impl<V> Finding<V> {
             _ if !self.is_proved() || faults.is_proved() => return self,
             Ok(Status::Unknown(Unknown { reason, text })) => Unknown::new(
                 *reason,
-                format!("it holds unless the model has a runtime error, which is unknown: {text}"),
+                format!("holds unless the model has a runtime error, which could not be ruled out: {text}"),
             ),
             _ => crate::labs::runtime_error(),
         };

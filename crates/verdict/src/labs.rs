@@ -134,7 +134,7 @@ pub enum NoStart {
     #[error("no values satisfy all assumptions")]
     NoInitialState,
     /// An assumption causes a runtime error.
-    #[error("an assumption has no value: {0}")]
+    #[error("an assumption causes a runtime error: {0}")]
     Assumption(Fault),
     /// This cell has this initial value, which does not fit the integer width.
     #[error("the initial value {1} is out of range")]

@@ -157,10 +157,10 @@ pub fn no_start(reason: Option<NoStart>) -> Failure {
     let message = match reason {
         None => "there is no initial state: no values satisfy all conditions",
         Some(NoStart::TooManyInitial) => "there are too many initial states",
-        Some(NoStart::NoValue(..)) => "there is no initial state: a condition has no value",
+        Some(NoStart::NoValue(..)) => "there is no initial state: a condition causes a runtime error",
         Some(NoStart::Stopped(stop)) => return stop.into(),
     };
-    Failure::input(&NO_START, message, "look at `init` of the agents, and at the conditions of the instances")
+    Failure::input(&NO_START, message, "check each agent's `init` and each instance's condition")
 }
 
 /// The name of a goal's property.
@@ -195,7 +195,7 @@ fn too_many_receivers() -> Unknown {
 }
 
 fn no_value() -> Unknown {
-    Unknown::new(Reason::RuntimeError, "a condition or an observation in it has no value")
+    Unknown::new(Reason::RuntimeError, "a condition or observation in the property causes a runtime error")
 }
 
 /// Replays a counterexample to a goal on the reference semantics. The result is unknown if that cannot be completed.
@@ -229,7 +229,7 @@ fn confirmed(
             if value != Some(false)
                 || whole.flatten().is_some_and(|whole| truth(system, spec, &whole) == Ok(Some(true)))
             {
-                return Err(Bug::new("on the reference semantics the run does not violate it"));
+                return Err(Bug::new("the run does not violate the property in the reference semantics"));
             }
             Ok(Status::Violated(found))
         }
@@ -340,7 +340,9 @@ impl<'a> Decider<'a> {
         match reference::check_within(system, space, spec, fairness, &budget.with_work(MAX_RECHECKING_WORK)) {
             reference::CheckResult::Holds => Ok(Status::Proved(Proof::Rechecked)),
             reference::CheckResult::Unknown(_) => Ok(Status::Proved(Proof::Explored)),
-            other => Err(Bug::new(format!("on the reference semantics it does not hold: {other:?}"))),
+            other => {
+                Err(Bug::new(format!("the property does not hold in the reference semantics: {other:?}")))
+            }
         }
     }
 }

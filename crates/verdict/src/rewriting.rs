@@ -112,7 +112,7 @@ impl Query<'_, '_> {
         let mut explorer = Explorer::new(system, error, options.threads, &options.budget);
         let mut engine = paramcheck_wsks::engine::Wsks::new(system, &means);
         let outcome = engine.decide(error, &options.invariants, &mut explorer).map_err(|why| {
-            Bug::new(format!("MONA's model of the formula for `{}` is no instance: {why}", error.name))
+            Bug::new(format!("MONA's model of the formula for `{}` is not an instance: {why}", error.name))
         })?;
         Ok((self.settle(outcome, explorer, |()| Ok(Ok(None)))?, engine.into_queries()))
     }
@@ -128,7 +128,7 @@ impl Query<'_, '_> {
         let Query { system, error, options, .. } = *self;
         let candidate = |explorer: &Explorer<'_>, (tree, marking)| {
             let invalid =
-                || format!("the engine's potential counterexample to `{}` is no error state", error.name);
+                || format!("the engine's potential counterexample to `{}` is not an error state", error.name);
             explorer.candidate(tree, &marking).transpose().ok_or_else(|| Bug::new(invalid()))
         };
         let status = match outcome {

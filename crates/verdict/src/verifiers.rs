@@ -97,7 +97,7 @@ impl<'a> Verifier<'a> {
         if let Err(stop) = budget.check() {
             return Finding::unknown(stop);
         }
-        budget.progress.enter(Phase::Asking);
+        budget.progress.enter(Phase::RunningVerifiers);
         let limited =
             if budget.deadline.is_some() { budget.clone() } else { budget.within(DEFAULT_TIME_LIMIT) };
         let (title, mut log) = (self.backend.about().title, Log::default());
@@ -118,7 +118,7 @@ impl<'a> Verifier<'a> {
                     Err(Failure::Stopped(stop)) => Finding::unknown(stop),
                     Err(Failure::Bug(Bug { message, .. }) | Failure::Input(Diagnostic { message, .. })) => {
                         failed(format!(
-                            "{title} claims a violation, but its run is no counterexample: {message}"
+                            "{title} claims a violation, but its run is not a counterexample: {message}"
                         ))
                     }
                 }

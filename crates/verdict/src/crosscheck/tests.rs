@@ -150,14 +150,14 @@ fn lies_are_found_out() {
     assert_rejected(&longer, TWO, "the trace to `two` has length 1 instead of 0");
     // Sizes that are reported as explored.
     let explored = Verdict { status: unknown(3), ..result(&system, TWO) };
-    assert_rejected(&explored, TWO, "`two` is said to hold up to size 3, but it is violated at size 3");
+    assert_rejected(&explored, TWO, "`two` is reported to hold up to size 3, but it is violated at size 3");
     // Another smallest instance, larger or smaller than the real one.
     let mut larger = result(&system, LOST);
     larger.smallest = trees(&system, 3).next().expect("a ring");
-    assert_rejected(&larger, LOST, "the smallest size is said to be 3, but size 2 has 1 instances");
+    assert_rejected(&larger, LOST, "the verdict gives the smallest size as 3, but size 2 has 1 instances");
     let mut smaller = result(&system, LOST);
     smaller.smallest.nodes[1].initial.pop();
-    assert_rejected(&smaller, LOST, "the smallest size is said to be 1, but size 1 has 0 instances");
+    assert_rejected(&smaller, LOST, "the verdict gives the smallest size as 1, but size 1 has 0 instances");
 }
 
 /// Exploration is not believed either.

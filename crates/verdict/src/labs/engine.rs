@@ -20,7 +20,7 @@ use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, runtime_error, 
 
 /// The values of [`Options::reduction`].
 pub const REDUCTIONS: [Choice; 4] = [
-    Choice { name: "messages", help: "Treat messages that can change nothing as sent (the default)" },
+    Choice { name: "messages", help: "Treat messages that have no effect as already sent (the default)" },
     Choice { name: "symmetry", help: "Identify states that differ by a permutation of agents" },
     Choice { name: "all", help: "Apply all reductions" },
     Choice { name: "none", help: "Explore every state" },

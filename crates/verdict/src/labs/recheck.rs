@@ -94,7 +94,7 @@ pub(super) fn confirm(
             NoRun::Stopped(stop) => Failure::Stopped(stop),
             NoRun::TooMuch => Stop::Work.into(),
             NoRun::Initial | NoRun::Step(_) | NoRun::Ending => {
-                Bug::new(format!("its run is none: {reason:?}")).into()
+                Bug::new(format!("the counterexample does not replay: {reason:?}")).into()
             }
         })?;
     let closed = match judge(system, rules, property, &mut replayed, ending, steps, judging) {
@@ -102,9 +102,13 @@ pub(super) fn confirm(
         // What is too much to be searched again is reported as the search found it.
         Ok(Judgment::TooMuch) => Some(ClosedSet { states: searched.ok_or(Stop::Work)?, is_rechecked: false }),
         Ok(Judgment::Nothing(why)) => {
-            return Err(Bug::new(format!("its run does not violate it: {why}")).into());
+            return Err(Bug::new(format!("the counterexample does not violate the property: {why}")).into());
         }
-        Err(halt) => return Err(Bug::new(format!("a formula has no value in its run: {halt:?}")).into()),
+        Err(halt) => {
+            return Err(
+                Bug::new(format!("a formula cannot be evaluated on the counterexample: {halt:?}")).into()
+            );
+        }
     };
     Ok(super::Violation { run: ReplayedRun::new(run, replayed, ending.clone()), closed })
 }

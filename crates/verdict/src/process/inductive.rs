@@ -36,16 +36,16 @@ use paramcheck_text::limits::{Budget, Phase, Stop};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub(super) enum Fault {
     /// An initial state is missing.
-    #[error("an initial state is missing among the states found")]
+    #[error("the explored states lack an initial state")]
     Initial,
     /// A step leads out of it.
-    #[error("a step leads out of the states found")]
+    #[error("a step leads out of the explored states")]
     Open,
     /// A step or state of the packed system differs from the definition.
-    #[error("a state found has other steps than it should")]
+    #[error("the steps of an explored state differ from the reference semantics")]
     Steps,
     /// What must never be holds in it.
-    #[error("a state found violates the check")]
+    #[error("an explored state violates the property")]
     Bad,
     /// The budget ended.
     #[error("{0}")]

@@ -44,7 +44,7 @@ impl ProcessChecks<'_> {
                 Err(why) => return Finding::unknown(not_encoded(*why)),
             };
             let Some(query) = &query_of_check(check) else {
-                return Finding::unsupported("LTL properties are not written for other verifiers");
+                return Finding::unsupported("LTL properties cannot be translated for other verifiers");
             };
             let program = Program { model: self.name, structure, query, schedule };
             let finding = verifier.decide(&program, budget, |run| {
@@ -53,7 +53,7 @@ impl ProcessChecks<'_> {
                     self.retrace(&check.goal, schedule, &steps, run.loop_start, &budget.for_evidence());
                 found.map_err(|mismatch| match mismatch {
                     Mismatch::Stopped(stop) => stop.into(),
-                    Mismatch::Wrong(why) => Bug::new(why).into(),
+                    Mismatch::Invalid(why) => Bug::new(why).into(),
                 })
             });
             finding.recorded(&check.name, budget)
@@ -102,7 +102,7 @@ impl ProcessChecks<'_> {
     ) -> Result<T, Mismatch> {
         with_interpreter(self.system, budget, work).map_err(|incomplete| match incomplete {
             Incomplete::Stopped(stop) => Mismatch::Stopped(stop),
-            _ => Mismatch::Wrong("the process has too many agents"),
+            _ => Mismatch::Invalid("the process has too many agents"),
         })?
     }
 }

@@ -38,7 +38,7 @@ pub(super) fn last_state(run: &Run) -> &State {
 pub(super) fn replayed(system: &System, found: &Trace) -> Result<Violation, Bug> {
     let run = walked(system, found)?;
     if run.end == End::Deadlock && !steps(system, last_state(&run)).is_ok_and(|steps| steps.is_empty()) {
-        return Err(Bug::new("the run could go on where it stops"));
+        return Err(Bug::new("the run ends in a state that is not a deadlock"));
     }
     Ok(Violation { run, fault: None })
 }
@@ -52,7 +52,7 @@ pub(super) fn faulty(system: &System, found: &Trace) -> Result<Option<Violation>
     match steps(system, last_state(&run)) {
         Err(Halt::Fault(fault)) => Ok(Some(Violation { run, fault: Some(fault) })),
         Err(Halt::TooMany) => Ok(None),
-        Ok(_) => Err(Bug::new("by the rules there is no error of the model at the end of the run")),
+        Ok(_) => Err(Bug::new("the run does not end in a runtime error in the reference semantics")),
     }
 }
 
@@ -73,7 +73,11 @@ fn walked(system: &System, found: &Trace) -> Result<Run, Bug> {
         let Some(executed) = executed else { continue };
         let step = step_by(system, last_state(&run), executed).ok().flatten();
         let step = step.filter(|step| Some(&step.target) == states.get(at + 1).copied());
-        run.steps.push(step.ok_or_else(|| Bug::new(format!("step {} is none by the rules", at + 1)))?);
+        run.steps.push(
+            step.ok_or_else(|| {
+                Bug::new(format!("step {} is not a step of the reference semantics", at + 1))
+            })?,
+        );
     }
     Ok(run)
 }
@@ -116,7 +120,7 @@ pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Option<bool>, St
         End::Loop { from } => {
             positions.pop();
             if positions.get(from).is_none_or(|(state, _)| *state != last_state(run)) {
-                return Err("the run is none by the rules".to_owned());
+                return Err("the lasso does not return to the start of its cycle".to_owned());
             }
             FoundEnd::Loop(from)
         }
@@ -124,5 +128,5 @@ pub fn truth(system: &System, spec: &Spec, run: &Run) -> Result<Option<bool>, St
         _ => FoundEnd::Stops,
     };
     value(system, spec, &FoundRun { positions, end })
-        .map_err(|why| format!("the property has no value: {}", why.message()))
+        .map_err(|why| format!("the property cannot be evaluated: {}", why.message()))
 }

@@ -74,8 +74,8 @@ impl Foreign<'_> {
             && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run) == Ok(None)
             && let Some((last, _)) = run.positions.pop()
         {
-            let rest =
-                random_run(&space, last, 1, budget).ok_or_else(|| Bug::new("no end of it was found"))?;
+            let rest = random_run(&space, last, 1, budget)
+                .ok_or_else(|| Bug::new("the run could not be completed"))?;
             run.end = if let End::Loop(begin) = rest.end {
                 End::Loop(run.positions.len() + begin)
             } else {

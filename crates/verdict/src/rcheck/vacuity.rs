@@ -26,12 +26,12 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
         !formulas.is_empty() && formulas.iter().all(never)
     };
     if all(left_sides, &mut never) {
-        return Some("the left side of `->` never holds: nothing is demanded");
+        return Some("holds vacuously: the left side of `->` is never true");
     }
     let never_true = || Box::new(Formula::Atom(State(Term::Constant(0))));
     let unobserved =
         observations.into_iter().map(|observed| Formula::Observation(Modality::Box, observed, never_true()));
-    all(unobserved.collect(), &mut never).then_some("no step satisfies what it observes: nothing is demanded")
+    all(unobserved.collect(), &mut never).then_some("holds vacuously: no step satisfies its observations")
 }
 
 /// What a property makes demands for.

@@ -76,20 +76,26 @@ impl<'a> Rechecks<'a> {
             if is_temporal {
                 return Ok(Proof::Explored);
             }
-            return Err(Bug::new(format!("by the rules a run leaves the language: {fault}")));
+            return Err(Bug::new(format!("the reference semantics reaches a runtime error: {fault}")));
         }
         match decide(system, space, property, &rules) {
             Ok(CheckResult::Holds) => {}
-            Ok(CheckResult::Violated(_)) => return Err(Bug::new("by the rules a run violates it")),
+            Ok(CheckResult::Violated(_)) => {
+                return Err(Bug::new("the reference semantics has a run that violates the property"));
+            }
             Ok(CheckResult::TooLarge) => return Ok(Proof::Explored),
             Err(_) if is_temporal => return Ok(Proof::Explored),
-            Err(halt) => return Err(Bug::new(format!("by the rules its formula has no value: {halt:?}"))),
+            Err(halt) => {
+                return Err(Bug::new(format!(
+                    "the formula has no value in the reference semantics: {halt:?}"
+                )));
+            }
         }
         match *counted.get_or_insert_with(|| (space.stores(), stores(ends))) {
             (own, Some(stores)) if stores == own => Ok(Proof::Rechecked),
-            (own, Some(stores)) => {
-                Err(Bug::new(format!("by the rules there are {own} stores, and {stores} were found")))
-            }
+            (own, Some(stores)) => Err(Bug::new(format!(
+                "the reference semantics has {own} stores, and {stores} were found by the search"
+            ))),
             (_, None) => Ok(Proof::Explored),
         }
     }
@@ -144,7 +150,7 @@ mod tests {
             "system {{ spawn = A: 1 }} agent A {{ interface = x: 0
             Behavior = x < 3 -> x <- x + 1; Behavior }} check {{ P = {formula} }}"
         );
-        load(&text, &Parameters::new()).system.expect("it has a meaning")
+        load(&text, &Parameters::new()).system.expect("the model is valid")
     }
 
     /// What the rules say to the claim that a property holds, by a search that has so many stores.
