@@ -289,7 +289,8 @@ fn too_many_cases_are_rejected_not_guessed() {
     let (_, error) = read(&system, sets);
     assert_eq!(
         error.formula.counting().unwrap_err().to_string(),
-        "a formula over components tells 5 classes of states apart, each counted up to 8: more than 4096 cases"
+        "a `wsks` formula distinguishes 5 classes of states, each counted up to 8, which gives more than \
+         4096 cases"
     );
     // Together with other errors as well.
     let joined = ErrorFormula::Or(vec![ErrorFormula::Deadlock, ErrorFormula::Not(Box::new(error.formula))]);

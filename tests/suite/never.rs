@@ -32,7 +32,7 @@ fn warned(text: &str) -> (Named, Named) {
             let named = (component.to_owned(), text[label.span.start..label.span.end].to_owned());
             match (diagnostic.code.id, label.text.as_str()) {
                 ("W0215", _) => states.insert(named),
-                ("W0216", "waits forever" | "so does this one") => ports.insert(named),
+                ("W0216", "never fires" | "also never fires") => ports.insert(named),
                 _ => continue,
             };
         }

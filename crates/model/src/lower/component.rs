@@ -61,7 +61,7 @@ pub(super) fn lower_components<'a>(model: &'a ast::Model, report: &mut Report) -
         match components.type_named.get(declaration.name.text.as_str()) {
             Some(&first) => report.add(defined_twice(
                 &errors::DUPLICATE_DEFINITION,
-                &format!("the component type `{}`", declaration.name.text),
+                &format!("component type `{}`", declaration.name.text),
                 declaration.name.span,
                 components.declarations[first].name.span,
             )),
@@ -104,7 +104,7 @@ impl<'a> Components<'a> {
             if let Some(&first) = first_spans.get(state.text.as_str()) {
                 report.add(defined_twice(
                     &errors::DUPLICATE_DEFINITION,
-                    &format!("the state `{}` of `{}`", state.text, name.text),
+                    &format!("state `{}` of `{}`", state.text, name.text),
                     state.span,
                     first,
                 ));
@@ -119,9 +119,9 @@ impl<'a> Components<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::NO_STATES,
-                    format!("the component type `{}` has no states", name.text),
+                    format!("component type `{}` has no states", name.text),
                     name.span,
-                    "a component is always in one of its states",
+                    "needs at least one state",
                 )
                 .help("add `states …;`"),
             );
@@ -180,12 +180,12 @@ impl<'a> Components<'a> {
         report.add(
             Diagnostic::new(
                 &errors::DUPLICATE_DEFINITION,
-                format!("`{}` has `{keyword}` twice", name.text),
+                format!("`{}` has more than one `{keyword}` statement", name.text),
                 span,
-                "again here",
+                "repeated here",
             )
-            .label(first, "first here")
-            .help(format!("name all states in one `{keyword}`")),
+            .label(first, "first declared here")
+            .help(format!("list all the states in a single `{keyword}` statement")),
         );
         false
     }
@@ -213,8 +213,8 @@ impl<'a> Components<'a> {
         if self.abbreviated > MAX_ABBREVIATED {
             if report.is_first(&errors::TOO_LARGE, "transitions") {
                 let message =
-                    format!("lists of states and `*` stand for more than {MAX_ABBREVIATED} transitions");
-                report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "the limit is reached here"));
+                    format!("state lists and `*` expand to more than {MAX_ABBREVIATED} transitions");
+                report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "limit exceeded here"));
             }
             return;
         }
@@ -230,14 +230,13 @@ impl<'a> Components<'a> {
         }
         let Some((from, first)) = repeated else { return };
         let (message, label) = match is_single {
-            true => ("this transition is written twice".to_owned(), "left out"),
-            false => (
-                format!("the transition from `{}` is written twice", self.types[id].states[from].name),
-                "again here",
-            ),
+            true => ("duplicate transition".to_owned(), "ignored"),
+            false => {
+                (format!("duplicate transition from `{}`", self.types[id].states[from].name), "repeated here")
+            }
         };
         let diagnostic = Diagnostic::new(&warnings::DUPLICATE_TRANSITION, message, span, label);
-        report.add(diagnostic.label(first, "first written here"));
+        report.add(diagnostic.label(first, "first defined here"));
     }
 
     /// Resolves a set of states to a list in ascending order.
@@ -255,9 +254,9 @@ impl<'a> Components<'a> {
             } else {
                 report.add(Diagnostic::new(
                     &warnings::REPEATED_STATE,
-                    format!("the state `{}` is named twice", name.text),
+                    format!("state `{}` is listed twice", name.text),
                     name.span,
-                    "named before",
+                    "already listed",
                 ));
             }
         }

@@ -111,7 +111,7 @@ fn definitions<'a>(
         if let Some(first) = first {
             report.add(defined_twice(
                 &errors::DUPLICATE_DEFINITION,
-                &format!("the error `{}`", name.text),
+                &format!("error condition `{}`", name.text),
                 name.span,
                 first,
             ));
@@ -119,12 +119,12 @@ fn definitions<'a>(
             report.add(
                 Diagnostic::new(
                     &errors::DUPLICATE_DEFINITION,
-                    format!("`{}` is an error and a named `forbid`", name.text),
+                    format!("`{}` is defined by both `error` and `forbid`", name.text),
                     name.span,
-                    "the error",
+                    "defined by `error` here",
                 )
-                .label(group, "the patterns of this name")
-                .help("a named `forbid` is itself an error: give one of them another name"),
+                .label(group, "defined by `forbid` here")
+                .help("a named `forbid` defines an error condition too, so rename one of them"),
             );
         }
         definitions.entry(&name.text).or_insert(definition);
@@ -145,11 +145,11 @@ pub(super) fn check_external_name(system: &System, name: &Ident, report: &mut Re
     check_name(name, report);
     let is_error = system.errors.iter().any(|error| error.name == name.text) && !is_reserved(&name.text);
     if is_error || system.live_named(&name.text).is_some() {
-        let what = if is_error { "an error" } else { "a live property" };
-        let message = format!("the system has {what} `{}` already", name.text);
+        let what = if is_error { "an error condition" } else { "a liveness property" };
+        let message = format!("the model already has {what} named `{}`", name.text);
         report.add(
-            Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "not free")
-                .help("ask about that one by its name alone, or give the definition another name"),
+            Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "name already in use")
+                .help("to check the existing property, pass only its name; otherwise choose another name"),
         );
     }
 }
@@ -160,16 +160,16 @@ pub(super) fn check_name(name: &Ident, report: &mut Report) {
         return;
     }
     let help = match name.text.as_str() {
-        DEADLOCK => "`deadlock` is always there and needs no definition",
+        DEADLOCK => "`deadlock` is built in and needs no definition",
         CRITICAL => "write `critical s, t;`, or choose another name",
-        _ => "`forbidden` is every pattern of a `forbid` without a name; choose another name",
+        _ => "`forbidden` refers to all unnamed `forbid` patterns; choose another name",
     };
     report.add(
         Diagnostic::new(
             &errors::RESERVED_NAME,
-            format!("the name `{}` is not free", name.text),
+            format!("the name `{}` is reserved", name.text),
             name.span,
-            "has a meaning of its own",
+            "name of a built-in error condition",
         )
         .help(help),
     );
@@ -186,7 +186,7 @@ fn in_order<'a>(
     };
     let on_cycle = |cycle: Vec<&str>| {
         let names: Vec<&Ident> = cycle.into_iter().map(|name| &definitions[name].name).collect();
-        report_cycle("error", &errors::CYCLIC_ERROR, &names, report);
+        report_cycle("error condition", &errors::CYCLIC_ERROR, &names, report);
     };
     used_first(names, uses, on_cycle).into_iter().map(|name| definitions[name]).collect()
 }
@@ -375,11 +375,12 @@ impl Lowerer<'_, '_, '_> {
             return None;
         }
         let help = match name.text.as_str() {
-            CRITICAL => Some("say which states are critical: `critical s, t;`".to_owned()),
-            FORBIDDEN => Some("no rule has a `forbid` without a name".to_owned()),
-            _ if self.components.states_named.contains_key(name.text.as_str()) => {
-                Some(format!("`{}` is a state: count it, as in `#{} >= 1`", name.text, name.text))
-            }
+            CRITICAL => Some("declare the critical states: `critical s, t;`".to_owned()),
+            FORBIDDEN => Some("no rule has an unnamed `forbid`".to_owned()),
+            _ if self.components.states_named.contains_key(name.text.as_str()) => Some(format!(
+                "`{}` is a state; to count the components in it, write `#{} >= 1`",
+                name.text, name.text
+            )),
             text => {
                 let near = report.did_you_mean(text, self.known.keys().copied().chain([DEADLOCK]));
                 near.or_else(|| {
@@ -388,15 +389,15 @@ impl Lowerer<'_, '_, '_> {
                     }
                     let mut names: Vec<&str> = self.known.keys().copied().collect();
                     names.sort_unstable();
-                    listed("error", "errors", std::iter::once(DEADLOCK).chain(names))
+                    listed("error condition", "error conditions", std::iter::once(DEADLOCK).chain(names))
                 })
             }
         };
         let diagnostic = Diagnostic::new(
             &errors::UNKNOWN_ERROR,
-            format!("unknown error `{}`", name.text),
+            format!("unknown error condition `{}`", name.text),
             name.span,
-            "neither an error nor a group of patterns",
+            "not defined by `error` or `forbid`",
         );
         report.add(with_help(diagnostic, help));
         None
@@ -408,7 +409,7 @@ impl Lowerer<'_, '_, '_> {
         if let Some(holds) = constant(count.comparison, count.bound, weights.values().copied()) {
             report.add(Diagnostic::new(
                 &warnings::CONSTANT_COMPARISON,
-                format!("this comparison holds {}", if holds { "always" } else { "never" }),
+                format!("this comparison is always {holds}"),
                 count.span,
                 if holds { "always true" } else { "always false" },
             ));
@@ -489,10 +490,11 @@ fn warn_of_exclusion(parts: &[ErrorExpression], formulas: &[ErrorFormula], repor
     let Some(positions) = excluding(formulas) else { return };
     let mut spans = positions.iter().filter_map(|&position| span_of(parts.get(position)?));
     let Some(first) = spans.next() else { return };
-    let message = "these conditions exclude each other: no marking is in all of them";
-    let diagnostic = Diagnostic::new(&warnings::EXCLUDED, message, first, "this one");
-    let diagnostic = spans.fold(diagnostic, |diagnostic, span| diagnostic.label(span, "and this one"));
-    report.add(diagnostic.help("an error without markings is proved, whatever the system does"));
+    let message = "these conditions contradict each other";
+    let diagnostic = Diagnostic::new(&warnings::EXCLUDED, message, first, "this condition");
+    let diagnostic = spans
+        .fold(diagnostic, |diagnostic, span| diagnostic.label(span, "cannot hold together with this one"));
+    report.add(diagnostic.help("no state satisfies the conjunction, so it is trivially unreachable"));
 }
 
 /// Returns a representative span of a formula.
@@ -516,11 +518,11 @@ pub(super) fn too_large(span: Option<Span>, report: &mut Report) {
         report.add(
             Diagnostic::new(
                 &errors::TOO_LARGE,
-                "this error is too large once names are replaced",
+                "this formula is too large after its names are expanded",
                 span.unwrap_or_default(),
-                format!("more than {MAX_FORMULA_DEPTH} levels or {MAX_FORMULA_SIZE} parts"),
+                format!("more than {MAX_FORMULA_DEPTH} levels or {MAX_FORMULA_SIZE} subformulas"),
             )
-            .help("ask about its parts one by one"),
+            .help("split it into smaller properties and check them separately"),
         );
     }
 }

@@ -46,7 +46,7 @@ pub(super) fn lower_fairness(model: &Model, components: &Components, report: &mu
             report.add(
                 Diagnostic::new(&errors::FAIRNESS_TWICE, message, item.span(), format!("`{now}` here"))
                     .label(first.span(), format!("`{before}` here"))
-                    .help("a transition has one fairness; only `*` gives way to what is named"),
+                    .help("a transition has only one kind of fairness; only `*` can be overridden"),
             );
         }
     }
@@ -85,7 +85,7 @@ fn parts(components: &Components, item: &Transitions, report: &mut Report) -> Op
         }
         Transitions::Internal(component, from, to) => {
             let all = between(components, component.as_ref(), [from, to], report)?;
-            let message = format!("no internal transition leads from `{}` to `{}`", from.text, to.text);
+            let message = format!("there is no internal transition from `{}` to `{}`", from.text, to.text);
             internal(components, item, &all, message, report)
         }
     }
@@ -130,8 +130,10 @@ fn internal(
     if !found.is_empty() {
         return Some(found);
     }
-    let help = |port| format!("a transition with a port is named by the port: `{}`", components.ports[port]);
-    let diagnostic = Diagnostic::new(&errors::NO_INTERNAL_TRANSITION, message, item.span(), "names nothing");
+    let help =
+        |port| format!("refer to a transition that has a port by its port: `{}`", components.ports[port]);
+    let diagnostic =
+        Diagnostic::new(&errors::NO_INTERNAL_TRANSITION, message, item.span(), "matches no transition");
     report.add(with_help(diagnostic, all.iter().find_map(port).map(help)));
     None
 }
@@ -140,10 +142,15 @@ fn internal(
 pub(super) fn warn(model: &Model, report: &mut Report) {
     let Some(first) = declarations(model).next() else { return };
     if !model.items.iter().any(|item| matches!(item, Item::Liveness(_))) {
-        let message = "fairness is declared, but the file has no live property";
+        let message = "fairness is declared, but the model has no liveness property";
         report.add(
-            Diagnostic::new(&warnings::FAIRNESS_UNUSED, message, first.span, "has no effect on errors")
-                .help("say what is to happen, as in `live served = waits ~> holds;`"),
+            Diagnostic::new(
+                &warnings::FAIRNESS_UNUSED,
+                message,
+                first.span,
+                "has no effect on safety properties",
+            )
+            .help("add a liveness property, such as `live served = waits ~> holds;`"),
         );
     }
 }

@@ -60,10 +60,9 @@ pub(super) fn finish(
         let label = format!("{}.{ordinal}", predicates[rule.head].name);
         if let Some(first) = seen.insert(duplicate::canonical(rule, is_ordered), id) {
             let (span, first_span) = (rule_span(rule), rule_span(&draft.rules[first]));
-            let message =
-                format!("this rule of `{}` is written twice", draft.predicates[rule.head].head.text);
-            let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "left out");
-            report.add(diagnostic.label(first_span, "first written here"));
+            let message = format!("duplicate rule for `{}`", draft.predicates[rule.head].head.text);
+            let diagnostic = Diagnostic::new(&warnings::DUPLICATE_RULE, message, span, "ignored");
+            report.add(diagnostic.label(first_span, "first defined here"));
             if duplicate::canonical(rule, true) != duplicate::canonical(&draft.rules[first], true) {
                 reordered_duplicate.get_or_insert(label);
             }
@@ -119,9 +118,9 @@ impl Findings<'_, '_> {
                 let combinations = counts.fold(1usize, |product, count| product.saturating_mul(count.max(1)));
                 if combinations > MAX_COMBINATIONS {
                     let message =
-                        format!("this interaction stands for more than {MAX_COMBINATIONS} transitions");
+                        format!("this interaction expands to more than {MAX_COMBINATIONS} transitions");
                     let label = "one for each combination of the participants' transitions";
-                    let help = "let fewer components take part, or give the transitions different ports";
+                    let help = "use fewer participants, or give the transitions different ports";
                     report.add(
                         Diagnostic::new(&errors::TOO_LARGE, message, interaction.span, label).help(help),
                     );

@@ -110,7 +110,7 @@ fn collect<'a>(
         if let Some(&first) = named.get(name.text.as_str()) {
             report.add(defined_twice(
                 &errors::DUPLICATE_DEFINITION,
-                &format!("the link `{}`", name.text),
+                &format!("link `{}`", name.text),
                 name.span,
                 declarations[first].name.span,
             ));
@@ -120,12 +120,12 @@ fn collect<'a>(
             report.add(
                 Diagnostic::new(
                     &errors::PORT_AND_LINK,
-                    format!("`{}` is a port and a link", name.text),
+                    format!("`{}` is both a port and a link", name.text),
                     name.span,
-                    "the link",
+                    "defined as a link here",
                 )
-                .label(port, "the port")
-                .help("give the link another name"),
+                .label(port, "used as a port here")
+                .help("rename the link"),
             );
         }
         named.insert(&name.text, declarations.push(link));
@@ -184,12 +184,12 @@ pub(super) fn report_cycle(what: &str, code: Code, cycle: &[&Ident], report: &mu
     names.push(format!("`{}`", first.text));
     let mut diagnostic = Diagnostic::new(
         code,
-        format!("the {what} `{}` is defined by itself", first.text),
+        format!("{what} `{}` is defined in terms of itself", first.text),
         first.span,
-        format!("needs itself: {}", names.join(" → ")),
+        format!("cycle: {}", names.join(" → ")),
     );
     for name in rest.iter().take(7) {
-        diagnostic = diagnostic.label(name.span, "by way of this");
+        diagnostic = diagnostic.label(name.span, "part of the cycle");
     }
     report.add(diagnostic);
 }
@@ -320,12 +320,12 @@ impl<'a> Links<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::REPEATED_VARIABLE,
-                    format!("this use of the link `{name}` lets a variable meet itself"),
+                    format!("this use of link `{name}` repeats a variable in an interaction or pattern"),
                     link_use.span,
-                    "the same variable twice",
+                    "the same variable is passed twice",
                 )
-                .label(first, "it would be this one")
-                .label(second, "and this one"),
+                .label(first, "substituted here")
+                .label(second, "and here"),
             );
         }
     }
@@ -336,9 +336,9 @@ impl<'a> Links<'a> {
         if report.is_first(&errors::TOO_LARGE, "") {
             report.add(Diagnostic::new(
                 &errors::TOO_LARGE,
-                format!("the links stand for more than {MAX_EXPANSION} participants of interactions"),
+                format!("links expand to more than {MAX_EXPANSION} participants in total"),
                 link_use.span,
-                "the limit is reached here",
+                "limit exceeded here",
             ));
         }
     }

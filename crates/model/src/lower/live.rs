@@ -60,8 +60,8 @@ pub(super) fn lower_lives(model: &Model, draft: &Draft, report: &mut Report) -> 
             let message = format!("`{}` is defined twice", name.text);
             report.add(
                 Diagnostic::new(&errors::DUPLICATE_DEFINITION, message, name.span, "defined here")
-                    .label(other, "and here")
-                    .help("every error and every live property needs a name of its own"),
+                    .label(other, "also defined here")
+                    .help("error conditions and liveness properties share one namespace"),
             );
         }
     }
@@ -77,10 +77,12 @@ fn named(
         && word.text == "true"
         && !components.states_named.contains_key("true")
     {
-        let message = "`true` on the left goes with `some` on the right";
+        let message = "`true ~>` must be followed by `some`";
         report.add(
-            Diagnostic::new(&errors::UNKNOWN_STATE, message, word.span, "no state has this name")
-                .help("somebody, again and again: `true ~> some t`; each component: `always eventually t`"),
+            Diagnostic::new(&errors::UNKNOWN_STATE, message, word.span, "no state has this name").help(
+                "write `true ~> some t` if some component must be in `t` infinitely often, or \
+                 `always eventually t` if each component must",
+            ),
         );
         return None;
     }
@@ -106,10 +108,18 @@ fn named(
 }
 
 fn never_served(component: &str, definition: &LivenessDefinition) -> Diagnostic {
-    let message = format!("`{component}` has a state on the left of `~>` and none on the right");
-    Diagnostic::new(&errors::NEVER_SERVED, message, span_of(&definition.from), "where it waits")
-        .label(span_of(&definition.to), format!("no state of `{component}`"))
-        .help("both sides speak of the same component; a state without a type is meant of every type that has it")
+    let message = format!("`{component}` has a state on the left of `~>` but none on the right");
+    Diagnostic::new(
+        &errors::NEVER_SERVED,
+        message,
+        span_of(&definition.from),
+        format!("includes a state of `{component}`"),
+    )
+    .label(span_of(&definition.to), format!("includes no state of `{component}`"))
+    .help(
+        "both sides refer to the same component, and an unqualified state applies \
+         to every type that has it",
+    )
 }
 
 fn span_of(side: &[States]) -> Span {
@@ -149,18 +159,18 @@ fn warn_of(
 ) {
     let Liveness::Response { from, to } = live else { return };
     let name = &definition.name.text;
-    let help = "it is proved, whatever the system does";
+    let help = "the property holds regardless of how the system behaves";
     if from.iter().all(|place| to.binary_search(place).is_ok()) {
-        let message = format!("in `{name}`, whoever waits is served already");
-        let label = "has every state in which one waits";
+        let message = format!("`{name}` holds trivially: every waiting state is also a target state");
+        let label = "includes every waiting state";
         report.add(
             Diagnostic::new(&warnings::SERVED_AT_ONCE, message, span_of(&definition.to), label).help(help),
         );
     } else if !definition.from.is_empty() && !from.iter().any(|place| entered.contains(place)) {
         let verb = if definition.from.len() == 1 { "is" } else { "are" };
         let states = definition.from.iter().join("`, `");
-        let message = format!("in `{name}` nobody ever waits: `{states}` {verb} never entered");
-        let label = "no transition that can fire leads here";
+        let message = format!("`{name}` holds vacuously: `{states}` {verb} never entered");
+        let label = "not reachable by any transition that can fire";
         report.add(
             Diagnostic::new(&warnings::VACUOUS_LEADS_TO, message, span_of(&definition.from), label)
                 .help(help),

@@ -74,8 +74,8 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
                 .iter()
                 .any(|transition| transition.to == state && transition.from != state);
             let text = match has_incoming {
-                true => "only states that are never entered lead here",
-                false => "no transition leads here, and nothing starts here",
+                true => "entered only from unreachable states",
+                false => "not an initial state, and no transition enters it",
             };
             (span, text)
         });
@@ -86,7 +86,7 @@ fn states_never_entered(draft: &Draft, starts: &Starts, report: &mut Report) {
         let diagnostic = labels.fold(diagnostic, |diagnostic, (span, label)| diagnostic.label(span, label));
         let example = spans.first().map_or("…", |&(_, state)| component.states[state].name.as_str());
         report.add(diagnostic.help(format!(
-            "let a transition lead there, or a component start there, as in `{name}[{example}](x)`"
+            "add a transition into the state, or start a component in it: `{name}[{example}](x)`"
         )));
     }
 }
@@ -173,19 +173,20 @@ impl Blocked {
         let type_name = |component: TypeId| &components.types[component].name;
         let (owner, partner) = (type_name(component), &components.types[self.cause.0]);
         let (port, partner_port) = (&components.ports[port], &components.ports[self.cause.1]);
-        let message = format!("the port `{port}` of `{owner}` never fires, for its partner is never ready");
-        let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "waits forever");
+        let message = format!("port `{port}` of `{owner}` never fires because its partner is never ready");
+        let mut diagnostic = Diagnostic::new(&warnings::NEVER_FIRES, message, first, "never fires");
         for span in spans {
-            diagnostic = diagnostic.label(span, "so does this one");
+            diagnostic = diagnostic.label(span, "also never fires");
         }
-        diagnostic = diagnostic.label(self.interaction, format!("fires only together with `{partner_port}`"));
+        diagnostic = diagnostic.label(self.interaction, format!("must synchronize with `{partner_port}`"));
         let from: BTreeSet<StateId> =
             partner.transitions_on(self.cause.1).map(|(_, transition)| transition.from).collect();
         let states = state_names(partner, from.iter().copied());
         if let Some(span) = place(&self.cause) {
-            diagnostic = diagnostic.label(span, format!("no `{}` ever comes to {states}", partner.name));
+            diagnostic = diagnostic.label(span, format!("no `{}` ever reaches {states}", partner.name));
         }
-        let help = format!("let a `{}` start there, or a transition that can fire lead there", partner.name);
+        let help =
+            format!("start a `{}` in such a state, or add a transition into it that can fire", partner.name);
         report.add(diagnostic.help(help));
     }
 }

@@ -239,7 +239,10 @@ fn created_twice(
             explain(second, "also "),
         )
         .label(first.syntax.span, explain(first, ""))
-        .help("each variable stands for one component: use another variable"),
+        .help(
+            "a variable denotes exactly one component, so use a different \
+             variable for one of them",
+        ),
     );
 }
 
@@ -295,7 +298,7 @@ fn check_mixed(
             let head = &predicate.head.text;
             let mut diagnostic = Diagnostic::new(
                 &errors::MIXED_OWNERSHIP,
-                format!("one rule of `{head}` creates a component for `{name}`, another does not"),
+                format!("one rule of `{head}` creates a component for `{name}`, but another does not"),
                 match lacking.syntax.bodies.as_slice() {
                     [_] => lacking.variables[variable].name.span,
                     _ => lacking.body.span,
@@ -307,7 +310,8 @@ fn check_mixed(
                 diagnostic = diagnostic.label(atom.syntax.span, text);
             }
             report.add(diagnostic.help(format!(
-                "either every rule of `{head}` creates it, or none does and a rule that uses `{head}` does"
+                "create the component either in every rule of `{head}`, or in the \
+                 rules that use `{head}`"
             )));
         }
     }

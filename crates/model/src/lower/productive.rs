@@ -138,7 +138,7 @@ fn report_unproductive(draft: &Draft, faulty: &[PredicateId], report: &mut Repor
             .iter()
             .find(|atom| matches!(&atom.target, Target::Predicate(callee) if faulty.contains(callee)))
     };
-    let again = if faulty.len() == 1 { " again" } else { ", which derives none either" };
+    let again = if faulty.len() == 1 { " again" } else { ", which has no finite derivation either" };
     let mut labels = rules
         .iter()
         .take(SHOWN_RULES)
@@ -147,14 +147,14 @@ fn report_unproductive(draft: &Draft, faulty: &[PredicateId], report: &mut Repor
     let (span, text) = labels.next().unwrap_or((draft.predicates[first].head.span, String::new()));
     let mut diagnostic = Diagnostic::new(
         &errors::NO_FINITE_TREE,
-        format!("no finite system can be derived from `{name}`"),
+        format!("no finite instance can be derived from `{name}`"),
         span,
         text,
     );
     for (span, text) in labels {
         diagnostic = diagnostic.label(span, text);
     }
-    report.add(diagnostic.help(format!("add a rule for `{name}` that ends the recursion")));
+    report.add(diagnostic.help(format!("add a base case: a rule for `{name}` that ends the recursion")));
 }
 
 /// Returns the strongly connected components of the call graph, callees before callers.

@@ -120,15 +120,18 @@ pub(super) fn find_port(
     let names = || known().map(|(_, name)| name.as_str());
     let help = report.did_you_mean(&name.text, names()).or_else(|| {
         if components.states_named.contains_key(name.text.as_str()) {
-            return Some(format!("`{}` is a state; steps are named by the ports of transitions", name.text));
+            return Some(format!(
+                "`{}` is a state, but a step is identified by the port of its transition",
+                name.text
+            ));
         }
         listed("port", "ports", names())
     });
     let (message, label) = match types {
-        None => (format!("unknown port `{}`", name.text), "no component has a transition on it"),
+        None => (format!("unknown port `{}`", name.text), "no transition has this port"),
         Some(id) => {
             let owner = &components.types[id].name;
-            (format!("`{owner}` has no port `{}`", name.text), "none of its transitions has it")
+            (format!("`{owner}` has no port `{}`", name.text), "no transition of the type has this port")
         }
     };
     let diagnostic = Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label);

@@ -54,9 +54,9 @@ fn created_elsewhere(rule: &RuleDraft, quantified: &QuantifiedDraft) -> Option<D
         return None;
     }
     let name = &rule.variables[variable].name.text;
-    let message = format!("`{} of {name}`, but this rule does not create `{name}`", side.word());
-    let label = format!("where `{name}` stands is not known here");
-    let help = "move the interaction to the rule that has the atom of this component";
+    let message = format!("`{} of {name}` is used in a rule that does not create `{name}`", side.word());
+    let label = format!("the position of `{name}` is not known here");
+    let help = "move the interaction to the rule that creates this component";
     Some(Diagnostic::new(&errors::CREATED_ELSEWHERE, message, quantified.span, label).help(help))
 }
 
@@ -77,9 +77,9 @@ fn not_within(
         return None;
     }
     let [head, within] = [rule.head, within].map(|id| &draft.predicates[id].head.text);
-    let message = format!("`{head}` can be used outside of `{within}`");
-    let label = format!("then there is no `{within}` around this");
-    let help = format!("use `{head}` only below `{within}`, or leave out `within {within}`");
+    let message = format!("`{head}` can be used outside `{within}`");
+    let label = format!("may have no enclosing `{within}`");
+    let help = format!("use `{head}` only below `{within}`, or remove `within {within}`");
     Some(Diagnostic::new(&errors::NOT_WITHIN, message, quantified.span, label).help(help))
 }
 
@@ -105,12 +105,12 @@ fn covered_twice(
     let components = &draft.components;
     let has_both = |&id: &_| components.offers(id, first.port) && components.offers(id, second.port);
     let name = &components.types[components.types.indices().find(has_both)?].name;
-    let message = format!("a `{name}` could take part twice, by two `all`");
-    let diagnostic = Diagnostic::new(&errors::COVERED_TWICE, message, second.span, "and by this one");
+    let message = format!("a `{name}` could be matched by two `all` participants");
+    let diagnostic = Diagnostic::new(&errors::COVERED_TWICE, message, second.span, "also matched here");
     Some(
         diagnostic
-            .label(first.span, "by this one")
-            .help("say both with one port, or give them regions that are apart"),
+            .label(first.span, "first matched here")
+            .help("combine the two into one port, or give them disjoint regions"),
     )
 }
 
@@ -133,12 +133,12 @@ pub(super) fn warn(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     }
     for participant in empty.into_values().flatten() {
         let port = &draft.components.ports[participant.port];
-        let message = format!("`{} {port}` covers nobody", participant.quantifier.word());
-        let label = format!("nobody else with the port `{port}` is ever there");
+        let message = format!("`{} {port}` never matches a component", participant.quantifier.word());
+        let label = format!("this region never has another component with port `{port}`");
         report.add(Diagnostic::new(&warnings::EMPTY_REGION, message, participant.span, label).help(
             match participant.quantifier {
-                Quantifier::All => "it demands nothing: leave it out, or change its region",
-                Quantifier::Some => "the interaction never fires: leave it out, or change the region",
+                Quantifier::All => "this `all` has no effect; remove it or change its region",
+                Quantifier::Some => "the interaction can never fire; remove it or change the region",
             },
         ));
     }

@@ -41,7 +41,7 @@ impl<'a> Scope<'a> {
             help_unbound,
         };
         for name in parameters {
-            let is_bound = scope.is_free("a parameter", name, report);
+            let is_bound = scope.is_free("as a parameter", name, report);
             // A parameter with a duplicate name still occupies its position.
             let id = scope.push(VariableDraft { name, is_bound });
             scope.named.entry(&name.text).or_insert(id);
@@ -51,7 +51,7 @@ impl<'a> Scope<'a> {
 
     /// Binds a variable with `new`.
     pub(crate) fn bind(&mut self, name: &'a Ident, report: &mut Report) {
-        if self.is_free("bound by `new`", name, report) {
+        if self.is_free("by `new`", name, report) {
             let id = self.push(VariableDraft { name, is_bound: true });
             self.named.insert(&name.text, id);
         }
@@ -64,12 +64,12 @@ impl<'a> Scope<'a> {
         report.add(
             Diagnostic::new(
                 &errors::BOUND_TWICE,
-                format!("the variable `{}` is bound twice", name.text),
+                format!("variable `{}` is bound twice", name.text),
                 name.span,
-                format!("again {what} here"),
+                format!("bound again here {what}"),
             )
             .label(first, "first bound here")
-            .help("give one of them another name"),
+            .help("rename one of them"),
         );
         false
     }
@@ -87,7 +87,7 @@ impl<'a> Scope<'a> {
         report.add(
             Diagnostic::new(
                 &errors::UNBOUND_VARIABLE,
-                format!("the variable `{}` is not bound", name.text),
+                format!("variable `{}` is not bound", name.text),
                 name.span,
                 "unbound variable",
             )
@@ -174,7 +174,7 @@ impl<'a> Resolver<'_, 'a> {
             }
         }
         let places = participants.iter().map(|participant| (participant.variable, participant.span));
-        let is_distinct = all_distinct(places, scope, "in one interaction", report);
+        let is_distinct = all_distinct(places, scope, "in the same interaction", report);
         let quantified = self.quantified(interaction, scope, report)?;
         let is_complete =
             participants.len() == interaction.atoms.len() && participants.len() + quantified.len() > 0;
@@ -217,7 +217,7 @@ impl<'a> Resolver<'_, 'a> {
             }
         }
         let places = conditions.iter().map(|condition| (condition.variable, condition.span));
-        let is_distinct = all_distinct(places, scope, "in one pattern", report);
+        let is_distinct = all_distinct(places, scope, "in the same pattern", report);
         let is_complete = conditions.len() == pattern.atoms.len() && !conditions.is_empty();
         let is_valid = is_distinct
             && is_complete
@@ -232,11 +232,11 @@ impl<'a> Resolver<'_, 'a> {
             report.add(
                 Diagnostic::new(
                     &errors::QUALIFIED_PORT,
-                    "a port is not named with its type",
+                    "a port cannot be qualified with a type",
                     qualifier.span,
-                    "leave this out",
+                    "remove this qualifier",
                 )
-                .help("which component types a port concerns follows from the variable"),
+                .help("the component type is inferred from the variable"),
             );
         }
         let port = self.components.port_named.get(name).map(|&(port, _)| port);
@@ -248,12 +248,12 @@ impl<'a> Resolver<'_, 'a> {
             report.add(
                 Diagnostic::new(
                     &errors::LINK_IN_INTERACTION,
-                    format!("the link `{name}` stands inside an interaction"),
+                    format!("link `{name}` is used inside an interaction"),
                     atom.span,
-                    "a link is no participant",
+                    "a link cannot be a participant",
                 )
-                .label(self.links[link].name.span, "the link")
-                .help("join it to the other interactions with `+`"),
+                .label(self.links[link].name.span, "link defined here")
+                .help("separate the link from the other interactions with `+`"),
             );
             return None;
         }
@@ -261,7 +261,7 @@ impl<'a> Resolver<'_, 'a> {
             return None;
         }
         let (what, label) = if !is_alone {
-            ("port", "no component has a transition on it")
+            ("port", "no transition has this port")
         } else if atom.arguments.len() == 1 {
             ("port or link", "neither a port nor a link")
         } else {
@@ -276,7 +276,9 @@ impl<'a> Resolver<'_, 'a> {
         };
         let help = near.or_else(|| {
             if self.components.states_named.contains_key(name) {
-                return Some(format!("`{name}` is a state; interactions name the ports of transitions"));
+                return Some(format!(
+                    "`{name}` is a state, but interactions refer to the ports of transitions"
+                ));
             }
             match what {
                 "port" => listed("port", "ports", ports),
@@ -307,9 +309,9 @@ impl<'a> Resolver<'_, 'a> {
                 Diagnostic::new(
                     &errors::ARITY,
                     format!(
-                        "the link `{}` has {}, not {}",
+                        "link `{}` takes {}, but is given {}",
                         declaration.name.text,
-                        counted(expected, "parameter", "parameters"),
+                        counted(expected, "argument", "arguments"),
                         arguments.len()
                     ),
                     atom.span,
@@ -342,11 +344,11 @@ fn one_argument<'a>(
         report.add(
             Diagnostic::new(
                 &errors::ARITY,
-                format!("a {what} takes one variable, not {}", variables.len()),
+                format!("a {what} takes 1 argument, but is given {}", variables.len()),
                 atom.span,
                 counted(variables.len(), "argument", "arguments"),
             )
-            .help(format!("write `{}(x)` for one variable `x`", atom.name.text)),
+            .help(format!("apply it to a single variable: `{}(x)`", atom.name.text)),
         );
     }
     None
@@ -366,11 +368,11 @@ fn all_distinct(
             report.add(
                 Diagnostic::new(
                     &errors::REPEATED_VARIABLE,
-                    format!("`{name}` takes part twice {place}"),
+                    format!("`{name}` appears twice {place}"),
                     span,
-                    "again here",
+                    "used again here",
                 )
-                .label(first, "first here"),
+                .label(first, "first used here"),
             );
             return false;
         }
@@ -393,7 +395,7 @@ pub(super) fn find_type(components: &Components, name: &Ident, report: &mut Repo
             &errors::UNKNOWN_ATOM,
             format!("unknown component type `{}`", name.text),
             name.span,
-            "no component of this name is defined",
+            "no component type has this name",
         );
         report.add(with_help(diagnostic, help));
     }
@@ -406,7 +408,7 @@ pub(super) fn find_state(components: &Components, name: &Ident, report: &mut Rep
     if !is_known && report.is_first(&errors::UNKNOWN_STATE, &name.text) {
         let mut help = report.did_you_mean(&name.text, components.states_named.keys().copied());
         if help.is_none() && components.port_named.contains_key(name.text.as_str()) {
-            help = Some(format!("`{}` is a port; name a state", name.text));
+            help = Some(format!("`{}` is a port, but a state is expected here", name.text));
         }
         let states = components.types.iter().flat_map(|known| known.states.iter());
         let mut seen = FxHashSet::default();
@@ -482,12 +484,12 @@ impl<'a> Collector<'a> {
         }
         self.warned = Some(span);
         let message = if is_from_link {
-            format!("this link brings in an {what} that is there already").replace("an pattern", "a pattern")
+            format!("this link adds a duplicate {what}")
         } else {
-            format!("this {what} is written twice")
+            format!("duplicate {what}")
         };
-        let diagnostic = Diagnostic::new(&warnings::DUPLICATE_INTERACTION, message, span, "left out");
-        report.add(if first == span { diagnostic } else { diagnostic.label(first, "first written here") });
+        let diagnostic = Diagnostic::new(&warnings::DUPLICATE_INTERACTION, message, span, "ignored");
+        report.add(if first == span { diagnostic } else { diagnostic.label(first, "first defined here") });
     }
 }
 

@@ -16,10 +16,11 @@ pub(super) fn check_smallest_size(draft: &Draft, system: &System, report: &mut R
     let is_too_large = cheapest(system)[system.root].is_some_and(|tree| tree.is_too_large());
     if is_too_large {
         let message = format!(
-            "even the smallest instance has more than {MAX_SMALLEST_TREE} components or uses of rules"
+            "even the smallest instance has more than {MAX_SMALLEST_TREE} \
+             components or rule applications"
         );
         let span = draft.predicates[system.root].head.span;
-        let help = "let a recursive rule stand for all sizes: a proof then covers this one too";
+        let help = "use a recursive rule to describe all sizes; a proof then covers this size too";
         report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "this is the system").help(help));
     }
     !is_too_large
@@ -42,7 +43,7 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
                     "declared again here",
                 )
                 .label(first.span, "first declared here")
-                .help("a file describes one system: keep one of them"),
+                .help("a file describes a single system, so remove one of the declarations"),
             );
         }
     }
@@ -50,11 +51,11 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
         report.add(
             Diagnostic::new(
                 &errors::NOTHING_TO_VERIFY,
-                "there is no rule, hence nothing to verify",
+                "the model has no rules, so there is nothing to verify",
                 Span::default(),
                 "",
             )
-            .help("add a rule for the system, as in `System() <- new x . (Node(x));`"),
+            .help("add a rule for the system, such as `System() <- new x . (Node(x));`"),
         );
         return;
     }
@@ -67,16 +68,19 @@ pub(super) fn find_root(model: &ast::Model, draft: &mut Draft, report: &mut Repo
     let name = &declaration.predicate;
     let Some(&root) = draft.predicate_named.get(name.text.as_str()) else {
         let (message, help) = if draft.components.type_named.contains_key(name.text.as_str()) {
-            let help = format!("add a rule that creates one: `System() <- new x . ({}(x));`", name.text);
-            (format!("`{}` is a component type, no predicate", name.text), Some(help))
+            let help = format!(
+                "add a rule that creates such a component: `System() <- new x . ({}(x));`",
+                name.text
+            );
+            (format!("`{}` is a component type, not a predicate", name.text), Some(help))
         } else {
             let help = report.did_you_mean(&name.text, draft.predicate_named.keys().copied());
             (
-                format!("no rule rewrites the predicate `{}`", name.text),
+                format!("no rule rewrites predicate `{}`", name.text),
                 help.or_else(|| candidates(draft, &name.text)),
             )
         };
-        let diagnostic = Diagnostic::new(&errors::UNKNOWN_SYSTEM, message, name.span, "no such predicate");
+        let diagnostic = Diagnostic::new(&errors::UNKNOWN_SYSTEM, message, name.span, "unknown predicate");
         report.add(with_help(diagnostic, help));
         return;
     };
@@ -94,8 +98,8 @@ fn candidates(draft: &Draft, name: &str) -> Option<String> {
         names.by_ref().take(MAX_NAMED).map(|predicate| format!("`{}`", predicate.head.text)).collect();
     let more = if names.next().is_some() { ", …" } else { "" };
     Some(match named.is_empty() {
-        true => format!("add its rule: `{name}() <- …;`"),
-        false => format!("a predicate without parameters can be the system: {}{more}", named.join(", ")),
+        true => format!("add a rule for it: `{name}() <- …;`"),
+        false => format!("choose a predicate without parameters: {}{more}", named.join(", ")),
     })
 }
 
@@ -109,20 +113,20 @@ fn check_parameters(draft: &Draft, root: PredicateId, declaration: Option<Span>,
     let name = &predicate.head.text;
     let mut diagnostic = Diagnostic::new(
         &errors::SYSTEM_WITH_PARAMETERS,
-        format!("the system `{name}` has parameters"),
+        format!("the system `{name}` must not have parameters"),
         declaration.unwrap_or(predicate.head.span),
         if declaration.is_some() {
-            "a predicate with parameters"
+            "this predicate has parameters"
         } else {
-            "the first rule's predicate is the system"
+            "the first rule defines the system by default"
         },
     );
     if declaration.is_some() {
-        diagnostic = diagnostic.label(predicate.head.span, "its first rule");
+        diagnostic = diagnostic.label(predicate.head.span, "parameters declared here");
     }
     let candidate = draft.predicates.iter().find(|other| other.arity == 0);
     report.add(diagnostic.help(match candidate {
-        Some(other) => format!("say which predicate is the system: `system {};`", other.head.text),
+        Some(other) => format!("declare which predicate is the system: `system {};`", other.head.text),
         None => format!("add a rule without parameters that uses `{name}`"),
     }));
 }

@@ -48,9 +48,9 @@ pub(super) fn draft_rules<'a>(
         for (position, body) in rule.bodies.iter().enumerate() {
             // Errors in the parameters are reported once, not for every alternative.
             let mut scope = if position == 0 {
-                Scope::new(&rule.parameters, " or bind it by `new`", report)
+                Scope::new(&rule.parameters, ", or bind it with `new`", report)
             } else {
-                Scope::new(&rule.parameters, " or bind it by `new`", &mut Report::default())
+                Scope::new(&rule.parameters, ", or bind it with `new`", &mut Report::default())
             };
             for name in &body.fresh {
                 scope.bind(name, report);
@@ -70,12 +70,12 @@ pub(super) fn draft_rules<'a>(
                 report.add(
                     Diagnostic::new(
                         &syntax::NO_ATOMS,
-                        format!("this rule of `{}` creates nothing", rule.head.text),
+                        format!("this rule for `{}` has no atoms", rule.head.text),
                         body.span,
-                        "no atom",
+                        "expected at least one atom",
                     )
-                    .label(rule.head.span, "the rule")
-                    .help("add what it creates, as in `(Node(x))`"),
+                    .label(rule.head.span, "in this rule")
+                    .help("add the components that it creates, such as `(Node(x))`"),
                 );
             }
             let id = draft.rules.push(RuleDraft {
@@ -106,12 +106,12 @@ impl<'a> Draft<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::DUPLICATE_DEFINITION,
-                    format!("`{}` is a predicate and a component type", name.text),
+                    format!("`{}` is both a predicate and a component type", name.text),
                     name.span,
-                    "a predicate, since a rule rewrites it",
+                    "defined as a predicate here",
                 )
-                .label(self.components.declarations[component].name.span, "the component type")
-                .help("give the predicate another name"),
+                .label(self.components.declarations[component].name.span, "defined as a component type here")
+                .help("rename the predicate"),
             );
         }
         let arity = rule.parameters.len();
@@ -131,7 +131,7 @@ impl<'a> Draft<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::ARITY,
-                    format!("the rules of `{}` differ in their number of parameters", name.text),
+                    format!("the rules for `{}` have different numbers of parameters", name.text),
                     name.span,
                     counted(arity, "parameter", "parameters"),
                 )
@@ -173,10 +173,10 @@ impl<'a> Draft<'a> {
                         &errors::REPEATED_VARIABLE,
                         format!("`{}` is passed to `{}` twice", name.text, atom.name.text),
                         name.span,
-                        "again here",
+                        "passed again here",
                     )
-                    .label(first, "first here")
-                    .help("the arguments of an atom are different variables"),
+                    .label(first, "first passed here")
+                    .help("the arguments of an atom must be distinct variables"),
                 );
             }
         }
@@ -190,14 +190,17 @@ impl<'a> Draft<'a> {
         match target {
             Target::Predicate(id) => Diagnostic::new(
                 &errors::ARITY,
-                format!("`{name}` has {}, not {given}", counted(expected, "parameter", "parameters")),
+                format!(
+                    "`{name}` takes {}, but is given {given}",
+                    counted(expected, "argument", "arguments")
+                ),
                 atom.span,
                 counted(given, "argument", "arguments"),
             )
             .label(self.predicates[*id].head.span, counted(expected, "parameter", "parameters")),
             _ => Diagnostic::new(
                 &errors::ARITY,
-                format!("`{name}` is a component type and takes one variable, not {given}"),
+                format!("component type `{name}` takes 1 argument, but is given {given}"),
                 atom.span,
                 counted(given, "argument", "arguments"),
             )
@@ -215,11 +218,11 @@ impl<'a> Draft<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::INITIAL_OF_PREDICATE,
-                    format!("`{name}` is a predicate and has no initial states"),
+                    format!("`{name}` is a predicate, so it cannot have initial states"),
                     set_span(set).unwrap_or(atom.span),
-                    "only a component starts in a state",
+                    "allowed only on a component type",
                 )
-                .help("give the initial states where the component is created"),
+                .help("specify the initial states in the atom that creates the component"),
             );
         }
         if let Some(&predicate) = self.predicate_named.get(name) {
@@ -234,9 +237,9 @@ impl<'a> Draft<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::UNKNOWN_ATOM,
-                    format!("`{name}` is neither a component type nor a predicate with a rule"),
+                    format!("`{name}` is neither a component type nor a predicate"),
                     atom.name.span,
-                    "unknown",
+                    "not defined",
                 )
                 .help(help),
             );
@@ -262,13 +265,13 @@ impl<'a> Draft<'a> {
             report.add(
                 Diagnostic::new(
                     &errors::NO_INITIAL_STATE,
-                    format!("nothing says where this `{name}` starts"),
+                    format!("this `{name}` has no initial state"),
                     atom.span,
-                    "no initial state",
+                    "no initial state given here",
                 )
-                .label(declaration.name.span, "has no `init`")
+                .label(declaration.name.span, "this type has no `init` statement")
                 .help(format!(
-                    "add `init …;` to `{name}`, or name states here: `{}`",
+                    "add `init …;` to `{name}`, or specify the state here: `{}`",
                     example(atom, definition)
                 )),
             );

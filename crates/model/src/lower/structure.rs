@@ -48,11 +48,16 @@ fn reject_order(system: &System, span: Span, report: &mut Report) {
     if let Some(rule) = &system.reordered_duplicate
         && report.is_first(&errors::ORDER_IGNORED, rule)
     {
-        let message =
-            format!("the rule `{rule}` was left out: it differs from another only in the order of atoms");
-        let help = "write an error that speaks of order into the model: then both rules are kept";
-        report
-            .add(Diagnostic::new(&errors::ORDER_IGNORED, message, span, "this asks about order").help(help));
+        let message = format!(
+            "rule `{rule}` was dropped because it differs from another rule only in \
+             the order of its atoms"
+        );
+        let help = "add an error condition that refers to order to the model, so that \
+            both rules are kept";
+        report.add(
+            Diagnostic::new(&errors::ORDER_IGNORED, message, span, "this depends on the order of atoms")
+                .help(help),
+        );
     }
 }
 
@@ -63,28 +68,32 @@ fn explain_empty(system: &System, mention: Mention) -> Option<(String, String)> 
         Mention::Relation(Relation::Within(id)) | Mention::CreatedBy(id)
             if !system.predicates[id].is_reachable =>
         {
-            let message =
-                format!("`{}` occurs in no instance, so nothing is below it", system.predicates[id].name);
-            Some((message, format!("name a predicate that `{}` leads to", system.name())))
+            let message = format!(
+                "`{}` does not occur in any instance, so it contains no components",
+                system.predicates[id].name
+            );
+            Some((message, format!("use a predicate that is reachable from `{}`", system.name())))
         }
         Mention::CreatedBy(id) => {
             let name = &system.predicates[id].name;
-            let help = format!("that x is created anywhere below it is written `x within {name} x`");
+            let help = format!("to include components created anywhere below it, write `x within {name} x`");
             let creates = rules.any(|rule| rule.head == id && rule.instance_atoms().next().is_some());
-            (!creates).then(|| (format!("no rule of `{name}` creates a component itself"), help))
+            (!creates).then(|| (format!("no rule of `{name}` creates a component directly"), help))
         }
         Mention::Relation(Relation::Meets(p, q)) => {
             let by = match (p, q) {
-                (Some(p), Some(q)) => format!(" by `{}` and `{}`", system.ports[p], system.ports[q]),
+                (Some(p), Some(q)) => {
+                    format!(" through ports `{}` and `{}`", system.ports[p], system.ports[q])
+                }
                 (Some(port), None) | (None, Some(port)) => {
-                    format!(", one of them by `{}`", system.ports[port])
+                    format!(" through port `{}`", system.ports[port])
                 }
                 (None, None) => String::new(),
             };
-            let help = "`x.p meets y.q` needs an interaction with `p(x) q(y)`; `all` and `some` tie nobody";
+            let help = "`x.p meets y.q` needs an interaction with `p(x) q(y)`; `all` and `some` do not count";
             let is_tied =
                 rules.flat_map(|rule| &rule.interactions).any(|interaction| ties(interaction, p, q));
-            (!is_tied).then(|| (format!("no interaction ties two components{by}"), help.to_owned()))
+            (!is_tied).then(|| (format!("no interaction connects two components{by}"), help.to_owned()))
         }
         Mention::Relation(Relation::Left | Relation::Above | Relation::Within(_)) => None,
     }

@@ -98,9 +98,9 @@ pub(super) fn infer(draft: &Draft, derivable: &Derivable, owners: &Owners, repor
         if pairs > MAX_INFERENCE {
             report.add(Diagnostic::new(
                 &errors::TOO_LARGE,
-                format!("the variables can have more than {MAX_INFERENCE} component types in all"),
+                format!("the variables have more than {MAX_INFERENCE} possible component types in total"),
                 draft.predicates.iter().next().map_or(Span::default(), |first| first.head.span),
-                "the first rule",
+                "the rules start here",
             ));
             types.is_doubtful.fill(true);
             break;
@@ -226,7 +226,7 @@ fn check_port(
     let port = &draft.components.ports[port];
     let diagnostic = Diagnostic::new(
         &errors::PORT_OF_OTHER_TYPE,
-        format!("no component that `{name}` can be has the port `{port}`"),
+        format!("the type of `{name}` has no port `{port}`"),
         span,
         type_names(draft, name, candidates),
     );
@@ -262,14 +262,14 @@ fn check_state(
         };
         let diagnostic = Diagnostic::new(
             &errors::STATE_OF_OTHER_TYPE,
-            format!("no component that `{name}` can be has the state `{what}`"),
+            format!("the type of `{name}` has no state `{what}`"),
             span,
             type_names(draft, name, candidates),
         );
         let diagnostic = match link {
             // A link may be used by several rules whose variables have different types.
             Some(_) => diagnostic
-                .help(format!("leave `{what}({name})` out of the link; write it in the rules it fits")),
+                .help(format!("move `{what}({name})` from the link into the rules that it applies to")),
             None => diagnostic,
         };
         report.add(explain(draft, diagnostic, candidates, link));

@@ -44,8 +44,8 @@ fn unreachable_predicates(draft: &Draft, derivable: &Derivable, report: &mut Rep
         } else {
             "use it in a rule, or remove its rules".to_owned()
         };
-        let message = format!("the predicate `{name}` is unreachable");
-        let label = format!("occurs in no system that `{system}` stands for");
+        let message = format!("predicate `{name}` is unreachable");
+        let label = format!("does not occur in any instance of `{system}`");
         let diagnostic =
             Diagnostic::new(&warnings::UNREACHABLE_PREDICATE, message, predicate.head.span, label);
         report.add(diagnostic.help(help));
@@ -69,7 +69,7 @@ fn types_never_created(draft: &Draft, report: &mut Report) {
             let name = &declaration.name;
             report.add(Diagnostic::new(
                 &warnings::TYPE_NEVER_CREATED,
-                format!("the component type `{}` is never instantiated", name.text),
+                format!("component type `{}` is never instantiated", name.text),
                 name.span,
                 format!("no rule has an atom `{}(x)`", name.text),
             ));
@@ -91,12 +91,12 @@ fn types_never_final(draft: &Draft, derivable: &Derivable, report: &mut Report) 
             report.add(
                 Diagnostic::new(
                     &warnings::NEVER_FINAL,
-                    format!("`{}` is never final", declaration.name.text),
+                    format!("`{}` has no final states", declaration.name.text),
                     declaration.name.span,
-                    "has no `final`: where such a component waits forever is a deadlock",
+                    "a run that ends with such a component always counts as a deadlock",
                 )
-                .label(example.name.span, "this one has final states")
-                .help("say where it may rest with `final …;` (`final *;`: anywhere)"),
+                .label(example.name.span, "this type has final states")
+                .help("declare its valid end states with `final …;`, or use `final *;` for all states"),
             );
         }
     }
@@ -138,13 +138,13 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
         if used_by_any.contains(&port) {
             for (span, component) in spans {
                 let component = &draft.components.types[component].name;
-                let message = format!("no interaction uses the port `{name}` of `{component}`");
+                let message = format!("no interaction uses port `{name}` of `{component}`");
                 report.add(never_fires(message, span));
             }
         } else if let Some((&(first, _), others)) = spans.split_first() {
-            let mut diagnostic = never_fires(format!("no interaction uses the port `{name}`"), first);
+            let mut diagnostic = never_fires(format!("no interaction uses port `{name}`"), first);
             for &(span, _) in others.iter().take(SHOWN_LABELS - 1) {
-                diagnostic = diagnostic.label(span, "nor does this one");
+                diagnostic = diagnostic.label(span, "this transition never fires either");
             }
             report.add(diagnostic);
         }
@@ -153,7 +153,7 @@ fn ports_never_used(draft: &Draft, derivable: &Derivable, types: &Types, report:
 
 fn never_fires(message: String, span: Span) -> Diagnostic {
     Diagnostic::new(&warnings::PORT_NEVER_USED, message, span, "this transition never fires")
-        .help("a transition that fires alone has no port: `a -> b;`")
+        .help("to let a transition fire on its own, omit the port: `a -> b;`")
 }
 
 fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
@@ -163,9 +163,9 @@ fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
             let name = &link.name;
             report.add(Diagnostic::new(
                 &warnings::LINK_NEVER_USED,
-                format!("the link `{}` is never used", name.text),
+                format!("link `{}` is never used", name.text),
                 name.span,
-                "no rule inserts it",
+                "no rule uses this link",
             ));
         }
     }
@@ -214,8 +214,8 @@ fn unused_parameters(draft: &Draft, derivable: &Derivable, report: &mut Report) 
 fn unused_parameter(name: &str, owner: &str, span: Span, report: &mut Report) {
     report.add(Diagnostic::new(
         &warnings::UNUSED_PARAMETER,
-        format!("the parameter `{name}` of `{owner}` is never used"),
+        format!("parameter `{name}` of `{owner}` is never used"),
         span,
-        "never used",
+        "unused parameter",
     ));
 }

@@ -98,9 +98,10 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
     fn variable(&mut self, in_scope: usize, span: Span) -> Option<Variable> {
         let variable = Variable::new(in_scope);
         if variable.is_none() {
-            let message = format!("more than {MAX_VARIABLES} variables in scope at once");
-            let help = "bind each variable as far inside as it is needed";
-            self.report.add(Diagnostic::new(&errors::TOO_LARGE, message, span, "one too many").help(help));
+            let message = format!("more than {MAX_VARIABLES} variables are in scope at once");
+            let help = "bind each variable in the smallest subformula that uses it";
+            self.report
+                .add(Diagnostic::new(&errors::TOO_LARGE, message, span, "limit exceeded here").help(help));
         }
         variable
     }
@@ -150,11 +151,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 self.report.add(
                     Diagnostic::new(
                         &errors::BOUND_TWICE,
-                        format!("the variable `{}` is bound twice", name.text),
+                        format!("variable `{}` is bound twice", name.text),
                         name.span,
-                        "again here",
+                        "bound again here",
                     )
-                    .help("give one of them another name"),
+                    .help("rename one of them"),
                 );
                 is_broken = true;
                 continue;
@@ -175,11 +176,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 self.report.add(
                     Diagnostic::new(
                         &warnings::UNUSED_VARIABLE,
-                        format!("the variable `{}` is never used", bound.name.text),
+                        format!("variable `{}` is never used", bound.name.text),
                         bound.name.span,
-                        "it is not used",
+                        "unused variable",
                     )
-                    .help("leave it out"),
+                    .help("remove the variable"),
                 );
             }
             part = part.map(|body| {
@@ -198,21 +199,21 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         let what = if shadowed.is_some() {
             "an outer variable"
         } else if self.components.states_named.contains_key(name.text.as_str()) {
-            "the state"
+            "a state"
         } else if self.components.type_named.contains_key(name.text.as_str()) {
-            "the component type"
+            "a component type"
         } else {
             return;
         };
         let mut diagnostic = Diagnostic::new(
             &warnings::HIDDEN_NAME,
-            format!("the variable `{}` hides {what} of this name", name.text),
+            format!("variable `{}` shadows {what} of the same name", name.text),
             name.span,
-            format!("from here on `{}` is this variable", name.text),
+            format!("`{}` now refers to this variable", name.text),
         )
         .help("choose another name");
         if let Some(shadowed) = shadowed {
-            diagnostic = diagnostic.label(shadowed.name.span, "the outer variable");
+            diagnostic = diagnostic.label(shadowed.name.span, "outer variable bound here");
         }
         self.report.add(diagnostic);
     }
@@ -263,11 +264,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 self.report.add(
                     Diagnostic::new(
                         &errors::WRONG_ORDER,
-                        format!("{what} on the left of `in`"),
+                        format!("expected a component on the left of `in`, found {what}"),
                         name.span(),
                         "expected a component",
                     )
-                    .help(format!("that all of them are in a set is written `{text} sub …`")),
+                    .help(format!("for set inclusion, write `{text} sub …`")),
                 );
                 None
             }
@@ -283,11 +284,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                 self.report.add(
                     Diagnostic::new(
                         &errors::WRONG_ORDER,
-                        format!("the component `{text}` where a set is needed"),
+                        format!("expected a set, found the component `{text}`"),
                         name.span(),
                         "expected a set, a state or a component type",
                     )
-                    .help("`ex2` and `all2` bind sets; that two components are the same is written with `=`"),
+                    .help("use `ex2` or `all2` to bind a set, or `=` to compare two components"),
                 );
                 None
             }
@@ -298,21 +299,21 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
     fn wrong_order(&mut self, right: &WsksName, order: Order, left: &WsksName) {
         let message = match order {
             Order::First => {
-                format!("the component `{left}` is compared with {}", self.describe(right))
+                format!("cannot compare the component `{left}` with {}", self.describe(right))
             }
             Order::Second => {
-                format!("{} is compared with the component `{right}`", self.describe(left))
+                format!("cannot compare {} with the component `{right}`", self.describe(left))
             }
         };
         let help = match order {
             Order::First => {
-                format!("that it is in there is written `{left} in {right}`")
+                format!("to test membership, write `{left} in {right}`")
             }
             Order::Second => {
-                format!("that it is in there is written `{right} in {left}`")
+                format!("to test membership, write `{right} in {left}`")
             }
         };
-        let label = if order == Order::First { "a set" } else { "a component" };
+        let label = if order == Order::First { "this is a set" } else { "this is a component" };
         self.report.add(Diagnostic::new(&errors::WRONG_ORDER, message, right.span(), label).help(help));
     }
 
@@ -360,11 +361,11 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
                     self.report.add(
                         Diagnostic::new(
                             &errors::AMBIGUOUS_SET,
-                            format!("`{text}` is a state and a component type"),
+                            format!("`{text}` is both a state and a component type"),
                             name.name.span,
-                            "which is meant?",
+                            "ambiguous name",
                         )
-                        .help(format!("write the state with its type, as in `Type.{text}`")),
+                        .help(format!("qualify the state with its type: `Type.{text}`")),
                     );
                 }
                 None
@@ -404,14 +405,14 @@ impl<'l, 'c, 'w> Lowerer<'l, 'c, 'w> {
         let diagnostic = if is_set {
             Diagnostic::new(
                 code,
-                format!("`{}` is no state, component type or set", name.text),
+                format!("`{}` is not a state, component type or set", name.text),
                 name.span,
                 "unknown set of components",
             )
         } else {
             Diagnostic::new(
                 code,
-                format!("the variable `{}` is not bound", name.text),
+                format!("variable `{}` is not bound", name.text),
                 name.span,
                 "unbound variable",
             )

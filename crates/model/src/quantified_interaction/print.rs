@@ -35,7 +35,7 @@ pub fn print_quantified(system: &System, rule: &Rule, quantified: &Quantified) -
         Region::Around { side, within } => {
             let side = side.map(|(side, atom)| match &rule.atoms[atom] {
                 Atom::Instance(instance) => (side, variable(instance.variable)),
-                Atom::Predicate(_) => unreachable!("a side is that of an instance atom"),
+                Atom::Predicate(_) => unreachable!("`left of` and `right of` refer to an instance atom"),
             });
             ast::Region::Around { side, within: within.map(predicate) }
         }

@@ -27,7 +27,8 @@ struct Language {
 const LANGUAGES: [Language; 9] = [
     Language {
         what: "Cubicle",
-        help: "it is for Cubicle: `cubicle FILE`; paramcheck reads rewriting systems, see docs/reference/language.md",
+        help: "check it with `cubicle FILE`, or port it to a rewriting system \
+            (docs/guides/from-cubicle.md)",
         has: |line, _| {
             begins(line, "array transition unsafe number_procs") && !line.starts_with("unsafe {")
                 || ["type ", "var ", "const ", "init ("].iter().any(|begin| line.starts_with(begin))
@@ -36,7 +37,8 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "Rust",
-        help: "rewriting systems end in `.rs` too, and are another language: name the file of a model",
+        help: "rewriting systems can have the extension `.rs` too, but are not Rust; \
+            pass a model file instead",
         has: |line, _| {
             begins(line, "fn pub use mod impl struct enum trait let extern unsafe async")
                 || ["#![", "#[", "macro_rules!"].iter().any(|begin| line.starts_with(begin))
@@ -44,18 +46,18 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "CCS",
-        help: "processes are checked with `paramcheck FILE`: end the file in `.ccs`, or give `--language ccs`",
+        help: "to check a CCS process, use the extension `.ccs` or pass `--language ccs`",
         has: |line, has_peers| !has_peers && is_process_line(line),
     },
     Language {
         what: "a choreography",
-        help: "choreographies are checked with `paramcheck FILE`: end the file in `.chor`, or give \
-               `--language chor`",
+        help: "to check a choreography, use the extension `.chor` or pass `--language chor`",
         has: |line, has_peers| has_peers && is_process_line(line),
     },
     Language {
         what: "Promela",
-        help: "it is for Spin: `spin -search FILE`; paramcheck writes Promela, and reads none",
+        help: "check it with `spin -search FILE`; paramcheck can write Promela but not read it \
+            (docs/guides/from-spin.md)",
         has: |line, _| {
             begins(line, "proctype active mtype chan byte bit bool int short never ltl inline typedef do od")
                 || line.starts_with("init {")
@@ -64,7 +66,8 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "TLA+",
-        help: "it is for TLC or Apalache; paramcheck reads rewriting systems, see docs/reference/language.md",
+        help: "check it with TLC or Apalache, or port it to a rewriting system \
+            (docs/guides/from-tla.md)",
         has: |line, _| {
             line.starts_with("----")
                 || line.starts_with("====")
@@ -74,7 +77,8 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "MONA",
-        help: "it is for MONA: `mona FILE`; paramcheck writes such programs (`emit --as mona`), and reads none",
+        help: "check it with `mona FILE`; paramcheck can write MONA programs (`emit --as \
+            mona`) but not read them",
         has: |line, _| {
             begins(
                 line,
@@ -84,14 +88,15 @@ const LANGUAGES: [Language; 9] = [
     },
     Language {
         what: "SMV",
-        help: "it is for NuSMV: `NuSMV FILE`; paramcheck writes SMV (`emit --as smv`), and reads none",
+        help: "check it with `NuSMV FILE`; paramcheck can write SMV (`emit --as \
+            smv`) but not read it",
         has: |line, _| {
             begins(line, "MODULE VAR IVAR DEFINE ASSIGN TRANS INIT INVAR INVARSPEC LTLSPEC CTLSPEC SPEC")
         },
     },
     Language {
-        what: "XML, as PNML is",
-        help: "paramcheck writes PNML (`emit --as pnml`), and reads none",
+        what: "XML, possibly PNML",
+        help: "paramcheck can write PNML (`emit --as pnml`) but not read it",
         has: |line, _| ["<?xml", "<pnml", "</"].iter().any(|begin| line.starts_with(begin)),
     },
 ];
@@ -118,7 +123,7 @@ pub(super) fn recognized(text: &str) -> Option<Diagnostic> {
     let most = counts.iter().copied().max().filter(|most| *most > 0)?;
     let number = counts.iter().position(|count| *count == most)?;
     let (language, span) = (&LANGUAGES[number], first[number]?);
-    let message = format!("this is no rewriting system: it looks like {}", language.what);
+    let message = format!("this is not a rewriting system: it looks like {}", language.what);
     Some(Diagnostic::new(&OTHER_LANGUAGE, message, span, "").help(language.help))
 }
 

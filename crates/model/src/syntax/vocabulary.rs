@@ -49,11 +49,11 @@ impl Vocabulary for Rewriting {
             '∈' => "write `in`",
             '∉' => "write `notin`",
             '⊆' => "write `sub`",
-            '∃' => "in `wsks { … }` write `ex1` or `ex2`; elsewhere count components, as in `#busy >= 1`",
-            '∀' => "in `wsks { … }` write `all1` or `all2`; elsewhere count components, as in `#busy == 0`",
+            '∃' => "write `ex1` or `ex2` inside `wsks { … }`, or use a count such as `#busy >= 1`",
+            '∀' => "write `all1` or `all2` inside `wsks { … }`, or use a count such as `#busy == 0`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
             '\u{2018}' | '\u{2019}' | '\u{2032}' => "write the prime as `'`",
-            '%' | '/' | '\\' => "comments begin with `//`, or stand between `/*` and `*/`",
+            '%' | '/' | '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
             _ => return None,
         })
     }

@@ -61,10 +61,10 @@ impl TermId {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoTerm {
     /// See [`MAX_CHOICES`].
-    #[error("a quantifier of the formula has more than {MAX_CHOICES} choices to tell apart")]
+    #[error("a quantifier in the formula needs more than {MAX_CHOICES} distinct choices")]
     Choices,
     /// See [`MAX_SUBTERMS`].
-    #[error("the parts of the formula need more than {MAX_SUBTERMS} terms")]
+    #[error("the automaton for the formula needs more than {MAX_SUBTERMS} terms")]
     Subterms,
     /// The budget is exhausted.
     #[error("{0}")]
@@ -302,7 +302,7 @@ impl Terms {
             (Term::Choices { is_all, here, .. }, Term::Choices { here: there, .. }) => {
                 self.choices(*is_all, None, iproduct!(here, there), join)?
             }
-            _ => unreachable!("terms of one subformula have one shape"),
+            _ => unreachable!("terms of the same subformula have the same shape"),
         };
         Ok(cache(&mut self.joins, key, term))
     }
@@ -340,7 +340,7 @@ impl Terms {
         value: impl FnOnce(&super::Atom) -> Value,
     ) -> Result<TermId, NoTerm> {
         let Subformula::Literal(atom, sign) = &self.formula.subformulas[of] else {
-            unreachable!("only literals have terms of literals")
+            unreachable!("a literal term belongs to a literal subformula")
         };
         match value(atom) {
             Value::Decided(value) => Ok(TermId::of(value == *sign)),

@@ -49,8 +49,8 @@ const MAX_COMPARISONS: usize = 4_096;
 pub enum NotCounting {
     /// There are too many cases to distinguish.
     #[error(
-        "a formula over components tells {colors} classes of states apart, each counted up to {threshold}: \
-         more than {MAX_CASES} cases"
+        "a `wsks` formula distinguishes {colors} classes of states, each counted up to \
+         {threshold}, which gives more than {MAX_CASES} cases"
     )]
     Cases {
         /// The number of colors.
@@ -59,10 +59,10 @@ pub enum NotCounting {
         threshold: u64,
     },
     /// The cases take too long to evaluate.
-    #[error("the cases of a formula over components take too long to evaluate")]
+    #[error("the cases of a `wsks` formula take too long to evaluate")]
     Work,
     /// The result is too large.
-    #[error("a formula over components stands for more than {MAX_COMPARISONS} comparisons")]
+    #[error("a `wsks` formula expands to more than {MAX_COMPARISONS} comparisons")]
     Size,
 }
 

@@ -16,7 +16,7 @@ use paramcheck_text::index::Idx;
 
 /// The error returned when an evaluation exceeds its step limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("evaluating the formula over components takes too long")]
+#[error("evaluating the `wsks` formula takes too long")]
 pub struct TooMuchWork;
 
 impl ComponentFormula {

@@ -26,8 +26,10 @@ impl<'a> Resolver<'_, 'a> {
         let mut picked = written.iter().filter(|part| part.quantifier == Quantifier::Some);
         if let Some(excess) = picked.nth(MAX_PICKED).or(written.get(MAX_QUANTIFIED)) {
             let message = "this interaction has too many quantified participants";
-            let help = format!("it may have {MAX_QUANTIFIED}, of which {MAX_PICKED} may be `some`");
-            report.add(Diagnostic::new(&errors::TOO_LARGE, message, excess.span, "one too many").help(help));
+            let help = format!("the limit is {MAX_QUANTIFIED}, of which at most {MAX_PICKED} may be `some`");
+            report.add(
+                Diagnostic::new(&errors::TOO_LARGE, message, excess.span, "limit exceeded here").help(help),
+            );
             return None;
         }
         let drafts = written.iter().filter_map(|part| {
@@ -45,10 +47,11 @@ impl<'a> Resolver<'_, 'a> {
             self.components.states_named.contains_key(name) && !self.components.port_named.contains_key(name);
         if is_state && report.is_first(&errors::UNKNOWN_PORT, name) {
             let help =
-                format!("to ask for the state, give it a port: `guard {name}: {name};` in its component");
+                format!("to test for the state, add a guard to its component type: `guard {name}: {name};`");
             let message = format!("unknown port `{name}`");
             report.add(
-                Diagnostic::new(&errors::UNKNOWN_PORT, message, span, "a state, and no port").help(help),
+                Diagnostic::new(&errors::UNKNOWN_PORT, message, span, "this is a state, not a port")
+                    .help(help),
             );
             return None;
         }
@@ -95,15 +98,18 @@ impl<'a> Resolver<'_, 'a> {
     ) -> Result<Vec<usize>, (String, String)> {
         let name = predicate.text.as_str();
         let Some(atoms) = self.atoms else {
-            let help = "write this interaction in the rule that has the atom";
-            return Err(("`in` names an atom, and a link has none".to_owned(), help.to_owned()));
+            let help = "move this interaction to the rule that contains the atom";
+            return Err((
+                "`in` cannot be used in a link, because a link has no atoms".to_owned(),
+                help.to_owned(),
+            ));
         };
         let is_type = |name: &str| self.components.type_named.contains_key(name);
         if is_type(name) {
-            let help =
-                "name one component by its variable; without `in`, everybody who has the port is meant";
+            let help = "refer to a single component by its variable, or omit `in` to range over all \
+                components with the port";
             return Err((
-                format!("`in` names a predicate, but `{name}` is a component type"),
+                format!("`in` takes a predicate, but `{name}` is a component type"),
                 help.to_owned(),
             ));
         }
@@ -121,7 +127,7 @@ impl<'a> Resolver<'_, 'a> {
         let help = listed("predicate atom", "predicate atoms", calls.iter().map(String::as_str));
         Err((
             format!("this rule has no atom `{name}{}`", wanted.unwrap_or_default()),
-            help.unwrap_or_else(|| "for a predicate around the rule, write `within`".to_owned()),
+            help.unwrap_or_else(|| "to refer to an enclosing predicate, use `within`".to_owned()),
         ))
     }
 
@@ -130,8 +136,8 @@ impl<'a> Resolver<'_, 'a> {
         let found = self.predicate_named.get(name.text.as_str()).copied();
         if found.is_none() && report.is_first(&errors::NOT_WITHIN, &name.text) {
             let help = report.did_you_mean(&name.text, self.predicate_named.keys().copied());
-            let message = format!("`within` names a predicate, but no rule rewrites `{}`", name.text);
-            let diagnostic = Diagnostic::new(&errors::NOT_WITHIN, message, name.span, "no such predicate");
+            let message = format!("`within` takes a predicate, but no rule rewrites `{}`", name.text);
+            let diagnostic = Diagnostic::new(&errors::NOT_WITHIN, message, name.span, "unknown predicate");
             report.add(with_help(diagnostic, help));
         }
         found
@@ -140,7 +146,7 @@ impl<'a> Resolver<'_, 'a> {
 
 /// Builds the diagnostic for a quantified participant in a `forbid` pattern.
 pub(super) fn in_pattern(quantified: &ast::Quantified) -> Diagnostic {
-    let message = format!("`{}` stands in a pattern", quantified.quantifier.word());
-    Diagnostic::new(&errors::QUANTIFIED_PATTERN, message, quantified.span, "only interactions have it")
-        .help("count components in an error, as in `error two = #busy >= 2;`")
+    let message = format!("`{}` cannot be used in a pattern", quantified.quantifier.word());
+    Diagnostic::new(&errors::QUANTIFIED_PATTERN, message, quantified.span, "allowed only in interactions")
+        .help("use an error condition to count components: `error two_busy = #busy >= 2;`")
 }

@@ -115,7 +115,7 @@ impl Lowerer<'_, '_, '_> {
             return Some(variable);
         }
         let message = format!("`{word}` relates components, but `{}` is a set", name.text);
-        let help = format!("speak of one of them: `ex1 x: x in {} & …`", name.text);
+        let help = format!("quantify over its members: `ex1 x: x in {} & …`", name.text);
         self.report.add(
             Diagnostic::new(&errors::WRONG_ORDER, message, name.span, "expected a component").help(help),
         );
@@ -160,10 +160,10 @@ impl Lowerer<'_, '_, '_> {
         let found = ports.get(text).map(|&(port, _)| port);
         if found.is_none() && self.report.is_first(&errors::UNKNOWN_PORT, text) {
             let help = match self.components.states_named.contains_key(text) {
-                true => Some(format!("`{text}` is a state; that x is in it is written `x in {text}`")),
+                true => Some(format!("`{text}` is a state; to test for it, write `x in {text}`")),
                 false => self.hint(text, "port", "ports", ports.keys().copied()),
             };
-            let (message, label) = (format!("unknown port `{text}`"), "no component type has it");
+            let (message, label) = (format!("unknown port `{text}`"), "no transition has this port");
             self.report
                 .add(with_help(Diagnostic::new(&errors::UNKNOWN_PORT, message, name.span, label), help));
         }

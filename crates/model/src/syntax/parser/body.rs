@@ -93,19 +93,21 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
 
 fn no_atoms(span: Span, label: &str) -> Diagnostic {
     Diagnostic::new(&codes::NO_ATOMS, "a rule needs at least one atom", span, label)
-        .help("say which component is created (`Node(x)`) or which predicate goes on (`Chain(x, y)`)")
+        .help("create a component, as in `Node(x)`, or use a predicate, as in `Chain(x, y)`")
 }
 
 fn out_of_order(input: Input<'_>, found: Stage, stage: Stage) -> Diagnostic {
     let (message, help) = match found {
-        Stage::Interactions if stage == Stage::Interactions => {
-            ("a second group of interactions", "join all interactions of a rule by `+` in one `<…>`")
-        }
-        Stage::Binders => ("`new` out of order", "`new …` comes first in a body"),
-        Stage::Interactions => {
-            ("interactions out of order", "interactions come after `new …`, before `forbid` and the atoms")
-        }
-        Stage::Forbids | Stage::Atoms => ("`forbid` out of order", "`forbid` comes before the atoms"),
+        Stage::Interactions if stage == Stage::Interactions => (
+            "a rule can have only one group of interactions",
+            "put all interactions in a single `<…>`, separated by `+`",
+        ),
+        Stage::Binders => ("misplaced `new`", "`new …` must come first in a rule body"),
+        Stage::Interactions => (
+            "misplaced interactions",
+            "interactions must come after `new …`, and before `forbid` and the atoms",
+        ),
+        Stage::Forbids | Stage::Atoms => ("misplaced `forbid`", "`forbid` must come before the atoms"),
     };
     input.diagnose(&codes::BODY_ORDER, message, "").help(help)
 }
@@ -150,11 +152,11 @@ fn binders(input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             input.report(
                 Diagnostic::new(
                     &codes::UNEXPECTED,
-                    format!("`ν{text}` is one name"),
+                    format!("`ν{text}` is read as a single name"),
                     token.span,
                     format!("expected `ν {text}`"),
                 )
-                .help("separate `ν` from the variable by a space"),
+                .help("add a space between `ν` and the variable"),
             );
             fresh.push(Ident { text: text.to_owned(), span: token.span });
             input = input.advance();
@@ -188,7 +190,7 @@ pub(crate) fn group(input: Input<'_>) -> ParseResult<'_, Vec<Interaction>> {
             && begins_atom
             && !begins_item(input.advance());
         if is_wrong {
-            input.report(wrong_separator(input, "interactions are joined by `+`"));
+            input.report(wrong_separator(input, "interactions must be separated by `+`"));
         } else if !input.at(Symbol::Plus) {
             break;
         }
@@ -199,9 +201,10 @@ pub(crate) fn group(input: Input<'_>) -> ParseResult<'_, Vec<Interaction>> {
 }
 
 fn wrong_separator(input: Input<'_>, message: &str) -> Diagnostic {
-    input
-        .diagnose(&codes::WRONG_SEPARATOR, message, "")
-        .help("ports of one interaction stand side by side, `out(x) in(y)`; `+` begins another interaction")
+    input.diagnose(&codes::WRONG_SEPARATOR, message, "").help(
+        "separate the ports of an interaction with spaces, as in `out(x) in(y)`, and \
+         separate interactions with `+`",
+    )
 }
 
 /// Whether a port atom starts here. A keyword before `(` is treated as a misused name.
@@ -228,7 +231,7 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
             rest
         };
         if input.at(Symbol::Comma) && input.peek_at(1).kind == TokenKind::Name {
-            input.report(wrong_separator(input, "no `,` between ports or interactions"));
+            input.report(wrong_separator(input, "unexpected `,` between ports or interactions"));
             input = input.advance();
         } else if input.at(Symbol::MiddleDot) {
             input = input.advance();
@@ -273,7 +276,7 @@ fn atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
     let mut input = input.advance();
     let mut atoms = Vec::new();
     if input.at(Symbol::RightParen) {
-        input.report(no_atoms(open.to(input.peek().span), "no atom between these parentheses"));
+        input.report(no_atoms(open.to(input.peek().span), "expected an atom between these parentheses"));
         return Ok((input.advance(), atoms));
     }
     loop {
@@ -302,7 +305,7 @@ fn bare_atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
         if atoms.len() == 1 {
             input.report(
                 input
-                    .diagnose(&codes::BARE_ATOMS, "several atoms need parentheses", "")
+                    .diagnose(&codes::BARE_ATOMS, "multiple atoms must be enclosed in parentheses", "")
                     .help("write `(A(x), B(y))`"),
             );
         }

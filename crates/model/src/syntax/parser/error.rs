@@ -33,7 +33,7 @@ pub(crate) fn single_definition(input: Input<'_>) -> ParseResult<'_, ErrorDefini
     let (input, _) = opt(keyword(Keyword::Error)).parse(input)?;
     let is_nameless = !matches!(input.kind(), TokenKind::Name | TokenKind::Keyword(_) | TokenKind::End);
     if is_nameless && !input.at(Symbol::Equal) {
-        return input.fail(nameless(input, "error"));
+        return input.fail(nameless(input, "error condition"));
     }
     let (input, definition) = named_body(start).parse(input)?;
     let input = input.skip(Symbol::Semicolon);
@@ -44,14 +44,14 @@ pub(crate) fn single_definition(input: Input<'_>) -> ParseResult<'_, ErrorDefini
 pub(super) fn nameless(input: Input<'_>, what: &str) -> Diagnostic {
     let text = input.slice(input.peek().span.to(input.peek_at(usize::MAX).span));
     let message = format!("expected a name for the {what}, found {}", input.found());
-    let help = format!("name it: 'NAME = {}'", shortened(text.trim_end()));
+    let help = format!("add a name: 'NAME = {}'", shortened(text.trim_end()));
     input.diagnose(&codes::UNEXPECTED, message, "expected a name and `=`").help(help)
 }
 
 fn named_body<'a>(start: Span) -> impl Parser<Input<'a>, Output = ErrorDefinition, Error = SyntaxError<'a>> {
     move |input: Input<'a>| {
-        let (input, name) = name("a name for the error").parse(input)?;
-        let (input, ()) = equals("an error").parse(input)?;
+        let (input, name) = name("a name for the error condition").parse(input)?;
+        let (input, ()) = equals("an error condition").parse(input)?;
         let (input, body) = formula(input)?;
         Ok((input, ErrorDefinition { name, body, span: input.span_from(start) }))
     }
@@ -100,8 +100,8 @@ fn start<'a>(
         return operand.map(Start::Operand).parse(input);
     };
     if pending.nesting() >= MAX_DEPTH {
-        let message = format!("more than {MAX_DEPTH} parentheses and negations within one another");
-        let help = "give the inner part a name: `error inner = …;`";
+        let message = format!("parentheses and negations are nested more than {MAX_DEPTH} levels deep");
+        let help = "move a subformula into its own definition: `error inner = …;`";
         return input.fail(input.diagnose(&codes::NESTED_TOO_DEEP, message, "").help(help));
     }
     if is_word_not(input) {
@@ -142,11 +142,14 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
         TokenKind::Number => input.fail(
             Diagnostic::new(
                 &codes::WRONG_COMPARISON,
-                "a comparison begins with a count",
+                "a comparison must start with a count",
                 token.span,
                 "expected a count such as `#busy`",
             )
-            .help("write the number on the right: `#busy >= 2`"),
+            .help(
+                "write the number on the right: `#busy >= 2`; for a multiple, repeat the \
+                 count: `#busy + #busy`",
+            ),
         ),
         // `critical s;` defines an error condition named `critical`, so the word is a name here.
         TokenKind::Keyword(Keyword::Critical) if !begins_item(input) => {
@@ -156,7 +159,7 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
         TokenKind::Symbol(Symbol::LeftAngle | Symbol::LeftBracket) if is_temporal_symbol(input) => {
             input.fail(temporal(input))
         }
-        _ => input.expected("a count such as `#busy >= 2`, `deadlock` or the name of an error"),
+        _ => input.expected("a count such as `#busy >= 2`, `deadlock` or the name of an error condition"),
     }
 }
 
@@ -188,14 +191,18 @@ fn temporal(input: Input<'_>) -> Diagnostic {
     let is_symbol = token.kind != TokenKind::Name;
     let span = if is_symbol { token.span.to(input.peek_at(1).span) } else { token.span };
     let is_always = ALWAYS.contains(&input.word()) || input.at(Symbol::LeftBracket);
-    let message = format!("`{}` says nothing in an error, which is about one marking", input.slice(span));
+    let message = format!("temporal operator `{}` cannot be used in an error condition", input.slice(span));
     let help = match is_always {
-        true => "say what must never be reached: `error two = #busy >= 2;` (docs/guides/modeling.md)",
+        true => {
+            "describe the states that must be unreachable: `error two_busy = #busy >= 2;` \
+             (docs/guides/modeling.md)"
+        }
         false => {
-            "what is to happen some day is a live property: `live NAME = eventually some busy;` (docs/guides/liveness.md)"
+            "use a liveness property instead: `live NAME = eventually some busy;` \
+             (docs/guides/liveness.md)"
         }
     };
-    Diagnostic::new(&codes::UNEXPECTED, message, span, "expected what must never be reached").help(help)
+    Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a condition on a single state").help(help)
 }
 
 /// Parses `deadlock`, the name of an error condition, or a count whose `#` is missing.
@@ -206,7 +213,7 @@ fn named(input: Input<'_>) -> ParseResult<'_, ErrorExpression> {
     if input.kind() == TokenKind::Name && input.word() == "deadlock" {
         return Ok((input.advance(), ErrorExpression::Deadlock(input.peek().span)));
     }
-    name("the name of an error").map(ErrorExpression::Name).parse(input)
+    name("the name of an error condition").map(ErrorExpression::Name).parse(input)
 }
 
 /// Whether a state without `#` is added or compared here.
@@ -266,7 +273,7 @@ fn term(input: Input<'_>) -> ParseResult<'_, CountTerm> {
                     span,
                     "expected a count",
                 )
-                .help(format!("how many components are in a state is written `#{}`", shortened(text))),
+                .help(format!("to count the components in this state, write `#{}`", shortened(text))),
             );
             input
         }
@@ -302,7 +309,7 @@ fn comparison(input: Input<'_>) -> ParseResult<'_, Comparison> {
     };
     if is_typo {
         let span = input.peek().span.to(last.peek().span);
-        let message = format!("`{}` is not a comparison", input.slice(span));
+        let message = format!("`{}` is not a comparison operator", input.slice(span));
         input.report(wrong_comparison(input, message, span).help(format!("write `{}`", comparison.symbol())));
     }
     Ok((last.advance(), comparison))
@@ -311,9 +318,9 @@ fn comparison(input: Input<'_>) -> ParseResult<'_, Comparison> {
 fn no_comparison<T>(input: Input<'_>) -> ParseResult<'_, T> {
     let message = format!("expected a comparison, found {}", input.found());
     let help = if input.at(Symbol::RightParen) {
-        "a sum stands without parentheses: `#a + #b >= 2`"
+        "write the sum without parentheses: `#a + #b >= 2`"
     } else if input.at(Symbol::LeftArrow) {
-        "counts are never negative; `<-` is the arrow of rules"
+        "counts are never negative, and `<-` is read as the arrow of a rule"
     } else {
         "compare the count with a number: `#busy >= 2`"
     };
@@ -336,11 +343,11 @@ fn bound(input: Input<'_>) -> ParseResult<'_, u64> {
         }
         TokenKind::Symbol(Symbol::Dash) => input.fail(
             wrong_comparison(input, "a bound cannot be negative", token.span)
-                .help("compare with a number from 0"),
+                .help("compare with a nonnegative integer"),
         ),
         TokenKind::Symbol(Symbol::Hash) | TokenKind::Name => input.fail(
-            wrong_comparison(input, "a count is compared with a number only", token.span)
-                .help("counts cannot be compared with one another"),
+            wrong_comparison(input, "a count can only be compared with a number", token.span)
+                .help("counts cannot be compared with each other or with variables"),
         ),
         _ => input.expected("a number"),
     }

@@ -90,7 +90,7 @@ pub(crate) fn names<'a>(
                     return Ok((input, names));
                 }
             } else if is_name_after_missing_comma(input) {
-                input.report_missing_comma("the names of a list are separated by commas");
+                input.report_missing_comma("separate the names with commas");
             } else {
                 return Ok((input, names));
             }
@@ -154,7 +154,7 @@ pub(crate) fn semicolon(input: Input<'_>) -> ParseResult<'_, ()> {
     }
     let token = input.peek();
     let (code, help) =
-        (&codes::MISSING_SEMICOLON, "items end with `;`, and so does each line of a component");
+        (&codes::MISSING_SEMICOLON, "every item, and every statement in a component, ends with `;`");
     let starts_new_construct = match token.kind {
         TokenKind::End | TokenKind::Symbol(Symbol::RightBrace) => true,
         TokenKind::Keyword(keyword) => !matches!(keyword, Keyword::New | Keyword::Forbid),

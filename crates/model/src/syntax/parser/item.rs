@@ -39,26 +39,31 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightBrace) => {
-            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, "`}` without its partner", "no brace is open here"));
+            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, "unmatched `}`", "no matching `{`"));
             Ok((input.advance(), None))
         }
         TokenKind::Keyword(Keyword::States | Keyword::Init | Keyword::Final) => input.fail(
-            input.diagnose(&codes::UNKNOWN_ITEM, format!("{} outside of a component", input.found()), "")
-            .help("write it between the braces of a component: `component Node { states idle; init idle; }`"),
+            input
+                .diagnose(
+                    &codes::UNKNOWN_ITEM,
+                    format!("{} is allowed only inside a component", input.found()),
+                    "",
+                )
+                .help("move it into a component: `component Node { states idle; init idle; }`"),
         ),
         TokenKind::Symbol(Symbol::Hash) => comment(input),
         TokenKind::Symbol(Symbol::Dash) if input.advance().at(Symbol::Dash) => comment(input),
-        _ => input.expected("a component, rule, link, error, `critical` or `system`"),
+        _ => input.expected("a rule, `component`, `link`, `error`, `critical`, `live`, `fair` or `system`"),
     }
 }
 
 /// Reports a comment in the syntax of another language, and skips to the end of its line.
 fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
-    let message = format!("{} where an item should begin", input.found());
+    let message = format!("expected an item, found {}", input.found());
     input.report(
         input
             .diagnose(&codes::UNEXPECTED, message, "")
-            .help("comments begin with `//`, or stand between `/*` and `*/`"),
+            .help("comments begin with `//`, or are enclosed in `/*` and `*/`"),
     );
     Ok((input.advance().skip_to(|input| input.peek().starts_line), None))
 }
@@ -221,11 +226,11 @@ fn listed<'a>(
     if input.position() != begin.position() {
         let word = statement.word();
         let span = begin.peek().span.to(input.previous());
-        let message = format!("`{word}` is followed by names, not by `{}`", begin.slice(span));
+        let message = format!("expected a state after `{word}`, found `{}`", begin.slice(span));
         let example = if word == "states" { "idle, busy" } else { "idle" };
         begin.report(
             Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a state")
-                .help(format!("names stand alone, with commas between: `{word} {example};`")),
+                .help(format!("write a plain comma-separated list: `{word} {example};`")),
         );
     }
     let (input, item) = cut(list).parse(input)?;
@@ -267,10 +272,21 @@ fn transition(input: Input<'_>) -> ParseResult<'_, Transition> {
     let statement = input;
     let (input, from) = sources(input)?;
     let (input, port) = transition_arrow(statement, input)?;
-    let (input, to) = cut(name("the state that is entered")).parse(input)?;
+    let (input, to) = cut(name("the target state")).parse(input)?;
     if input.at(Symbol::RightArrow) || input.at(Symbol::Dash) {
         let message = format!("unexpected {} after a transition", input.found());
-        return input.fail(malformed(message, input.peek().span, "a transition ends before this"));
+        return input.fail(malformed(message, input.peek().span, "the transition ends before this"));
+    }
+    if matches!(input.word(), "when" | "if") && !input.peek().starts_line {
+        let diagnostic = input.diagnose(
+            &codes::MALFORMED_TRANSITION,
+            "a transition cannot have a condition",
+            "expected `;`",
+        );
+        return input.fail(diagnostic.help(
+            "encode the condition in the source state, or synchronize with a \
+             `guard` of another component",
+        ));
     }
     let span = input.span_from(statement.peek().span);
     Ok((input, Transition { from, port, to, span }))
@@ -285,7 +301,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
     }
     if input.at(Symbol::Dash) && input.is_ahead(1, Symbol::RightArrow) {
         let span = next.span.to(input.peek_at(1).span);
-        input.report(malformed("no port between dash and arrow", span, "expected `->` or `-port->`"));
+        input.report(malformed("missing port between `-` and `->`", span, "expected `->` or `-port->`"));
         return Ok((input.advance().advance(), None));
     }
     if next.kind == TokenKind::Name && !next.starts_line && input.is_ahead(1, Symbol::RightArrow) {
@@ -299,7 +315,7 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         return input.fail(unknown(statement, "statement", &["states", "init", "final", "guard"]));
     }
     if !input.at(Symbol::Dash) {
-        let message = format!("expected the arrow of a transition, found {}", input.found());
+        let message = format!("expected a transition arrow, found {}", input.found());
         return input.fail(malformed(message, next.span, "expected `->` or `-port->`"));
     }
     let (input, port) = cut(name("a port")).parse(input.advance())?;
@@ -309,15 +325,18 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         return Ok((input.advance(), Some(port)));
     }
     if input.at(Symbol::RightAngle) {
-        input.report(malformed("malformed arrow of a transition", span, &label));
+        input.report(malformed("malformed transition arrow", span, &label));
         return Ok((input.advance(), Some(port)));
     }
     if input.at(Symbol::Dash) && input.is_ahead(1, Symbol::RightAngle) {
         let span = span.to(input.peek_at(1).span);
-        input.report(malformed("malformed arrow of a transition", span, &label));
+        input.report(malformed("malformed transition arrow", span, &label));
         return Ok((input.advance().advance(), Some(port)));
     }
     let missing = malformed("missing arrow after the port", input.gap(), &label);
+    if input.at(Symbol::LeftParen) || input.at(Symbol::Not) {
+        return input.fail(missing.help("ports carry no data and have no direction; use one port per value"));
+    }
     if input.kind() == TokenKind::Name && !input.peek().starts_line {
         input.report(missing);
         return Ok((input, Some(port)));
@@ -347,17 +366,18 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         .min()
         .map(|(_, candidate)| candidate)
         .or(synonym.filter(|word| candidates.contains(word)));
-    let diagnostic = Diagnostic::new(
-        &codes::UNKNOWN_ITEM,
-        format!("no {what} begins with {}", start.found()),
-        token.span,
-        "",
-    );
+    let diagnostic =
+        Diagnostic::new(&codes::UNKNOWN_ITEM, format!("unknown {what} {}", start.found()), token.span, "");
     match nearest {
-        None if ["invariant", "safety", "always", "never"].contains(&lower.as_str()) => {
-            diagnostic.help("say what must never hold: `error NAME = …;`, as in `error two = #busy >= 2;`")
-        }
+        None if ["invariant", "safety", "always", "never"].contains(&lower.as_str()) => diagnostic.help(
+            "state a safety property as an error condition that must be unreachable: \
+             `error two_busy = #busy >= 2;`",
+        ),
         Some(nearest) => diagnostic.help(format!("did you mean `{nearest}`?")),
+        None if ["var", "const", "bool", "int", "byte"].contains(&lower.as_str()) => diagnostic.help(
+            "rewriting systems have no data variables; encode the values as states \
+             (docs/guides/modeling.md)",
+        ),
         None if what == "item" => diagnostic
             .help("a rule begins with a predicate and its parameters in parentheses: `Chain(x, y) <- …`"),
         None => diagnostic.help(
@@ -377,9 +397,9 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
                 &codes::UNEXPECTED,
                 format!("missing parentheses after the predicate `{}`", head.text),
                 head.span,
-                "expected `(` and the parameters behind it",
+                "expected a parameter list after this",
             )
-            .help(format!("without parameters it is written `{}()`", head.text)),
+            .help(format!("if there are no parameters, write `{}()`", head.text)),
         );
         (input, Vec::new())
     } else {
@@ -395,7 +415,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
                 input
                     .diagnose(
                         &codes::WRONG_CONNECTIVE,
-                        "the bodies of a rule are separated by `|`",
+                        "the alternatives of a rule are separated by `|`, not `||`",
                         "expected `|`",
                     )
                     .help("write a single `|`"),
@@ -415,13 +435,13 @@ fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
     let token = input.peek();
     let wrong = |span, message: String| {
         Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected `<-`")
-            .help("head and body of a rule are joined by `<-`")
+            .help("write `<-` between the head and the body of a rule")
     };
     match token.kind {
         TokenKind::Symbol(Symbol::LeftArrow) | TokenKind::Junk => Ok((input.advance(), ())),
         TokenKind::Symbol(Symbol::LeftAngle) if input.is_ahead(1, Symbol::Dash) => {
             let span = token.span.to(input.peek_at(1).span);
-            input.report(wrong(span, "the arrow of a rule is written without a space".to_owned()));
+            input.report(wrong(span, "unexpected space in `<-`".to_owned()));
             Ok((input.advance().advance(), ()))
         }
         TokenKind::Symbol(
@@ -490,7 +510,7 @@ fn critical_state(input: Input<'_>) -> ParseResult<'_, CountTerm> {
         input.report(
             Diagnostic::new(
                 &codes::UNEXPECTED,
-                "critical states are named without `#`",
+                "critical states are listed without `#`",
                 start,
                 "expected a state",
             )
@@ -520,14 +540,14 @@ pub(crate) fn qualified<'a>(
 
 fn system(input: Input<'_>) -> ParseResult<'_, SystemDeclaration> {
     let (input, start) = keyword(Keyword::System).parse(input)?;
-    let (input, predicate) = cut(name("the predicate that is the system")).parse(input)?;
+    let (input, predicate) = cut(name("the name of the system's predicate")).parse(input)?;
     let span = input.span_from(start);
     let input = if input.at(Symbol::LeftParen) {
         let open = input.peek().span;
         input.report(
             Diagnostic::new(
                 &codes::UNEXPECTED,
-                "`system` names a predicate, without parentheses",
+                "`system` takes a predicate name without parentheses",
                 open,
                 "expected `;`",
             )

@@ -18,8 +18,8 @@ use paramcheck_text::diagnostic::codes::syntax as codes;
 use paramcheck_text::reading::shortened;
 use paramcheck_text::source::Span;
 
-const FORMS: &str = "the forms are `s ~> t`, `always eventually [some] t`, `eventually some t`, `possible [some] \
-                     t` and `terminates`";
+const FORMS: &str = "the supported forms are `s ~> t`, `always eventually [some] t`, \
+    `eventually some t`, `possible [some] t` and `terminates`";
 
 /// Whether the item that starts here is a liveness property or a fairness declaration, rather than a rule.
 pub(super) fn is_item(input: Input<'_>) -> bool {
@@ -64,12 +64,12 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LivenessDefiniti
     let is_state =
         [Symbol::Dot, Symbol::Comma, Symbol::LeadsTo].into_iter().any(|sign| input.is_ahead(1, sign));
     if is_state || prefix(input).is_some() || (is_terminates(input) && !input.is_ahead(1, Symbol::Equal)) {
-        let (message, span) = ("the live property has no name", input.peek().span);
+        let (message, span) = ("the liveness property has no name", input.peek().span);
         let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a name and `=`");
-        return input.fail(diagnostic.help("name it, as in `served = waits ~> holds`"));
+        return input.fail(diagnostic.help("add a name, as in `served = waits ~> holds`"));
     }
-    let (input, name) = name("a name for the live property").parse(input)?;
-    let (input, ()) = equals("a live property").parse(input)?;
+    let (input, name) = name("a name for the liveness property").parse(input)?;
+    let (input, ()) = equals("a liveness property").parse(input)?;
     let (input, (from, form)) = match prefix(input) {
         Some((rest, form)) => (rest, (Vec::new(), form)),
         None if is_terminates(input) => (input.advance(), (Vec::new(), Form::Terminates)),
@@ -78,7 +78,7 @@ fn named_form(start: Span, input: Input<'_>) -> ParseResult<'_, LivenessDefiniti
     let (input, to) = if form == Form::Terminates { (input, Vec::new()) } else { list(input, states)? };
     if input.at(Symbol::LeadsTo) {
         return input
-            .fail(no_form(input, "a live property has one form: give each part a `live` of its own"));
+            .fail(no_form(input, "forms cannot be combined; write a separate `live` item for each part"));
     }
     Ok((input, LivenessDefinition { name, form, from, to, span: input.span_from(start) }))
 }
@@ -111,8 +111,8 @@ fn left_side(input: Input<'_>) -> ParseResult<'_, Vec<States>> {
 }
 
 fn no_form(input: Input<'_>, help: &str) -> Diagnostic {
-    let message = format!("no form of a live property has {} here", input.found());
-    input.diagnose(&codes::MALFORMED_LIVE, message, "unknown form").help(help)
+    let message = format!("unexpected {} in a liveness property", input.found());
+    input.diagnose(&codes::MALFORMED_LIVE, message, "not supported here").help(help)
 }
 
 /// Returns a help text if an operator of another logic, or a keyword of another form, appears in place of a
@@ -122,18 +122,21 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
     let has_operand = (next.kind() == TokenKind::Name && !next.peek().starts_line)
         || [Symbol::Hash, Symbol::LeftParen, Symbol::Not].into_iter().any(|sign| next.at(sign));
     Some(match input.word() {
-        "#" => "a live property names states and does not count: somebody is in `t` is `some t`",
-        "!" | "~" => "there is no negation: list the other states, with commas between",
-        "*" => "all states of a type are `Type.*`",
+        "#" => "liveness properties use states, not counts; write `some t` instead of `#t >= 1`",
+        "!" | "~" => "negation is not supported; list the other states, separated by commas",
+        "*" => "for all states of a type, write `Type.*`",
         "(" | "[" | "<" => FORMS,
         _ if !has_operand => return None,
         "some" => {
-            "`some` on the right goes with `true` on the left: `true ~> some t`; of each component, `s ~> t`"
+            "`~> some t` requires `true` on the left; for a property of each \
+             component, write `s ~> t`"
         }
+        "eventually" if next.word() == "always" => FORMS,
         "eventually" | "F" | "AF" => {
-            "somebody, once: `eventually some t`; each component that is in `s`: `s ~> t`"
+            "write `eventually some t` if some component must reach `t`, or `s ~> t` if \
+             each component in `s` must"
         }
-        "all" | "every" | "each" => "without `some` a property speaks of each component: leave this word out",
+        "all" | "every" | "each" => "remove this word: without `some`, a property applies to each component",
         "always" | "never" | "possible" | "possibly" | "G" | "AG" | "EF" | "GF" | "not" => FORMS,
         _ => return None,
     })
@@ -151,7 +154,7 @@ fn states(input: Input<'_>) -> ParseResult<'_, States> {
         qualified("a state").map(|(component, state)| States::Named(component, state)).parse(input)?
     };
     if matches!(rest.word(), "|" | "||" | "&" | "&&") {
-        return rest.fail(no_form(rest, "one of several states is written with commas: `s ~> t, u`"));
+        return rest.fail(no_form(rest, "separate alternative states with commas: `s ~> t, u`"));
     }
     Ok((rest, states))
 }
@@ -164,8 +167,8 @@ fn fairness(start: Input<'_>) -> ParseResult<'_, FairnessDeclaration> {
         (_, "strong") => (input.advance(), Strength::Strong),
         _ => {
             let message = format!("expected `weak` or `strong`, found {}", input.found());
-            let help = "`fair weak p;`: what stays enabled fires; `fair strong p;`: so does what is enabled again \
-                        and again";
+            let help = "with `fair weak p;`, `p` fires if it stays enabled; with `fair strong p;`, it \
+                fires if it is enabled infinitely often";
             return input.fail(malformed_fairness(message, input.peek().span).help(help));
         }
     };
@@ -183,14 +186,20 @@ fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
         return Ok((start.advance(), Transitions::Others(start.peek().span)));
     }
     if start.is_ahead(1, Symbol::Dot) && start.is_ahead(2, Symbol::Star) {
-        let help = format!("list its ports; its internal transitions are `{} ->`", shortened(start.word()));
-        return start.fail(malformed_fairness("`*` stands without a type", start.peek_at(2).span).help(help));
+        let help = format!(
+            "list the ports of the type, and write `{} ->` for its internal transitions",
+            shortened(start.word())
+        );
+        return start.fail(
+            malformed_fairness("`*` cannot be qualified with a type here", start.peek_at(2).span).help(help),
+        );
     }
     let (input, (component, first)) = qualified("a port, an internal transition or `*`").parse(start)?;
     if input.at(Symbol::Dash) || input.at(Symbol::LeftParen) {
         let diagnostic = malformed_fairness(format!("unexpected {}", input.found()), input.peek().span);
-        return input
-            .fail(diagnostic.help("a transition with a port is named by the port alone: `fair weak out;`"));
+        return input.fail(
+            diagnostic.help("refer to a transition that has a port by the port alone: `fair weak out;`"),
+        );
     }
     if !input.at(Symbol::RightArrow) {
         return Ok((input, Transitions::Port(component, first)));
@@ -199,6 +208,6 @@ fn transitions(start: Input<'_>) -> ParseResult<'_, Transitions> {
     if component.is_none() && (input.kind() != TokenKind::Name || super::item::begins_item(input)) {
         return Ok((input, Transitions::AllInternal(first)));
     }
-    let (input, to) = name("the state that is entered").parse(input)?;
+    let (input, to) = name("the target state").parse(input)?;
     Ok((input, Transitions::Internal(component, first, to)))
 }

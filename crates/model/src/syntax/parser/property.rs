@@ -12,8 +12,8 @@ use crate::syntax::vocabulary::{Rewriting, Symbol, TokenKind};
 use nom::Parser;
 
 /// The description of the possible atoms, for messages.
-const ATOMS: &str =
-    "a count such as `#busy >= 1`, `Node#1.busy`, `did port`, `can port` or the name of an error";
+const ATOMS: &str = "a count such as `#busy >= 1`, `Node#1.busy`, `did port`, `can port` or the \
+    name of an error condition";
 
 /// Parses `NAME = φ` as the entire input. The `;` is optional.
 pub(crate) fn single_property(input: Input<'_>) -> ParseResult<'_, PropertyDefinition> {

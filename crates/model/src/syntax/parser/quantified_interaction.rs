@@ -30,14 +30,18 @@ pub(super) fn quantified(quantifier: Quantifier, input: Input<'_>) -> ParseResul
     let (input, port) = cut(name("a port, as in `all free`")).parse(input.advance())?;
     if input.at(Symbol::LeftParen) {
         let (word, port) = (quantifier.word(), shortened(&port.text));
-        let help = format!("write `{word} {port}`: it speaks of those whom the interaction does not name");
-        return input
-            .fail(malformed(input, format!("the port behind `{word}` takes no variable")).help(help));
+        let help = format!(
+            "write `{word} {port}`, which ranges over the components that the \
+             interaction does not name"
+        );
+        return input.fail(malformed(input, format!("the port after `{word}` takes no argument")).help(help));
     }
     let (input, region) = region(input)?;
     if ["in", "left", "right", "within"].iter().any(|word| at_word(input, word)) {
-        let help = "write `in A` alone; or `left of x` or `right of x`, and then `within P`";
-        return input.fail(malformed(input, format!("{} behind a region", input.found())).help(help));
+        let help = "a region is either `in A`, or an optional `left of x` or `right of x` \
+            followed by an optional `within P`";
+        return input
+            .fail(malformed(input, format!("unexpected {} after a region", input.found())).help(help));
     }
     Ok((input, Quantified { quantifier, port, region, span: input.span_from(start) }))
 }
@@ -57,7 +61,7 @@ fn region(input: Input<'_>) -> ParseResult<'_, Region> {
     let (input, side) = side(input)?;
     let (input, within) = predicate_after("within", input)?;
     if let Some(predicate) = within.as_ref().filter(|_| input.at(Symbol::LeftParen)) {
-        let message = "`within` names a predicate, without parentheses".to_owned();
+        let message = "`within` takes a predicate name without parentheses".to_owned();
         let help = format!("write `within {}`", shortened(&predicate.text));
         return input.fail(malformed(input, message).help(help));
     }
@@ -78,8 +82,8 @@ fn side(input: Input<'_>) -> ParseResult<'_, Option<(Side, Ident)>> {
         return Ok((input, None));
     };
     if input.advance().word() != "of" {
-        let help = format!("write `{} of x`, for a component `x` that the rule creates", side.word());
-        return input.fail(malformed(input, format!("missing `of` behind {}", input.found())).help(help));
+        let help = format!("write `{} of x`, where `x` is a component that the rule creates", side.word());
+        return input.fail(malformed(input, format!("missing `of` after {}", input.found())).help(help));
     }
     cut(name("a variable")).map(|variable| Some((side, variable))).parse(input.advance().advance())
 }
@@ -96,7 +100,7 @@ pub(super) fn guard(input: Input<'_>) -> ParseResult<'_, Guard> {
     let start = input.peek().span;
     let (input, port) = cut(name("a port")).parse(input.advance())?;
     if !input.at(Symbol::Colon) {
-        let message = format!("expected `:` behind the port of a guard, found {}", input.found());
+        let message = format!("expected `:` after the port of a guard, found {}", input.found());
         return input.fail(
             input
                 .diagnose(&codes::MALFORMED_TRANSITION, message, "expected `:`")

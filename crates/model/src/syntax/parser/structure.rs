@@ -51,8 +51,9 @@ fn relation(input: Input<'_>) -> ParseResult<'_, Option<Relation>> {
             let (rest, predicate) = cut(name("a predicate")).parse(input.advance())?;
             if rest.kind() != TokenKind::Name {
                 let span = rest.span_from(input.peek().span);
-                let help = "write `x within P y` or `some a within P some b`; `x within P x` says it of one";
-                let message = "`within` takes the name of a predicate, and then a second component";
+                let help = "write `x within P y` or `some a within P some b`; for a single \
+                    component, write `x within P x`";
+                let message = "`within` must be followed by a predicate and a second component";
                 return rest.fail(malformed(message, span, "").help(help));
             }
             return Ok((rest, Some(Relation::Within(predicate))));
@@ -82,8 +83,11 @@ pub(super) fn atom(input: Input<'_>, left: WsksName) -> ParseResult<'_, Structur
         }
         (_, None) => {
             let (rest, Some(among)) = among(input.advance())? else {
-                let help = format!("say among whom, as in `{} {word} in Node`", shortened(&subject.text));
-                let message = format!("missing `in` behind `{word}`");
+                let help = format!(
+                    "specify a set of components, as in `{} {word} in Node`",
+                    shortened(&subject.text)
+                );
+                let message = format!("missing `in` after `{word}`");
                 return input.fail(malformed(message, input.advance().gap(), "expected `in`").help(help));
             };
             (rest, Position::End(if word == "first" { Side::Left } else { Side::Right }, among))
@@ -102,9 +106,9 @@ fn among(input: Input<'_>) -> ParseResult<'_, Option<WsksName>> {
 fn second<'a>(mut input: Input<'a>, word: &str) -> ParseResult<'a, (Ident, Option<Ident>)> {
     let after = input.advance();
     if matches!(input.word(), "of" | "to") && after.kind() == TokenKind::Name && after.word() != "in" {
-        let message = format!("between variables, `{word}` stands without `{}`", input.word());
+        let message = format!("`{word}` is written without `{}` in a `wsks` formula", input.word());
         input.report(
-            malformed(message, input.peek().span, "leave it out").help(format!("write `x {word} y`")),
+            malformed(message, input.peek().span, "remove this word").help(format!("write `x {word} y`")),
         );
         input = after;
     }
@@ -119,7 +123,7 @@ fn with_port(input: Input<'_>, written: WsksName, word: &str) -> (Ident, Option<
     let Some(variable) = written.component else { return (written.name, None) };
     if word != "meets" {
         let message = format!("`{word}` takes a variable, found `{}`", shortened(input.slice(span)));
-        let help = "only `meets` takes ports; a state is said apart, as in `x in busy & x left y`";
+        let help = "only `meets` takes ports; test the state separately, as in `x in busy & x left y`";
         input.report(malformed(message, span, "expected a variable").help(help));
     }
     (variable, Some(written.name))
@@ -151,10 +155,12 @@ pub(super) fn arrangement(start: Input<'_>) -> ParseResult<'_, Arrangement> {
     }
     if rest.is_empty() || at_word(input) {
         let help = match at_word(input) {
-            true => "`next`, `first` and `last` stand in formulas: `wsks { ex1 x, y: x next y & x in a & y in b }`".to_owned(),
+            true => "`next`, `first` and `last` require a `wsks` formula: `wsks { ex1 x, y: x \
+                next y & x in a & y in b }`"
+                .to_owned(),
             false => format!("the relations are {RELATIONS}"),
         };
-        let message = format!("{} is no relation between two `some`", input.found());
+        let message = format!("{} is not a valid relation in an arrangement", input.found());
         return input.fail(malformed(message, input.peek().span, "expected a relation").help(help));
     }
     Ok((input, Arrangement { first, rest, span: input.span_from(start.peek().span) }))
@@ -165,7 +171,7 @@ fn skip<'a>(input: Input<'a>, word: &str, help: &str) -> Input<'a> {
     if input.word() == word {
         return input.advance();
     }
-    let message = format!("`{word}` is missing after `{}`", shortened(input.slice(input.previous())));
+    let message = format!("missing `{word}` after `{}`", shortened(input.slice(input.previous())));
     input.report(malformed(message, input.gap(), &format!("expected `{word}`")).help(help));
     input
 }

@@ -295,7 +295,7 @@ fn unsupported_constructs_in_an_error_get_one_diagnostic() {
     for formula in temporal {
         let found = parse(&format!("error e = {formula};")).diagnostics;
         let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(diagnostic.message.contains("an error, which is about one marking"), "{diagnostic:?}");
+        assert!(diagnostic.message.contains("cannot be used in an error condition"), "{diagnostic:?}");
         let pages = ["docs/guides/modeling.md", "docs/guides/liveness.md"];
         let help = diagnostic.help.as_deref().unwrap_or_default();
         assert!(pages.iter().any(|page| help.contains(page)), "{diagnostic:?}");
@@ -303,11 +303,23 @@ fn unsupported_constructs_in_an_error_get_one_diagnostic() {
     for formula in ["Node#1.busy", "Node#1", "#idle >= 1 & !Node#12.busy", "Node#1.busy & Node#2.busy"] {
         let found = parse(&format!("error e = {formula};")).diagnostics;
         let [diagnostic] = found.as_slice() else { panic!("{formula}: {found:?}") };
-        assert!(diagnostic.message.contains("can't be named in an error"), "{diagnostic:?}");
+        assert!(diagnostic.message.contains("which applies to all sizes"), "{diagnostic:?}");
     }
     // These words are valid names of error conditions.
     for formula in ["F & G", "always | !never", "eventually", "(next)"] {
         assert!(codes(&format!("error e = {formula};")).is_empty(), "{formula}");
+    }
+}
+
+#[test]
+fn data_in_a_component_gets_a_hint() {
+    for (statement, hint) in [
+        ("var n: 0..3;", "no data variables"),
+        ("a -p-> a when n > 0;", "encode the condition"),
+        ("a -p(v)-> a;", "ports carry no data"),
+    ] {
+        let found = parse(&format!("component N {{ states a; {statement} }}")).diagnostics;
+        assert!(found[0].help.as_ref().is_some_and(|help| help.contains(hint)), "{found:?}");
     }
 }
 

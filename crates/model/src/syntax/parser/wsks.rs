@@ -62,17 +62,17 @@ fn report_tail(input: Input<'_>) {
         TokenKind::Symbol(Symbol::Semicolon) => input.report(
             Diagnostic::new(
                 &codes::UNEXPECTED,
-                "`;` within the braces of a formula",
+                "unexpected `;` inside a `wsks` formula",
                 token.span,
                 "expected `}`",
             )
-            .help("the braces hold one formula; `;` stands behind them"),
+            .help("the braces enclose a single formula, so put the `;` after them"),
         ),
         TokenKind::Symbol(Symbol::RightParen) => input.report(Diagnostic::new(
             &codes::UNMATCHED_BRACKET,
-            "`)` without its partner",
+            "unmatched `)`",
             token.span,
-            "no parenthesis is open here",
+            "no matching `(`",
         )),
         _ if begins_item(input) => {}
         _ => input.report_expected("`&`, `|`, `=>`, `<=>` or `}`"),
@@ -97,7 +97,7 @@ fn close_block(mut input: Input<'_>, open: Span) -> Input<'_> {
             input.report(
                 Diagnostic::new(
                     &codes::UNTERMINATED_BLOCK,
-                    "the formula of a `wsks` error is not closed",
+                    "unclosed `wsks` formula",
                     input.gap(),
                     "expected `}`",
                 )
@@ -175,21 +175,24 @@ fn next<'a>(
 fn too_deep(span: Span) -> Diagnostic {
     Diagnostic::new(
         &codes::NESTED_TOO_DEEP,
-        format!("more than {MAX_DEPTH} parentheses and operators within one another"),
+        format!("parentheses and operators are nested more than {MAX_DEPTH} levels deep"),
         span,
         "",
     )
-    .help("split the formula: errors combine with `&`, `|` and `!`, as in `error e = wsks { … } & inner;`")
+    .help(
+        "split the formula and combine the parts with `&`, `|` and `!`, as in `error \
+         e = wsks { … } & inner;`",
+    )
 }
 
 fn mixed(input: Input<'_>) -> Diagnostic {
     input
         .diagnose(
             &codes::MIXED_ARROWS,
-            format!("{} beside another arrow needs parentheses", input.found()),
-            "what does it join?",
+            format!("{} cannot be combined with another arrow without parentheses", input.found()),
+            "ambiguous grouping",
         )
-        .help("write `(a => b) <=> c` or `a => (b <=> c)`, whichever is meant")
+        .help("write `(a => b) <=> c` or `a => (b <=> c)`")
 }
 
 /// Whether a relation comes next.

@@ -102,7 +102,7 @@ fn an_unclosed_comment_is_reported_once() {
     for text in ["a /*", "a /* b", "a /*/", "a /* /* *"] {
         let lexed = lex(text);
         assert!(lexed.is_cut_short);
-        assert_eq!(messages(text), ["a comment is not closed"]);
+        assert_eq!(messages(text), ["unterminated comment"]);
         assert_eq!(lexed.comments.len(), 1);
     }
     assert!(messages("/**/ /***/").is_empty());
@@ -111,14 +111,11 @@ fn an_unclosed_comment_is_reported_once() {
 #[test]
 fn junk_is_merged_and_reported_once() {
     assert_eq!(tokens("a @$?b"), [(TokenKind::Name, "a"), (TokenKind::Junk, "@$?"), (TokenKind::Name, "b"),]);
-    assert_eq!(messages("a @$?b"), ["unreadable text `@$?`"]);
-    assert_eq!(
-        messages("/ ::= '$/"),
-        ["unreadable text `/`", "unreadable text `::=`", "unreadable text `'$/`"]
-    );
+    assert_eq!(messages("a @$?b"), ["invalid text `@$?`"]);
+    assert_eq!(messages("/ ::= '$/"), ["invalid text `/`", "invalid text `::=`", "invalid text `'$/`"]);
     // A comment ends a run of invalid characters.
     assert_eq!(tokens("$// c"), [(TokenKind::Junk, "$")]);
-    assert_eq!(messages("\u{200b}"), ["unreadable character U+200B"]);
+    assert_eq!(messages("\u{200b}"), ["invalid character U+200B"]);
     assert_eq!(messages("2pc"), ["`2pc` is neither a number nor a name"]);
 }
 

@@ -86,7 +86,7 @@ pub(super) fn bracketed(input: Input<'_>) -> Option<(Diagnostic, usize)> {
     let state = shortened(state(input, 2));
     let span = input.peek().span.to(input.peek_at(1).span);
     let message = format!("expected a state, found `{}`", input.slice(input.peek_at(1).span));
-    let help = format!("a state stands without brackets: `#{state}`; a sum is written `#a + #b`");
+    let help = format!("remove the brackets: `#{state}`; for a sum, write `#a + #b`");
     let diagnostic = Diagnostic::new(&codes::UNEXPECTED, message, span, "expected `#` and a state");
     Some((diagnostic.help(help), length))
 }
@@ -108,21 +108,21 @@ fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
     }
     let state = shortened(quantified_state(input));
     let help = match quantifier {
-        Quantifier::Some(bound) => format!("count components: `#{state} >= {bound}`"),
-        Quantifier::None => format!("count components: `#{state} == 0`"),
+        Quantifier::Some(bound) => format!("use a count: `#{state} >= {bound}`"),
+        Quantifier::None => format!("use a count: `#{state} == 0`"),
         Quantifier::All => format!(
-            "count components: `#{state} >= 1` is some component; all of them are in `{state}` where there is \
-             none in each other state, as in `#other == 0`"
+            "use counts: `#{state} >= 1` means that some component is in `{state}`, and \
+             `#other == 0` for every other state means that all are"
         ),
     };
     let token = input.peek();
     let message = match input.word() {
-        "some" => "`some` stands only with a relation, as in `some a left of some b`".to_owned(),
-        _ => format!("errors have no {}: they count components", input.found()),
+        "some" => "`some` requires a relation, as in `some a left of some b`".to_owned(),
+        _ => format!("{} cannot be used in an error condition", input.found()),
     };
     Some(
         Diagnostic::new(&codes::UNEXPECTED, message, token.span, "expected a count such as `#busy`")
-            .help(help + "; formulas with variables are written `wsks { … }`"),
+            .help(help + "; for quantified variables, use `wsks { … }`"),
     )
 }
 
@@ -156,9 +156,9 @@ fn predicate(input: Input<'_>) -> Diagnostic {
         true => (state(input, 2), "2"),
         false => (word, "1"),
     };
-    let message = format!("`{}(…)` is no count: an error counts components", shortened(word));
+    let message = format!("expected a count, found `{}(…)`", shortened(word));
     let span = input.peek().span.to(input.peek_at(1).span);
-    let help = format!("count them: `#{} >= {bound}`", shortened(state));
+    let help = format!("count the components in the state: `#{} >= {bound}`", shortened(state));
     Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a count such as `#busy`").help(help)
 }
 
@@ -187,8 +187,8 @@ fn qualified(input: Input<'_>) -> Option<Diagnostic> {
     }
     let span = input.peek().span.to(input.peek_at(2).span);
     let state = input.slice(span);
-    let message = format!("`{}` is a state, not an error", shortened(state));
-    let help = format!("count the components in it: `#{} >= 1`", shortened(state));
+    let message = format!("`{}` is a state, not an error condition", shortened(state));
+    let help = format!("count the components in the state: `#{} >= 1`", shortened(state));
     Some(Diagnostic::new(&codes::UNCOUNTED_STATE, message, span, "expected a count").help(help))
 }
 
@@ -202,8 +202,10 @@ fn single_component(input: Input<'_>, ahead: usize) -> Option<Diagnostic> {
     let last = ahead + if is_bracket { 3 } else { 2 };
     let name = input.peek_at(ahead);
     let span = name.span.to(input.peek_at(last).span);
-    let message =
-        format!("`{}` can't be named in an error: it speaks of all sizes", shortened(input.slice(span)));
+    let message = format!(
+        "cannot refer to `{}` in an error condition, which applies to all sizes",
+        shortened(input.slice(span))
+    );
     let name = shortened(input.text_of(name));
     let is_state = input.is_ahead(last + 1, Symbol::Dot) && input.peek_at(last + 2).kind == TokenKind::Name;
     let counted = match is_state {
@@ -211,8 +213,8 @@ fn single_component(input: Input<'_>, ahead: usize) -> Option<Diagnostic> {
         false => format!("{name}.busy"),
     };
     let help = format!(
-        "count components, as in `#{counted} >= 1`; one that is special gets a component type of its own \
-         (docs/guides/modeling.md)"
+        "use a count such as `#{counted} >= 1`, or give a special component its own \
+         type (docs/guides/modeling.md)"
     );
-    Some(Diagnostic::new(&codes::UNEXPECTED, message, span, "a single component").help(help))
+    Some(Diagnostic::new(&codes::UNEXPECTED, message, span, "an individual component").help(help))
 }

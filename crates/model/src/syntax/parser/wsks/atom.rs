@@ -23,8 +23,8 @@ pub(super) fn operand(input: Input<'_>) -> ParseResult<'_, WsksFormula> {
         }
         TokenKind::Name => atom(input),
         TokenKind::Symbol(Symbol::Hash) => input.fail(
-            malformed("a count within a formula over components", token.span)
-                .help("counts stand outside of the braces: `#busy >= 2 & wsks { … }`"),
+            malformed("a count cannot be used inside a `wsks` formula", token.span)
+                .help("move the count outside the braces: `#busy >= 2 & wsks { … }`"),
         ),
         TokenKind::Keyword(_) if !token.starts_line => atom(input),
         _ => input.expected("a formula such as `x in busy`, `x = y` or `ex1 x: …`"),
@@ -57,7 +57,7 @@ fn operand_name<'a>(input: Input<'a>, what: &'static str) -> ParseResult<'a, Wsk
 }
 
 fn malformed(message: impl Into<String>, span: Span) -> Diagnostic {
-    Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "expected such as `x in busy`")
+    Diagnostic::new(&codes::MALFORMED_CONDITION, message, span, "expected a condition such as `x in busy`")
 }
 
 /// Parses the relation after the operand `left`. Common misspellings are reported and accepted.
@@ -100,37 +100,37 @@ fn relation<'a>(input: Input<'a>, left: &WsksName) -> ParseResult<'a, WsksRelati
         TokenKind::Symbol(Symbol::LeftParen) => {
             let state = shortened(input.slice(left.span()));
             input.fail(
-                malformed(format!("`{state}(…)` says nothing in a formula over components"), left.span())
-                    .help(format!("that x is in a state is written `x in {state}`")),
+                malformed(format!("`{state}(…)` is not valid in a `wsks` formula"), left.span())
+                    .help(format!("to test the state of `x`, write `x in {state}`")),
             )
         }
         _ => {
             let name = shortened(input.slice(left.span()));
             let quantifier = QUANTIFIERS.iter().find(|word| name.eq_ignore_ascii_case(word));
             let help = if left.component.is_none() && name == "deadlock" {
-                "errors are combined outside of the braces: `deadlock & wsks { … }`".to_owned()
+                "combine error conditions outside the braces: `deadlock & wsks { … }`".to_owned()
             } else if let Some(quantifier) = quantifier {
                 format!("did you mean `{quantifier}`?")
             } else if name == "wsks" {
-                "one `wsks { … }` holds the whole formula; use parentheses inside".to_owned()
+                "`wsks { … }` cannot be nested; use parentheses instead".to_owned()
             } else if matches!(token.kind, TokenKind::Symbol(Symbol::AtMost)) {
-                "that all components of one set are in another is written `X sub Y`".to_owned()
+                "for set inclusion, write `X sub Y`".to_owned()
             } else if input.peek_at(1).kind == TokenKind::Name
                 && matches!(
                     token.kind,
                     TokenKind::Name | TokenKind::Symbol(Symbol::LeftAngle | Symbol::RightAngle)
                 )
             {
-                "write `x in busy`; two components are related by `left`, `right`, `next`, `above`, `below`, \
-                 `within P` and `meets`"
+                "test a state with `x in busy`, or relate two components with `left`, `right`, \
+                 `next`, `above`, `below`, `within P` or `meets`"
                     .to_owned()
             } else {
-                format!("say something of it, as in `{name} in busy` or `{name} = y`")
+                format!("complete the condition, as in `{name} in busy` or `{name} = y`")
             };
             input.fail(
                 Diagnostic::new(
                     &codes::MALFORMED_CONDITION,
-                    format!("expected `in`, `=` or `sub` behind `{name}`, found {}", input.found()),
+                    format!("expected `in`, `=` or `sub` after `{name}`, found {}", input.found()),
                     token.span,
                     "expected a relation",
                 )

@@ -37,11 +37,13 @@ pub(super) fn quantifier(input: Input<'_>) -> Option<Quantifier> {
     input.report(
         Diagnostic::new(
             &codes::WRONG_QUANTIFIER,
-            format!("`{text}` is no quantifier"),
+            format!("`{text}` is not a valid quantifier"),
             token.span,
             format!("expected `{first_order}` or `{second_order}`"),
         )
-        .help(format!("`{first_order}` speaks of components, `{second_order}` of sets of components")),
+        .help(format!(
+            "`{first_order}` ranges over components, and `{second_order}` over sets of components"
+        )),
     );
     Some(Quantifier { is_universal, order })
 }
@@ -56,7 +58,7 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
             input.report(
                 Diagnostic::new(
                     &codes::RESERVED_WORD,
-                    format!("`{text}` means something in formulas over components"),
+                    format!("`{text}` is a reserved word in `wsks` formulas"),
                     token.span,
                     "expected a variable",
                 )
@@ -76,7 +78,7 @@ pub(super) fn variables(mut input: Input<'_>) -> ParseResult<'_, Vec<Ident>> {
         if !(is_variable && continues) {
             return Ok((input, variables));
         }
-        input.report_missing_comma("the variables of a quantifier are separated by commas");
+        input.report_missing_comma("separate the variables of a quantifier with commas");
     }
 }
 
@@ -90,7 +92,7 @@ pub(super) fn colon(input: Input<'_>, quantifier: Quantifier) -> Input<'_> {
     input.report(
         Diagnostic::new(
             &codes::MISSING_COLON,
-            format!("missing `:` behind the variables of `{}`", quantifier.word()),
+            format!("missing `:` after the variables of `{}`", quantifier.word()),
             place,
             "expected `:`",
         )
