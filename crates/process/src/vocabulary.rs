@@ -33,14 +33,16 @@ impl Vocabulary for Language {
         Some(match unreadable.chars().next()? {
             '\u{2018}' | '\u{2019}' | '\u{2032}' | '`' => "the co-action of `a` is written `'a`",
             '∖' => "restriction is written `\\ {a, b}`",
-            '∥' | '‖' => "parallel composition is written `|`, in choreographies `||`",
+            '∥' | '‖' => "parallel composition is written `|` in CCS and `||` in choreographies",
             '⊓' => "choice is written `+`",
             '·' | '\u{387}' | '\u{22c5}' => "the dot of a prefix is written `.`",
             '≜' | ':' | '≝' => "a process is defined with `=`",
-            '?' => "in CCS an input is the action `a`, an output its co-action `'a`; no values are passed",
+            '?' => {
+                "in CCS, an input is the action `a` and an output is its co-action `'a`; no values are passed"
+            }
             '→' | '⇒' => ARROW,
-            '-' => "`-` means nothing here; names may contain `_`",
-            '~' => "the co-action of `a` is written `'a`, negation in checks `!`",
+            '-' => "`-` is not allowed here; names may contain `_`",
+            '~' => "the co-action of `a` is written `'a`, and negation in properties is written `!`",
             '¬' => "negation is written `!`",
             '%' | '#' => "comments begin with `//`",
             _ => return None,
@@ -63,8 +65,8 @@ impl Vocabulary for Language {
 }
 
 /// The hint for a misplaced arrow.
-pub(crate) const ARROW: &str = "the prefix is written `a.P`, in checks `φ -> ψ` is `!φ | ψ` (but in `ltl` it stands as it is), in \
-     choreographies what p and q do together is `a@[p, q]`";
+pub(crate) const ARROW: &str = "write `a.P` for a prefix, `!φ | ψ` for an implication outside `ltl`, and `a@[p, q]` for a \
+     communication in a choreography";
 
 define_spellings! {
     /// A reserved word.

@@ -59,7 +59,7 @@ impl std::fmt::Display for Stop {
             Stop::Time => "the time limit was reached",
             Stop::Memory => "the memory limit was reached",
             Stop::Interrupted => "interrupted",
-            Stop::Work => "as much was tried as is allowed",
+            Stop::Work => "the work limit was reached",
             Stop::Lost => "a process of the run was lost",
         })
     }

@@ -109,8 +109,8 @@ fn merged<V: Vocabulary>(mut diagnostics: Vec<Diagnostic>, more: Vec<Diagnostic>
         let span = first_hidden.span();
         diagnostics.truncate(MAX_DIAGNOSTICS);
         diagnostics.push(
-            Diagnostic::new(V::CODES.too_many, "there are more errors from here on", span, "")
-                .help("repair the first ones and try again"),
+            Diagnostic::new(V::CODES.too_many, "further errors are not shown", span, "")
+                .help("fix the errors above and try again"),
         );
     }
     diagnostics

@@ -35,14 +35,19 @@ pub(crate) fn project(
     if language == Language::Chor {
         if let Some(first) = reach.peers.get(MAX_PEERS) {
             let message = format!("more than {MAX_PEERS} peers");
-            report.push(Diagnostic::new(&codes::TOO_MANY_PEERS, message, first.span, "one more"));
+            report.push(Diagnostic::new(
+                &codes::TOO_MANY_PEERS,
+                message,
+                first.span,
+                "this peer exceeds the limit",
+            ));
             return None;
         }
         if reach.peers.is_empty() {
             let message = "the choreography has no peers";
             report.push(
-                Diagnostic::new(&codes::NO_PEER, message, reach.system, "it has no action")
-                    .help("somebody has to act: `a@x` is an action of peer x, `a@[x, y]` a communication"),
+                Diagnostic::new(&codes::NO_PEER, message, reach.system, "this contains no visible action")
+                    .help("add a local action such as `a@x`, or a communication such as `a@[x, y]`"),
             );
             return None;
         }
@@ -96,7 +101,7 @@ fn projections(arena: &mut Arena, constants: &IndexVec<ConstantId, Constant>, ro
             *left -= 1;
             let projected = if *left == 0 { seen[part.index()].take() } else { seen[part.index()].clone() };
             projected
-                .unwrap_or_else(|| unreachable!("a part is projected first, and kept until its last use"))
+                .unwrap_or_else(|| unreachable!("an operand is projected first and kept until its last use"))
         };
         let term = arena.terms[id.index()].clone();
         let result = match &term {

@@ -36,11 +36,11 @@ pub(crate) fn names(model: &Model, report: &mut Report) {
             report.push(
                 Diagnostic::new(
                     &codes::DUPLICATE_DEFINITION,
-                    format!("two checks are called `{name}`"),
+                    format!("the property `{name}` is defined twice"),
                     span,
-                    "the second one",
+                    "redefined here",
                 )
-                .label(first, "the first one"),
+                .label(first, "first defined here"),
             );
         }
     }
@@ -164,15 +164,15 @@ impl Resolution<'_> {
         let shown = crate::print::action(action);
         let diagnostic = Diagnostic::new(
             &codes::UNKNOWN_ACTION,
-            format!("the action `{shown}` occurs nowhere in the system"),
+            format!("the action `{shown}` does not occur in the system"),
             action.span,
-            "no step is ever called so",
+            "no step has this label",
         );
         let near = nearest(&name.text, self.by_name.keys().copied());
         let near = near.and_then(|known| self.by_name[known].first());
         match near {
             _ if name.text == "tau" => {
-                diagnostic.help("the invisible action has no agent: write `tau` without a place")
+                diagnostic.help("the invisible action belongs to no peer: write `tau` without `@`")
             }
             Some(id) => diagnostic.help(format!("did you mean `{}`?", show::label(self.system, *id))),
             None => diagnostic.help(self.known()),
@@ -188,8 +188,8 @@ impl Resolution<'_> {
         let named = ids.iter().take(MAX_NAMED).map(|id| format!("`{}`", show::label(self.system, *id)));
         let more = if ids.len() > MAX_NAMED { ", …" } else { "" };
         match ids.is_empty() {
-            true => "no visible action occurs; `tau` is the invisible one".to_owned(),
-            false => format!("what occurs is {}{more}", itertools::join(named, ", ")),
+            true => "the system has no visible actions, only `tau`".to_owned(),
+            false => format!("the actions of the system are {}{more}", itertools::join(named, ", ")),
         }
     }
 }

@@ -51,9 +51,9 @@ impl<'a> Scope<'a> {
                         &codes::DUPLICATE_DEFINITION,
                         format!("`{}` is defined twice", name.text),
                         name.span,
-                        "the second time",
+                        "redefined here",
                     )
-                    .label(first.name.span, "the first time")
+                    .label(first.name.span, "first defined here")
                     .help("alternatives are written with `+`"),
                 );
                 continue;
@@ -64,9 +64,9 @@ impl<'a> Scope<'a> {
         for second in systems(model).skip(1) {
             let first = systems(model).next().map_or(second.span, |first| first.span);
             report.push(
-                Diagnostic::new(&codes::SECOND_SYSTEM, "more than one system", second.span, "another one")
-                    .label(first, "the first one")
-                    .help("put them side by side in one, or in a file each to compare them"),
+                Diagnostic::new(&codes::SECOND_SYSTEM, "more than one system", second.span, "second system")
+                    .label(first, "first defined here")
+                    .help("compose them in parallel in a single `system`, or move each to its own file"),
             );
         }
         scope
@@ -90,8 +90,8 @@ pub(crate) fn from_system<'a>(scope: &Scope<'a>, report: &mut Report) -> Option<
         let diagnostic =
             Diagnostic::new(&codes::NO_SYSTEM, "there is no system", scope.end, "expected `system …;`");
         let help = match scope.definitions.last() {
-            Some(last) => format!("`system {};` for the last definition", last.name.text),
-            None => "`system P;` says which process is meant".to_owned(),
+            Some(last) => format!("to verify the last definition, add `system {};`", last.name.text),
+            None => "add `system P;` to name the process to verify".to_owned(),
         };
         report.push(diagnostic.help(help));
         return None;

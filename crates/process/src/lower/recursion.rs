@@ -32,7 +32,7 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
     };
     if language == Language::Chor {
         for reference in within.iter().filter(|reference| once(reference)) {
-            let help = "choreographies repeat with a loop, `*(P)`";
+            let help = "use a loop, `*(P)`, to repeat part of a choreography";
             report.push(diagnostic(
                 terms,
                 &cycles,
@@ -66,7 +66,7 @@ pub(crate) fn check(terms: &Terms, language: Language, report: &mut Report) {
     let cycles = Cycles::of(terms, unguarded.iter().copied());
     for reference in &unguarded {
         if cycles.contains(reference) && once(reference) {
-            let help = "on every way back to itself a constant must do an action";
+            let help = "a process must perform an action before each recursive call";
             let code = &codes::UNGUARDED_RECURSION;
             report.push(diagnostic(terms, &cycles, reference, code, "unguarded recursion", help));
         }
@@ -78,32 +78,32 @@ fn named(construct: Construct) -> (Code, &'static str, &'static str, &'static st
         Construct::Parallel => (
             &codes::RECURSION_THROUGH_PARALLEL,
             "recursion through a parallel composition",
-            "inside of this parallel composition",
-            "put what recurs in a constant of its own, beside the others",
+            "inside this parallel composition",
+            "move the recursion into a separate definition, and use that as an operand",
         ),
         Construct::Copies => (
             &codes::RECURSION_THROUGH_PARALLEL,
             "recursion through copies",
             "copied here",
-            "make the copies where the constant is used",
+            "apply `^` where the process is used, not in its definition",
         ),
         Construct::LeftOfSequence => (
             &codes::RECURSION_LEFT_OF_SEQUENCE,
             "recursion on the left of `;`",
-            "something follows in this sequence",
-            "come back to the constant as the last thing of a sequence",
+            "this sequence continues after the call",
+            "make the recursive call the last part of the sequence",
         ),
         Construct::Restriction => (
             &codes::RECURSION_UNDER_OPERATOR,
             "recursion under a restriction",
             "under this restriction",
-            "restrict where the constant is used",
+            "apply the restriction where the process is used, not in its definition",
         ),
         Construct::Relabeling => (
             &codes::RECURSION_UNDER_OPERATOR,
             "recursion under a relabeling",
             "under this relabeling",
-            "relabel where the constant is used",
+            "apply the relabeling where the process is used, not in its definition",
         ),
     }
 }
@@ -131,9 +131,9 @@ fn diagnostic(
         cycle.iter().map(|constant| name(*constant)).join(" -> ")
     };
     let label = if cycle.len() == 2 {
-        format!("`{}` comes back to itself", name(from))
+        format!("`{}` calls itself here", name(from))
     } else {
-        format!("`{}` comes back from here", name(from))
+        format!("this call leads back to `{}`", name(from))
     };
     Diagnostic::new(code, format!("{what}: {shown}"), reference.span, label).help(help)
 }

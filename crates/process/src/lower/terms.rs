@@ -204,7 +204,7 @@ impl Lowering<'_, '_> {
                 _ if is_foreign_nil(name)
                     && near.is_none_or(|near| near.to_lowercase() != name.to_lowercase()) =>
                 {
-                    diagnostic.help("the process that has ended is written `0`")
+                    diagnostic.help("the terminated process is written `0`")
                 }
                 Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
                 None => diagnostic.help(format!("define it: `{name} = …;`")),
@@ -269,7 +269,7 @@ impl Lowering<'_, '_> {
                         &BAD_COPIES,
                         format!("more than {MAX_COPIES} copies in one file"),
                         operator.span,
-                        "here it becomes too many",
+                        "this exceeds the limit",
                     ));
                     return inside;
                 }
@@ -288,10 +288,10 @@ impl Lowering<'_, '_> {
                         &codes::RENAMED_TWICE,
                         format!("`{}` is relabeled twice", old.text),
                         old.span,
-                        "the second time",
+                        "relabeled again here",
                     )
-                    .label(first, "the first time")
-                    .help("all pairs apply at once; one relabeling after the other is written `P[b/a][c/b]`"),
+                    .label(first, "first relabeled here")
+                    .help("all pairs apply simultaneously; successive relabelings are written `P[b/a][c/b]`"),
                 );
             }
             for is_co in [false, true] {
@@ -321,7 +321,7 @@ impl Lowering<'_, '_> {
                             action.span,
                             "both peers are the same",
                         )
-                        .help(format!("what one peer does alone is written `{name}@{}`", first_peer.text)),
+                        .help(format!("a local action is written `{name}@{}`", first_peer.text)),
                     );
                 }
                 let [first_peer, second_peer] =

@@ -24,7 +24,7 @@ pub(crate) fn warn(
     for unused in (0..scope.definitions.len()).filter(|at| reach.definitions.binary_search(at).is_err()) {
         let name = &scope.definitions[unused].name;
         let message = format!("the process `{}` is never used", name.text);
-        let label = "the system does not come to it";
+        let label = "not reachable from the system";
         report.push(Diagnostic::new(&codes::UNUSED_CONSTANT, message, name.span, label));
     }
     let occurs = property::alphabet(system);
@@ -111,9 +111,9 @@ impl UnusedActions<'_, '_> {
     fn warn(&mut self, what: &str, name: &str, span: Span) {
         self.report.push(Diagnostic::new(
             &codes::IDLE_OPERATOR,
-            format!("the action `{name}` is {what} but occurs nowhere"),
+            format!("the action `{name}` is {what} but never occurs"),
             span,
-            "nothing does it",
+            "no process performs this action",
         ));
     }
 }

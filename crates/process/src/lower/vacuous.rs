@@ -41,10 +41,10 @@ pub(crate) fn warn(model: &Model, system: &System, report: &mut Report) {
             && let Some((holds, first, second)) = constant(written, formula)
         {
             let message = match holds {
-                true => "one of these parts always holds, whatever the system does",
-                false => "these parts never hold at once, whatever the system does",
+                true => "one of these conditions always holds, regardless of the system",
+                false => "these conditions never hold together, regardless of the system",
             };
-            let label = "a step has one label: not both actions are done last";
+            let label = "the last step cannot be both of these actions";
             let diagnostic = Diagnostic::new(&codes::CONSTANT_FORMULA, message, first.span, label);
             report.push(diagnostic.label(second.span, "the other action"));
         }
@@ -74,10 +74,10 @@ fn warn_if_restricted(
         return;
     }
     let message =
-        format!("the action `{}` is restricted, so no step is ever called so", crate::print::action(action));
-    let label = "the system hides it";
+        format!("the action `{}` is restricted, so no step has this label", crate::print::action(action));
+    let label = "restricted by the system";
     let diagnostic = Diagnostic::new(&codes::RESTRICTED_ACTION, message, action.span, label);
-    report.push(diagnostic.help("agents that take it together do `tau`"));
+    report.push(diagnostic.help("when two agents synchronize on it, the step is labeled `tau`"));
 }
 
 /// Finds a subformula that is constant because each step has only one label. Returns its value and the two

@@ -56,8 +56,8 @@ fn postfixed(operand: Process, operator: Postfix, span: Span) -> Process {
 /// Returns the diagnostic for an action, the next token, that starts with an uppercase letter like the names
 /// of `things`.
 fn capital_action(input: Input<'_>, things: &str) -> Diagnostic {
-    let message = format!("the action {} begins with a capital letter", input.found());
-    let label = format!("capital letters begin {things}");
+    let message = format!("the action {} starts with an uppercase letter", input.found());
+    let label = format!("uppercase names are for {things}");
     input.diagnose(&codes::WRONG_CASE, message, label)
 }
 
@@ -97,7 +97,7 @@ fn start<'a>(
     };
     let open = |at: Input<'a>, kind: fn(Process) -> ProcessKind| {
         if pending.parentheses() >= MAX_DEPTH {
-            let help = "give inner parts names of their own";
+            let help = "move inner processes into separate definitions";
             return at.advance().fail(at.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(help));
         }
         let close = move |inner, span| Process { kind: kind(inner), span };
@@ -112,15 +112,15 @@ fn start<'a>(
         _ if at_action(input) => prefix(input),
         TokenKind::Name if !input.is_chor() && input.is_ahead(1, Symbol::Dot) => input.fail(
             capital_action(input, "processes")
-                .help("actions begin with a small letter; one process after the other is written `P; Q`"),
+                .help("actions start with a lowercase letter; sequential composition is written `P; Q`"),
         ),
         TokenKind::Name if input.is_ahead(1, Symbol::At) => {
-            input.fail(capital_action(input, "choreographies").help("actions begin with a small letter"))
+            input.fail(capital_action(input, "choreographies").help("actions start with a lowercase letter"))
         }
         TokenKind::Name => operand(input.advance(), ProcessKind::Constant(input.word().to_owned())),
         TokenKind::Number if input.is_chor() => foreign(
             "choreographies have no `0`",
-            "write `tau`, which does nothing visible; at the end write nothing: a choreography ends by itself",
+            "write `tau` for an invisible step; a choreography needs no `0` at its end",
         ),
         TokenKind::Number if input.word() == "0" => operand(input.advance(), ProcessKind::Nil),
         TokenKind::Symbol(Symbol::Star) if input.is_chor() => {
@@ -132,9 +132,7 @@ fn start<'a>(
             let diagnostic = inside.diagnose(&codes::UNEXPECTED, message, "expected `(`");
             inside.fail(diagnostic.help("a loop is written `*(P)`"))
         }
-        TokenKind::Symbol(Symbol::Star) => {
-            foreign("CCS has no loop", "let a constant go on with itself: `P = a.P;`")
-        }
+        TokenKind::Symbol(Symbol::Star) => foreign("CCS has no loop", "use recursion instead: `P = a.P;`"),
         TokenKind::Symbol(Symbol::LeftParen) => open(input, |inner| inner.kind),
         _ if input.is_chor() => input.expected("an action, a choreography or `(`"),
         _ => input.expected("a process"),
@@ -159,7 +157,7 @@ fn chor_action(input: Input<'_>) -> ParseResult<'_, Action> {
             &codes::OTHER_LANGUAGE,
             "an action of a choreography needs a peer",
             span,
-            "who takes it?",
+            "no peer is given",
         )
         .help(help),
     )
@@ -170,23 +168,23 @@ fn bare_action(input: Input<'_>, action: &Action, rest: Input<'_>) -> Diagnostic
     let is_ended =
         matches!(&action.kind, ActionKind::Visible { name, is_co: false, .. } if is_foreign_nil(&name.text));
     let help = if rest.at(Symbol::Not) && !text.starts_with('\'') {
-        format!("an output is the co-action, `'{text}`; an input is the action itself, `{text}`")
+        format!("write the co-action `'{text}` for an output, and `{text}` for an input")
     } else if is_ended {
-        format!("the process that has ended is written `0`; an action of this name, `{text}.0`")
+        format!("the terminated process is written `0`; for an action with this name, write `{text}.0`")
     } else if rest.at(Symbol::LeftParen) || rest.at_action_name() || rest.at_constant() {
-        format!("write `{text}.` and what follows")
+        format!("write `{text}.` before the next process")
     } else if rest.at(Symbol::Arrow) {
         ARROW.to_owned()
     } else if input.is_ahead(1, Symbol::Equal) {
         "a `;` is missing before the definition".to_owned()
     } else {
-        format!("to stop after it, write `{text}.0`")
+        format!("to stop after this action, write `{text}.0`")
     };
     Diagnostic::new(
         &codes::BARE_ACTION,
-        format!("the action `{text}` needs `.` and what follows"),
+        format!("the action `{text}` has no continuation"),
         action.span,
-        "expected `.` behind it",
+        "expected `.` after this",
     )
     .help(help)
 }
@@ -209,7 +207,7 @@ fn postfix(input: Input<'_>) -> ParseResult<'_, Next<'static, Process>> {
     if input.is_chor() {
         let what = format!("choreographies have no {}", input.found());
         let diagnostic = Diagnostic::new(&codes::OTHER_LANGUAGE, what, start, "");
-        return input.fail(diagnostic.help("restriction, relabeling and copies are in CCS only"));
+        return input.fail(diagnostic.help("restriction, relabeling and copies are available only in CCS"));
     }
     let (input, kind) = match input.kind() {
         TokenKind::Symbol(Symbol::Backslash) => restriction(input.advance())?,
@@ -235,11 +233,11 @@ fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
                 open,
                 "expected `{`",
             )
-            .help("the restricted actions stand in braces: `P \\ {a, b}`"),
+            .help("put the restricted actions in braces: `P \\ {a, b}`"),
         );
     }
     let (input, names) = list(input.advance(), open, Symbol::RightBrace, |input| {
-        let name_at = without_quote(input, "a restriction forbids an action and its co-action");
+        let name_at = without_quote(input, "a restriction applies to both an action and its co-action");
         lowercase_name(name_at, "an action")
     })?;
     Ok((input, PostfixKind::Restrict(names)))
@@ -247,7 +245,7 @@ fn restriction(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
 
 /// Parses `new/old`.
 fn renaming(input: Input<'_>) -> ParseResult<'_, Renaming> {
-    const WHY: &str = "a relabeling changes co-actions along with actions";
+    const WHY: &str = "a relabeling applies to both an action and its co-action";
     let (input, new) = lowercase_name(without_quote(input, WHY), "an action")?;
     if !input.at(Symbol::Slash) {
         return input.fail(input.mismatch(&codes::UNEXPECTED, "`/`").help("`P[b/a]`: `a` becomes `b`"));
@@ -280,7 +278,7 @@ fn copies(input: Input<'_>) -> ParseResult<'_, PostfixKind> {
         input.report(
             Diagnostic::new(
                 &codes::BAD_COPIES,
-                format!("{} is no number of copies", input.found()),
+                format!("{} is not a valid number of copies", input.found()),
                 span,
                 format!("expected a number from 1 to {MAX_COPIES}"),
             )
@@ -338,12 +336,12 @@ fn operator<'a>(
 fn mixed(first: Span, second: Span) -> Diagnostic {
     Diagnostic::new(
         &codes::MIXED_PARALLEL,
-        "different parallel operators side by side need parentheses",
+        "mixing different parallel operators requires parentheses",
         second,
-        "this one",
+        "this operator",
     )
     .label(first, "differs from this one")
-    .help("say which belong together: `(P | Q) |[a]| R` or `P | (Q |[a]| R)`")
+    .help("group the operands: `(P | Q) |[a]| R` or `P | (Q |[a]| R)`")
 }
 
 /// Parses `|`, `|[a]|` or `||`.
@@ -383,7 +381,7 @@ fn parallel_operator(input: Input<'_>) -> ParseResult<'_, ParallelOperator> {
     for tau in set.iter().filter(|action| action.kind == ActionKind::Tau) {
         input.report(Diagnostic::new(
             &codes::MISPLACED_ACTION,
-            "the invisible action can't be synchronized",
+            "the invisible action cannot be synchronized",
             tau.span,
             "",
         ));

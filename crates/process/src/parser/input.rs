@@ -57,18 +57,14 @@ pub(crate) fn lowercase_name<'a>(input: Input<'a>, what: &'static str) -> ParseR
         _ if input.at_action_name() => {}
         TokenKind::Keyword(Keyword::Tau) => input.report(
             input
-                .diagnose(
-                    &codes::MISPLACED_ACTION,
-                    "`tau` has no name that could stand here",
-                    format!("expected {what}"),
-                )
-                .help("the invisible action can't be restricted, relabeled or synchronized"),
+                .diagnose(&codes::MISPLACED_ACTION, "`tau` is not allowed here", format!("expected {what}"))
+                .help("the invisible action cannot be restricted, relabeled or synchronized"),
         ),
         TokenKind::Keyword(_) => input.report_reserved_word(what),
         TokenKind::Name => input.report(
             input
-                .diagnose(&codes::WRONG_CASE, format!("{what} begins with a small letter"), "")
-                .help("capital letters begin the names of processes"),
+                .diagnose(&codes::WRONG_CASE, format!("{what} must start with a lowercase letter"), "")
+                .help("uppercase names are for processes"),
         ),
         _ => return input.expected(what),
     }
@@ -110,12 +106,8 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
     if !input.is_chor() {
         return input.fail(
             input
-                .diagnose(
-                    &codes::OTHER_LANGUAGE,
-                    "actions of CCS have no place",
-                    "expected `.` and what follows",
-                )
-                .help("choreographies (`a@x`, `a@[x, y]`) stand in files that end in .chor"),
+                .diagnose(&codes::OTHER_LANGUAGE, "CCS actions have no `@`", "expected `.` and a process")
+                .help("choreographies (`a@x`, `a@[x, y]`) belong in files with the extension .chor"),
         );
     }
     let input = input.advance();
@@ -133,7 +125,7 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
                     format!("expected `,` and the second peer, found {}", input.found()),
                     "expected `,`",
                 )
-                .help("a communication has two peers, `a@[x, y]`; a local action one, `a@x`"),
+                .help("write `a@[x, y]` for a communication, or `a@x` for a local action"),
         );
     }
     let (input, second) = lowercase_name(input.advance(), "a peer")?;
@@ -141,11 +133,11 @@ fn place(input: Input<'_>) -> ParseResult<'_, Place> {
         return input.fail(
             Diagnostic::new(
                 &codes::UNEXPECTED,
-                "a communication of more than two peers",
+                "a communication has more than two peers",
                 open.to(input.peek().span),
-                "expected `]` behind the second",
+                "expected `]` after the second peer",
             )
-            .help("let them talk one after the other: `a@[x, y]; a@[x, z]`"),
+            .help("use a sequence of communications: `a@[x, y]; a@[x, z]`"),
         );
     }
     let (input, ()) = input.close(open, Symbol::RightBracket)?;
@@ -168,7 +160,7 @@ pub(crate) fn list<'a, T>(
         if input.at(Symbol::Comma) {
             input = input.advance();
         } else if input.at_action_name() || input.at(Symbol::Quote) {
-            input.report_missing_comma("the actions of a set are separated by commas");
+            input.report_missing_comma("separate the actions of a set with commas");
         } else {
             break;
         }

@@ -31,11 +31,11 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     match input.kind() {
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
         TokenKind::Symbol(Symbol::RightParen | Symbol::RightBrace | Symbol::RightBracket) => {
-            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, format!("{} without its partner", input.found()), "no bracket is open here"));
+            input.report(input.diagnose(&codes::UNMATCHED_BRACKET, format!("unmatched {}", input.found()), "no bracket is open here"));
             Ok((input.advance(), None))
         }
         TokenKind::Keyword(Keyword::Always | Keyword::Eventually | Keyword::Ltl | Keyword::Deadlock) => input.fail(
-            input.diagnose(&codes::MALFORMED_CHECK, format!("a check begins with `check`, not with {}", input.found()), "expected `check`")
+            input.diagnose(&codes::MALFORMED_CHECK, format!("a property starts with `check`, not with {}", input.found()), "expected `check`")
             .help("write `check NAME = always …;`, `check NAME = eventually …;`, `check NAME = ltl …;` or `check deadlock;`"),
         ),
         TokenKind::Name if is_misspelled(input) => {
@@ -47,7 +47,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
         }
         TokenKind::Name if input.word() == "agent" => input.fail(
             input.diagnose(&codes::UNEXPECTED, "expected a definition, `system` or `check`, found `agent`", "")
-            .help("a definition has no word in front, and ends with `;`: `P = a.P;`"),
+            .help("a definition has no keyword and ends with `;`: `P = a.P;`"),
         ),
         _ => input.expected("a definition `NAME = …;`, `system` or `check`"),
     }
@@ -70,9 +70,9 @@ fn definition(input: Input<'_>) -> ParseResult<'_, Definition> {
         input.report(
             Diagnostic::new(
                 &codes::WRONG_CASE,
-                format!("the process `{}` begins with a small letter", name.text),
+                format!("the process `{}` starts with a lowercase letter", name.text),
                 name.span,
-                "small letters begin actions",
+                "lowercase names are for actions",
             )
             .help(format!("write `{capital}`")),
         );
@@ -93,10 +93,10 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             input
                 .diagnose(
                     &codes::MALFORMED_CHECK,
-                    "the name of a check stands without quotes",
+                    "the name of a property is written without quotes",
                     "not needed here",
                 )
-                .help("`'` stands before co-actions only"),
+                .help("`'` marks only co-actions"),
         );
     }
     let input = if is_quoted { input.advance() } else { input };
@@ -116,8 +116,12 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             let (input, goal) = goal(input)?;
             if goal != Goal::Deadlock {
                 at.report(
-                    at.diagnose(&codes::MALFORMED_CHECK, "a check without a name", "expected a name and `=`")
-                        .help("only `deadlock` needs none: `check safe = always …;`"),
+                    at.diagnose(
+                        &codes::MALFORMED_CHECK,
+                        "this property needs a name",
+                        "expected a name and `=`",
+                    )
+                    .help("only `deadlock` may be unnamed; write, for example, `check safe = always …;`"),
                 );
             }
             (input, goal)
@@ -127,10 +131,10 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
             return after.fail(
                 after
                     .mismatch(&codes::MALFORMED_CHECK, "`=`")
-                    .help("a check is written `check NAME = always …;`"),
+                    .help("a property is written `check NAME = always …;`"),
             );
         }
-        _ => return input.expected("a name for the check, or `deadlock`"),
+        _ => return input.expected("a property name or `deadlock`"),
     };
     let span = input.span_from(start);
     let (input, ()) = semicolon(input)?;
@@ -141,7 +145,7 @@ fn check(input: Input<'_>) -> ParseResult<'_, CheckItem> {
 fn name(input: Input<'_>) -> Ident {
     if input.kind() != TokenKind::Name {
         let help = if input.at_keyword(Keyword::Deadlock) {
-            "`check deadlock;` is called so by itself".to_owned()
+            "`check deadlock;` gets this name automatically".to_owned()
         } else {
             format!("choose another name, such as `{}_`", input.word())
         };
@@ -149,7 +153,7 @@ fn name(input: Input<'_>) -> Ident {
             input
                 .diagnose(
                     &codes::RESERVED_WORD,
-                    format!("a check can't be called {}", input.found()),
+                    format!("{} cannot be the name of a property", input.found()),
                     "expected a name",
                 )
                 .help(help),
@@ -175,9 +179,9 @@ fn goal(input: Input<'_>) -> ParseResult<'_, Goal> {
         }
         _ => {
             let help = if input.word() == "never" {
-                "`never φ` is written `always !φ`: in every state not"
+                "`never φ` is written `always !φ`"
             } else {
-                "`always φ`: in every state; `eventually φ`: at some time in every run; `ltl φ`: of every run, with `X F G U R W`"
+                "write `always φ` for an invariant, `eventually φ` if every run must reach φ, or `ltl φ` for a formula with `X F G U R W`"
             };
             input.fail(
                 input
@@ -226,5 +230,5 @@ fn missing(input: Input<'_>, span: Span, message: String) -> Diagnostic {
     if code.id != codes::MISSING_SEMICOLON.id {
         return diagnostic;
     }
-    diagnostic.help("every definition, system and check ends with `;`")
+    diagnostic.help("every definition, `system` and `check` ends with `;`")
 }

@@ -18,9 +18,8 @@ mod tests;
 /// Returns the diagnostics of `text`, with one diagnostic for each recognized mistake.
 pub(super) fn merged(text: &str, language: Language, diagnostics: Vec<Diagnostic>) -> Vec<Diagnostic> {
     if let Some(span) = rewriting_system(text) {
-        let message = "this is no process: it looks like a rewriting system";
-        let help =
-            "rewriting systems are checked without a command, `paramcheck FILE`; their files end in `.rws`";
+        let message = "this file looks like a rewriting system, not a process";
+        let help = "give the file the extension `.rws`, or use `--language rewriting`";
         return vec![Diagnostic::new(&codes::OTHER_LANGUAGE, message, span, "").help(help)];
     }
     let communications = if language == Language::Chor { communications(text) } else { Vec::new() };

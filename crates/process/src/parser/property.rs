@@ -12,7 +12,8 @@ use paramcheck_text::diagnostic::{Code, Diagnostic};
 use paramcheck_text::reading::operators::{Next, Pending, Start, Unclosed, operators};
 
 /// The hint for a formula that is nested too deeply. Unlike processes, subformulas cannot be named.
-const FLATTER: &str = "leave out `!!` and parentheses that change nothing: `!` binds before `&` before `|`";
+const FLATTER: &str =
+    "remove `!!` and redundant parentheses: `!` binds tighter than `&`, and `&` tighter than `|`";
 
 /// Parses the formula of `always` or `eventually`.
 pub(crate) fn formula(input: Input<'_>) -> ParseResult<'_, Formula> {
@@ -47,9 +48,8 @@ fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
         "|" | "||" | "or" => ("|", Next::list(0, Formula::Or)),
         "&" | "&&" | "and" => ("&", Next::list(1, Formula::And)),
         "->" | "<->" => {
-            let help =
-                "`φ -> ψ` is written `!φ | ψ`; it stands as it is in formulas about runs: `ltl G (φ -> F ψ)`";
-            return reject(format!("formulas of one moment have no {}", input.found()), help);
+            let help = "write `!φ | ψ` for `φ -> ψ`, or use an LTL property such as `ltl G (φ -> F ψ)`";
+            return reject(format!("{} is allowed only in LTL properties", input.found()), help);
         }
         "=" => return reject("formulas have no `=`".to_owned(), "`φ => ψ` is written `!φ | ψ`"),
         _ => return Ok((input, Next::End)),
@@ -77,11 +77,13 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
             .fail(
                 Diagnostic::new(
                     &codes::MALFORMED_CHECK,
-                    format!("{} can't stand inside of a formula", input.found()),
+                    format!("{} cannot appear inside a formula", input.found()),
                     span,
                     "expected `did`, `can`, `terminated`, `!` or `(`",
                 )
-                .help("`always`, `eventually`, `ltl` and `deadlock` begin a check, and nothing else"),
+                .help(
+                    "`always`, `eventually`, `ltl` and `deadlock` may appear only at the start of a property",
+                ),
             ),
         TokenKind::Name if ["not", "never"].contains(&input.word()) => input.fail(Diagnostic::new(
             &codes::WRONG_OPERATOR,
@@ -96,11 +98,13 @@ fn atom<'a>(input: Input<'a>, expected: &'static str) -> ParseResult<'a, Atom> {
             input.fail(
                 Diagnostic::new(
                     &codes::MALFORMED_CHECK,
-                    "an action alone is no formula",
+                    "an action by itself is not a formula",
                     action.span,
                     "expected `did` or `can` before it",
                 )
-                .help(format!("`did {text}`: the last step was it; `can {text}`: it is possible now")),
+                .help(format!(
+                    "write `did {text}` if it was the last step, or `can {text}` if it is enabled"
+                )),
             )
         }
         _ => input.expected(expected),
@@ -133,10 +137,10 @@ impl Notation for Temporal {
                 input
                     .diagnose(
                         &codes::MALFORMED_CHECK,
-                        "what stands in these brackets is the step that is taken",
+                        "these brackets take the action of the next step",
                         "expected an action",
                     )
-                    .help(format!("leave out `{word}`: `<<a>> φ`, `[[a]] φ`")),
+                    .help(format!("remove `{word}`: `<<a>> φ`, `[[a]] φ`")),
             );
         }
         let (rest, action) = queried(input)?;

@@ -151,8 +151,8 @@ fn depth_is_limited_and_length_is_not() {
     // The hint must not suggest naming subformulas, which is impossible.
     let help = |text: &str| parse(text, Ccs).diagnostics.into_iter().find_map(|diagnostic| diagnostic.help);
     let [of_process, of_formula] = [&nested(MAX_DEPTH + 1), &negations(MAX_DEPTH + 1)].map(|text| help(text));
-    assert!(of_process.is_some_and(|help| help.contains("names of their own")));
-    assert!(of_formula.is_some_and(|help| help.contains("leave out")));
+    assert!(of_process.is_some_and(|help| help.contains("separate definitions")));
+    assert!(of_formula.is_some_and(|help| help.contains("redundant parentheses")));
     let many = "!(".repeat(MAX_DEPTH / 2) + "did a" + &")".repeat(MAX_DEPTH / 2);
     assert_eq!(codes(&format!("check c = always {many} & ({many}) | !!{many};"), Ccs), ["E0306"]);
     assert_eq!(codes(&format!("check c = always {many} & {many} | {many};"), Ccs), [""; 0]);

@@ -182,8 +182,8 @@ fn start<'a, 'f, N: Notation<Atom: 'f>>(
     seen: &'f Seen,
 ) -> ParseResult<'a, N::Language, Start<'f, Operand<N::Atom>>> {
     if depth.max(seen.deepest.get()) > MAX_DEPTH {
-        let help = format!("at most {MAX_DEPTH} operators may wait for what they apply to");
-        return input.fail(input.diagnose(N::TOO_DEEP, "a formula is nested too deep", "").help(help));
+        let help = format!("operators and parentheses may be nested at most {MAX_DEPTH} levels deep");
+        return input.fail(input.diagnose(N::TOO_DEEP, "the formula is nested too deeply", "").help(help));
     }
     if let (rest, Some(binder)) = N::quantifier(input)? {
         let bind = move |body: Operand<N::Atom>, span| {

@@ -28,24 +28,24 @@ pub mod input {
     use crate::diagnostic::{Code, CodeInfo, Severity};
 
     kinds! { ALL:
-        UNREADABLE = Error "E0001" "input that cannot be read";
-        NOT_UTF8 = Error "E0002" "input that is not UTF-8";
-        TOO_LARGE = Error "E0003" "input that is too large";
-        NO_SUCH_ERROR = Error "E0004" "property that does not exist";
-        UNWRITABLE = Error "E0005" "output that cannot be written";
-        BUG = Error "E0006" "bug in paramcheck";
-        NO_FORMULA = Error "E0007" "question that has no formula";
-        NO_SUCH_TREE = Error "E0008" "rewriting tree that the system does not have";
-        UNDRAWABLE = Error "E0009" "picture that would not be legible";
-        BAD_MARKING = Error "E0010" "marking that the instance does not have";
-        BAD_TRACE = Error "E0012" "trace that cannot be read";
-        NO_INSTANCE = Error "E0013" "instance that does not exist";
-        NOT_WRITABLE = Error "E0014" "error that cannot be written for another program";
-        BAD_CERTIFICATE = Error "E0015" "certificate that cannot be read";
-        BAD_EXPECTATIONS = Error "E0019" "expected answers that cannot be read";
-        NO_COMPONENT = Error "E0020" "component that the instance does not have";
-        UNSUPPORTED = Error "E0021" "feature that the language does not support";
-        INVALID_VALUE = Error "E0022" "invalid value of a setting or option";
+        UNREADABLE = Error "E0001" "cannot read the input file";
+        NOT_UTF8 = Error "E0002" "input is not valid UTF-8";
+        TOO_LARGE = Error "E0003" "input is too large";
+        NO_SUCH_ERROR = Error "E0004" "unknown property";
+        UNWRITABLE = Error "E0005" "cannot write the output file";
+        BUG = Error "E0006" "internal error";
+        NO_FORMULA = Error "E0007" "property cannot be written as a WSkS formula";
+        NO_SUCH_TREE = Error "E0008" "invalid rewriting tree";
+        UNDRAWABLE = Error "E0009" "picture is too large";
+        BAD_MARKING = Error "E0010" "invalid state of an instance";
+        BAD_TRACE = Error "E0012" "invalid trace";
+        NO_INSTANCE = Error "E0013" "no such instance";
+        NOT_WRITABLE = Error "E0014" "cannot export to this format";
+        BAD_CERTIFICATE = Error "E0015" "invalid certificate file";
+        BAD_EXPECTATIONS = Error "E0019" "invalid `expected.toml`";
+        NO_COMPONENT = Error "E0020" "unknown component";
+        UNSUPPORTED = Error "E0021" "feature not supported for this language";
+        INVALID_VALUE = Error "E0022" "invalid value for a setting or option";
     }
 }
 
@@ -55,38 +55,38 @@ pub mod syntax {
     use crate::diagnostic::{Code, CodeInfo, Severity};
 
     kinds! { ALL:
-        UNREADABLE = Error "E0101" "unreadable text";
-        UNTERMINATED_COMMENT = Error "E0102" "comment without end";
-        UNTERMINATED_BLOCK = Error "E0103" "`wsks` formula without end";
-        BAD_NUMBER = Error "E0104" "neither number nor name";
-        NUMBER_TOO_LARGE = Error "E0105" "number too large";
+        UNREADABLE = Error "E0101" "invalid characters";
+        UNTERMINATED_COMMENT = Error "E0102" "unterminated comment";
+        UNTERMINATED_BLOCK = Error "E0103" "unterminated `wsks` formula";
+        BAD_NUMBER = Error "E0104" "name starts with a digit";
+        NUMBER_TOO_LARGE = Error "E0105" "number is too large";
         RESERVED_WORD = Error "E0106" "reserved word used as a name";
-        NESTED_TOO_DEEP = Error "E0107" "formula nested too deep";
-        TOO_MANY = Error "E0108" "further errors not shown";
-        UNEXPECTED = Error "E0110" "unexpected text";
+        NESTED_TOO_DEEP = Error "E0107" "formula is nested too deeply";
+        TOO_MANY = Error "E0108" "too many errors";
+        UNEXPECTED = Error "E0110" "unexpected token";
         MISSING_SEMICOLON = Error "E0111" "missing `;`";
-        UNCLOSED_BRACKET = Error "E0112" "bracket without its partner";
-        UNMATCHED_BRACKET = Error "E0113" "closing bracket without its partner";
+        UNCLOSED_BRACKET = Error "E0112" "unclosed bracket";
+        UNMATCHED_BRACKET = Error "E0113" "unmatched closing bracket";
         MISSING_COMMA = Error "E0114" "missing `,`";
-        WRONG_ARROW = Error "E0115" "the arrow of a rule is `<-`";
+        WRONG_ARROW = Error "E0115" "rule without `<-`";
         MISSING_DOT = Error "E0116" "missing `.` after `new`";
         MALFORMED_TRANSITION = Error "E0117" "malformed transition";
         NO_ATOMS = Error "E0118" "rule without atoms";
-        BARE_ATOMS = Error "E0119" "several atoms need parentheses";
-        BODY_ORDER = Error "E0120" "parts of a rule out of order";
-        WRONG_SEPARATOR = Error "E0121" "wrong sign between ports or interactions";
+        BARE_ATOMS = Error "E0119" "atoms without parentheses";
+        BODY_ORDER = Error "E0120" "parts of a rule are out of order";
+        WRONG_SEPARATOR = Error "E0121" "wrong separator between ports or interactions";
         WRONG_COMPARISON = Error "E0122" "malformed comparison";
-        WRONG_CONNECTIVE = Error "E0123" "connective spelled otherwise";
-        UNKNOWN_ITEM = Error "E0124" "no such item";
+        WRONG_CONNECTIVE = Error "E0123" "wrong spelling of a connective";
+        UNKNOWN_ITEM = Error "E0124" "unknown kind of declaration";
         UNCOUNTED_STATE = Error "E0125" "count without `#`";
-        MISSING_COLON = Error "E0126" "missing `:` behind a quantifier";
-        WRONG_QUANTIFIER = Error "E0127" "no such quantifier";
-        MALFORMED_CONDITION = Error "E0128" "malformed condition on components";
-        MIXED_ARROWS = Error "E0129" "arrows that need parentheses";
-        OTHER_LANGUAGE = Error "E0130" "text in another language";
+        MISSING_COLON = Error "E0126" "missing `:` after a quantifier";
+        WRONG_QUANTIFIER = Error "E0127" "unknown quantifier";
+        MALFORMED_CONDITION = Error "E0128" "malformed condition in a `wsks` formula";
+        MIXED_ARROWS = Error "E0129" "ambiguous arrows";
+        OTHER_LANGUAGE = Error "E0130" "file is not a rewriting system";
         MALFORMED_QUANTIFIED = Error "E0131" "malformed `all` or `some`";
         MALFORMED_RELATION = Error "E0132" "malformed relation between components";
-        MALFORMED_LIVE = Error "E0133" "no such form of a live property";
+        MALFORMED_LIVE = Error "E0133" "malformed liveness property";
         MALFORMED_FAIRNESS = Error "E0134" "malformed `fair` or `unfair`";
     }
 }
@@ -98,47 +98,47 @@ pub mod model {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            DUPLICATE_DEFINITION = Error "E0201" "a name is defined twice";
-            UNKNOWN_ATOM = Error "E0202" "neither a component type nor a predicate with a rule";
+            DUPLICATE_DEFINITION = Error "E0201" "name is defined twice";
+            UNKNOWN_ATOM = Error "E0202" "unknown component type or predicate";
             UNKNOWN_PORT = Error "E0203" "unknown port";
             UNKNOWN_STATE = Error "E0204" "unknown state";
-            UNKNOWN_ERROR = Error "E0205" "unknown error";
-            RESERVED_NAME = Error "E0206" "this name of an error is not free";
-            PORT_AND_LINK = Error "E0207" "a name is a port and a link";
-            NO_STATES = Error "E0208" "a component type without states";
-            NO_INITIAL_STATE = Error "E0209" "nothing says where a component starts";
-            INITIAL_OF_PREDICATE = Error "E0210" "initial states for a predicate";
+            UNKNOWN_ERROR = Error "E0205" "unknown error condition";
+            RESERVED_NAME = Error "E0206" "reserved name for an error condition";
+            PORT_AND_LINK = Error "E0207" "name is both a port and a link";
+            NO_STATES = Error "E0208" "component type has no states";
+            NO_INITIAL_STATE = Error "E0209" "component has no initial state";
+            INITIAL_OF_PREDICATE = Error "E0210" "initial states given for a predicate";
             ARITY = Error "E0211" "wrong number of arguments";
             UNBOUND_VARIABLE = Error "E0212" "unbound variable";
-            BOUND_TWICE = Error "E0213" "variable bound twice";
-            REPEATED_VARIABLE = Error "E0214" "a variable is used twice where all must differ";
+            BOUND_TWICE = Error "E0213" "variable is bound twice";
+            REPEATED_VARIABLE = Error "E0214" "repeated variable";
             NOT_CREATED = Error "E0215" "no component is created for a variable";
-            CREATED_TWICE = Error "E0216" "two components would be created for one variable";
-            MIXED_OWNERSHIP = Error "E0217" "a parameter is created in one rule and not in another";
-            PORT_OF_OTHER_TYPE = Error "E0218" "no component that the variable can be has the port";
-            STATE_OF_OTHER_TYPE = Error "E0219" "no component that the variable can be has the state";
-            LINK_IN_INTERACTION = Error "E0220" "a link inside an interaction";
-            CYCLIC_LINK = Error "E0221" "a link is defined by itself";
-            CYCLIC_ERROR = Error "E0222" "an error is defined by itself";
-            NOTHING_TO_VERIFY = Error "E0223" "there is no rule";
-            SYSTEM_WITH_PARAMETERS = Error "E0224" "the system has parameters";
-            SYSTEM_TWICE = Error "E0225" "several `system` declarations";
-            UNKNOWN_SYSTEM = Error "E0226" "the system is no predicate with a rule";
-            NO_FINITE_TREE = Error "E0227" "no finite system can be derived";
-            TOO_LARGE = Error "E0229" "too large once abbreviations are replaced";
-            QUALIFIED_PORT = Error "E0230" "a port named with its type";
-            WRONG_ORDER = Error "E0231" "a component where a set is needed, or the reverse";
-            AMBIGUOUS_SET = Error "E0232" "a name is a state and a component type";
-            NO_SUCH_ATOM = Error "E0233" "`in` names no predicate atom of the rule";
-            CREATED_ELSEWHERE = Error "E0234" "left or right of a component that the rule does not create";
-            NOT_WITHIN = Error "E0235" "`within` names no predicate that is always around the rule";
-            COVERED_TWICE = Error "E0236" "a component could take part twice, by two `all`";
-            QUANTIFIED_PATTERN = Error "E0237" "`all` or `some` in a pattern";
-            NO_PREDICATE = Error "E0238" "`within` in an error names no predicate";
-            ORDER_IGNORED = Error "E0239" "order is asked of a model that was read without it";
-            FAIRNESS_TWICE = Error "E0240" "a transition is given two kinds of fairness";
-            NO_INTERNAL_TRANSITION = Error "E0241" "no such internal transition";
-            NEVER_SERVED = Error "E0242" "a component type is on the left of `~>` and not on the right";
+            CREATED_TWICE = Error "E0216" "two components are created for one variable";
+            MIXED_OWNERSHIP = Error "E0217" "parameter is created in some rules but not in others";
+            PORT_OF_OTHER_TYPE = Error "E0218" "component does not have this port";
+            STATE_OF_OTHER_TYPE = Error "E0219" "component does not have this state";
+            LINK_IN_INTERACTION = Error "E0220" "link inside an interaction";
+            CYCLIC_LINK = Error "E0221" "recursive link";
+            CYCLIC_ERROR = Error "E0222" "recursive error condition";
+            NOTHING_TO_VERIFY = Error "E0223" "model has no rules";
+            SYSTEM_WITH_PARAMETERS = Error "E0224" "system predicate has parameters";
+            SYSTEM_TWICE = Error "E0225" "more than one `system` declaration";
+            UNKNOWN_SYSTEM = Error "E0226" "unknown system predicate";
+            NO_FINITE_TREE = Error "E0227" "system has no finite instance";
+            TOO_LARGE = Error "E0229" "model is too large after expansion";
+            QUALIFIED_PORT = Error "E0230" "port qualified by a component type";
+            WRONG_ORDER = Error "E0231" "component used as a set, or set used as a component";
+            AMBIGUOUS_SET = Error "E0232" "name is both a state and a component type";
+            NO_SUCH_ATOM = Error "E0233" "`in` does not name a predicate atom of the rule";
+            CREATED_ELSEWHERE = Error "E0234" "`left of` or `right of` a component that the rule does not create";
+            NOT_WITHIN = Error "E0235" "`within` names a predicate that does not always enclose the rule";
+            COVERED_TWICE = Error "E0236" "two `all` participants overlap";
+            QUANTIFIED_PATTERN = Error "E0237" "`all` or `some` in a `forbid` pattern";
+            NO_PREDICATE = Error "E0238" "`within` in an error condition does not name a predicate";
+            ORDER_IGNORED = Error "E0239" "property depends on an order that the model ignores";
+            FAIRNESS_TWICE = Error "E0240" "conflicting fairness declarations";
+            NO_INTERNAL_TRANSITION = Error "E0241" "unknown internal transition";
+            NEVER_SERVED = Error "E0242" "component type appears only on the left of `~>`";
         }
     }
 
@@ -147,27 +147,27 @@ pub mod model {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            DUPLICATE_RULE = Warning "W0201" "a rule is written twice";
-            DUPLICATE_INTERACTION = Warning "W0202" "an interaction or pattern is written twice";
-            DUPLICATE_TRANSITION = Warning "W0203" "a transition is written twice";
-            UNREACHABLE_PREDICATE = Warning "W0204" "a predicate occurs in no system";
-            TYPE_NEVER_CREATED = Warning "W0205" "a component type is never instantiated";
-            PORT_NEVER_USED = Warning "W0206" "a port is never used";
-            LINK_NEVER_USED = Warning "W0207" "a link is never used";
-            NEVER_FINAL = Warning "W0208" "a component type is never final";
-            UNUSED_PARAMETER = Warning "W0209" "a parameter is never used";
-            CONSTANT_COMPARISON = Warning "W0210" "a comparison that never changes";
-            REPEATED_STATE = Warning "W0211" "a state is named twice in one list";
-            UNUSED_VARIABLE = Warning "W0212" "a quantified variable is never used";
-            HIDDEN_NAME = Warning "W0213" "a variable hides something of the same name";
-            EXCLUDED = Warning "W0214" "conditions that exclude each other";
-            NEVER_ENTERED = Warning "W0215" "a state that is never entered";
-            NEVER_FIRES = Warning "W0216" "a port whose partner is never ready";
-            EMPTY_REGION = Warning "W0217" "`all` or `some` covers nobody";
-            EMPTY_RELATION = Warning "W0218" "a relation or a predicate that holds of nobody";
-            VACUOUS_LEADS_TO = Warning "W0219" "the states on the left of `~>` are never entered";
-            SERVED_AT_ONCE = Warning "W0220" "the right of `~>` includes the left";
-            FAIRNESS_UNUSED = Warning "W0221" "fairness without a live property";
+            DUPLICATE_RULE = Warning "W0201" "duplicate rule";
+            DUPLICATE_INTERACTION = Warning "W0202" "duplicate interaction or pattern";
+            DUPLICATE_TRANSITION = Warning "W0203" "duplicate transition";
+            UNREACHABLE_PREDICATE = Warning "W0204" "unreachable predicate";
+            TYPE_NEVER_CREATED = Warning "W0205" "component type is never instantiated";
+            PORT_NEVER_USED = Warning "W0206" "unused port";
+            LINK_NEVER_USED = Warning "W0207" "unused link";
+            NEVER_FINAL = Warning "W0208" "component type has no final states";
+            UNUSED_PARAMETER = Warning "W0209" "unused parameter";
+            CONSTANT_COMPARISON = Warning "W0210" "comparison is always true or always false";
+            REPEATED_STATE = Warning "W0211" "state is listed twice";
+            UNUSED_VARIABLE = Warning "W0212" "unused quantified variable";
+            HIDDEN_NAME = Warning "W0213" "quantified variable shadows another name";
+            EXCLUDED = Warning "W0214" "contradictory conditions";
+            NEVER_ENTERED = Warning "W0215" "state is never entered";
+            NEVER_FIRES = Warning "W0216" "port can never fire";
+            EMPTY_REGION = Warning "W0217" "`all` or `some` covers no component";
+            EMPTY_RELATION = Warning "W0218" "relation or predicate holds for no component";
+            VACUOUS_LEADS_TO = Warning "W0219" "states on the left of `~>` are never entered";
+            SERVED_AT_ONCE = Warning "W0220" "state appears on both sides of `~>`";
+            FAIRNESS_UNUSED = Warning "W0221" "fairness without a liveness property";
         }
     }
 }
@@ -180,26 +180,26 @@ pub mod process {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            UNREADABLE = Error "E0301" "unreadable text in a process";
-            UNTERMINATED_COMMENT = Error "E0302" "comment without end in a process file";
-            BAD_NUMBER = Error "E0303" "neither number nor name in a process";
-            BAD_COPIES = Error "E0304" "no number of copies";
+            UNREADABLE = Error "E0301" "invalid characters in a process file";
+            UNTERMINATED_COMMENT = Error "E0302" "unterminated comment in a process file";
+            BAD_NUMBER = Error "E0303" "name starts with a digit in a process file";
+            BAD_COPIES = Error "E0304" "invalid number of copies";
             RESERVED_WORD = Error "E0305" "reserved word used as a name in a process file";
-            NESTED_TOO_DEEP = Error "E0306" "process nested too deep";
-            TOO_MANY = Error "E0307" "more errors than shown in a process file";
-            UNEXPECTED = Error "E0308" "something else was expected in a process file";
+            NESTED_TOO_DEEP = Error "E0306" "process or formula is nested too deeply";
+            TOO_MANY = Error "E0307" "too many errors in a process file";
+            UNEXPECTED = Error "E0308" "unexpected token in a process file";
             MISSING_SEMICOLON = Error "E0309" "missing `;` in a process file";
-            UNCLOSED_BRACKET = Error "E0310" "bracket without its partner in a process file";
-            UNMATCHED_BRACKET = Error "E0311" "closing bracket that nothing opened in a process file";
+            UNCLOSED_BRACKET = Error "E0310" "unclosed bracket in a process file";
+            UNMATCHED_BRACKET = Error "E0311" "unmatched closing bracket in a process file";
             MISSING_COMMA = Error "E0312" "missing comma in a process file";
             BARE_ACTION = Error "E0313" "action without a continuation";
-            MIXED_PARALLEL = Error "E0314" "different parallel operators side by side";
-            WRONG_CASE = Error "E0315" "capital and small letters";
-            WRONG_OPERATOR = Error "E0316" "operator in another spelling";
-            OTHER_LANGUAGE = Error "E0317" "construct of another language";
-            MISPLACED_ACTION = Error "E0318" "co-action or `tau` where it can't stand";
-            MALFORMED_CHECK = Error "E0319" "malformed check";
-            AMBIGUOUS_ARROWS = Error "E0320" "arrows of an LTL property that need parentheses";
+            MIXED_PARALLEL = Error "E0314" "mixed parallel operators";
+            WRONG_CASE = Error "E0315" "name starts with the wrong case";
+            WRONG_OPERATOR = Error "E0316" "wrong spelling of an operator in a process file";
+            OTHER_LANGUAGE = Error "E0317" "construct from another language";
+            MISPLACED_ACTION = Error "E0318" "misplaced co-action or `tau`";
+            MALFORMED_CHECK = Error "E0319" "malformed `check`";
+            AMBIGUOUS_ARROWS = Error "E0320" "ambiguous arrows in a process file";
         }
     }
 
@@ -208,24 +208,24 @@ pub mod process {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            DUPLICATE_DEFINITION = Error "E0401" "a process or check is defined twice";
+            DUPLICATE_DEFINITION = Error "E0401" "process or property is defined twice";
             UNKNOWN_CONSTANT = Error "E0402" "unknown process";
-            NO_SYSTEM = Error "E0403" "no system";
-            SECOND_SYSTEM = Error "E0404" "more than one system";
-            UNKNOWN_ACTION = Error "E0405" "unknown action in a check";
+            NO_SYSTEM = Error "E0403" "missing `system`";
+            SECOND_SYSTEM = Error "E0404" "more than one `system`";
+            UNKNOWN_ACTION = Error "E0405" "unknown action in a property";
             UNGUARDED_RECURSION = Error "E0406" "unguarded recursion";
             RECURSION_THROUGH_PARALLEL = Error "E0407" "recursion through a parallel composition";
             RECURSION_LEFT_OF_SEQUENCE = Error "E0408" "recursion on the left of `;`";
             RECURSION_UNDER_OPERATOR = Error "E0409" "recursion under a restriction or relabeling";
             RECURSION_IN_CHOREOGRAPHY = Error "E0410" "recursion in a choreography";
-            SELF_COMMUNICATION = Error "E0411" "a peer that communicates with itself";
-            RENAMED_TWICE = Error "E0412" "an action is relabeled twice";
+            SELF_COMMUNICATION = Error "E0411" "peer communicates with itself";
+            RENAMED_TWICE = Error "E0412" "action is relabeled twice";
             TOO_MANY_PEERS = Error "E0413" "too many peers";
-            NO_PEER = Error "E0414" "a choreography without peers";
-            UNUSED_CONSTANT = Warning "W0401" "a process is never used";
-            IDLE_OPERATOR = Warning "W0402" "an operator names an action that does not occur";
-            RESTRICTED_ACTION = Warning "W0403" "a check about an action that is restricted";
-            CONSTANT_FORMULA = Warning "W0404" "a part of a check that never changes";
+            NO_PEER = Error "E0414" "choreography has no peers";
+            UNUSED_CONSTANT = Warning "W0401" "unused process";
+            IDLE_OPERATOR = Warning "W0402" "operator names an action that never occurs";
+            RESTRICTED_ACTION = Warning "W0403" "property refers to a restricted action";
+            CONSTANT_FORMULA = Warning "W0404" "constant subformula in a property";
         }
     }
 
@@ -234,10 +234,10 @@ pub mod process {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            OTHER_KIND_OF_FILE = Error "E0502" "file of another kind";
-            TOO_LARGE = Error "E0504" "states or triples that are too many";
-            MISSING_BACKEND = Error "E0507" "a back end whose programs are not there";
-            NOT_IN_THE_PAPER = Error "E0508" "what the paper's tables can't translate";
+            OTHER_KIND_OF_FILE = Error "E0502" "file is not a model";
+            TOO_LARGE = Error "E0504" "too many states or transition triples";
+            MISSING_BACKEND = Error "E0507" "external verifier not found";
+            NOT_IN_THE_PAPER = Error "E0508" "construct not covered by the paper's translation";
         }
     }
 }
@@ -249,35 +249,35 @@ pub mod labs {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            UNREADABLE = Error "E0601" "unreadable text in LAbS";
-            BAD_NUMBER = Error "E0602" "neither number nor name in LAbS";
-            NUMBER_TOO_LARGE = Error "E0603" "number too large in LAbS";
+            UNREADABLE = Error "E0601" "invalid characters in LAbS";
+            BAD_NUMBER = Error "E0602" "name starts with a digit in LAbS";
+            NUMBER_TOO_LARGE = Error "E0603" "number is too large in LAbS";
             RESERVED_WORD = Error "E0604" "reserved word used as a name in LAbS";
-            NESTED_TOO_DEEP = Error "E0605" "process or expression nested too deep";
-            TOO_MANY = Error "E0606" "more errors than shown in LAbS";
-            UNEXPECTED = Error "E0607" "something else was expected in LAbS";
-            UNCLOSED_BRACKET = Error "E0608" "bracket without its partner in LAbS";
-            UNMATCHED_BRACKET = Error "E0609" "closing bracket that nothing opened in LAbS";
+            NESTED_TOO_DEEP = Error "E0605" "process or expression is nested too deeply in LAbS";
+            TOO_MANY = Error "E0606" "too many errors in LAbS";
+            UNEXPECTED = Error "E0607" "unexpected token in LAbS";
+            UNCLOSED_BRACKET = Error "E0608" "unclosed bracket in LAbS";
+            UNMATCHED_BRACKET = Error "E0609" "unmatched closing bracket in LAbS";
             MISSING_COMMA = Error "E0610" "missing comma in LAbS";
             MISSING_SEPARATOR = Error "E0611" "missing `;` in LAbS";
-            WRONG_SEPARATOR = Error "E0612" "comma for semicolon, or the reverse";
-            EXTRA_SEPARATOR = Error "E0613" "sign behind which nothing comes";
-            WRONG_NAME = Error "E0614" "name of another form";
-            WRONG_OPERATOR = Error "E0615" "operator of LAbS in another spelling";
-            CHAINED_COMPARISON = Error "E0616" "chained comparison";
+            WRONG_SEPARATOR = Error "E0612" "comma instead of semicolon, or vice versa";
+            EXTRA_SEPARATOR = Error "E0613" "extra separator";
+            WRONG_NAME = Error "E0614" "name has the wrong form";
+            WRONG_OPERATOR = Error "E0615" "wrong spelling of an operator in LAbS";
+            CHAINED_COMPARISON = Error "E0616" "chained comparison in LAbS";
             NOT_BEFORE_COMPARISON = Error "E0617" "`!` before a comparison";
-            BARE_CONDITION = Error "E0618" "condition that needs parentheses";
+            BARE_CONDITION = Error "E0618" "condition needs parentheses";
             OUTSIDE_BLOCK = Error "E0619" "`:=` or `pick` outside a block";
-            WRONG_ARROW = Error "E0620" "assignment without its arrow";
+            WRONG_ARROW = Error "E0620" "assignment without an arrow";
             MISSING_ARROW = Error "E0621" "guard without `->`";
-            NO_ASSIGNMENT = Error "E0622" "something else than an assignment in a block";
-            WRONG_DEFINING_SIGN = Error "E0623" "`:` for `=`, or the reverse";
-            WRONG_AGENT = Error "E0624" "no agent behind `of`";
-            MALFORMED_QUANTIFIER = Error "E0625" "malformed or misplaced quantifier";
-            MALFORMED_PROPERTY = Error "E0626" "malformed property";
-            UNKNOWN_PART = Error "E0627" "no such section or part";
-            PART_TWICE = Error "E0628" "part of a section given twice";
-            AMBIGUOUS_ARROWS = Error "E0629" "arrows of an LTL property of agents that need parentheses";
+            NO_ASSIGNMENT = Error "E0622" "block contains a statement that is not an assignment";
+            WRONG_DEFINING_SIGN = Error "E0623" "`:` instead of `=`, or vice versa";
+            WRONG_AGENT = Error "E0624" "invalid agent after `of`";
+            MALFORMED_QUANTIFIER = Error "E0625" "malformed or misplaced quantifier in LAbS";
+            MALFORMED_PROPERTY = Error "E0626" "malformed property in LAbS";
+            UNKNOWN_PART = Error "E0627" "unknown section or field in LAbS";
+            PART_TWICE = Error "E0628" "field of a section is given twice";
+            AMBIGUOUS_ARROWS = Error "E0629" "ambiguous arrows in LAbS";
         }
     }
 
@@ -286,36 +286,36 @@ pub mod labs {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            DUPLICATE = Error "E0701" "a name of a system of agents is defined twice";
-            UNKNOWN_KIND = Error "E0702" "unknown kind of agents";
+            DUPLICATE = Error "E0701" "name is defined twice in LAbS";
+            UNKNOWN_KIND = Error "E0702" "unknown agent type in LAbS";
             UNKNOWN_STIGMERGY = Error "E0703" "unknown stigmergy";
-            UNKNOWN_PROCESS = Error "E0704" "unknown process of agents";
-            UNKNOWN_VARIABLE = Error "E0705" "unknown variable of agents";
-            UNLISTED_STIGMERGY = Error "E0706" "variable of a stigmergy that the kind does not list";
-            WRONG_ARROW = Error "E0707" "arrow that does not fit the variable";
-            ASSIGNED_TWICE = Error "E0708" "variable assigned twice at once";
-            WRONG_NUMBER = Error "E0709" "variables and values that differ in number";
-            UNSET_LOCAL = Error "E0710" "local read before it is set";
-            NO_BEHAVIOR = Error "E0711" "kind without a behavior";
-            UNGUARDED_CALL = Error "E0712" "process that calls itself before it acts";
-            UNBOUNDED_RECURSION = Error "E0713" "process that leaves more and more to do";
-            MISSING_PARAMETER = Error "E0714" "parameter without a value";
+            UNKNOWN_PROCESS = Error "E0704" "unknown process in LAbS";
+            UNKNOWN_VARIABLE = Error "E0705" "unknown variable in LAbS";
+            UNLISTED_STIGMERGY = Error "E0706" "variable of a stigmergy that the agent type does not list";
+            WRONG_ARROW = Error "E0707" "wrong assignment arrow for the variable";
+            ASSIGNED_TWICE = Error "E0708" "variable is assigned twice in one assignment";
+            WRONG_NUMBER = Error "E0709" "different numbers of variables and values";
+            UNSET_LOCAL = Error "E0710" "local variable is read before it is assigned";
+            NO_BEHAVIOR = Error "E0711" "agent type has no `Behavior`";
+            UNGUARDED_CALL = Error "E0712" "unguarded recursion in LAbS";
+            UNBOUNDED_RECURSION = Error "E0713" "recursion outside tail position in LAbS";
+            MISSING_PARAMETER = Error "E0714" "parameter has no value";
             UNKNOWN_PARAMETER = Error "E0715" "unknown parameter";
-            UNKNOWN_AGENT = Error "E0716" "agent that nothing binds";
-            MISSING_OF = Error "E0717" "variable without its agent";
-            BAD_EXTENT = Error "E0718" "array that does not fit its use";
-            NO_INITIAL_STATE = Error "E0719" "no initial state of agents";
-            NOT_CONSTANT = Error "E0720" "constant that is none";
-            NO_INITIAL_VALUE = Error "E0721" "variable without an initial value";
-            NO_AGENTS = Error "E0722" "system without agents";
-            MISPLACED = Error "E0723" "expression where it can't stand";
-            TOO_LARGE = Error "E0724" "system of agents that is too large";
-            NO_LINK = Error "E0725" "stigmergy without a link";
-            OUT_OF_RANGE = Error "E0726" "initial value that leaves the range of numbers";
-            SWALLOWED = Warning "W0701" "guard in front of more than it seems";
-            WIDE_OF = Warning "W0702" "`of` that takes more than it seems";
-            EMPTY_KIND = Warning "W0703" "quantifier over a kind without agents";
-            LACKING_LINK = Warning "W0704" "link about a variable that a kind does not have";
+            UNKNOWN_AGENT = Error "E0716" "unbound agent variable";
+            MISSING_OF = Error "E0717" "variable without `of`";
+            BAD_EXTENT = Error "E0718" "invalid array size or number of indices";
+            NO_INITIAL_STATE = Error "E0719" "no initial state in LAbS";
+            NOT_CONSTANT = Error "E0720" "expression is not constant";
+            NO_INITIAL_VALUE = Error "E0721" "empty range of initial values";
+            NO_AGENTS = Error "E0722" "system has no agents";
+            MISPLACED = Error "E0723" "expression is not allowed here";
+            TOO_LARGE = Error "E0724" "system is too large in LAbS";
+            NO_LINK = Error "E0725" "stigmergy has no link";
+            OUT_OF_RANGE = Error "E0726" "initial value is out of range";
+            SWALLOWED = Warning "W0701" "guard extends further than it appears to";
+            WIDE_OF = Warning "W0702" "`of` extends further than it appears to";
+            EMPTY_KIND = Warning "W0703" "quantifier over a type that has no agents";
+            LACKING_LINK = Warning "W0704" "link reads a variable that an agent type does not have";
         }
     }
 }
@@ -327,21 +327,21 @@ pub mod rcheck {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            UNREADABLE = Error "E0901" "unreadable text in R-CHECK";
-            UNTERMINATED_COMMENT = Error "E0902" "comment without end in R-CHECK";
-            BAD_NUMBER = Error "E0903" "neither number nor name in R-CHECK";
-            NUMBER_TOO_LARGE = Error "E0904" "number too large in R-CHECK";
+            UNREADABLE = Error "E0901" "invalid characters in R-CHECK";
+            UNTERMINATED_COMMENT = Error "E0902" "unterminated comment in R-CHECK";
+            BAD_NUMBER = Error "E0903" "name starts with a digit in R-CHECK";
+            NUMBER_TOO_LARGE = Error "E0904" "number is too large in R-CHECK";
             RESERVED_WORD = Error "E0905" "reserved word used as a name in R-CHECK";
-            NESTED_TOO_DEEP = Error "E0906" "formula or process nested too deep in R-CHECK";
-            TOO_MANY = Error "E0907" "more errors than shown in R-CHECK";
-            UNEXPECTED = Error "E0908" "something else was expected in R-CHECK";
-            UNCLOSED_BRACKET = Error "E0909" "bracket without its partner in R-CHECK";
+            NESTED_TOO_DEEP = Error "E0906" "formula or process is nested too deeply in R-CHECK";
+            TOO_MANY = Error "E0907" "too many errors in R-CHECK";
+            UNEXPECTED = Error "E0908" "unexpected token in R-CHECK";
+            UNCLOSED_BRACKET = Error "E0909" "unclosed bracket in R-CHECK";
             MISSING_COMMA = Error "E0910" "missing comma in R-CHECK";
-            OTHER_SYNTAX = Error "E0911" "construct of the other syntax of R-CHECK";
+            OTHER_SYNTAX = Error "E0911" "construct from the other R-CHECK syntax";
             CHAINED_COMPARISON = Error "E0912" "chained comparison in R-CHECK";
-            UNKNOWN_PART = Error "E0913" "no such part of a file or agent in R-CHECK";
-            WRONG_SIGN = Error "E0914" "another sign is needed in R-CHECK";
-            PART_TWICE = Error "E0915" "part of an agent given twice, or missing";
+            UNKNOWN_PART = Error "E0913" "unknown kind of declaration in R-CHECK";
+            WRONG_SIGN = Error "E0914" "wrong operator in R-CHECK";
+            PART_TWICE = Error "E0915" "section of an agent is repeated or missing";
             MALFORMED_QUANTIFIER = Error "E0916" "malformed quantifier in R-CHECK";
         }
     }
@@ -351,33 +351,33 @@ pub mod rcheck {
         use crate::diagnostic::{Code, CodeInfo, Severity};
 
         kinds! { ALL:
-            DUPLICATE = Error "E1001" "a name of a reconfigurable system is defined twice";
+            DUPLICATE = Error "E1001" "name is defined twice in R-CHECK";
             UNKNOWN_NAME = Error "E1002" "unknown name in R-CHECK";
             UNKNOWN_TYPE = Error "E1003" "unknown type in R-CHECK";
             UNKNOWN_AGENT = Error "E1004" "unknown agent in R-CHECK";
             UNKNOWN_GUARD = Error "E1005" "unknown guard in R-CHECK";
-            UNKNOWN_FIELD = Error "E1006" "an instance has no such variable or label";
-            WRONG_TYPE = Error "E1007" "value of another type";
-            NOT_A_CHANNEL = Error "E1008" "a command on what is no channel";
-            MISPLACED_OPERATOR = Error "E1009" "temporal operator or observation outside a property";
-            MISPLACED_NAME = Error "E1010" "name that has no value here";
-            MISSING_RELABEL = Error "E1011" "an agent does not relabel a property variable";
+            UNKNOWN_FIELD = Error "E1006" "instance has no such variable or label";
+            WRONG_TYPE = Error "E1007" "mismatched types";
+            NOT_A_CHANNEL = Error "E1008" "command on a value that is not a channel";
+            MISPLACED_OPERATOR = Error "E1009" "misplaced temporal operator or observation";
+            MISPLACED_NAME = Error "E1010" "name is not available here";
+            MISSING_RELABEL = Error "E1011" "agent does not relabel a property variable";
             UNBOUNDED_INT = Error "E1012" "infinitely many initial values";
-            WRONG_NUMBER = Error "E1013" "wrong number of arguments of a guard";
-            CYCLIC_GUARD = Error "E1014" "a guard is defined by itself";
-            ASSIGNED_TWICE = Error "E1015" "a variable is assigned twice at once";
-            NOT_SENT = Error "E1016" "a message variable that the command does not send";
-            EMPTY_RANGE = Error "E1017" "a range without values";
-            NO_SYSTEM = Error "E1018" "no system of instances, or two";
-            INT_PROPERTY = Error "E1019" "property variable with infinitely many values";
-            TOO_LARGE = Error "E1020" "reconfigurable system that is too large";
-            NO_START = Error "E1021" "a reconfigurable system can't begin";
-            PARSED_DIFFERENTLY = Warning "W1001" "the published tool reads this otherwise";
-            UNREACHABLE = Warning "W1002" "a command that is never reached";
-            NO_INITIAL_STATE = Warning "W1003" "no initial state";
-            TOOL_REJECTS = Warning "W1004" "the published tool would refuse this";
-            OTHER_SEMANTICS = Warning "W1005" "the published engine gives a different verdict";
-            NONSTANDARD_PRECEDENCE = Warning "W1008" "standard LTL reads this property differently";
+            WRONG_NUMBER = Error "E1013" "wrong number of arguments for a guard";
+            CYCLIC_GUARD = Error "E1014" "recursive guard";
+            ASSIGNED_TWICE = Error "E1015" "variable is assigned twice in one command";
+            NOT_SENT = Error "E1016" "send guard reads a message variable that is not sent";
+            EMPTY_RANGE = Error "E1017" "empty range";
+            NO_SYSTEM = Error "E1018" "missing or repeated `system`";
+            INT_PROPERTY = Error "E1019" "property variable has infinitely many values";
+            TOO_LARGE = Error "E1020" "system is too large in R-CHECK";
+            NO_START = Error "E1021" "no initial state, or too many, in R-CHECK";
+            PARSED_DIFFERENTLY = Warning "W1001" "the published R-CHECK tool parses this differently";
+            UNREACHABLE = Warning "W1002" "unreachable command";
+            NO_INITIAL_STATE = Warning "W1003" "instance has no initial state";
+            TOOL_REJECTS = Warning "W1004" "the published R-CHECK tool would reject this";
+            OTHER_SEMANTICS = Warning "W1005" "the published R-CHECK engine gives a different verdict";
+            NONSTANDARD_PRECEDENCE = Warning "W1008" "standard LTL parses this property differently";
         }
     }
 }

@@ -238,7 +238,7 @@ impl<'a, V: Vocabulary> Input<'a, V> {
 
     /// Creates the diagnostic for a next token that exceeds the nesting limit `max`.
     pub fn too_deep(self, code: Code, max: usize) -> Diagnostic {
-        self.diagnose(code, format!("nested deeper than {max} levels"), "one level too many")
+        self.diagnose(code, format!("nested more than {max} levels deep"), "this exceeds the limit")
     }
 
     /// Reports a missing `,` before the next token. `help` explains where commas are required.
@@ -258,7 +258,7 @@ impl<'a, V: Vocabulary> Input<'a, V> {
     pub fn recover(self, error: Failure<'a, V>) -> Self {
         let (nom::Err::Error(SyntaxError { at, what }) | nom::Err::Failure(SyntaxError { at, what })) = error
         else {
-            unreachable!("parsers have the whole text, so none asks for more input")
+            unreachable!("parsers have the whole text, so they never need more input")
         };
         match what {
             Problem::Diagnosed(diagnostic) => at.report(*diagnostic),
@@ -336,7 +336,7 @@ impl<'a, V: Vocabulary> Input<'a, V> {
     pub fn integer(self, code: Code) -> (Self, i64) {
         let number = self.word().parse().unwrap_or_else(|_| {
             let diagnostic = self.diagnose(code, format!("{} is too large", self.found()), "");
-            self.report(diagnostic.help(format!("the largest that can be read is {}", i64::MAX)));
+            self.report(diagnostic.help(format!("the largest supported number is {}", i64::MAX)));
             0
         });
         (self.advance(), number)

@@ -339,23 +339,23 @@ fn unterminated_comment<V: Vocabulary>(span: Span) -> Diagnostic {
     let opening = Span::new(span.start, span.start + 2);
     Diagnostic::new(
         V::CODES.unterminated_comment,
-        "a comment is not closed",
+        "unterminated comment",
         opening,
-        "it begins here and goes on to the end of the file",
+        "the comment starts here and extends to the end of the file",
     )
     .help("end it with `*/`")
 }
 
 fn nested_comment<V: Vocabulary>(nested: &Nested) -> Diagnostic {
-    Diagnostic::new(V::CODES.unreadable, "comments do not nest", nested.closing, "this `*/` ends no comment")
-        .label(nested.inner, "this `/*` begins none: a comment has begun before")
-        .help("a comment goes on to the first `*/`; comment out by `//`, line by line, what has comments")
+    Diagnostic::new(V::CODES.unreadable, "comments do not nest", nested.closing, "this `*/` has no comment to close")
+        .label(nested.inner, "this `/*` is already inside a comment")
+        .help("a comment ends at the first `*/`; to comment out text that contains comments, start each line with `//`")
 }
 
 fn foreign_comment<V: Vocabulary>(span: Span) -> Diagnostic {
     let opening = Span::new(span.start, span.start + 2);
-    Diagnostic::new(V::CODES.unreadable, "a comment of another language", opening, "")
-        .help("comments begin with `#` and end with their line")
+    Diagnostic::new(V::CODES.unreadable, "this comment syntax is not supported", opening, "")
+        .help("comments begin with `#` and extend to the end of the line")
 }
 
 fn too_long(span: Span) -> Diagnostic {
@@ -374,9 +374,9 @@ fn unreadable<V: Vocabulary>(span: Span, source: &str) -> Diagnostic {
     let first = characters.next();
     let message = match (first, characters.next()) {
         (Some(c), None) if c.is_control() || is_invisible(c) => {
-            format!("unreadable character U+{:04X}", u32::from(c))
+            format!("invalid character U+{:04X}", u32::from(c))
         }
-        _ => format!("unreadable text `{}`", shortened(source)),
+        _ => format!("invalid text `{}`", shortened(source)),
     };
     let diagnostic = Diagnostic::new(V::CODES.unreadable, message, span, "");
     let foreign = V::FOREIGN.iter().find(|(sign, _)| *sign == source).map(|(_, hint)| *hint);
@@ -389,8 +389,8 @@ fn unreadable<V: Vocabulary>(span: Span, source: &str) -> Diagnostic {
 /// Returns a language-independent hint for an invalid character.
 fn hint(first: char) -> Option<&'static str> {
     Some(match first {
-        '"' | '\u{201c}' | '\u{201d}' => "names stand without quotes",
-        '\0' => "the file is not plain text here: is it the right one, and encoded in UTF-8?",
+        '"' | '\u{201c}' | '\u{201d}' => "names are written without quotes",
+        '\0' => "this is not plain text; check that this is the right file and that it is encoded in UTF-8",
         '\u{fffd}' => "the file is not valid UTF-8 here",
         c if is_invisible(c) => "delete this invisible character",
         _ => return None,

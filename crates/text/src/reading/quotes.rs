@@ -121,7 +121,7 @@ fn message<V: Vocabulary>(text: &str, quotes: &[Span]) -> Diagnostic {
         spelling.truncate(end);
         spelling.push('…');
     }
-    let message = if quotes.len() > 2 { "names in quotes" } else { "a name in quotes" };
+    let message = if quotes.len() > 2 { "names must not be quoted" } else { "a name must not be quoted" };
     Diagnostic::new(V::CODES.unreadable, message, all, "")
-        .help(format!("names stand without quotes: `{spelling}`"))
+        .help(format!("names are written without quotes: `{spelling}`"))
 }

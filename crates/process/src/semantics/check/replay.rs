@@ -34,7 +34,7 @@ impl From<Stop> for Mismatch {
 impl std::fmt::Display for Mismatch {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Mismatch::Invalid(what) => write!(f, "the run found does not replay: {what}"),
+            Mismatch::Invalid(what) => write!(f, "the counterexample does not replay: {what}"),
             Mismatch::Stopped(stop) => stop.fmt(f),
         }
     }
@@ -63,7 +63,7 @@ pub fn replay(
     let reject = |what| Err(Mismatch::Invalid(what));
     let mut state = interpreter.initial();
     if run.states.first() != Some(&state) || run.states.len() != run.steps.len() + 1 {
-        return reject("it does not begin where the system does");
+        return reject("it does not start in the initial state");
     }
     let mut taken = Evidence::default();
     // The enabled steps at each position.
@@ -73,7 +73,7 @@ pub fn replay(
     for (position, (step, next)) in run.steps.iter().zip(&run.states[1..]).enumerate() {
         let steps = &possible[position];
         let Some(found) = steps.iter().find(|found| step.is(found) && after(&state, found) == *next) else {
-            return reject("a step is not possible");
+            return reject("a step is not enabled");
         };
         if schedule == Schedule::RoundRobin {
             match acting_agent(steps, turns[position], interpreter.agents()) {
@@ -96,18 +96,20 @@ pub fn replay(
     let moments = Moments { interpreter, run, possible: &possible, turns: turns.as_deref() };
     let last = run.steps.len();
     match goal {
-        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => reject("it goes on forever"),
+        Goal::NoDeadlock | Goal::Always(_) if run.loop_start.is_some() => reject("it is infinite"),
         Goal::NoDeadlock if !possible[last].is_empty() || interpreter.is_terminated(&state) => {
             reject("it does not end in a deadlock")
         }
-        Goal::Always(formula) if moments.holds(formula, last) => reject("the formula holds in the end"),
+        Goal::Always(formula) if moments.holds(formula, last) => {
+            reject("the formula holds in its last state")
+        }
         Goal::NoDeadlock | Goal::Always(_) => Ok(taken),
         Goal::Eventually(formula) if (0..=last).any(|moment| moments.holds(formula, moment)) => {
-            reject("the formula holds on the way")
+            reject("the formula holds in one of its states")
         }
         Goal::Eventually(_) => match run.loop_start {
             None if possible[last].is_empty() => Ok(taken),
-            None => reject("it could go on"),
+            None => reject("it is not maximal"),
             Some(start) => check_cycle(schedule, run, &possible, turns.as_deref(), start).map(|()| taken),
         },
         Goal::Ltl(formula) => {
@@ -145,16 +147,16 @@ fn check_cycle(
     let last = run.steps.len();
     let reject = |what| Err(Mismatch::Invalid(what));
     if start >= last || run.states[start] != run.states[last] {
-        return reject("its loop is open");
+        return reject("its cycle does not return to its first state");
     }
     if turns.is_some_and(|turns| turns[start] != turns[last]) {
-        return reject("its loop ends in another turn than it began");
+        return reject("its cycle does not return to the same turn");
     }
     let enabled: Vec<BTreeSet<u32>> =
         possible[start..last].iter().map(|steps| enabled_agents(steps)).collect();
     let acting = run.steps[start..].iter().flat_map(|step| &step.agents).copied().collect();
     if starved(schedule.fairness(), &enabled, &acting).is_some() {
-        return reject("its loop is not fair");
+        return reject("its cycle is not fair");
     }
     Ok(())
 }
