@@ -189,8 +189,8 @@ impl FromStr for InvariantKind {
             "linear" => return Ok(Self::LINEAR),
             _ => {}
         }
-        let known = "known are trap, mutex, siphon, at-most-one, parity, at-least:C, exactly:C, at-most:C, \
-                     linear:B, modulo:M and all";
+        let known = "expected one of trap, mutex, siphon, at-most-one, parity, at-least:C, exactly:C, at-most:C, \
+                     linear:B, modulo:M or all";
         let unknown = || format!("unknown invariant `{text}`; {known}");
         let (name, bound) = text.split_once(':').ok_or_else(unknown)?;
         let (least, most) = match name {
@@ -200,10 +200,10 @@ impl FromStr for InvariantKind {
             _ => return Err(unknown()),
         };
         let why = match (name, bound) {
-            ("at-least", "0") | ("modulo", "0" | "1") => " says nothing:",
-            ("linear", "0") => " follows nothing:",
-            ("exactly", "0") => " is `siphon`: say that, or",
-            ("modulo", "2") => " is `parity`: say that, or",
+            ("at-least", "0") | ("modulo", "0" | "1") => " is trivially true:",
+            ("linear", "0") => " cannot track any sum:",
+            ("exactly", "0") => " is `siphon`: use that name, or",
+            ("modulo", "2") => " is `parity`: use that name, or",
             _ => ":",
         };
         let number = bound.parse().ok().filter(|number| (least..=most).contains(number));

@@ -65,7 +65,7 @@ pub enum Outcome<P> {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MonaFailure {
     /// MONA is not in this build.
-    #[error("this build has no MONA; run mona/vendor, then build with --features mona")]
+    #[error("this build does not include MONA; run mona/vendor, then build with --features mona")]
     NotBuilt,
     /// MONA decides for one successor and two.
     #[error("MONA decides formulas over 1 or 2 successors, not {0}")]
@@ -74,7 +74,7 @@ pub enum MonaFailure {
     #[error("a subformula has more than {0} free variables")]
     Tracks(usize),
     /// A diagram grew too large.
-    #[error("a diagram needs more than the 2^24 nodes that MONA can have")]
+    #[error("a BDD exceeds MONA's limit of 2^24 nodes")]
     Nodes,
     /// The memory limit was reached.
     #[error("the memory limit was reached")]
@@ -86,13 +86,13 @@ pub enum MonaFailure {
     #[error("interrupted")]
     Interrupted,
     /// The child died of something else; how.
-    #[error("the process that runs MONA ended: {0}")]
+    #[error("the MONA process terminated: {0}")]
     Died(String),
     /// No child could be started; why.
-    #[error("no process could be started to run MONA: {0}")]
+    #[error("cannot start the MONA process: {0}")]
     NoChild(String),
     /// The child did not understand the request: a bug.
-    #[error("the process that runs MONA refused the request (a bug): {0}")]
+    #[error("the MONA process rejected the request (this is a bug): {0}")]
     Rejected(String),
 }
 

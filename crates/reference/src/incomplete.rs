@@ -24,7 +24,7 @@ impl std::fmt::Display for Incomplete {
             Incomplete::Stopped(stop) => stop.fmt(f),
             Incomplete::States(limit) => write!(f, "the limit of {limit} states was reached"),
             Incomplete::Formula => f.write_str("the automaton of the formula is too large"),
-            Incomplete::Agents => write!(f, "more than {MAX_PROCESSES} processes side by side"),
+            Incomplete::Agents => write!(f, "more than {MAX_PROCESSES} parallel processes"),
         }
     }
 }

@@ -282,7 +282,7 @@ impl Derivation {
 
 /// The component in a slot of a finished derivation.
 fn bound(slot: Option<Owner>) -> Owner {
-    slot.unwrap_or_else(|| unreachable!("every variable of a whole instance has an owner"))
+    slot.unwrap_or_else(|| unreachable!("every variable of a complete instance has an owner"))
 }
 
 /// The component in a slot of a finished derivation, in the net of its tree.

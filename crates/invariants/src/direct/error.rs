@@ -107,7 +107,7 @@ impl ErrorAutomaton {
         let formula = formula.counting().map_err(|reason| Unsupported(reason.to_string()))?;
         automaton.formula = automaton.number(&formula)?;
         if automaton.groups.len() > 64 {
-            return Err(Unsupported("the error speaks of more than 64 groups of patterns".to_owned()));
+            return Err(Unsupported("the error condition uses more than 64 pattern groups".to_owned()));
         }
         automaton.states = Rows::new(2 + automaton.compared.len());
         Ok(automaton)

@@ -79,8 +79,9 @@ impl Direct<'_> {
 /// The graphs of all types, or why limits of this system can't be followed.
 fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
     if system.has_quantified_interactions() {
-        return Err("live properties of systems with `all` or `some` are decided for single instances only"
-            .to_owned());
+        return Err(
+            "in systems with `all` or `some`, liveness is checked only for individual instances".to_owned()
+        );
     }
     for rule in system.rules.iter() {
         let ways = |&(port, variable): &_| {
@@ -91,7 +92,7 @@ fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
             .iter()
             .map(|one| one.participants.iter().map(ways).fold(1, usize::saturating_mul));
         if steps.fold(0, usize::saturating_add) > MAX_STEPS {
-            return Err(format!("rule {} stands for more than {MAX_STEPS} transitions", rule.label));
+            return Err(format!("rule {} expands to more than {MAX_STEPS} transitions", rule.label));
         }
     }
     let too_large = |name| {
