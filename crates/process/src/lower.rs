@@ -46,7 +46,7 @@ pub(crate) fn lower(model: &Model, language: Language) -> Lowered {
 
 fn system(model: &Model, language: Language, report: &mut Report) -> Option<System> {
     let scope = reach::Scope::new(model, report);
-    let all = terms::lower(&scope, &scope.everything(), &[], language, report);
+    let all = terms::lower(&scope, &scope.all_positions(), &[], language, report);
     recursion::check(&all, language, report);
     property::names(model, report);
     let reach = reach::from_system(&scope, report)?;
