@@ -381,7 +381,7 @@ fn rejections_say_what_is_wrong() {
         (
             Edit::RemovePart(Which::Main, 4),
             "the proof: not closed under rule Chain.2: no configuration for Chain(Node.idle, Node.idle) with \
-             unfinished claims only what follows: configurations[0] has refuting[0]",
+             unfinished has only valid claims: configurations[0] has refuting[0]",
         ),
         (
             Edit::RemoveClaim(Which::Main, 3, 0),
@@ -393,7 +393,7 @@ fn rejections_say_what_is_wrong() {
         ),
         (
             Edit::ChangeMarked(Which::Main, 0, 0, 7),
-            "the proof: configurations[0]: 7 is no marked count for set 0",
+            "the proof: configurations[0]: 7 is not a valid marked count for set 0",
         ),
     ];
     for (edit, text) in texts {

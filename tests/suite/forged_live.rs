@@ -253,7 +253,7 @@ fn a_proof_is_of_one_property() {
         "once",
     );
     let again = once.system.live_named("again").unwrap();
-    once.is_rejected("live property is `once`", |it| it.live = again.clone());
+    once.is_rejected("liveness property is `once`", |it| it.live = again.clone());
     once.is_rejected("definition is", |it| {
         it.live = NamedLiveness { name: "once".to_owned(), ..again.clone() }
     });
@@ -277,8 +277,8 @@ fn what_a_proof_rests_on_is_checked() {
     lock.is_rejected("not closed", |it| it.proof.preferred.clear());
     lock.is_rejected("not closed", |it| it.proof.precision = Precision::Moves);
     lock.is_rejected("needs exactly one", |it| drop(it.proof.cuts.pop()));
-    lock.is_rejected("must be there once", |it| it.proof.cuts[0].order.truncate(1));
-    lock.is_rejected("must be there once", |it| it.proof.cuts[0].order.push(RulePart::Atom(0)));
+    lock.is_rejected("must be listed exactly once", |it| it.proof.cuts[0].order.truncate(1));
+    lock.is_rejected("must be listed exactly once", |it| it.proof.cuts[0].order.push(RulePart::Atom(0)));
     lock.is_rejected("a limit at the root", |it| {
         it.proof.configurations.iter_mut().for_each(|one| one.claims.clear())
     });

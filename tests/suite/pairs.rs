@@ -196,18 +196,18 @@ fn spoilt_proofs_by_pairs_are_rejected() {
     };
     let all = certificate.proof.configurations.iter().flat_map(|one| one.seen.clone()).collect_vec();
     for (said, wanted) in [
-        (rejection(&|it| it.pairs = None), "no piece of a used view"),
-        (of_views(|it| it.exclusive.retain(|view| view.used)), "leads there"),
-        (of_views(|it| it.exclusive.iter_mut().for_each(|view| view.places.reverse())), "leads there"),
+        (rejection(&|it| it.pairs = None), "belongs to no used view"),
+        (of_views(|it| it.exclusive.retain(|view| view.used)), "can reach it"),
+        (of_views(|it| it.exclusive.iter_mut().for_each(|view| view.places.reverse())), "can reach it"),
         (
             of_views(|it| it.exclusive.iter_mut().for_each(|view| view.used = false)),
-            "no piece of a used view",
+            "belongs to no used view",
         ),
         (of_views(|it| it.exclusive[0].places.clear()), "has 0 places"),
         (of_views(|it| it.exclusive[0].places[0].variable.push('z')), "has no `Proc(xz)`"),
         (of_seen(&Vec::clear), "not closed"),
         (of_seen(&|seen| seen.extend(&all)), "not closed"),
-        (of_seen(&|seen| seen.push(Piece { from: 2, to: 1, ..all[0] })), "no piece of a used view"),
+        (of_seen(&|seen| seen.push(Piece { from: 2, to: 1, ..all[0] })), "belongs to no used view"),
     ] {
         assert!(said.contains(wanted), "`{said}` lacks `{wanted}`");
     }

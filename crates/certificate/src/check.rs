@@ -181,7 +181,7 @@ fn resolve_combination(
     }
     if let Some(data::DroppedChoice { quantified, transition }) = &dropped.choice {
         let all = interaction.quantified.get(*quantified).filter(|one| one.quantifier == Quantifier::All);
-        let all = all.ok_or_else(|| format!("quantified participant {quantified} is no `all`"))?;
+        let all = all.ok_or_else(|| format!("quantified participant {quantified} is not an `all`"))?;
         let transition = resolve_move(system, names, all.port, transition)?;
         combination.choice = Some(base::Choice { quantified: *quantified, transition });
     }

@@ -55,21 +55,19 @@ const MAX_PARTS: usize = 20_000;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EncodeError {
     /// Too many combinations of transitions.
-    #[error("the interactions stand for more than {MAX_FIRINGS} combinations of transitions")]
+    #[error("the interactions expand to more than {MAX_FIRINGS} combinations of transitions")]
     Firings,
     /// Too many rules or states.
     #[error("the system needs {0} tracks, too many for a formula (at most {MAX_TRACKS})")]
     Tracks(usize),
     /// A bound of a count or an invariant is too large.
-    #[error("counting up to {0} is too much for a formula (at most {MAX_BOUND})")]
+    #[error("the bound {0} is too large for a formula (at most {MAX_BOUND})")]
     Bound(u64),
     /// Sums of weights over a tree grow without bound.
-    #[error("sets of kind `{0}` have weights, for which there is no formula")]
+    #[error("invariants of kind `{0}` have weights, which WSκS cannot express")]
     Weights(InvariantKind),
     /// A formula over components has too many versions.
-    #[error(
-        "a formula over components, for all positions of components in rules, has more than {MAX_PARTS} parts"
-    )]
+    #[error("a formula over components expands to more than {MAX_PARTS} parts")]
     Components,
 }
 

@@ -49,10 +49,10 @@ enum Notation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PrintError {
     /// MONA knows words and binary trees.
-    #[error("MONA knows trees of degree 1 and 2, not {0}")]
+    #[error("MONA supports trees of degree 1 and 2, not {0}")]
     Degree(u8),
     /// A successor beyond the degree.
-    #[error("the formula speaks of child {child} in trees of degree {degree}")]
+    #[error("the formula refers to child {child} in trees of degree {degree}")]
     Child {
         /// The child.
         child: u8,

@@ -39,7 +39,7 @@ pub(super) fn formulas(
             } else if split(system, &formula, false).is_some() {
                 path.push((formula, 0));
             } else {
-                return Err(Rejection::Case { index, problem: format!("it does not cover `{text}`") });
+                return Err(Rejection::Case { index, problem: format!("the cases do not cover `{text}`") });
             }
         }
         let Some((formula, visited)) = path.last_mut() else { break };

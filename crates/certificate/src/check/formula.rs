@@ -106,7 +106,7 @@ impl Formula {
     /// [`Rejection::Unsupported`] for formulas over components that stand for too many counts.
     pub(super) fn new(formula: &ErrorFormula) -> Result<Formula, Rejection> {
         let formula = &*formula.counting().map_err(|_| Rejection::Unsupported {
-            what: "a formula over components (`wsks`) that stands for too many counts",
+            what: "a formula over components (`wsks`) that expands to too many counts",
         })?;
         enum Task<'a> {
             Visit(&'a ErrorFormula, bool),

@@ -53,11 +53,11 @@ pub fn check(
         ("format", certificate.format.clone(), FORMAT.to_owned()),
         ("version", certificate.version.to_string(), VERSION.to_string()),
         ("system", certificate.system.clone(), system.name().to_owned()),
-        ("live property", certificate.live.clone(), live.name.clone()),
+        ("liveness property", certificate.live.clone(), live.name.clone()),
         ("definition", certificate.property.clone(), live.text.clone()),
     ])?;
     if system.has_quantified_interactions() {
-        return Err(Rejection::Unsupported { what: "live properties of systems with `all` or `some`" });
+        return Err(Rejection::Unsupported { what: "liveness properties of systems with `all` or `some`" });
     }
     premises::check(system)?;
     let graphs = system.types.iter().map(Graph::of).collect::<Result<_, _>>()?;

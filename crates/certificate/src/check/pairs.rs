@@ -66,7 +66,7 @@ fn read(system: &System, names: &Names<'_>, view: &data::View) -> Result<View, S
         data::Relation::Bound => (Relation::Bound, 2..=2),
     };
     if !sizes.contains(&view.places.len()) {
-        return Err(format!("no such view has {} places", view.places.len()));
+        return Err(format!("a view with this relation cannot have {} places", view.places.len()));
     }
     let mut places = Vec::new();
     for place in &view.places {
@@ -87,7 +87,7 @@ fn read(system: &System, names: &Names<'_>, view: &data::View) -> Result<View, S
     if let (Relation::Bound, [(one, _), (other, _)]) = (relation, places.as_slice())
         && (one.0 != other.0 || one.1 == other.1)
     {
-        return Err("these are not two variables of one rule".to_owned());
+        return Err("a `bound` view needs two variables of one rule".to_owned());
     }
     Ok(View { relation, places })
 }

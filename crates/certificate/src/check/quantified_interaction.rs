@@ -79,7 +79,7 @@ fn read(
     match summaries {
         Some(all) => Ok(all.notes.intern(all.quantified_interactions.read(scale, predicate, lists)?)),
         None if lists.iter().all(|list| list.is_empty()) => Ok(BLANK),
-        None => Err("the model has no collectives".to_owned()),
+        None => Err("the model has no quantified interactions".to_owned()),
     }
 }
 

@@ -17,7 +17,7 @@ pub enum Rejection {
     #[error("the check was not finished: {0}")]
     Stopped(Stop),
     /// Certificates for such errors cannot be checked.
-    #[error("the checker does not understand {what}")]
+    #[error("the checker does not support {what}")]
     Unsupported {
         /// What the error contains.
         what: &'static str,
@@ -89,7 +89,7 @@ pub enum Rejection {
         reason: Box<Rejection>,
     },
     /// A rule produces a part of a limit that no configuration covers.
-    #[error("not closed under rule {rule}: no configuration for {limit} claims only what follows")]
+    #[error("not closed under rule {rule}: no configuration for {limit} has only valid claims")]
     LimitNotCovered {
         /// The rule's label.
         rule: String,
@@ -214,7 +214,7 @@ fn describe(predicate: &str, places: &[String], error: &ErrorState, nearest: Opt
         Some(Nearest { configuration, unfounded }) => {
             let claims: Vec<String> = unfounded.iter().map(|claim| format!("refuting[{claim}]")).collect();
             format!(
-                "no configuration for {marking} claims only what follows: \
+                "no configuration for {marking} has only valid claims: \
                  configurations[{configuration}] has {}",
                 claims.join(", ")
             )

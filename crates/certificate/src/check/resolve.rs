@@ -110,7 +110,7 @@ pub(super) fn weights(
         return Err(format!("{} weights for {} states", weights.len(), states.len()));
     }
     if let Some(wrong) = weights.iter().find(|weight| !kind.is_weight(**weight)) {
-        return Err(format!("{wrong} is no weight of this kind"));
+        return Err(format!("{wrong} is not a valid weight for this kind"));
     }
     Ok(states.into_iter().zip(weights).collect())
 }
@@ -202,8 +202,8 @@ impl Resolver<'_> {
             ids.push(parts.intern(Part { component, weights }));
         }
         let initial = i64::try_from(set.initial).ok().filter(|count| kind.is_initial(*count));
-        let initial =
-            initial.ok_or_else(|| format!("{} is no initial count for `{}`", set.initial, set.kind))?;
+        let initial = initial
+            .ok_or_else(|| format!("{} is not a valid initial count for `{}`", set.initial, set.kind))?;
         Ok(Set { predicate, shape: Shape { kind, parts: Tuple::from_slice(&ids), initial } })
     }
 
@@ -230,14 +230,14 @@ impl Resolver<'_> {
             let Set { predicate: owner, shape } =
                 resolved.sets.get(entry.set).ok_or_else(|| format!("there is no set {}", entry.set))?;
             if *owner != predicate {
-                return Err(format!("set {} is not one of `{}`", entry.set, configuration.predicate));
+                return Err(format!("set {} does not belong to `{}`", entry.set, configuration.predicate));
             }
             let types = shape.parts.iter().map(|part| resolved.parts.get(*part).component);
             if !types.eq(places.iter().map(|(component, _)| *component)) {
-                return Err(format!("set {} is of other component types", entry.set));
+                return Err(format!("set {} has different component types", entry.set));
             }
             if !shape.kind.is_marked(entry.marked) {
-                return Err(format!("{} is no marked count for set {}", entry.marked, entry.set));
+                return Err(format!("{} is not a valid marked count for set {}", entry.marked, entry.set));
             }
             if shape.kind.is_useful(shape.initial, entry.marked) {
                 refuting.push(Claim { position, set: entry.set, marked: entry.marked });

@@ -59,7 +59,7 @@ impl Encoder<'_> {
         let mut translation =
             Translation { formula, free: free_components(formula), known: FxHashMap::default(), up };
         let whole = self.subformula(&mut translation, formula.whole, &mut Scope::default())?;
-        Ok(self.define(whole, "structure", "The formula that speaks of structure holds in U and X."))
+        Ok(self.define(whole, "structure", "The structural formula holds in U and X."))
     }
 
     /// Recursion is bounded by the nesting of formulas.

@@ -155,7 +155,7 @@ fn cause(status: ExitStatus, words: &str) -> MonaFailure {
     let how = match (status.code(), signal) {
         (Some(code), _) => format!("exit code {code}"),
         (None, Some(signal)) => format!("signal {signal}"),
-        (None, None) => "for no reason it tells".to_owned(),
+        (None, None) => "cause unknown".to_owned(),
     };
     MonaFailure::Died(if words.is_empty() { how } else { format!("{how}: {words}") })
 }

@@ -38,7 +38,7 @@ pub(crate) fn run<A: Decider>(
     plan: &Plan,
     report: &mut dyn FnMut(&Message) -> std::io::Result<()>,
 ) -> Result<(), Failure> {
-    plan.check().ok_or(Failure::NoPlan("steps do not fit each other"))?;
+    plan.check().ok_or(Failure::NoPlan("the steps of the plan are inconsistent"))?;
     let tracks = plan.conjuncts.iter().flat_map(|conjunct| conjunct.operand.tracks.iter()).max();
     let width = tracks.map_or(0, |&last| usize::from(last) + 1);
     let mut builder: Builder<'_, A> = Builder::new(mona, plan);

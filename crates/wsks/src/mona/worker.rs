@@ -66,7 +66,7 @@ fn work(request: &Request, output: &mut impl Write) -> Result<(), ()> {
     let result = match request.successors {
         1 => run::<Word>(&mona, &request.plan, &mut report),
         2 => run::<Tree>(&mona, &request.plan, &mut report),
-        _ => Err(Failure::NoPlan("MONA knows one successor and two")),
+        _ => Err(Failure::NoPlan("MONA supports only one or two successors")),
     };
     match result {
         Ok(()) => Ok(()),

@@ -247,7 +247,7 @@ fn not_covered(system: &System, junction: &Junction<'_>, outline: &Outline) -> R
         }
     });
     let (rule, slots) = (&system.rules[junction.rule], slots.collect::<Vec<_>>().join(", "));
-    let waiter = if outline.waits { " and somebody who waits" } else { "" };
+    let waiter = if outline.waits { " and a starving component" } else { "" };
     let limit =
         format!("{}({slots}) with activity {}{waiter}", system.predicates[rule.head].name, outline.activity);
     Rejection::LimitNotCovered { rule: rule.label.clone(), limit }

@@ -138,7 +138,10 @@ impl<'a> Grammar<'a> {
         let mut given = order.to_vec();
         given.sort_unstable();
         if given.is_empty() || !(0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed).eq(given) {
-            return Err(malformed("cuts", format!("each part of rule {} must be there once", rule.label)));
+            return Err(malformed(
+                "cuts",
+                format!("each part of rule {} must be listed exactly once", rule.label),
+            ));
         }
         let mut leaf = |variable: VariableId, atom: Option<&'a InstanceAtom>| {
             let name =

@@ -38,7 +38,7 @@ impl Graph {
         let moving = component.transitions.iter().filter(|one| one.from != one.to);
         let edges: BTreeSet<_> = moving.map(|one| [one.from, one.to]).collect();
         if component.states.len() > States::BITS as usize || edges.len() > Edges::BITS as usize {
-            let what = "live properties where a type has more than 64 states or 128 edges";
+            let what = "liveness properties where a component type has more than 64 states or 128 edges";
             return Err(Rejection::Unsupported { what });
         }
         let edges = edges.into_iter().map(|ends| ends.map(only)).collect();

@@ -63,7 +63,7 @@ impl Reader<'_> {
         let given = match (given, form.is_possibility()) {
             (None, true) => return Ok(Fairness { otherwise: Strength::Strong, ..Fairness::default() }),
             (Some(given), false) => given,
-            _ => return Err(malformed("fairness", "`possible` has none, and all other properties have one")),
+            _ => return Err(malformed("fairness", "it must be absent for `possible` and present otherwise")),
         };
         let mut fairness = Fairness { otherwise: strength(given.otherwise), ..Fairness::default() };
         Section::Main.read_each(
@@ -115,7 +115,10 @@ impl Reader<'_> {
         }
         let numbers = Section::Main.read_each("sets", &certificate.sets, |set| {
             let symbol = *grammar.named.get(&set.at).ok_or("the cuts have no such symbol")?;
-            require(set.slots.len() == grammar.contexts[symbol].len(), "its symbol has other slots")?;
+            require(
+                set.slots.len() == grammar.contexts[symbol].len(),
+                "the number of slots does not match its symbol",
+            )?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
         })?;
         // A leaf has the sets of its bare component, as far as they show.
@@ -141,7 +144,7 @@ impl Reader<'_> {
         if kind.is_none() && given.kind != RANK {
             return Err(format!("no kind of invariant is called `{}`", given.kind));
         }
-        require(kind.is_none() || !given.slots.contains(&None), "an invariant has a part at each slot")?;
+        require(kind.is_none() || !given.slots.contains(&None), "an invariant needs a part at each slot")?;
         let initial = i64::try_from(given.initial).unwrap_or(i64::MAX);
         require(
             kind.map_or(initial == 0, |kind| kind.is_initial(initial)),
@@ -168,15 +171,17 @@ impl Reader<'_> {
     }
 
     fn outline(&self, given: &data::Configuration, contexts: &[Context]) -> Result<Outline, String> {
-        require(given.places.len() == contexts.len(), "its predicate has other parameters")?;
+        require(given.places.len() == contexts.len(), "the number of places does not match its predicate")?;
         let slots = given.places.iter().zip(contexts).map(|(slot, context)| self.slot(slot, context));
         let slots: Vec<Slot> = slots.collect::<Result<_, _>>()?;
         let tuple = |given: &Vec<(usize, String)>| -> Result<Tuple, String> {
             let is_tuple = given.len() >= 2 && given.is_sorted_by(|a, b| a.0 < b.0);
-            require(is_tuple, "a tuple has two or more parameters, ascending")?;
+            require(is_tuple, "a tuple needs two or more parameters, in ascending order")?;
             let place = |(at, name): &(usize, String)| {
-                let slot =
-                    slots.get(*at).filter(|slot| slot.is_moving()).ok_or("all in a tuple must move")?;
+                let slot = slots
+                    .get(*at)
+                    .filter(|slot| slot.is_moving())
+                    .ok_or("every component in a tuple must move")?;
                 Ok((*at, self.state(slot.component, name)?))
             };
             given.iter().map(place).collect()
@@ -199,12 +204,12 @@ impl Reader<'_> {
         };
         require(
             (motion == Motion::Closed) == context.is_closed(),
-            "just those are closed that no context uses",
+            "a slot must be closed exactly if no context uses it",
         )?;
         let mut touched = 0;
         for (from, to) in &given.touched {
             let edge = self.graphs[component].edge(state(from)?, state(to)?);
-            require(edge != 0, "what is touched is no edge of the component type")?;
+            require(edge != 0, "`touched` lists an edge that the component type lacks")?;
             touched |= edge;
         }
         let (visited, avoided, ahead) =
@@ -212,7 +217,7 @@ impl Reader<'_> {
         let slot = Slot { component, motion, visited, avoided, touched, ahead };
         require(
             slot.is_moving() || slot == Slot::bare(component, motion),
-            "only who moves has states and edges",
+            "only a moving component can have states and edges",
         )?;
         Ok(slot)
     }
@@ -225,6 +230,6 @@ fn claim(given: Claim, sets: &Sets, own: impl Fn(usize) -> Option<u32>) -> Resul
     match (given, sets.get(number).kind) {
         (Claim::Marked { marked, .. }, Some(kind)) if kind.is_marked(marked) => Ok((number, marked)),
         (Claim::Falls { strict, .. }, None) => Ok((number, strict.into())),
-        _ => Err(format!("that cannot be claimed of set {set}")),
+        _ => Err(format!("the claim is not valid for set {set}")),
     }
 }

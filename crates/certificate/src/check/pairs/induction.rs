@@ -60,8 +60,10 @@ pub(super) fn check(
             if alike(interaction, &rule.interactions[first])
                 && let Some(index) = case.made_by(interaction, &gone.collect::<Vec<_>>(), meter)?
             {
-                let problem =
-                    format!("interaction {position} of {} leads there, and no view excludes it", rule.label);
+                let problem = format!(
+                    "interaction {position} of {} can reach it, and no view excludes that step",
+                    rule.label
+                );
                 return Err(Rejection::View { index, problem });
             }
         }
@@ -130,7 +132,7 @@ impl Case<'_> {
             let initial =
                 group.iter().filter(|(states, _)| tuple.iter().zip(states.iter().flatten()).all(starts));
             if let Some(index) = initial.map(|(_, index)| *index).min() {
-                return reject(index, "the components may start there");
+                return reject(index, "it can occur in an initial state");
             }
         }
         for (at, mover) in listed.iter().enumerate() {
@@ -138,7 +140,7 @@ impl Case<'_> {
             let internal = self.system.types[mover.standing.class.2].internal_transitions();
             moves[at] = internal.map(|(_, transition)| (transition.from, transition.to)).collect();
             if let Some(index) = self.made(&moves, None, |_| false, meter)? {
-                return reject(index, "an internal transition leads there, and no view excludes it");
+                return reject(index, "an internal transition can reach it, and no view excludes that step");
             }
         }
         Ok(())

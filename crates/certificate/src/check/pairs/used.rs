@@ -82,7 +82,7 @@ impl Used {
             Some((0, self.pieces.find(&View { relation: *relation, places })?))
         };
         let numbers: Option<_> = listed.iter().map(number).collect();
-        numbers.ok_or_else(|| "it has seen what is no piece of a used view".to_owned())
+        numbers.ok_or_else(|| "`seen` lists a piece that belongs to no used view".to_owned())
     }
 
     /// What a node of `head` has whose atoms have `seen`; `None` if that is a whole view.

@@ -30,13 +30,15 @@ impl QuantifiedInteractions<'_> {
                     == (is_pending, listed.of, &listed.named, &listed.terms)
             };
             let position = keys.iter().zip(&self.names[predicate]).position(is_it);
-            let position =
-                position.ok_or_else(|| format!("no collective has `{}` here", listed.terms.join(", ")))?;
+            let position = position
+                .ok_or_else(|| format!("no quantified interaction has `{}` here", listed.terms.join(", ")))?;
             let bits = keys[position].terms.iter().map(|(term, _)| term.bit).sum();
             for numbers in &listed.values {
                 let value = value(scale, bits, numbers).filter(|value| !summary[position].contains(value));
                 summary[position]
-                    .push(value.ok_or_else(|| format!("{numbers:?} is no value here, or is given twice"))?);
+                    .push(value.ok_or_else(|| {
+                        format!("{numbers:?} is not a valid value here, or is given twice")
+                    })?);
             }
         }
         Ok(summary)

@@ -51,7 +51,7 @@ impl Automaton {
             (data::Term::Open { x, y, ties }, Subformula::Literal(atom, _)) => {
                 let predicate = &system.predicates[predicate];
                 let open = open(atom, predicate, [*x, *y], ties).ok_or_else(|| {
-                    format!("term {position} is nothing that `{}` can show of its literal", predicate.name)
+                    format!("term {position} is not a possible term of its literal in `{}`", predicate.name)
                 })?;
                 self.literal(of, Known::Open(open))
             }
@@ -68,7 +68,7 @@ impl Automaton {
                 let here = here.iter().map(|term| read((term, scope))).collect::<Result<_, _>>()?;
                 self.compound(of, parts, here)
             }
-            _ => return Err(format!("term {position} has another shape than the formula")),
+            _ => return Err(format!("term {position} does not match the shape of the formula")),
         };
         self.listed.insert(listed, term);
         Ok(term)
