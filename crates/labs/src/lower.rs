@@ -65,8 +65,8 @@ impl Work {
         }
         self.0 = self.0.saturating_add(work);
         if self.is_spent() {
-            let message = "the system is too large once it is expanded for every kind and agent";
-            let help = "use fewer kinds or agents, or write long lists of values as ranges";
+            let message = "the system is too large after expansion for every agent type and agent";
+            let help = "use fewer agent types or agents, or write long lists of values as ranges";
             diagnostics.push(
                 Diagnostic::new(&codes::TOO_LARGE, message, span, "the limit is reached here").help(help),
             );
@@ -154,8 +154,8 @@ fn links(file: &ast::File, system: &System, diagnostics: &mut Vec<Diagnostic>) -
         let (id, _) =
             system.stigmergies.enumerate().find(|(_, stigmergy)| stigmergy.name == section.name.text)?;
         let Some(link) = &section.link else {
-            let message = format!("the stigmergy `{}` has no link", section.name.text);
-            let help = "say who hears whom: `link = true` is everybody";
+            let message = format!("stigmergy `{}` has no link predicate", section.name.text);
+            let help = "specify which agents can communicate; `link = true` links all agents";
             diagnostics.push(Diagnostic::new(&codes::NO_LINK, message, section.name.span, "").help(help));
             return None;
         };

@@ -26,10 +26,10 @@ impl Fault {
 impl std::fmt::Display for Fault {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Fault::Overflow => "a number leaves its range",
-            Fault::ZeroDivisor => "a divisor is 0",
-            Fault::Index => "an index is outside of its array",
-            Fault::NoAgent => "there is no agent of this number",
+            Fault::Overflow => "integer overflow",
+            Fault::ZeroDivisor => "division by zero",
+            Fault::Index => "array index out of range",
+            Fault::NoAgent => "invalid agent ID",
         })
     }
 }
@@ -161,7 +161,7 @@ mod tests {
 
     #[test]
     fn integers_overflow_or_wrap_around() {
-        let bytes = Width::new(8).expect("there is that");
+        let bytes = Width::new(8).expect("8 is a valid width");
         assert_eq!((bytes.fit(127), bytes.fit(128)), (Ok(127), Err(Fault::Overflow)));
         assert_eq!((bytes.wrapping().fit(128), bytes.wrapping().fit(-129)), (Ok(-128), Ok(127)));
     }

@@ -30,8 +30,8 @@ impl Vocabulary for Labs {
         too_many: &codes::TOO_MANY,
     };
     const FOREIGN: &'static [(&'static str, &'static str)] = &[
-        ("<>", "unequal is written `!=`"),
-        ("/=", "unequal is written `!=`"),
+        ("<>", "inequality is written `!=`"),
+        ("/=", "inequality is written `!=`"),
         ("=<", "write `<=`"),
         ("+=", "write `x <- x + 1`"),
         ("-=", "write `x <- x - 1`"),
@@ -55,9 +55,9 @@ impl Vocabulary for Labs {
             '√' => "the process that does nothing is written `Skip`",
             '∥' | '‖' => "parallel composition is written `||`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
-            '.' => "a range is written `0..5`; there are whole numbers only",
+            '.' => "a range is written `0..5`; only integers are supported",
             '?' => "write `if … then … else …`",
-            '^' => "powers are written as products",
+            '^' => "write a power as a product",
             _ => return None,
         })
     }

@@ -42,10 +42,9 @@ impl Constraint {
         let of_state = match within("", "").map(|spec| spec.map(|spec| spec.formula)) {
             Ok(Some(Formula::Atom(Proposition::State(term)))) => return Ok(Constraint::State(term)),
             Ok(_) => {
-                return Err(
-                    "give a condition on a state or a message, without temporal operators or `<< >>`"
-                        .to_owned(),
-                );
+                return Err("expected a condition on a state or a message, without temporal \
+                     operators or `<< >>`"
+                    .to_owned());
             }
             Err(wrong) => wrong,
         };

@@ -42,7 +42,7 @@ impl Translation {
 
 /// Returns a warning if the published engine does not treat `fault` as a runtime error.
 pub fn fault_warning(fault: &Fault) -> Option<Diagnostic> {
-    let message = "the published engine disables this command where a value is out of range";
+    let message = "the published engine disables this command when a value is out of range";
     let warning = Diagnostic::new(&OTHER_SEMANTICS, message, fault.span, fault.message.clone());
     fault
         .is_out_of_range

@@ -26,7 +26,7 @@ pub fn rejected(file: &File) -> Vec<Diagnostic> {
         let mut found = Found::new();
         formula(expr, &mut found);
         let (&(span, what), others) = found.split_first()?;
-        let message = format!("the published tool would refuse SPEC {number}");
+        let message = format!("the published tool would reject SPEC {number}");
         let warning = Diagnostic::new(&TOOL_REJECTS, message, span, what);
         Some(others.iter().fold(warning, |warning, (span, what)| warning.label(*span, *what)))
     });
@@ -37,11 +37,13 @@ pub fn rejected(file: &File) -> Vec<Diagnostic> {
 fn formula(expr: &Expr, found: &mut Found) {
     match &expr.kind {
         ExprKind::Quantified { variable, .. } => {
-            found.push((variable.span, "it has quantifiers only in front"))
+            found.push((variable.span, "it supports only leading quantifiers"))
         }
-        ExprKind::Name(name) if name == "PROGRESS" => found.push((expr.span, "it has no `PROGRESS`")),
+        ExprKind::Name(name) if name == "PROGRESS" => {
+            found.push((expr.span, "it does not support `PROGRESS`"))
+        }
         ExprKind::Chain(_, rest) if rest.iter().any(|(operator, _)| *operator == Operator::Iff) => {
-            found.push((expr.span, "it has no `<->` in properties"));
+            found.push((expr.span, "it does not support `<->` in properties"));
         }
         ExprKind::Observed { observation: observed, body, .. } => {
             observation(observed, found);
@@ -63,9 +65,9 @@ fn observation(expr: &Expr, found: &mut Found) {
         }
         ExprKind::Chain(first, _) if is_known(first) => return,
         _ if is_known(expr) => return,
-        ExprKind::Parenthesized(_) => "it has no parentheses in observations",
-        ExprKind::Not(_) => "it has no `!` in observations",
-        _ => "it can't observe this",
+        ExprKind::Parenthesized(_) => "it does not support parentheses in observations",
+        ExprKind::Not(_) => "it does not support `!` in observations",
+        _ => "it does not support this observation",
     };
     found.push((expr.span, what));
 }

@@ -45,8 +45,8 @@ impl Vocabulary for Rcheck {
         too_many: &codes::TOO_MANY,
     };
     const FOREIGN: &'static [(&'static str, &'static str)] = &[
-        ("<>", "unequal is written `!=`; `eventually` is written `F`"),
-        ("/=", "unequal is written `!=`"),
+        ("<>", "inequality is written `!=`, and `eventually` is written `F`"),
+        ("/=", "inequality is written `!=`"),
         ("=<", "write `<=`"),
         ("=>", "an implication is written `->`"),
     ];
@@ -64,13 +64,13 @@ impl Vocabulary for Rcheck {
             '←' => "write `<-`",
             '∀' => "write `forall`",
             '∃' => "write `exists`",
-            '⟨' | '〈' => "write `<<`, and `>>` behind it",
+            '⟨' | '〈' => "write an observation as `<<O>>`",
             '□' => "write `G`",
             '◇' | '♢' => "write `F`",
             '○' => "write `X`",
             '∥' | '‖' => "instances are separated by `||`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
-            '%' => "there is no remainder: `+`, `-`, `*` and `/` are what there is",
+            '%' => "there is no remainder operator; only `+`, `-`, `*` and `/` are supported",
             _ => return None,
         })
     }

@@ -71,7 +71,13 @@ impl Goal<'_> {
 /// The invariant `always true`. Only a runtime error prevents its proof.
 pub fn always_true() -> Property {
     let span = Span::default();
-    Property { name: String::new(), modality: Modality::Always, formula: Expr::Number(1), span, demand: span }
+    Property {
+        name: String::new(),
+        modality: Modality::Always,
+        formula: Expr::Number(1),
+        span,
+        body_span: span,
+    }
 }
 
 /// The results of [`decide`].

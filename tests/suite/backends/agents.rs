@@ -182,7 +182,7 @@ fn faults_are_found() {
         let tool = Tool::complete(backend);
         let replies = tool.ask(&system, &system.properties, Rules::default(), None);
         let Some(found) = replies.fault.violation() else { panic!("{replies:?}") };
-        assert_eq!(found.fault.to_string(), "an index is outside of its array");
+        assert_eq!(found.fault.to_string(), "array index out of range");
         assert!(matches!(replies.properties[0].status, Ok(Status::Unknown(_))));
     }
 }

@@ -19,13 +19,14 @@ pub(super) fn constant(
 ) -> Result<i64, Box<Diagnostic>> {
     let value = |expr: &Expr| constant(expr, parameters, id);
     let error = |message: &str, label| Diagnostic::new(&codes::NOT_CONSTANT, message, expr.span, label);
-    let fault = |fault| error(&format!("this constant has no value: {fault}"), "");
+    let fault = |fault| error(&format!("cannot evaluate this constant: {fault}"), "");
     Ok(match &expr.kind {
         ExprKind::Number(number) => *number,
         ExprKind::Truth(truth) => i64::from(*truth),
         ExprKind::Extern(name) => parameter(name, expr, parameters)?,
         ExprKind::Id(None) => id.and_then(|id| i64::try_from(id).ok()).ok_or_else(|| {
-            error("`id` has no value here", "").help("only variables of agents can start with `id`")
+            error("`id` is not available here", "")
+                .help("only the initial values of an agent's variables can use `id`")
         })?,
         ExprKind::Parenthesized(inner) => value(inner)?,
         ExprKind::Negative(inner) => value(inner)?.checked_neg().ok_or_else(|| fault(Fault::Overflow))?,
@@ -43,8 +44,10 @@ pub(super) fn constant(
             if value(condition)? != 0 { value(then)? } else { value(otherwise)? }
         }
         _ => {
-            let error = error("a constant is needed here", "its value may differ from state to state");
-            return Err(error.help("constants are made of numbers, parameters (`_n`) and operators").into());
+            let error = error("expected a constant expression", "this value can change at run time");
+            return Err(error
+                .help("a constant consists of numbers, parameters such as `_n`, and operators")
+                .into());
         }
     })
 }
@@ -69,7 +72,7 @@ pub(super) fn parameter(
         Box::new(if listed {
             diagnostic
         } else {
-            diagnostic.help(format!("parameters are listed in the section `system`: `extern = {name}`"))
+            diagnostic.help(format!("declare the parameter in the `system` section: `extern = {name}`"))
         })
     })
 }

@@ -94,7 +94,7 @@ impl<'a> Resolver<'a> {
             ExprKind::Binary(operator, left, right) => Expr::Binary(*operator, self.pair(left, right)),
             ExprKind::AnyOf(low, high) => {
                 if !self.is_process() {
-                    return self.misplaced(expr.span, "a choice of a value", "only processes choose");
+                    return self.misplaced(expr.span, "a nondeterministic value", "use it only in a process");
                 }
                 Expr::AnyOf(self.pair(low, high))
             }
@@ -113,15 +113,13 @@ impl<'a> Resolver<'a> {
                 self.bound.pop();
                 Expr::Count { kind, body }
             }
-            ExprKind::Temporal(_) => {
-                self.misplaced(expr.span, "a temporal formula", "it stands behind `ltl`")
-            }
+            ExprKind::Temporal(_) => self.misplaced(expr.span, "a temporal formula", "write it after `ltl`"),
             ExprKind::Parenthesized(inner) => self.expr(inner),
         }
     }
 
     fn misplaced(&mut self, span: Span, what: &str, help: &str) -> Expr {
-        let message = format!("{what} can't stand here");
+        let message = format!("{what} is not allowed here");
         self.report(Diagnostic::new(&codes::MISPLACED, message, span, "").help(help))
     }
 
@@ -148,14 +146,14 @@ impl<'a> Resolver<'a> {
     pub(super) fn kind(&mut self, name: &Ident) -> Option<KindId> {
         let Some((id, kind)) = self.system.kinds.enumerate().find(|(_, kind)| kind.name == name.text) else {
             let known = self.system.kinds.iter().map(|kind| kind.name.as_str());
-            self.diagnostics.push(unknown(&codes::UNKNOWN_KIND, "kind", name, known));
+            self.diagnostics.push(unknown(&codes::UNKNOWN_KIND, "agent type", name, known));
             return None;
         };
         if kind.agents.is_empty() {
-            let message = format!("there are no agents of kind `{}`", name.text);
+            let message = format!("there are no agents of type `{}`", name.text);
             self.diagnostics.push(
                 Diagnostic::new(&codes::EMPTY_KIND, message, name.span, "")
-                    .help("what is for all of them is true, what is for some of them is false"),
+                    .help("`forall` over this type is always true, and `exists` is always false"),
             );
         }
         Some(id)
@@ -171,11 +169,11 @@ impl<'a> Resolver<'a> {
             (None, Setting::Process(_)) => Expr::Id(AgentRef::First),
             (None, setting) => {
                 let help = match setting {
-                    Setting::Formula => "write `id of x`, where x is bound by a quantifier",
+                    Setting::Formula => "write `id of x`, where `x` is bound by a quantifier",
                     _ => "write `id of 1` or `id of 2`",
                 };
                 self.report(
-                    Diagnostic::new(&codes::MISSING_OF, "whose `id` is not written", span, "").help(help),
+                    Diagnostic::new(&codes::MISSING_OF, "missing `of` after `id`", span, "").help(help),
                 )
             }
         }
@@ -196,13 +194,13 @@ impl<'a> Resolver<'a> {
             },
             ast::AgentRef::Agent(expr) => {
                 if self.is_process() && matches!(expr.kind, ExprKind::Binary(..)) {
-                    let message = "`of` takes everything to its right";
+                    let message = "`of` applies to the whole expression on its right";
                     self.diagnostics.push(
                         Diagnostic::new(
                             &codes::WIDE_OF,
                             message,
                             span,
-                            "all of this is the number of an agent",
+                            "everything after `of` is the agent's ID",
                         )
                         .help("put parentheses around the variable and its agent: `(x of p[0]) + 1`"),
                     );
@@ -294,18 +292,18 @@ impl<'a> Resolver<'a> {
             .iter()
             .find(|tuple| tuple.variables.iter().any(|id| self.system.names[*id].text == name.text));
         let Some(tuple) = stigmergy else {
-            let message = format!("`{}` is no variable of `{}`", name.text, kind.name);
+            let message = format!("`{}` is not a variable of `{}`", name.text, kind.name);
             let has = |other: KindId| {
                 self.system.names.iter().any(|entry| entry.text == name.text && entry.places[other].is_some())
             };
             let owner = self.system.kinds.enumerate().find(|(id, _)| has(*id));
-            let owner = owner.map_or("another kind", |(_, kind)| kind.name.as_str());
+            let owner = owner.map_or("another agent type", |(_, kind)| kind.name.as_str());
             return Diagnostic::new(&codes::UNKNOWN_VARIABLE, message, name.span, "")
-                .help(format!("it is one of `{owner}`: write whose, as in `{} of p[0]`", name.text));
+                .help(format!("it belongs to `{owner}`; name the agent, as in `{} of p[0]`", name.text));
         };
         let stigmergy = &self.system.stigmergies[tuple.stigmergy].name;
         let help =
-            format!("it is a variable of `{stigmergy}`: list that in the agent, `stigmergies = {stigmergy}`");
+            format!("the variable belongs to `{stigmergy}`; add `stigmergies = {stigmergy}` to the agent");
         let message = format!("`{}` has no copy of `{}`", kind.name, name.text);
         let omission = format!("`{}` does not list `{stigmergy}`", kind.name);
         Diagnostic::new(&codes::UNLISTED_STIGMERGY, message, name.span, omission).help(help)
@@ -313,9 +311,9 @@ impl<'a> Resolver<'a> {
 
     fn unknown_variable(&self, kind: KindId, name: &Ident) -> Diagnostic {
         if self.later.contains(&name.text) {
-            let message = format!("`{}` is read before it is set", name.text);
+            let message = format!("`{}` is read before it is assigned", name.text);
             return Diagnostic::new(&codes::UNSET_LOCAL, message, name.span, "")
-                .help("a local has a value from the statement on that sets it to the end of the block");
+                .help("a local is in scope from its first assignment to the end of the block");
         }
         let own = self.system.kinds[kind].variables.iter().map(|variable| variable.name.as_str());
         let environment = self.system.environment.iter().map(|variable| variable.name.as_str());
@@ -332,7 +330,7 @@ impl<'a> Resolver<'a> {
                 Setting::Formula => self.bound.last().map_or("x", |(name, _)| name.as_str()).to_owned(),
                 _ => "1".to_owned(),
             };
-            let message = format!("whose `{}` is not written", name.text);
+            let message = format!("missing `of` after `{}`", name.text);
             return self.report(
                 Diagnostic::new(&codes::MISSING_OF, message, name.span, "")
                     .help(format!("write `{} of {owner}`", name.text)),
@@ -352,7 +350,7 @@ impl<'a> Resolver<'a> {
                 let message = format!("`{}` belongs to the environment, not to an agent", name.text);
                 return self.report(
                     Diagnostic::new(&codes::UNKNOWN_VARIABLE, message, span, "")
-                        .help(format!("write `{}` alone", name.text)),
+                        .help(format!("write `{}` without `of`", name.text)),
                 );
             }
             let all = self.system.names.iter().map(|entry| entry.text.as_str());
@@ -368,13 +366,14 @@ impl<'a> Resolver<'a> {
         let lacking = kinds.iter().find(|kind| known.places[**kind].is_none());
         if let Some(kind) = lacking.copied() {
             let kind = &self.system.kinds[kind].name;
-            let message = format!("agents of kind `{kind}` have no `{}`", name.text);
+            let message = format!("agents of type `{kind}` have no variable `{}`", name.text);
             if !matches!(self.setting, Setting::Link(_)) {
-                let help = "what `of` speaks of must have the variable";
+                let help = "the agent after `of` must have this variable";
                 return self.report(Diagnostic::new(&codes::UNKNOWN_VARIABLE, message, span, "").help(help));
             }
             let lacking = Diagnostic::new(&codes::LACKING_LINK, message, span, "").help(
-                "what is undefined is not true: as far as this matters, they neither hear nor are heard",
+                "the value is undefined, so these agents are not linked if the \
+                 predicate depends on it",
             );
             if !self.diagnostics.iter().any(|other| other.message == lacking.message) {
                 self.diagnostics.push(lacking);
@@ -416,9 +415,9 @@ impl<'a> Resolver<'a> {
             return;
         }
         let message = match wanted {
-            0 => format!("`{}` is no array", name.text),
-            1 => format!("`{}` is an array: it needs one index", name.text),
-            _ => format!("`{}` is an array of {wanted} dimensions, with {} here", name.text, indices.len()),
+            0 => format!("`{}` is not an array", name.text),
+            1 => format!("array `{}` needs exactly one index", name.text),
+            _ => format!("array `{}` needs {wanted} indices, found {}", name.text, indices.len()),
         };
         let span = indices.last().map_or(name.span, |last| name.span.to(last.span));
         self.diagnostics.push(Diagnostic::new(&codes::BAD_EXTENT, message, span, ""));

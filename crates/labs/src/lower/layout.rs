@@ -64,11 +64,11 @@ fn sections<'a>(file: &'a File, diagnostics: &mut Vec<Diagnostic>) -> Option<Sec
                 Some(first) => diagnostics.push(
                     Diagnostic::new(
                         &codes::DUPLICATE,
-                        "there are two sections `system`",
+                        "duplicate `system` section",
                         head(section.span),
-                        "again here",
+                        "repeated here",
                     )
-                    .label(head(first.span), "first here"),
+                    .label(head(first.span), "first occurrence here"),
                 ),
             },
             Section::Stigmergy(section) => stigmergies.push(section),
@@ -76,14 +76,14 @@ fn sections<'a>(file: &'a File, diagnostics: &mut Vec<Diagnostic>) -> Option<Sec
             Section::Assume(_) | Section::Check(_) => {}
         }
     }
-    duplicates("the stigmergy", stigmergies.iter().map(|section| &section.name), diagnostics);
-    duplicates("the kind", agents.iter().map(|section| &section.name), diagnostics);
+    duplicates("stigmergy", stigmergies.iter().map(|section| &section.name), diagnostics);
+    duplicates("agent type", agents.iter().map(|section| &section.name), diagnostics);
     agents.sort_by(|first, other| first.name.text.cmp(&other.name.text));
     let Some(system) = system else {
-        let message = "there is no section `system`";
+        let message = "missing `system` section";
         diagnostics.push(
             Diagnostic::new(&codes::NO_AGENTS, message, Span::new(0, 0), "")
-                .help("it says which agents there are: `system { spawn = Kind: 3 }`"),
+                .help("add one that creates the agents: `system { spawn = Kind: 3 }`"),
         );
         return None;
     };
@@ -101,7 +101,7 @@ fn parameters(
     given: &Parameters,
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Vec<(String, i64)> {
-    duplicates("the parameter", &section.externs, diagnostics);
+    duplicates("parameter", &section.externs, diagnostics);
     let mut values: Vec<(String, i64)> = Vec::new();
     for name in &section.externs {
         let bare = name.text.strip_prefix('_').unwrap_or(&name.text);
@@ -110,11 +110,11 @@ fn parameters(
             None => diagnostics.push(
                 Diagnostic::new(
                     &codes::MISSING_PARAMETER,
-                    format!("the parameter `{}` has no value", name.text),
+                    format!("missing value for parameter `{}`", name.text),
                     name.span,
                     "",
                 )
-                .help(format!("give it one behind the file: `{bare}=3`")),
+                .help(format!("pass a value after the file name: `{bare}=3`")),
             ),
         }
     }
@@ -147,10 +147,10 @@ impl Layout<'_> {
         let extents = variable.extents.iter().map(|expr| {
             let extent = self.constant(expr, None)?;
             if !(1..=MAX_ELEMENTS).contains(&extent) {
-                let message = format!("an array of {extent} elements");
+                let message = format!("invalid array size {extent}");
                 self.diagnostics.push(
                     Diagnostic::new(&codes::BAD_EXTENT, message, expr.span, "")
-                        .help(format!("arrays have 1 to {MAX_ELEMENTS} elements")),
+                        .help(format!("the size must be between 1 and {MAX_ELEMENTS}")),
                 );
                 return None;
             }
@@ -162,7 +162,7 @@ impl Layout<'_> {
 
     fn environment(&mut self, section: &SystemSection) {
         duplicates(
-            "the variable",
+            "variable",
             section.environment.iter().map(|declaration| &declaration.variable.name),
             self.diagnostics,
         );
@@ -177,7 +177,7 @@ impl Layout<'_> {
 
     fn stigmergies(&mut self, sections: &[&StigmergySection]) {
         let all = sections.iter().flat_map(|section| &section.tuples).flat_map(|tuple| &tuple.variables);
-        duplicates("the variable", all.map(|variable| &variable.name), self.diagnostics);
+        duplicates("variable", all.map(|variable| &variable.name), self.diagnostics);
         for section in sections {
             let stigmergy = self
                 .system
@@ -186,12 +186,13 @@ impl Layout<'_> {
             for tuple in &section.tuples {
                 if tuple.variables.len() != tuple.initials.len() {
                     let (variables, values) = (tuple.variables.len(), tuple.initials.len());
-                    let message = format!("{variables} variables and {values} initial values");
+                    let message =
+                        format!("wrong number of initial values: expected {variables}, found {values}");
                     let span = tuple.variables.first().map_or(section.span, |variable| variable.name.span);
                     let last = tuple.variables.last().map_or(span, |variable| variable.name.span);
                     self.diagnostics.push(
                         Diagnostic::new(&codes::WRONG_NUMBER, message, span.to(last), "")
-                            .help("a tuple has one initial value for each variable: `a, b: 0, 0`"),
+                            .help("give one initial value for each variable of the tuple: `a, b: 0, 0`"),
                     );
                 }
                 let variables =
@@ -244,15 +245,20 @@ impl Layout<'_> {
         let (agents, cells) = (self.system.agents.len(), cell);
         if agents == 0 && !self.diagnostics.iter().any(Diagnostic::is_error) {
             self.diagnostics.push(
-                Diagnostic::new(&codes::NO_AGENTS, "there are no agents", head(sections.system.span), "")
-                    .help("`spawn` says how many there are of each kind: `spawn = Kind: 3`"),
+                Diagnostic::new(
+                    &codes::NO_AGENTS,
+                    "the system has no agents",
+                    head(sections.system.span),
+                    "",
+                )
+                .help("create agents with `spawn = Kind: 3`"),
             );
         }
         if cells > MAX_CELLS {
-            let message = format!("{agents} agents with {cells} values in all are too many");
+            let message = format!("the system is too large: {agents} agents with {cells} values in total");
             self.diagnostics.push(
                 Diagnostic::new(&codes::TOO_LARGE, message, head(sections.system.span), "")
-                    .help(format!("at most {MAX_CELLS} values can be laid out")),
+                    .help(format!("the limit is {MAX_CELLS} values")),
             );
             return None;
         }
@@ -262,7 +268,7 @@ impl Layout<'_> {
     /// Evaluates the number of agents of each type.
     fn counts<'a>(&mut self, sections: &Sections<'a>) -> BTreeMap<&'a str, usize> {
         duplicates(
-            "the number of agents of",
+            "the number of agents of type",
             sections.system.spawn.iter().map(|spawn| &spawn.kind),
             self.diagnostics,
         );
@@ -271,7 +277,7 @@ impl Layout<'_> {
         for spawn in &sections.system.spawn {
             if !sections.agents.iter().any(|agent| agent.name.text == spawn.kind.text) {
                 let known = sections.agents.iter().map(|agent| agent.name.text.as_str());
-                self.diagnostics.push(unknown(&codes::UNKNOWN_KIND, "kind", &spawn.kind, known));
+                self.diagnostics.push(unknown(&codes::UNKNOWN_KIND, "agent type", &spawn.kind, known));
                 continue;
             }
             let Some(count) = self.constant(&spawn.count, None) else { continue };
@@ -284,11 +290,13 @@ impl Layout<'_> {
                 None => self.diagnostics.push(
                     Diagnostic::new(
                         &codes::TOO_LARGE,
-                        format!("{count} agents of kind `{}`", spawn.kind.text),
+                        format!("cannot create {count} agents of type `{}`", spawn.kind.text),
                         spawn.count.span,
                         "",
                     )
-                    .help(format!("a system has up to {MAX_AGENTS} agents, of each kind 0 or more")),
+                    .help(format!(
+                        "the number must not be negative, and the total must not exceed {MAX_AGENTS}"
+                    )),
                 ),
             }
         }
@@ -297,7 +305,7 @@ impl Layout<'_> {
 
     /// Resolves the stigmergies that an agent type lists.
     fn listed(&mut self, section: &AgentSection, sections: &Sections) -> Vec<StigmergyId> {
-        duplicates("the stigmergy", &section.stigmergies, self.diagnostics);
+        duplicates("stigmergy", &section.stigmergies, self.diagnostics);
         let mut listed = Vec::new();
         for name in &section.stigmergies {
             match self.system.stigmergies.enumerate().find(|(_, stigmergy)| stigmergy.name == name.text) {
@@ -320,7 +328,7 @@ impl Layout<'_> {
         }
         let environment = sections.system.environment.iter().map(|declaration| &declaration.variable.name);
         let own = all.iter().map(|(variable, _)| &variable.name);
-        duplicates("the variable", environment.chain(own), self.diagnostics);
+        duplicates("variable", environment.chain(own), self.diagnostics);
         let mut offset: usize = 0;
         for (variable, tuple) in all {
             let extents = self.extents(variable);
@@ -407,7 +415,7 @@ impl Layout<'_> {
                         return Some(Initial::Range(low, high));
                     }
                     let message =
-                        format!("there is no number from {low} to {high}, the upper end not among them");
+                        format!("the range `{low}..{high}` is empty, because it excludes its upper bound");
                     self.diagnostics.push(Diagnostic::new(&codes::NO_INITIAL_VALUE, message, span, ""));
                     None
                 })

@@ -25,10 +25,14 @@ pub(super) fn unknown<'n>(
     listed.sort_unstable();
     listed.dedup();
     match listed.len() {
-        0 => diagnostic.help(format!("there is no {what} here")),
+        0 => diagnostic.help(format!("no {what} is in scope")),
         count @ 1..=MAX_LISTED => {
             let list = listed.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ");
-            diagnostic.help(if count == 1 { format!("there is {list}") } else { format!("there are {list}") })
+            diagnostic.help(if count == 1 {
+                format!("the only one in scope is {list}")
+            } else {
+                format!("expected one of {list}")
+            })
         }
         _ => diagnostic,
     }
@@ -47,7 +51,7 @@ pub(super) fn duplicates<'n>(
             continue;
         };
         let message = format!("{what} `{}` is defined twice", name.text);
-        let diagnostic = Diagnostic::new(&codes::DUPLICATE, message, name.span, "again here");
-        diagnostics.push(diagnostic.label(first.span, "first here"));
+        let diagnostic = Diagnostic::new(&codes::DUPLICATE, message, name.span, "repeated here");
+        diagnostics.push(diagnostic.label(first.span, "first occurrence here"));
     }
 }

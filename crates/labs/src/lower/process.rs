@@ -51,7 +51,7 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
         match section {
             Section::System(section) => {
                 duplicates(
-                    "the process",
+                    "process",
                     section.definitions.iter().map(|definition| &definition.name),
                     diagnostics,
                 );
@@ -59,7 +59,7 @@ pub(super) fn behaviors(file: &File, system: &System, diagnostics: &mut Vec<Diag
             }
             Section::Agent(section) => {
                 duplicates(
-                    "the process",
+                    "process",
                     section.definitions.iter().map(|definition| &definition.name),
                     diagnostics,
                 );
@@ -130,10 +130,10 @@ struct Lowering<'a> {
 impl<'a> Lowering<'a> {
     fn kind(&mut self, name: &Ident) {
         if !self.own.iter().any(|definition| definition.name.text == BEHAVIOR) {
-            let message = format!("the kind `{}` has no process `{BEHAVIOR}`", name.text);
+            let message = format!("agent type `{}` has no `{BEHAVIOR}` process", name.text);
             self.diagnostics.push(
                 Diagnostic::new(&codes::NO_BEHAVIOR, message, name.span, "")
-                    .help(format!("it says what its agents do: `{BEHAVIOR} = …`")),
+                    .help(format!("define the process that its agents start with: `{BEHAVIOR} = …`")),
             );
         }
         // Lower every definition of the agent type, so that errors in unused ones are reported too.
@@ -207,15 +207,18 @@ impl<'a> Lowering<'a> {
     /// Warns if a guard covers a whole choice or parallel composition, which the author may not intend.
     fn warn_about_wide_guard(&mut self, span: Span, body: &ast::Process) {
         let message = match &body.kind {
-            ProcessKind::Choice(_) => {
-                "the guard is in front of all alternatives of `++`, not of the first alone"
-            }
-            ProcessKind::Parallel(_) => "the guard is in front of both sides of `||`, not of the first alone",
+            ProcessKind::Choice(_) => "this guard applies to all alternatives of `++`, not just the first",
+            ProcessKind::Parallel(_) => "this guard applies to all operands of `||`, not just the first",
             _ => return,
         };
         self.diagnostics.push(
-            Diagnostic::new(&codes::SWALLOWED, message, span, "an arrow takes everything to its right")
-                .help("put parentheses around the guard and what it guards"),
+            Diagnostic::new(
+                &codes::SWALLOWED,
+                message,
+                span,
+                "a guard extends as far to the right as possible",
+            )
+            .help("put parentheses around the guard and its process: `(g -> P)`"),
         );
     }
 
@@ -276,10 +279,11 @@ impl ActionLowering<'_> {
     fn assignment(&mut self, assignment: &Assignment) -> Option<Statement> {
         let Assignment { targets, values, arrow, span, .. } = assignment;
         if targets.len() != values.len() {
-            let message = format!("{} variables and {} values", targets.len(), values.len());
+            let message =
+                format!("wrong number of values: expected {}, found {}", targets.len(), values.len());
             self.report(
                 Diagnostic::new(&codes::WRONG_NUMBER, message, *span, "")
-                    .help("an assignment has one value for each variable: `x, y <- 1, 2`"),
+                    .help("give one value for each variable: `x, y <- 1, 2`"),
             );
             return None;
         }
@@ -317,7 +321,7 @@ impl ActionLowering<'_> {
             let is_local = self.resolver.locals.iter().any(|(local, _)| *local == name.text)
                 || self.resolver.later.contains(&name.text);
             if is_local {
-                self.report_arrow(assignment, name, Arrow::Local, "a local of the block");
+                self.report_arrow(assignment, name, Arrow::Local, "a local");
             } else {
                 // The lookup fails and reports the appropriate error.
                 self.resolver.own(self.kind, name);
@@ -326,10 +330,10 @@ impl ActionLowering<'_> {
         };
         if fits != assignment.arrow {
             let what = match fits {
-                Arrow::Environment => "a variable of the environment",
-                Arrow::Stigmergy => "a variable of a stigmergy",
+                Arrow::Environment => "an environment variable",
+                Arrow::Stigmergy => "a stigmergic variable",
                 Arrow::Attribute => "an attribute",
-                Arrow::Local => "a local of the block",
+                Arrow::Local => "a local",
             };
             self.report_arrow(assignment, name, fits, what);
             return None;
@@ -355,11 +359,10 @@ impl ActionLowering<'_> {
             }
             _ => {
                 if !self.is_block {
-                    let message = "`:=` sets a local, and locals live in blocks";
+                    let message = "cannot assign a local outside a block";
                     self.report(
-                        Diagnostic::new(&codes::WRONG_ARROW, message, assignment.arrow_span, "").help(
-                            "put this and the statements that use it into a block: `{ t := 1; x <- t }`",
-                        ),
+                        Diagnostic::new(&codes::WRONG_ARROW, message, assignment.arrow_span, "")
+                            .help("put the assignment and its uses in a block: `{ t := 1; x <- t }`"),
                     );
                     return None;
                 }
@@ -367,7 +370,8 @@ impl ActionLowering<'_> {
                 match self.resolver.locals.iter().find(|(local, _)| *local == name.text) {
                     Some((_, Local::Number(at))) => Target::Local(*at),
                     Some((_, Local::Picked(..))) => {
-                        let message = format!("`{}` holds the agents that were picked", name.text);
+                        let message =
+                            format!("cannot assign to `{}`, which holds the picked agents", name.text);
                         self.report(
                             Diagnostic::new(&codes::WRONG_ARROW, message, name.span, "")
                                 .help("choose another name"),
@@ -384,7 +388,7 @@ impl ActionLowering<'_> {
     }
 
     fn report_arrow(&mut self, assignment: &Assignment, name: &Ident, fits: Arrow, what: &str) {
-        let message = format!("`{}` is {what}: it is assigned with `{}`", name.text, fits.spelling());
+        let message = format!("`{}` is {what}, so it must be assigned with `{}`", name.text, fits.spelling());
         self.report(
             Diagnostic::new(
                 &codes::WRONG_ARROW,
@@ -392,7 +396,10 @@ impl ActionLowering<'_> {
                 assignment.arrow_span,
                 format!("`{}` assigns {}", assignment.arrow.spelling(), assigned_by(assignment.arrow)),
             )
-            .help(format!("write `{}`; what is assigned in one go has one arrow", fits.spelling())),
+            .help(format!(
+                "write `{}`; all targets of one assignment must use the same operator",
+                fits.spelling()
+            )),
         );
     }
 
@@ -407,12 +414,12 @@ impl ActionLowering<'_> {
                 twice || is_new_local
             });
             if let Some(first) = first {
-                let message = format!("`{}` is assigned twice at once", name.text);
+                let message = format!("`{}` appears twice in one assignment", name.text);
                 let place = assignment.targets[first].name.span;
                 self.report(
-                    Diagnostic::new(&codes::ASSIGNED_TWICE, message, name.span, "again here")
-                        .label(place, "first here")
-                        .help("in a block, statements come one after the other: `{ x <- 1; x <- 2 }`"),
+                    Diagnostic::new(&codes::ASSIGNED_TWICE, message, name.span, "repeated here")
+                        .label(place, "first occurrence here")
+                        .help("use a block to assign in sequence: `{ x <- 1; x <- 2 }`"),
                 );
             }
         }
@@ -425,7 +432,7 @@ impl ActionLowering<'_> {
         let Some(count) =
             usize::try_from(count).ok().filter(|count| *count > 0 && *count <= agents.max(1_000))
         else {
-            let message = format!("{count} agents can't be picked");
+            let message = format!("cannot pick {count} agents");
             self.report(Diagnostic::new(&codes::BAD_EXTENT, message, pick.count.span, ""));
             return None;
         };
@@ -442,7 +449,7 @@ impl ActionLowering<'_> {
         let local = match self.resolver.locals.iter().find(|(name, _)| *name == pick.local.text) {
             Some((_, Local::Picked(first, before))) if *before == count => *first,
             Some(_) => {
-                let message = format!("`{}` holds something else before", pick.local.text);
+                let message = format!("`{}` is already a local of a different type or size", pick.local.text);
                 let diagnostic = Diagnostic::new(&codes::DUPLICATE, message, pick.local.span, "");
                 self.report(diagnostic.help("choose another name"));
                 return None;
@@ -461,8 +468,8 @@ impl ActionLowering<'_> {
 fn assigned_by(arrow: Arrow) -> &'static str {
     match arrow {
         Arrow::Attribute => "attributes",
-        Arrow::Stigmergy => "variables of stigmergies",
-        Arrow::Environment => "variables of the environment",
+        Arrow::Stigmergy => "stigmergic variables",
+        Arrow::Environment => "environment variables",
         Arrow::Local => "locals",
     }
 }

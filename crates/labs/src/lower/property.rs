@@ -48,7 +48,7 @@ pub(super) fn property(
         _ => formula(system, &property.formula, diagnostics),
     };
     if system.properties.iter().any(|known| known.name == property.name.text) {
-        let message = format!("the property `{}` is in the file", property.name.text);
+        let message = format!("property `{}` is already defined in the file", property.name.text);
         diagnostics.push(Diagnostic::new(&codes::DUPLICATE, message, property.name.span, ""));
         return None;
     }

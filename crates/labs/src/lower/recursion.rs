@@ -44,11 +44,12 @@ pub(super) fn check(file: &File, system: &System, diagnostics: &mut Vec<Diagnost
     for (id, all) in calls.enumerate() {
         let returns = |component: &[u32], call: &Call| component[call.to.index()] == component[id.index()];
         if all.iter().any(|call| call.at.is_first && returns(&in_front, call)) {
-            let (what, help) = ("calls itself before it acts", "put a step in front of the call");
+            let (what, help) =
+                ("can call itself without taking a step", "add a step before the recursive call");
             report(file, system, id, diagnostics, &codes::UNGUARDED_CALL, what, help);
         } else if all.iter().any(|call| !call.at.is_last && returns(&any, call)) {
-            let what = "calls itself and then has more to do";
-            let help = "a process can call itself only at its end, and not inside of `||`";
+            let what = "has a recursive call that is not in tail position";
+            let help = "a process can call itself only at its end, and not inside `||`";
             report(file, system, id, diagnostics, &codes::UNBOUNDED_RECURSION, what, help);
         }
     }

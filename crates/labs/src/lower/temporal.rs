@@ -34,9 +34,9 @@ pub(super) fn temporal(
     let resolved =
         resolved(&mut Resolver::new(system, Setting::Formula, diagnostics), expr, &mut conditions)?;
     if expanded_size(system, &resolved) > MAX_PARTS {
-        let message = format!("written out for all agents, the formula has more than {MAX_PARTS} parts");
-        let help =
-            "ask about one agent, as in `x of 0`, or put quantifiers into conditions: `G (forall Kind a, …)`";
+        let message = format!("the formula has more than {MAX_PARTS} nodes after expansion for all agents");
+        let help = "refer to one agent, as in `x of 0`, or move quantifiers into conditions: `G \
+             (forall Kind a, …)`";
         diagnostics.push(Diagnostic::new(&codes::TOO_LARGE, message, expr.span, "").help(help));
         return None;
     }

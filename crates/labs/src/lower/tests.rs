@@ -10,7 +10,7 @@ fn codes(text: &str) -> Vec<&'static str> {
 fn system(text: &str) -> System {
     let loaded = load(text, &Parameters::new());
     assert_eq!(loaded.diagnostics, [], "{text}");
-    loaded.system.expect("it has a meaning")
+    loaded.system.expect("the model is valid")
 }
 
 /// Returns the indented block that follows the line `head`.
@@ -96,7 +96,7 @@ fn parameters_take_the_given_values() {
         all.iter().map(|(name, value)| ((*name).to_owned(), *value)).collect()
     };
     let loaded = load(text, &given(&[("n", 2), ("m", 4)]));
-    let system = loaded.system.expect("it has a meaning");
+    let system = loaded.system.expect("the model is valid");
     assert_eq!((system.agents.len(), system.initial[1].count()), (2, 4));
     let loaded = load(text, &given(&[("n", 2), ("k", 4)]));
     let found: Vec<&str> = loaded.diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect();

@@ -49,10 +49,10 @@ pub(crate) fn standalone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Opti
     let start = input.peek().span;
     let (rest, statement) = statement(input, scope)?;
     let outside = |span: Span, message: &str| {
-        let label = "this needs a block";
+        let label = "only allowed in a block";
         input.report(
             Diagnostic::new(&codes::OUTSIDE_BLOCK, message, span, label)
-                .help("put what belongs to one step in braces: `{ t := x; x <- t + 1 }`"),
+                .help("put the statements of one step in braces: `{ t := x; x <- t + 1 }`"),
         );
     };
     match statement {
@@ -74,19 +74,19 @@ pub(crate) fn standalone(input: Input<'_>, scope: Scope) -> ParseResult<'_, Opti
 
 /// Builds the diagnostic for `->` or `=>` after an assignment.
 fn guarded_by_assignment(input: Input<'_>, assignment: &Assignment) -> Diagnostic {
-    let message = format!("{} stands behind a condition, not behind an assignment", input.found());
+    let message = format!("{} must follow a condition, not an assignment", input.found());
     let diagnostic = input
         .diagnose(&codes::UNEXPECTED, message, "")
         .label(assignment.arrow_span, "this makes it an assignment");
     match assignment.arrow {
-        Arrow::Attribute => diagnostic.help("to compare with a negative number, leave a space: `x < -1`"),
+        Arrow::Attribute => diagnostic.help("to compare with a negative number, add a space: `x < -1`"),
         _ => diagnostic,
     }
 }
 
 /// Parses `{ a; b }`.
 pub(crate) fn block(input: Input<'_>, scope: Scope) -> ParseResult<'_, Vec<Statement>> {
-    const ONE_STEP: &str = "what a block does is one step; its statements are separated by `;`";
+    const ONE_STEP: &str = "separate the statements of a block with `;`; together they take one step";
     let open = input.peek().span;
     let scope = scope.deeper(input)?;
     let mut input = input.advance();
@@ -127,8 +127,8 @@ fn no_assignment(input: Input<'_>) -> Diagnostic {
     let diagnostic = input.diagnose(&codes::NO_ASSIGNMENT, message, "");
     let is_group = input.at(Symbol::LeftParen) || input.at(Symbol::LeftBrace);
     diagnostic.help(match is_group {
-        true => "a block has nothing but assignments, separated by `;`; guards and choices stand around it",
-        false => "a block has nothing but assignments; write `c -> { … }`, or `x <- if c then … else x`",
+        true => "a block contains only assignments; put guards and choices outside it",
+        false => "a block contains only assignments; write `c -> { … }` or `x <- if c then … else x`",
     })
 }
 
@@ -153,7 +153,7 @@ fn statement(input: Input<'_>, scope: Scope) -> ParseResult<'_, Statement> {
         return after.fail(
             Diagnostic::new(
                 &codes::UNEXPECTED,
-                "`pick` needs an array of locals",
+                "`pick` must be assigned to a local array",
                 start.to(after.peek().span),
                 "",
             )
@@ -178,9 +178,9 @@ fn target(input: Input<'_>, scope: Scope) -> ParseResult<'_, Target> {
 
 /// Builds the diagnostic for an assignment, at `span`, to a variable of another agent.
 fn foreign_target(span: Span) -> Diagnostic {
-    let message = "an agent assigns its own variables, not those of others";
+    let message = "cannot assign to a variable of another agent";
     Diagnostic::new(&codes::WRONG_ARROW, message, span, "")
-        .help("others can read them: `x of y` stands on the right")
+        .help("`x of y` is read-only; use it on the right-hand side")
 }
 
 /// If an assignment operator follows `condition`, returns a diagnostic that explains why `condition` is not a
@@ -191,10 +191,10 @@ pub(crate) fn unassignable(input: Input<'_>, condition: &Expr) -> Option<Diagnos
     Some(match &condition.kind {
         ExprKind::Reference(Reference { of: Some(_), .. }) | ExprKind::Id(_) => foreign_target(span),
         _ => {
-            let message = format!("`{}` can't be assigned", shortened(input.slice(span)));
+            let message = format!("cannot assign to `{}`", shortened(input.slice(span)));
             Diagnostic::new(&codes::WRONG_ARROW, message, span, "")
                 .label(input.peek().span, "this makes it an assignment")
-                .help("variables and elements of arrays are assigned: `x <- 1`, `a[0] <- 1`")
+                .help("assign to a variable or an array element: `x <- 1`, `a[0] <- 1`")
         }
     })
 }
@@ -234,30 +234,30 @@ fn no_arrow(input: Input<'_>) -> ParseResult<'_, Statement> {
     let found = input.found();
     let message = match input.kind() {
         TokenKind::Symbol(Symbol::Equal | Symbol::DoubleEqual) => {
-            format!("{found} compares, it does not assign")
+            format!("{found} is a comparison, not an assignment")
         }
-        _ => format!("expected an arrow, found {found}"),
+        _ => format!("expected an assignment operator, found {found}"),
     };
     input.fail(wrong_arrow(input.peek().span, message))
 }
 
 /// Builds the diagnostic for a missing assignment operator at `span`.
 pub(crate) fn wrong_arrow(span: Span, message: String) -> Diagnostic {
-    Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected an arrow").help(
-        "attributes are assigned by `<-`, variables of stigmergies by `<~`, the environment by `<--`, locals of \
-         a block by `:=`",
+    Diagnostic::new(&codes::WRONG_ARROW, message, span, "expected an assignment operator").help(
+        "use `<-` for attributes, `<~` for stigmergic variables, `<--` for environment variables \
+         and `:=` for locals",
     )
 }
 
 /// Parses `p[] := pick 2 Kind where φ`.
 fn pick(input: Input<'_>, scope: Scope) -> ParseResult<'_, Pick> {
     let start = input.peek().span;
-    let (rest, local) = name(input, Form::Lowercase, "an array of locals")?;
+    let (rest, local) = name(input, Form::Lowercase, "a local array")?;
     let rest = rest.advance().advance();
     if arrow(rest).is_none_or(|arrow| arrow != Arrow::Local) {
         return rest.fail(
             rest.mismatch(&codes::WRONG_ARROW, "`:=`")
-                .help("`p[]` stands before `:= pick` only, an element is `p[0]`"),
+                .help("`p[]` is only allowed before `:= pick`; write `p[0]` for an element"),
         );
     }
     let rest = rest.advance();
@@ -269,7 +269,7 @@ fn pick(input: Input<'_>, scope: Scope) -> ParseResult<'_, Pick> {
         TokenKind::Name
             if rest.at_form(Form::Uppercase) || rest.at_form(Form::Lowercase) && !is_next(rest) =>
         {
-            let (rest, kind) = name(rest, Form::Uppercase, "a kind of agents")?;
+            let (rest, kind) = name(rest, Form::Uppercase, "an agent type")?;
             (rest, Some(kind))
         }
         _ => (rest, None),

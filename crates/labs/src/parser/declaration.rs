@@ -25,7 +25,7 @@ pub(crate) fn declarations(mut input: Input<'_>) -> ParseResult<'_, Vec<Declarat
     loop {
         let (rest, variable) = variable(input)?;
         if rest.at(Symbol::Comma) && at_variable(rest.advance()) {
-            let help = "each has an initial value of its own: `x: 0; y: 0`";
+            let help = "give each variable its own initial value: `x: 0; y: 0`";
             return rest.fail(wrong_separator(rest, ':', help));
         }
         let (rest, ()) = colon(rest)?;
@@ -61,7 +61,7 @@ fn colon(input: Input<'_>) -> ParseResult<'_, ()> {
         input,
         Symbol::Colon,
         &[Symbol::Equal, Symbol::ToLocal, Symbol::ToAttribute, Symbol::ToStigmergy, Symbol::ToEnvironment],
-        "initial values stand behind `:`, as in `x: 0`, `x: [0, 1]`, `x: 0..5`, `x: undef`",
+        "write the initial value after `:`, as in `x: 0`, `x: [0, 1]`, `x: 0..5` or `x: undef`",
     )
 }
 
@@ -139,11 +139,11 @@ pub(crate) fn tuples(mut input: Input<'_>) -> ParseResult<'_, Vec<Tuple>> {
 
 /// Parses `Kind: 3, Other: _n`.
 pub(crate) fn spawned(mut input: Input<'_>) -> ParseResult<'_, Vec<Spawn>> {
-    const BY_COMMA: &str = "kinds are separated by commas: `spawn = A: 1, B: 2`";
+    const BY_COMMA: &str = "agent types are separated by commas: `spawn = A: 1, B: 2`";
     let mut spawned = Vec::new();
     loop {
-        let (rest, kind) = name(input, Form::Uppercase, "a kind of agents")?;
-        let help = "how many agents there are stands behind `:`, as in `spawn = A: 2`";
+        let (rest, kind) = name(input, Form::Uppercase, "an agent type")?;
+        let help = "write the number of agents after `:`, as in `spawn = A: 2`";
         let (rest, ()) = defining(rest, Symbol::Colon, &[Symbol::Equal, Symbol::ToLocal], help)?;
         let (rest, count) = number(rest, CONSTANT())?;
         spawned.push(Spawn { kind, count });
@@ -158,7 +158,7 @@ pub(crate) fn spawned(mut input: Input<'_>) -> ParseResult<'_, Vec<Spawn>> {
             rest.report(extra_separator(rest));
             return Ok((next, spawned));
         } else if continues(rest) {
-            rest.report_missing_comma("kinds are separated by commas");
+            rest.report_missing_comma("agent types are separated by commas");
             input = rest;
         } else {
             return Ok((rest, spawned));

@@ -160,10 +160,10 @@ fn number_subtree(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
 
 /// Builds the diagnostic for a logical or comparison operator where a number is expected.
 fn bare_condition(input: Input<'_>) -> Diagnostic {
-    let message = format!("{} can't stand here: a number is expected", input.found());
+    let message = format!("{} is not allowed where a number is expected", input.found());
     input
         .diagnose(&codes::BARE_CONDITION, message, "")
-        .help("put the condition in parentheses: `(a = b)` is 1 if it holds, otherwise 0")
+        .help("put the condition in parentheses: `(a = b)` is 1 if it holds and 0 otherwise")
 }
 
 /// Parses operands joined by operators of precedence `least` or higher.
@@ -205,19 +205,19 @@ fn joining(operator: Operator, sign: Span) -> Next<'static, Subtree> {
 
 /// Builds the diagnostic for an expression that exceeds [`MAX_HEIGHT`].
 fn too_high(span: Span) -> Diagnostic {
-    let message = format!("more than {MAX_HEIGHT} operators, one after the other");
-    Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "one too many")
+    let message = format!("more than {MAX_HEIGHT} consecutive operators");
+    Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "this exceeds the limit")
         .help("put parts of the expression in parentheses")
 }
 
 /// Reports the comparison at `input` if it continues an `earlier` one, or if `left` is a negation.
 fn report_comparison(input: Input<'_>, left: &Expr, earlier: Option<Span>) {
     if let Some(earlier) = earlier {
-        let message = "a comparison has two sides";
+        let message = "comparison operators cannot be chained";
         input.report(
             input
                 .diagnose(&codes::CHAINED_COMPARISON, message, "the second comparison")
-                .label(earlier, "the first one")
+                .label(earlier, "the first comparison")
                 .help("write two comparisons, joined by `and`: `a < b and b < c`"),
         );
     } else if matches!(left.kind, ExprKind::Not(_)) {
@@ -329,7 +329,7 @@ fn any_of(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
 fn foreign(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
     let at = input.advance();
     if at.kind() != TokenKind::Name {
-        return at.expected("the name of a function of C");
+        return at.expected("the name of a C function");
     }
     let (rest, (arguments, height)) = arguments(at.advance(), scope)?;
     let kind = ExprKind::Foreign(at.word().to_owned(), arguments);
@@ -384,13 +384,13 @@ fn word(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_, Sub
 }
 
 fn misplaced_pick(span: Span) -> Diagnostic {
-    Diagnostic::new(&codes::OUTSIDE_BLOCK, "`pick` is no expression", span, "")
-        .help("it stands in a block, behind an array of locals: `{ p[] := pick 1; … }`")
+    Diagnostic::new(&codes::OUTSIDE_BLOCK, "`pick` is not an expression", span, "")
+        .help("assign it to a local array in a block: `{ p[] := pick 1; … }`")
 }
 
 fn misplaced_undef(span: Span) -> Diagnostic {
-    Diagnostic::new(&codes::UNEXPECTED, "`undef` is no expression", span, "")
-        .help("only an initial value can be undefined; write it alone: `x: undef`")
+    Diagnostic::new(&codes::UNEXPECTED, "`undef` is not an expression", span, "")
+        .help("`undef` is only allowed as a whole initial value: `x: undef`")
 }
 
 /// Parses `id` or `id of y`.
@@ -405,9 +405,9 @@ fn identity(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
 }
 
 fn misplaced_identity(span: Span) -> Diagnostic {
-    let message = "`id of` stands in links, assumptions and properties only";
+    let message = "`id of` is only allowed in link predicates, `where` clauses, assumptions and properties";
     Diagnostic::new(&codes::WRONG_AGENT, message, span, "")
-        .help("in a process, what stands behind `of` is the id already")
+        .help("in a process, the expression after `of` is already the agent's ID")
 }
 
 /// Parses `if c then a else b`.
@@ -428,7 +428,7 @@ fn expect_keyword(input: Input<'_>, keyword: Keyword) -> ParseResult<'_, ()> {
         return Ok((input.advance(), ()));
     }
     let diagnostic = input.mismatch(&codes::UNEXPECTED, &format!("`{}`", keyword.spelling()));
-    input.fail(diagnostic.help("write `if … then … else …`; there is no `if` without `else`"))
+    input.fail(diagnostic.help("write `if … then … else …`; the `else` is required"))
 }
 
 /// Parses `abs(a)`, `min(a, b)` or `max(a, b)`.
@@ -444,10 +444,10 @@ fn extremes(input: Input<'_>, scope: Scope, keyword: Keyword) -> ParseResult<'_,
         }
         _ => {
             let (right, example) = match keyword {
-                Keyword::Abs => ("one", "`abs(a)`"),
-                _ => ("two", "`max(a, max(b, c))`"),
+                Keyword::Abs => ("one argument", "`abs(a)`"),
+                _ => ("two arguments", "`max(a, max(b, c))`"),
             };
-            let message = format!("`{}` is of {right}, not of {count}", input.word());
+            let message = format!("`{}` takes {right}, found {count}", input.word());
             return input.fail(
                 Diagnostic::new(&codes::UNEXPECTED, message, span, "").help(format!("write {example}")),
             );
@@ -478,10 +478,10 @@ fn variable(input: Input<'_>, scope: Scope) -> ParseResult<'_, Subtree> {
 }
 
 fn not_constant(input: Input<'_>) -> Diagnostic {
-    let message = format!("{} is not known before the system runs", input.found());
+    let message = format!("{} is not a constant", input.found());
     input
         .diagnose(&codes::UNEXPECTED, message, "expected a number")
-        .help("numbers, parameters as `_n`, and `id` can stand here")
+        .help("use numbers, parameters such as `_n`, or `id`")
 }
 
 /// Parses an optional `[i, j]`.
@@ -521,8 +521,8 @@ fn party(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
         (TokenKind::Number, "1") | (TokenKind::Name, "c1") => false,
         (TokenKind::Number, "2") | (TokenKind::Name, "c2") => true,
         _ => {
-            const HELP: &str =
-                "in links 1 is the sender, 2 the receiver; behind `where` 1 picks, and 2 may be picked";
+            const HELP: &str = "in a link, 1 is the sender and 2 the receiver; after `where`, 1 is the picking \
+                 agent and 2 the candidate";
             return input.fail(wrong_agent(input, "1 or 2", HELP));
         }
     };
@@ -531,8 +531,7 @@ fn party(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
 
 /// Parses a bound variable or a literal agent ID.
 fn named(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
-    const HELP: &str =
-        "`forall Kind a, x of a = 0` is about all agents of a kind, `x of 3` about the agent 3";
+    const HELP: &str = "write `forall Kind a, x of a = 0` for all agents of a type, or `x of 3` for agent 3";
     match input.kind() {
         TokenKind::Number => {
             let (rest, number) = input.integer(&codes::NUMBER_TOO_LARGE);
@@ -540,10 +539,10 @@ fn named(input: Input<'_>) -> ParseResult<'_, (AgentRef, usize)> {
             Ok((rest, (AgentRef::Agent(Expr { span, kind: ExprKind::Number(number) }), 1)))
         }
         TokenKind::Name if input.at_form(Form::Lowercase) => {
-            let (rest, name) = name(input, Form::Lowercase, "the variable of a quantifier")?;
+            let (rest, name) = name(input, Form::Lowercase, "a bound variable")?;
             Ok((rest, (AgentRef::Name(name), 1)))
         }
-        _ => input.fail(wrong_agent(input, "the variable of a quantifier, or a number", HELP)),
+        _ => input.fail(wrong_agent(input, "a bound variable or a number", HELP)),
     }
 }
 
@@ -554,6 +553,6 @@ fn any_agent(input: Input<'_>, scope: Scope) -> ParseResult<'_, (AgentRef, usize
 }
 
 fn wrong_agent(input: Input<'_>, what: &str, help: &str) -> Diagnostic {
-    let message = format!("expected {what} behind `of`, found {}", input.found());
+    let message = format!("expected {what} after `of`, found {}", input.found());
     input.diagnose(&codes::WRONG_AGENT, message, format!("expected {what}")).help(help)
 }

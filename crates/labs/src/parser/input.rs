@@ -44,9 +44,9 @@ impl Form {
 
     fn rule(self) -> &'static str {
         match self {
-            Form::Lowercase => "begins with a small letter",
-            Form::Uppercase => "begins with a capital letter",
-            Form::Extern => "begins with `_` and a small letter",
+            Form::Lowercase => "must start with a lowercase letter",
+            Form::Uppercase => "must start with an uppercase letter",
+            Form::Extern => "must start with `_` and a lowercase letter",
         }
     }
 }
@@ -166,7 +166,7 @@ pub(crate) fn name<'a>(input: Input<'a>, form: Form, what: &'static str) -> Pars
             input
                 .diagnose(
                     &codes::WRONG_NAME,
-                    format!("{} has letters that names in LAbS don't have", input.found()),
+                    format!("{} contains characters that are not allowed in a LAbS name", input.found()),
                     "",
                 )
                 .help("names consist of the letters a to z and A to Z, digits and `_`"),
@@ -220,10 +220,10 @@ pub(crate) fn wrong_separator(input: Input<'_>, right: char, help: &str) -> Diag
 /// Builds the diagnostic for a trailing separator.
 pub(crate) fn extra_separator(input: Input<'_>) -> Diagnostic {
     let found = input.found();
-    let message = format!("nothing comes behind this {found}");
+    let message = format!("unexpected trailing {found}");
     input
         .diagnose(&codes::EXTRA_SEPARATOR, message, "not needed here")
-        .help(format!("leave it out: {found} stands between two things"))
+        .help(format!("remove it: {found} is a separator, not a terminator"))
 }
 
 /// Consumes the bracket that closes the one at `open`. If it is missing at the end of a process, reports this
@@ -242,6 +242,6 @@ pub(crate) fn missing_semicolon(input: Input<'_>, help: &str) -> Diagnostic {
 
 /// Builds the diagnostic for a token that exceeds the nesting limit.
 pub(crate) fn too_deep(input: Input<'_>) -> Diagnostic {
-    let help = "give inner processes names of their own; compute parts of an expression in a block first";
+    let help = "move inner processes into definitions, or compute subexpressions in the locals of a block";
     input.too_deep(&codes::NESTED_TOO_DEEP, MAX_DEPTH).help(help)
 }

@@ -19,7 +19,7 @@ use paramcheck_text::source::Span;
 
 /// The help for a missing or wrong process operator.
 const OPERATORS: &str =
-    "one process after the other is written `P; Q`, a choice `P ++ Q`, both at once `P || Q`";
+    "write `P; Q` for a sequence, `P ++ Q` for a choice, or `P || Q` for parallel composition";
 
 /// Parses the longest process that starts at `input`.
 pub(crate) fn process(input: Input<'_>, scope: Scope) -> ParseResult<'_, Process> {
@@ -170,8 +170,8 @@ fn without_arrow(input: Input<'_>, guard: Expr, scope: Scope) -> ParseResult<'_,
         input.report(
             input
                 .missing(&codes::MISSING_ARROW, "->")
-                .label(guard.span, "behind this guard")
-                .help("`g -> P`: P, if g holds; `g => P`: P, or `Skip` if g does not hold"),
+                .label(guard.span, "after this guard")
+                .help("`g -> P` waits until `g` holds; `g => P` skips `P` if `g` does not hold"),
         );
         let (rest, body) = process(input, scope.deeper(input)?)?;
         let span = rest.span_from(guard.span);
@@ -189,11 +189,11 @@ fn without_arrow(input: Input<'_>, guard: Expr, scope: Scope) -> ParseResult<'_,
 
 /// Fails because a condition is used as a process.
 fn missing_arrow(input: Input<'_>, guard: Span) -> ParseResult<'_, Process> {
-    let message = format!("a condition is no process: expected `->`, found {}", input.found());
+    let message = format!("expected `->` after the condition, found {}", input.found());
     input.fail(
         Diagnostic::new(&codes::MISSING_ARROW, message, input.gap(), "expected `->` and a process")
-            .label(guard, "the condition")
-            .help("`g -> P`: P, if g holds; a variable is assigned by `<-`, `<~` or `<--`"),
+            .label(guard, "a condition alone is not a process")
+            .help("write `g -> P` to guard a process, or assign a variable with `<-`, `<~` or `<--`"),
     )
 }
 
@@ -212,7 +212,7 @@ fn assigned(input: Input<'_>, guard: Expr) -> Result<Process, Expr> {
             let sign = input.slice(arrow_span);
             let at = arrow_span.start + (sign.len() - sign.trim_start().len());
             let operator_span = Span::new(at, at + 1);
-            let message = "`=` compares, it does not assign".to_owned();
+            let message = "`=` is a comparison, not an assignment".to_owned();
             input.report(assignment::wrong_arrow(operator_span, message));
             let targets = vec![Target { name, indices }];
             let assignment = Assignment {

@@ -15,7 +15,7 @@ const MODALITIES: [&str; 8] =
     ["always", "eventually", "finally", "fairly", "fairly_inf", "between", "from", "ltl"];
 
 /// The help that lists the patterns allowed after a scope.
-const IN_A_SCOPE: &str = "behind the scope stands `thereIs φ`, `always φ` or `ψ precedes φ`";
+const IN_A_SCOPE: &str = "a scope must be followed by `thereIs φ`, `always φ` or `ψ precedes φ`";
 
 fn scope() -> Scope {
     Scope::new(Context::Property)
@@ -30,10 +30,10 @@ pub(crate) fn assumption(input: Input<'_>) -> ParseResult<'_, Assumption> {
             input
                 .diagnose(
                     &codes::MALFORMED_PROPERTY,
-                    format!("an assumption has no {}", input.found()),
+                    format!("{} is not allowed in an assumption", input.found()),
                     "expected a condition",
                 )
-                .help("assumptions are about the initial states"),
+                .help("an assumption constrains only the initial states"),
         );
     }
     let (input, formula) = formula(input, scope())?;
@@ -102,10 +102,13 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
         return rest.fail(
             rest.diagnose(
                 &codes::MALFORMED_PROPERTY,
-                format!("{} can't stand inside of a formula", rest.found()),
+                format!("{} is not allowed inside a formula", rest.found()),
                 "",
             )
-            .help("a property has one such word; `fairly_inf φ`: φ can always be reached again"),
+            .help(
+                "a property has exactly one modality; `fairly_inf φ` means that φ always \
+                 remains reachable",
+            ),
         );
     }
     let (rest, formula) = formula(rest, scope())?;
@@ -116,17 +119,17 @@ pub(crate) fn property(input: Input<'_>) -> ParseResult<'_, Property> {
 fn no_modality(input: Input<'_>, span: Span) -> Diagnostic {
     let listed = "`always`, `eventually`, `finally`, `fairly`, `fairly_inf`, `between`, `from` or `ltl`";
     let message = format!("expected {listed}, found {}", input.found());
-    let diagnostic = Diagnostic::new(&codes::MALFORMED_PROPERTY, message, span, "when is it to hold?");
+    let diagnostic = Diagnostic::new(&codes::MALFORMED_PROPERTY, message, span, "expected a modality");
     let near = paramcheck_text::nearest::nearest(input.word(), MODALITIES);
     match (input.word(), near) {
-        ("never", _) => diagnostic.help("write `always` and the opposite: `always !(x of a = 1)`"),
+        ("never", _) => diagnostic.help("write `always` with the negated condition: `always !(x of a = 1)`"),
         ("globally" | "invariant" | "AG", _) => diagnostic.help("write `always`"),
-        ("G" | "F" | "X" | "LTL", _) => {
-            diagnostic.help("a temporal formula stands behind `ltl`: `ltl G F φ`")
-        }
+        ("G" | "F" | "X" | "LTL", _) => diagnostic.help("start a temporal formula with `ltl`: `ltl G F φ`"),
         ("until" | "inevitably" | "AF", _) => diagnostic.help("write `eventually`"),
         (word, Some(near)) if !word.is_empty() => diagnostic.help(format!("did you mean `{near}`?")),
-        _ => diagnostic.help("to hold in all states, `always φ`; at some time, `eventually φ`"),
+        _ => {
+            diagnostic.help("write `always φ` for an invariant, or `eventually φ` if every run must reach φ")
+        }
     }
 }
 

@@ -54,13 +54,13 @@ pub(super) fn bound(input: Input<'_>) -> ParseResult<'_, (Ident, Ident)> {
     let at = input.advance();
     if at.at_form(Form::Lowercase) {
         let variable = at.word();
-        let message = format!("expected a kind of agents, found {}", at.found());
+        let message = format!("expected an agent type, found {}", at.found());
         return at.fail(
-            at.diagnose(&codes::MALFORMED_QUANTIFIER, message, "expected a kind")
-                .help(format!("the kind stands first: `{word} Kind {variable}, …`")),
+            at.diagnose(&codes::MALFORMED_QUANTIFIER, message, "expected an agent type")
+                .help(format!("write the agent type first: `{word} Kind {variable}, …`")),
         );
     }
-    let (at, kind) = name(at, Form::Uppercase, "a kind of agents")?;
+    let (at, kind) = name(at, Form::Uppercase, "an agent type")?;
     let (at, variable) = name(at, Form::Lowercase, "a variable")?;
     if at.at(Symbol::Comma) {
         return Ok((at.advance(), (kind, variable)));
@@ -80,22 +80,22 @@ pub(crate) fn misplaced(input: Input<'_>, scope: Scope) -> Diagnostic {
         |message: String, help: &str| input.diagnose(&codes::MALFORMED_QUANTIFIER, message, "").help(help);
     if input.at_keyword(Keyword::Count) {
         return diagnostic(
-            format!("{found} stands behind `:=` only"),
-            "count into a local first: `{ n := count Kind x, …; … }`",
+            format!("{found} is only allowed after `:=`"),
+            "assign the count to a local first: `{ n := count Kind x, …; … }`",
         );
     }
     match scope.context {
         Context::Property => diagnostic(
-            format!("{found} stands inside of a formula"),
-            "write all quantifiers in front: `forall Kind a, exists Kind b, …`",
+            format!("{found} is not allowed inside a formula"),
+            "move all quantifiers to the front: `forall Kind a, exists Kind b, …`",
         ),
         Context::Process => diagnostic(
-            format!("in a process {found} stands behind `:=` only"),
-            "put it into a local first: `{ all := forall Kind a, …; … }`; it is 1 or 0",
+            format!("in a process, {found} is only allowed after `:=`"),
+            "assign its value (1 or 0) to a local first: `{ all := forall Kind a, …; … }`",
         ),
         Context::Pair | Context::Constant => diagnostic(
-            format!("{found} can't stand here"),
-            "quantifiers stand in assumptions, in properties, and behind `:=` in blocks",
+            format!("{found} is not allowed here"),
+            "quantifiers are allowed in assumptions, in properties, and after `:=` in blocks",
         ),
     }
 }

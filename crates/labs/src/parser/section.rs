@@ -64,7 +64,7 @@ fn added<'a, T>(
 
 /// Builds the diagnostic for an unmatched closing bracket.
 fn unmatched(input: Input<'_>) -> Diagnostic {
-    let message = format!("{} without its partner", input.found());
+    let message = format!("unmatched {}", input.found());
     input.diagnose(&codes::UNMATCHED_BRACKET, message, "no bracket is open here")
 }
 
@@ -83,8 +83,10 @@ fn section_word(input: Input<'_>) -> ParseResult<'_, &'static str> {
             input.report(diagnostic.help(format!("did you mean `{near}`?")));
             Ok((input.advance(), near))
         }
-        None if input.begins_part() => input
-            .fail(diagnostic.help("a `}` before it closes its section too early, or the section is missing")),
+        None if input.begins_part() => input.fail(
+            diagnostic
+                .help("either an earlier `}` closes the section too soon, or the section header is missing"),
+        ),
         None => input.fail(diagnostic),
     }
 }
@@ -96,7 +98,7 @@ fn opening(input: Input<'_>) -> ParseResult<'_, Span> {
         return Ok((input.advance(), span));
     }
     let diagnostic =
-        input.missing(&codes::UNCLOSED_BRACKET, "{").help("what belongs to a section stands in braces");
+        input.missing(&codes::UNCLOSED_BRACKET, "{").help("enclose the contents of a section in braces");
     if input.kind() == TokenKind::Name {
         input.report(diagnostic);
         return Ok((input, input.gap()));
@@ -169,7 +171,7 @@ fn system(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
 
 /// Parses `agent NAME { … }` after its keyword.
 fn agent(input: Input<'_>, start: Span) -> ParseResult<'_, Section> {
-    let (input, name) = name(input, Form::Uppercase, "a kind of agents")?;
+    let (input, name) = name(input, Form::Uppercase, "an agent type")?;
     let mut section = AgentSection {
         span: start,
         name,
@@ -247,9 +249,9 @@ fn part_word<'a>(
     if let Some((_, first)) = given.0.iter().find(|(earlier, _)| *earlier == word) {
         let message = format!("`{word}` is given twice");
         input.report(
-            Diagnostic::new(&codes::PART_TWICE, message, span, "the second time")
-                .label(*first, "the first time")
-                .help("put both together"),
+            Diagnostic::new(&codes::PART_TWICE, message, span, "repeated here")
+                .label(*first, "first occurrence here")
+                .help("merge the two"),
         );
     }
     given.0.push((word, span));
@@ -273,7 +275,7 @@ fn unknown_part(input: Input<'_>, words: &[&str]) -> Diagnostic {
     };
     let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "");
     match input.word() {
-        "attributes" | "variables" => diagnostic.help("attributes stand behind `interface =`"),
+        "attributes" | "variables" => diagnostic.help("declare attributes with `interface = …`"),
         word if PARTS.contains(&word) && !words.contains(&word) => {
             diagnostic.help(format!("`{word}` belongs to another section"))
         }

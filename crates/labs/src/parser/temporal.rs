@@ -32,7 +32,7 @@ pub(crate) fn temporal(input: Input<'_>) -> ParseResult<'_, Expr> {
 
 /// Builds the diagnostic for a temporal operator inside a condition.
 pub(crate) fn in_condition(input: Input<'_>) -> Diagnostic {
-    let message = format!("{} can't stand inside of a condition", input.found());
+    let message = format!("{} is not allowed inside a condition", input.found());
     input.diagnose(&codes::MALFORMED_PROPERTY, message, "").help(
         "temporal operators are allowed only after `ltl`, and formulas are joined by `&` and `|`, not `and` and `or`",
     )
@@ -127,11 +127,11 @@ impl Notation for Conditions {
     }
 
     fn observation(input: Input<'_>) -> ParseResult<'_, Expr> {
-        let message = "steps of agents have no names that could be observed";
+        let message = "LAbS steps have no labels to observe";
         input.fail(
             input
                 .diagnose(&codes::MALFORMED_PROPERTY, message, "")
-                .help("say what a step changes: `x of 0 = 1 & X x of 0 = 2`"),
+                .help("describe the step by its effect: `x of 0 = 1 & X x of 0 = 2`"),
         )
     }
 

@@ -52,11 +52,11 @@ pub fn judge(
     let (never, holds_at_end) = (holds.iter().all(|holds| !holds), holds[holds.len() - 1]);
     let is_long = max_steps.is_some_and(|limit| holds.len() > limit);
     let is_over = matches!(ending, Ending::Stuck | Ending::BackTo(_)) || is_long;
-    let continues = "the run could go on, and the formula become true later";
-    let met = "the formula is true somewhere in the run";
+    let continues = "the run can continue, and the formula may hold later";
+    let met = "the formula holds in some state of the run";
     Ok(match &property.modality {
         Modality::Always if holds.iter().all(|holds| *holds) => {
-            Judgment::Nothing("the formula is true in all of its states")
+            Judgment::Nothing("the formula holds in every state of the run")
         }
         Modality::Always => Judgment::Violated(None),
         Modality::Eventually { is_finally } => {
@@ -74,13 +74,15 @@ pub fn judge(
             let limit = MAX_CLOSURE_STATES.min(MAX_CLOSURE_SIZE / Store::size(system).max(1));
             match replayed.closure(limit, budget, lacks) {
                 Closure::Closed(states) => Judgment::Violated(Some(states)),
-                Closure::Other => Judgment::Nothing("the formula can be reached from where the run ends"),
+                Closure::Other => Judgment::Nothing(
+                    "a state that satisfies the formula is reachable from the end of the run",
+                ),
                 Closure::TooMuch => Judgment::TooMuch,
             }
         }
         Modality::Ltl(temporal) => match temporal.is_violated(system, &replayed.states, ending, &rules)? {
             true => Judgment::Violated(None),
-            false => Judgment::Nothing("it satisfies the formula, or may if it goes on"),
+            false => Judgment::Nothing("the run satisfies the formula, or may do so if it continues"),
         },
         Modality::Scope { is_open, opens, closes, within } => {
             let first = within.first().map(&truths).transpose()?;
@@ -94,7 +96,7 @@ pub fn judge(
             if scopes.is_violated(*is_open, ending) {
                 Judgment::Violated(None)
             } else {
-                Judgment::Nothing("every scope in the run is as it should be")
+                Judgment::Nothing("every scope in the run satisfies the property")
             }
         }
     })

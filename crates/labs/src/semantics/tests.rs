@@ -9,11 +9,11 @@ use crate::number::Fault;
 use crate::{Parameters, load};
 
 fn system(text: &str) -> System {
-    load(text, &Parameters::new()).system.expect("it has a meaning")
+    load(text, &Parameters::new()).system.expect("the model is valid")
 }
 
 fn space(system: &System, rules: Rules) -> Space {
-    explore(system, rules, 10_000, &Budget::unlimited(), |_| false).expect("small")
+    explore(system, rules, 10_000, &Budget::unlimited(), |_| false).expect("the state space is small")
 }
 
 /// Returns a shortest run to `state`.
@@ -36,10 +36,10 @@ fn runs_are_replayed_and_forged_ones_are_not() {
     let system = system(text);
     let rules = Rules::default();
     let space = space(&system, rules);
-    let result = decide(&system, &space, &system.properties[0], &rules).expect("a value");
-    let CheckResult::Violated(state) = result else { panic!("it is violated") };
+    let result = decide(&system, &space, &system.properties[0], &rules).expect("the formula evaluates");
+    let CheckResult::Violated(state) = result else { panic!("the property is violated") };
     let run = run_to(&space, state);
-    let states = replay(&system, rules, &run, &Ending::Open).expect("a run");
+    let states = replay(&system, rules, &run, &Ending::Open).expect("the run replays");
     assert_eq!(states.last(), Some(&space.states[state]));
     assert_eq!(replay(&system, rules, &run, &Ending::Stuck), Err(NoRun::Ending));
     for step in 0..run.steps.len() {
@@ -58,7 +58,8 @@ fn replay_checks_how_a_run_ends() {
     let system = system(text);
     let rules = Rules::default();
     let space = space(&system, rules);
-    let super::explore::FaultyStep { state: at, label, fault } = space.fault.clone().expect("there is one");
+    let super::explore::FaultyStep { state: at, label, fault } =
+        space.fault.clone().expect("a runtime error is reachable");
     assert_eq!(fault, Fault::Index);
     let run = run_to(&space, at);
     assert!(replay(&system, rules, &run, &Ending::Fault(label.clone(), fault)).is_ok());
@@ -69,7 +70,8 @@ fn replay_checks_how_a_run_ends() {
     let turned =
         space.transitions.iter().position(|all| all.iter().any(|(_, to)| *to == 0)).expect("a cycle");
     let mut cycle = run_to(&space, turned);
-    let (label, _) = space.transitions[turned].iter().find(|(_, to)| *to == 0).expect("back");
+    let (label, _) =
+        space.transitions[turned].iter().find(|(_, to)| *to == 0).expect("a step closes the cycle");
     cycle.steps.push((label.clone(), space.states[0].store.clone()));
     assert!(replay(&system, rules, &cycle, &Ending::BackTo(0)).is_ok());
     assert_eq!(replay(&system, rules, &cycle, &Ending::BackTo(1)), Err(NoRun::Ending));
@@ -115,7 +117,7 @@ fn round_robin_waits_for_messages_and_skips_blocked_agents() {
     let system = system(text);
     let result = |schedule| {
         let rules = Rules { schedule, ..Rules::default() };
-        decide(&system, &space(&system, rules), &system.properties[0], &rules).expect("a value")
+        decide(&system, &space(&system, rules), &system.properties[0], &rules).expect("the formula evaluates")
     };
     assert!(matches!(result(Schedule::Free), CheckResult::Violated(_)));
     // B's first turn may come while A's message is pending. A's second turn comes after the message is sent.

@@ -107,8 +107,8 @@ impl AgentLowering<'_, '_> {
         let mut spans: Vec<Option<Span>> = vec![None; self.system.properties.len()];
         for (name, value) in all {
             let Some(Global::Property(id)) = self.names.global(&name.text) else {
-                let message = format!("there is no property variable `{}`", name.text);
-                let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
+                let message = format!("unknown property variable `{}`", name.text);
+                let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared");
                 let known = self.system.properties.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
                     Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
@@ -132,9 +132,7 @@ impl AgentLowering<'_, '_> {
         let receives = !matches!(command.action, ast::Action::Send(..));
         let (messages, guard, update) = match receives {
             true => (Messages::All, "this condition", "an assignment"),
-            false => {
-                (Messages::None, "the condition of a sending command", "an assignment of a sending command")
-            }
+            false => (Messages::None, "the precondition of a send", "the update of a send"),
         };
         let scope = ModelScope { messages, ..self.scope(guard) };
         let guard = self.condition(context, &scope, &command.guard);
@@ -174,7 +172,7 @@ impl AgentLowering<'_, '_> {
                     Some(Value { term, ty: Type::Bool, .. }) => Action::GetBy(term),
                     Some(_) => {
                         let message =
-                            "behind `GET@` stands an instance, or a condition on property variables";
+                            "expected an instance or a condition on property variables after `GET@`";
                         context.report(Diagnostic::new(&codes::WRONG_TYPE, message, provider.span, ""));
                         Action::GetBy(Term::Constant(1))
                     }
@@ -187,16 +185,17 @@ impl AgentLowering<'_, '_> {
 
     fn channel(&self, context: &mut Context<'_>, channel: &ast::Channel) -> Term<Atom> {
         let Some(name) = &channel.name else { return Term::Constant(crate::model::BROADCAST) };
-        let scope = self.scope("the place of a channel");
+        let scope = self.scope("a channel expression");
         let Some(value) = scope.name(context, name, channel.span, false) else {
             return Term::Constant(1);
         };
         if value.ty != Type::Channel {
             let is = super::value::type_name(self.system, value.ty);
-            let message = format!("`{name}` is no channel, but {is}");
-            context.report(Diagnostic::new(&codes::NOT_A_CHANNEL, message, channel.span, "").help(
-                "messages go on channels: those of `enum channel {…}`, variables of this type, and `*`",
-            ));
+            let message = format!("expected a channel, but `{name}` is {is}");
+            context.report(
+                Diagnostic::new(&codes::NOT_A_CHANNEL, message, channel.span, "")
+                    .help("use a value of `enum channel {…}`, a variable of type `channel`, or `*`"),
+            );
         }
         value.term
     }
@@ -207,8 +206,8 @@ impl AgentLowering<'_, '_> {
         let target = |context: &mut Context<'_>, name: &Ident| match self.names.global(&name.text) {
             Some(Global::Message(id)) => Some((id, self.system.messages.get(id)?.ty)),
             _ => {
-                let message = format!("there is no message variable `{}`", name.text);
-                let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
+                let message = format!("unknown message variable `{}`", name.text);
+                let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared");
                 let known = self.system.messages.iter().map(|variable| variable.name.as_str());
                 context.report(match nearest(&name.text, known) {
                     Some(near) => diagnostic.help(format!("did you mean `{near}`?")),
@@ -235,12 +234,14 @@ impl AgentLowering<'_, '_> {
             }
             let agent = &self.system.agents[self.id].name;
             let message = format!("`{agent}` has no local variable `{}`", name.text);
-            let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "unknown");
+            let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, name.span, "not declared");
             let near = nearest(&name.text, locals.iter().map(|variable| variable.name.as_str()));
             context.report(match (near, self.names.global(&name.text)) {
-                (_, Some(global)) => {
-                    diagnostic.help(format!("`{}` is {}; only locals are assigned", name.text, global.what()))
-                }
+                (_, Some(global)) => diagnostic.help(format!(
+                    "`{}` is {}; only local variables can be assigned",
+                    name.text,
+                    global.what()
+                )),
                 (Some(near), None) => diagnostic.help(format!("did you mean `{near}`?")),
                 (None, None) => diagnostic.help(format!("declare it: `local: {} : type`", name.text)),
             });
@@ -277,9 +278,9 @@ impl AgentLowering<'_, '_> {
 
 fn assigned_twice(name: &Ident, verb: &str, first: Span) -> Diagnostic {
     let message = format!("`{}` is {verb} twice", name.text);
-    Diagnostic::new(&codes::ASSIGNED_TWICE, message, name.span, "again")
-        .label(first, "here it is first")
-        .help("all happens at once, so there is one value for each")
+    Diagnostic::new(&codes::ASSIGNED_TWICE, message, name.span, "repeated here")
+        .label(first, "first occurrence here")
+        .help("the assignments are simultaneous, so each variable can have only one")
 }
 
 /// Lowers the instances into `system`.
@@ -299,7 +300,7 @@ pub(super) fn instances(context: &mut Context<'_>, names: &Names<'_>, system: &m
     let mut inits = Vec::new();
     for (tree, instance) in names.instances.iter().zip(system.instances.iter()) {
         let lowering = AgentLowering { names, system, id: instance.agent };
-        let scope = lowering.scope("the condition of an instance");
+        let scope = lowering.scope("the initial condition of an instance");
         inits.push(lowering.condition(context, &scope, &tree.init));
     }
     for (instance, init) in system.instances.iter_mut().zip(inits) {

@@ -86,14 +86,14 @@ impl<'f> Automaton<'f> {
 
 /// Builds the warning for a process that follows a `rep`.
 fn unreachable(syntax: Syntax, rep: Span, successor: &Process) -> Diagnostic {
-    let message = "nothing behind `rep …;` is ever reached: `rep` has no way out";
+    let message = "unreachable process after `rep …;`";
     let diagnostic = Diagnostic::new(&codes::UNREACHABLE, message, successor.span, "this is never reached")
-        .label(rep, "this goes on forever");
+        .label(rep, "this loop never ends");
     diagnostic.help(match syntax {
         Syntax::Today => {
-            "the published tool reads it as `rep (a; b)`: write parentheses if that is intended; a choice, \
-             `rep a + b`, leaves the loop by `b`"
+            "the published tool parses `rep a; b` as `rep (a; b)`, so add parentheses if you \
+             mean that; to leave the loop with `b`, write `rep a + b`"
         }
-        Syntax::Article => "a choice, `rep a + b`, leaves the loop by `b`",
+        Syntax::Article => "to leave the loop with `b`, write the choice `rep a + b`",
     })
 }

@@ -65,18 +65,14 @@ fn unbounded(context: &mut Context<'_>, names: &Names<'_>, system: &System, id: 
         PartKind::Init(init) => Some(init.span),
         _ => None,
     });
-    let message = format!("`{name}` of `{}` has infinitely many values in the beginning", instance.name);
-    let diagnostic = Diagnostic::new(
-        &codes::UNBOUNDED_INT,
-        message,
-        declared,
-        "an `int`, which has no least or greatest value",
-    );
+    let message = format!("`{name}` of `{}` has infinitely many initial values", instance.name);
+    let diagnostic = Diagnostic::new(&codes::UNBOUNDED_INT, message, declared, "the type `int` is unbounded");
     let diagnostic = match init {
-        Some(init) => diagnostic.label(init, "this does not bound it from both sides"),
+        Some(init) => diagnostic.label(init, "this does not give both a lower and an upper bound"),
         None => diagnostic,
     };
-    let help = format!("say where it begins, as in `init: {name} = 0`, or declare a range: `{name} : 0..10`");
+    let help =
+        format!("give an initial value, as in `init: {name} = 0`, or declare a range: `{name} : 0..10`");
     context.report(diagnostic.help(help));
 }
 
@@ -87,7 +83,7 @@ fn satisfiable(context: &mut Context<'_>, names: &Names<'_>, system: &System) {
             .is_ok_and(|found| found.is_empty())
         {
             let message = format!("`{}` has no initial state, so the system has no run", tree.name.text);
-            let label = "nothing satisfies this and the `init` of its agent";
+            let label = "no values satisfy both this condition and the agent's `init`";
             context.report(Diagnostic::new(&codes::NO_INITIAL_STATE, message, tree.span, label));
         }
     }

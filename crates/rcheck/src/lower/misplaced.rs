@@ -14,10 +14,10 @@ pub(super) fn report(file: &File, context: &mut Context<'_>) {
 
 fn visit(expr: &Expr, context: &mut Context<'_>) {
     if let Some(what) = what(&expr.kind) {
-        let message = format!("{what} in the model");
+        let message = format!("{what} is not allowed in the model");
         context.report(
             Diagnostic::new(&codes::MISPLACED_OPERATOR, message, expr.span, "")
-                .help("only properties, behind `SPEC`, speak of runs and messages"),
+                .help("use it only in a property, after `SPEC`"),
         );
     }
     expr.children(&mut |child| visit(child, context));
@@ -33,7 +33,7 @@ pub(super) fn what(kind: &ExprKind) -> Option<String> {
         }
         ExprKind::Observed { .. } => "an observation of messages".to_owned(),
         ExprKind::Quantified { .. } => "a quantifier over instances".to_owned(),
-        ExprKind::Addressed { .. } => "a quantifier over those addressed".to_owned(),
+        ExprKind::Addressed { .. } => "a quantifier over addressees".to_owned(),
         _ => return None,
     })
 }

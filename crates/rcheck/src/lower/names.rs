@@ -36,7 +36,7 @@ impl Global {
     pub(super) fn what(self) -> &'static str {
         match self {
             Global::Enum => "an enum",
-            Global::Case(..) => "a value of an enum",
+            Global::Case(..) => "an enum value",
             Global::Channel(_) => "a channel",
             Global::Message(_) => "a message variable",
             Global::Property(_) => "a property variable",
@@ -89,10 +89,12 @@ impl<'f> Names<'f> {
             return Some(id);
         }
         let near = nearest(name, system.properties.iter().map(|variable| variable.name.as_str()));
-        let message = format!("there is no property variable `{name}`");
+        let message = format!("unknown property variable `{name}`");
         let help = near.map(|near| format!("did you mean `@{near}`?"));
-        context
-            .report(Diagnostic { help, ..Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown") });
+        context.report(Diagnostic {
+            help,
+            ..Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "not declared")
+        });
         None
     }
 
@@ -104,9 +106,9 @@ impl<'f> Names<'f> {
         let names = self.agents.iter().map(|agent| agent.tree.name.text.as_str());
         let diagnostic = Diagnostic::new(
             &codes::UNKNOWN_AGENT,
-            format!("there is no agent `{}`", name.text),
+            format!("unknown agent `{}`", name.text),
             name.span,
-            "unknown",
+            "not declared",
         );
         context.report(match (nearest(&name.text, names), self.global(&name.text)) {
             (Some(near), _) => diagnostic.help(format!("did you mean `{near}`?")),
@@ -134,8 +136,9 @@ fn declare<'f>(
 
 /// Builds the diagnostic for a duplicate name.
 pub(super) fn taken(name: &Ident, what: &str, first: Span) -> Diagnostic {
-    let message = format!("the name `{}` is taken: it is {what}", name.text);
-    Diagnostic::new(&codes::DUPLICATE, message, name.span, "again").label(first, "here it is first")
+    let message = format!("the name `{}` is already used for {what}", name.text);
+    Diagnostic::new(&codes::DUPLICATE, message, name.span, "repeated here")
+        .label(first, "first occurrence here")
 }
 
 /// Collects the names of `file`, and creates a system with its enums, variables and empty agents. Enums are
@@ -279,17 +282,17 @@ impl Types<'_, '_> {
             TypeName::Int => Some(Type::Int),
             TypeName::Location => Some(Type::Location),
             TypeName::Range(low, high) if low > high => {
-                let message = format!("the range {low}..{high} has no values");
+                let message = format!("the range `{low}..{high}` is empty");
                 let diagnostic = Diagnostic::new(&codes::EMPTY_RANGE, message, span, "");
-                context.report(diagnostic.help(format!("the smaller number comes first: `{high}..{low}`")));
+                context.report(diagnostic.help(format!("write the lower bound first: `{high}..{low}`")));
                 None
             }
             TypeName::Range(low, high) => Some(Type::Range(*low, *high)),
             TypeName::Named(name) => {
                 let known = self.enums.get(name.as_str()).copied();
                 if known.is_none() {
-                    let message = format!("there is no type `{name}`");
-                    let diagnostic = Diagnostic::new(&codes::UNKNOWN_TYPE, message, span, "unknown");
+                    let message = format!("unknown type `{name}`");
+                    let diagnostic = Diagnostic::new(&codes::UNKNOWN_TYPE, message, span, "not declared");
                     let words = ["bool", "int", "location"];
                     let mut names: Vec<&str> = self.enums.keys().copied().chain(words).collect();
                     names.sort_unstable();
@@ -298,8 +301,8 @@ impl Types<'_, '_> {
                     context.report(diagnostic.help(match meant.or_else(|| nearest(name, names)) {
                         Some(near) => format!("did you mean `{near}`?"),
                         None => format!(
-                            "types are `bool`, `int`, ranges such as `0..5`, `location`, `channel`, and enums: \
-                             `enum {name} {{…}}`"
+                            "use `bool`, `int`, a range such as `0..5`, `location` or `channel`, \
+                             or declare `enum {name} {{…}}`"
                         ),
                     }));
                 }
@@ -315,15 +318,20 @@ fn instances<'f>(context: &mut Context<'_>, file: &'f File, names: &mut Names<'f
         let ItemKind::System(all) = &item.kind else { continue };
         if let Some(first) = first {
             context.report(
-                Diagnostic::new(&codes::NO_SYSTEM, "there is a system already", item.span, "a second one")
-                    .label(first, "the first one")
-                    .help("separate all instances by `||`, in one system"),
+                Diagnostic::new(
+                    &codes::NO_SYSTEM,
+                    "duplicate `system` declaration",
+                    item.span,
+                    "repeated here",
+                )
+                .label(first, "first occurrence here")
+                .help("list all instances in one `system`, separated by `||`"),
             );
             continue;
         }
         first = Some(item.span);
         if all.len() > MAX_INSTANCES {
-            let message = format!("a system has at most {MAX_INSTANCES} instances");
+            let message = format!("the system has more than {MAX_INSTANCES} instances");
             context.report(Diagnostic::new(&codes::TOO_LARGE, message, item.span, ""));
             continue;
         }
@@ -336,8 +344,8 @@ fn instances<'f>(context: &mut Context<'_>, file: &'f File, names: &mut Names<'f
     if first.is_none() {
         let end = file.items.last().map_or(Span::default(), |item| Span::new(item.span.end, item.span.end));
         context.report(
-            Diagnostic::new(&codes::NO_SYSTEM, "the file has no `system`", end, "")
-                .help("say which instances there are: `system = Client(c1, true) || Client(c2, true)`"),
+            Diagnostic::new(&codes::NO_SYSTEM, "missing `system` declaration", end, "")
+                .help("list the instances: `system = Client(c1, true) || Client(c2, true)`"),
         );
     }
 }
@@ -422,7 +430,7 @@ fn bound_in<'f>(
         if let Some((global, span)) = names.globals.get(variable.text.as_str()) {
             context.report(taken(variable, global.what(), *span));
         } else if let Some(outer) = around.iter().find(|outer| outer.text == variable.text) {
-            context.report(taken(variable, "the variable of a quantifier around this", outer.span));
+            context.report(taken(variable, "the variable of an enclosing quantifier", outer.span));
         }
         around.push(variable);
     }

@@ -121,7 +121,7 @@ impl ObservationLowering<'_, '_> {
         };
         let message = format!("`{}` has infinitely many values", infinite.name);
         context.report(
-            Diagnostic::new(&codes::INT_PROPERTY, message, span, "this speaks of all of them")
+            Diagnostic::new(&codes::INT_PROPERTY, message, span, "this quantifies over all of them")
                 .help(format!("declare a range: `property-variables: {} : 0..10`", infinite.name)),
         );
         None
@@ -151,7 +151,7 @@ impl Scope for ObservationLowering<'_, '_> {
             _ => {
                 context.report(match global {
                     Some(other) => {
-                        let message = format!("`{name}`, {}, has no value in an observation", other.what());
+                        let message = format!("`{name}`, {}, cannot be used in an observation", other.what());
                         Diagnostic::new(&codes::MISPLACED_NAME, message, span, "")
                     }
                     None => no_value(self.names, name, None, span),
@@ -173,7 +173,7 @@ impl Scope for ObservationLowering<'_, '_> {
             Word::Sender => Value::atom(MessageAtom::Sender, Type::Location),
             Word::Getter => Value::atom(MessageAtom::Getter, Type::Location),
             Word::Star | Word::Myself => {
-                let message = "`myself` has no value in an observation";
+                let message = "`myself` cannot be used in an observation";
                 context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, ""));
                 return None;
             }
@@ -192,10 +192,10 @@ impl Scope for ObservationLowering<'_, '_> {
     }
 
     fn location(&self, context: &mut Context<'_>, of: &Ident) -> Option<Value<MessageAtom>> {
-        let message = "an observation speaks of a message, not of a state";
+        let message = "an observation cannot refer to the state of an instance";
         context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, of.span, "").help(format!(
-            "say it beside: `{0}-x & <<O>> φ` of the state before the step, `<<O>> ({0}-x & φ)` of that \
-                 behind it",
+            "write `{0}-x & <<O>> φ` for the state before the step, or `<<O>> ({0}-x & φ)` for \
+             the state after it",
             of.text
         )));
         None
@@ -203,10 +203,10 @@ impl Scope for ObservationLowering<'_, '_> {
 
     fn other(&self, context: &mut Context<'_>, expr: &Expr) {
         if let Some(what) = super::misplaced::what(&expr.kind) {
-            let message = format!("{what} in an observation");
+            let message = format!("{what} is not allowed in an observation");
             context.report(
                 Diagnostic::new(&codes::MISPLACED_OPERATOR, message, expr.span, "")
-                    .help("an observation speaks of one message; put this behind it: `<<O>> φ`"),
+                    .help("an observation describes a single message; move this after it, as in `<<O>> φ`"),
             );
         }
     }

@@ -47,7 +47,7 @@ pub(super) fn check(formula: &Expr, text: &str, diagnostics: &mut Vec<Diagnostic
         }
         let [here, there] =
             [&ours, &standard].map(|groups| brief_line(&parenthesized(text, root.span, groups)));
-        let message = "standard LTL reads this differently";
+        let message = "standard LTL precedence groups this differently";
         diagnostics.push(
             Diagnostic::new(
                 &codes::NONSTANDARD_PRECEDENCE,
@@ -55,7 +55,7 @@ pub(super) fn check(formula: &Expr, text: &str, diagnostics: &mut Vec<Diagnostic
                 root.span,
                 format!("this is checked as `{here}`"),
             )
-            .help(format!("the standard reading is `{there}`; add parentheses to say which one you mean")),
+            .help(format!("the standard grouping is `{there}`; add parentheses to show which one you mean")),
         );
         added.extend(ours);
     }

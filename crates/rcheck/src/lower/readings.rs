@@ -53,10 +53,15 @@ impl Reader<'_> {
         };
         let Some((_, before)) = all.split_last() else { return };
         if let Some(rep) = before.iter().find(ends_in_rep) {
-            let message = "the published tool takes `rep` to go on to the closing parenthesis";
+            let message = "the published tool extends `rep` to the closing parenthesis";
             self.diagnostics.push(
-                Diagnostic::new(&codes::PARSED_DIFFERENTLY, message, rep.span, "here it ends with this")
-                    .help("with `rep` as the last alternative, both read the same"),
+                Diagnostic::new(
+                    &codes::PARSED_DIFFERENTLY,
+                    message,
+                    rep.span,
+                    "paramcheck repeats only this part",
+                )
+                .help("make `rep` the last alternative, so that both tools agree"),
             );
         }
     }
@@ -79,16 +84,16 @@ impl Reader<'_> {
     }
 
     fn warn(&mut self, expr: &Expr) {
-        let message = "the published tool reads this otherwise";
+        let message = "the published tool parses this differently";
         let (label, help) = match written(expr, self.text) {
             Some([ours, theirs]) => (
-                format!("here this is `{ours}`"),
-                format!("the tool reads `{theirs}`: put parentheses where you want them, or use `--as-rcheck`"),
+                format!("paramcheck parses this as `{ours}`"),
+                format!("the published tool parses it as `{theirs}`; add parentheses, or use `--as-rcheck`"),
             ),
             None => (
-                "here arithmetic binds tighter than comparison, this than `&`, `&` than `|`, `|` than `->`".to_owned(),
-                "the tool takes all operators of logic from the left, and arithmetic last: put parentheses where \
-                 you want them, or use `--as-rcheck`"
+                "paramcheck groups arithmetic first, then comparisons, `&`, `|` and `->`".to_owned(),
+                "the published tool groups all logical operators from the left, and arithmetic \
+                 last; add parentheses, or use `--as-rcheck`"
                     .to_owned(),
             ),
         };
@@ -103,14 +108,13 @@ impl Reader<'_> {
         let is_state = |expr: &Expr| !is_temporal(expr);
         if !is_comparison(rest) && is_state(body) && rest.iter().any(|(_, operand)| is_state(operand)) {
             let word = operator.spelling();
-            let message =
-                format!("the article's tool takes `{word}` to reach over the conditions that follow");
+            let message = format!("the article's tool extends `{word}` over the conditions that follow");
             self.diagnostics.push(
                 Diagnostic::new(
                     &codes::PARSED_DIFFERENTLY,
                     message,
                     expr.span,
-                    "here it takes the next comparison",
+                    "paramcheck applies it only to the next comparison",
                 )
                 .help(format!("write `({word} a) & b` or `{word} (a & b)`")),
             );

@@ -50,7 +50,7 @@ fn missing_relabel(
     let variable = system.properties.get(id).map_or("", |property| property.name.as_str());
     let tree = names.agents[agent].tree;
     let message = format!("`{}` does not relabel `{variable}`", tree.name.text);
-    let what = format!("this command asks for `{variable}` of all others");
+    let what = format!("this command tests `{variable}` on all other instances");
     context.report(
         Diagnostic::new(&codes::MISSING_RELABEL, message, tree.name.span, "")
             .label(mention, what)

@@ -38,7 +38,7 @@ pub(super) struct ModelScope<'a, 'f> {
 
 impl ModelScope<'_, '_> {
     fn misplaced(&self, context: &mut Context<'_>, what: &str, span: Span) {
-        let message = format!("{what} has no value in {}", self.description);
+        let message = format!("{what} cannot be used in {}", self.description);
         context.report(Diagnostic::new(&codes::MISPLACED_NAME, message, span, ""));
     }
 
@@ -69,8 +69,8 @@ impl ModelScope<'_, '_> {
     }
 
     fn unknown(&self, context: &mut Context<'_>, name: &str, span: Span) {
-        let message = format!("there is no variable, constant or instance `{name}`");
-        let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown");
+        let message = format!("unknown variable, constant or instance `{name}`");
+        let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "not declared");
         let locals = self.agent.map(|agent| &self.system.agents[agent].locals);
         let locals = locals.into_iter().flatten().map(|local| local.name.as_str());
         let mut known: Vec<&str> = self.names.globals.keys().copied().chain(locals).collect();
@@ -78,7 +78,7 @@ impl ModelScope<'_, '_> {
         let owner = self.names.agents.iter().find(|agent| agent.locals.contains_key(name));
         context.report(match (nearest(name, known), owner) {
             (_, Some(owner)) => diagnostic.help(format!(
-                "`{name}` is a local variable of `{}`; others learn it by messages and property variables",
+                "`{name}` is local to `{}`; share it through a message or a property variable",
                 owner.tree.name.text
             )),
             (Some(near), None) => diagnostic.help(format!("did you mean `{near}`?")),
@@ -150,7 +150,7 @@ impl Scope for ModelScope<'_, '_> {
     }
 
     fn other(&self, _: &mut Context<'_>, expr: &Expr) {
-        assert!(misplaced::what(&expr.kind).is_some(), "it has been reported");
+        assert!(misplaced::what(&expr.kind).is_some(), "only misplaced operators lack a value");
     }
 }
 

@@ -66,9 +66,9 @@ impl SpecLowering<'_, '_> {
     fn formula(&mut self, context: &mut Context<'_>, expr: &Expr) -> Option<Formula> {
         context.nodes += 1;
         if context.nodes > MAX_NODES {
-            let message = "too large once quantifiers are expanded";
+            let message = "the property is too large after expanding quantifiers";
             if !context.diagnostics.iter().any(|diagnostic| diagnostic.code == &codes::TOO_LARGE) {
-                let help = format!("there may be {MAX_NODES} nodes");
+                let help = format!("the limit is {MAX_NODES} expression nodes");
                 context.report(Diagnostic::new(&codes::TOO_LARGE, message, expr.span, "").help(help));
             }
             return None;
@@ -217,9 +217,9 @@ impl SpecLowering<'_, '_> {
                 *self.fields.entry((*binder_span, field.text.clone())).or_insert((ty, instance_ref.agent));
             if !known.fits(ty) {
                 let [earlier, other] = [(known, first), (ty, instance_ref.agent)].map(|(ty, agent)| {
-                    format!("{} of `{}`", type_name(self.system, ty), self.system.agents[agent].name)
+                    format!("{} in `{}`", type_name(self.system, ty), self.system.agents[agent].name)
                 });
-                let message = format!("`{}` is {earlier}, and {other}", field.text);
+                let message = format!("`{}` is {earlier}, but {other}", field.text);
                 context.report(Diagnostic::new(&codes::WRONG_TYPE, message, field.span, ""));
             }
         }
@@ -325,16 +325,19 @@ impl StateScope<'_, '_> {
     fn instance_ref(&self, context: &mut Context<'_>, of: &Ident) -> Option<InstanceRef> {
         let found = instance_ref(self.names, self.system, &self.lowering.bound, &of.text);
         if found.is_none() {
-            let message = format!("there is no instance `{}`", of.text);
+            let message = format!("unknown instance `{}`", of.text);
             let known: Vec<&str> =
                 self.names.instances.iter().map(|instance| instance.name.text.as_str()).collect();
             let is_kind = self.system.agents.iter().any(|agent| agent.name == of.text);
             let help = match nearest(&of.text, known.iter().copied()) {
-                _ if is_kind => "it is a kind of agents: name an instance, or quantify over them".to_owned(),
+                _ if is_kind => {
+                    "this is an agent type; name one of its instances, or quantify over them".to_owned()
+                }
                 Some(near) => format!("did you mean `{near}`?"),
                 None => format!("the system has {}", listed(&known)),
             };
-            context.report(Diagnostic::new(&codes::UNKNOWN_NAME, message, of.span, "unknown").help(help));
+            context
+                .report(Diagnostic::new(&codes::UNKNOWN_NAME, message, of.span, "not declared").help(help));
         }
         found
     }
@@ -361,21 +364,21 @@ impl Scope for StateScope<'_, '_> {
     }
 
     fn property(&self, context: &mut Context<'_>, name: &str, span: Span) -> Option<Value<StateAtom>> {
-        let message = format!("`@{name}` has no value in a state");
+        let message = format!("`@{name}` cannot be used in a state condition");
         context.report(
-            Diagnostic::new(&codes::MISPLACED_NAME, message, span, "")
-                .help(format!("observations speak of those addressed: `<<exists(@{name} = …)>> true`")),
+            Diagnostic::new(&codes::MISPLACED_NAME, message, span, "").help(format!(
+                "use an observation to refer to the addressees: `<<exists(@{name} = …)>> true`"
+            )),
         );
         None
     }
 
     fn word(&self, context: &mut Context<'_>, word: Word, span: Span) -> Option<Value<StateAtom>> {
         let word = word.spelling(self.system.syntax);
-        let message = format!("`{word}` has no value in a state");
+        let message = format!("`{word}` cannot be used in a state condition");
         context.report(
-            Diagnostic::new(&codes::MISPLACED_NAME, message, span, "").help(
-                "messages are observed: `<<sender = k & chan = c>> true` is a step with such a message",
-            ),
+            Diagnostic::new(&codes::MISPLACED_NAME, message, span, "")
+                .help("use an observation to refer to a message: `<<sender = k & chan = c>> true`"),
         );
         None
     }
@@ -402,12 +405,12 @@ impl Scope for StateScope<'_, '_> {
         let known: Vec<&str> =
             locals.chain(definition.commands.iter().filter_map(|command| command.label.as_deref())).collect();
         let message = format!("`{}` has no variable or label `{}`", of.text, field.text);
-        let kind = format!("it is a `{}`", definition.name);
+        let kind = format!("not declared in `{}`", definition.name);
         let diagnostic = Diagnostic::new(&codes::UNKNOWN_FIELD, message, field.span, kind);
         context.report(diagnostic.help(match nearest(&field.text, known.iter().copied()) {
             Some(near) => format!("did you mean `{}-{near}`?", of.text),
-            None if known.is_empty() => "it has none at all".to_owned(),
-            None => format!("it has {}", listed(&known)),
+            None if known.is_empty() => "the agent has no variables or labels".to_owned(),
+            None => format!("the agent has {}", listed(&known)),
         }));
         None
     }
@@ -420,15 +423,15 @@ impl Scope for StateScope<'_, '_> {
 
     fn other(&self, context: &mut Context<'_>, expr: &ast::Expr) {
         if let Some(what) = misplaced::what(&expr.kind) {
-            let message = format!("{what} within a comparison or computation");
+            let message = format!("{what} is not allowed in a comparison or in arithmetic");
             context.report(
                 Diagnostic::new(
                     &codes::MISPLACED_OPERATOR,
                     message,
                     expr.span,
-                    "this is no value of a state",
+                    "this has no value in a single state",
                 )
-                .help("join properties by `&`, `|`, `->` and `<->`"),
+                .help("combine formulas with `&`, `|`, `->` or `<->`"),
             );
         }
     }
@@ -445,16 +448,17 @@ fn listed(names: &[&str]) -> String {
 /// Builds the diagnostic for a name that has no value in a property.
 pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, span: Span) -> Diagnostic {
     if let Some(global) = global {
-        let message = format!("`{name}`, {}, has no value in a state", global.what());
+        let message = format!("`{name}`, {}, cannot be used in a state condition", global.what());
         let diagnostic = Diagnostic::new(&codes::MISPLACED_NAME, message, span, "");
         return match global {
-            Global::Message(_) | Global::Property(_) => diagnostic
-                .help(format!("messages are observed: `<<{name} = …>> true` is a step with such a message")),
+            Global::Message(_) | Global::Property(_) => {
+                diagnostic.help(format!("use an observation to refer to a message: `<<{name} = …>> true`"))
+            }
             _ => diagnostic,
         };
     }
-    let message = format!("there is no instance or constant `{name}`");
-    let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "unknown");
+    let message = format!("unknown instance or constant `{name}`");
+    let diagnostic = Diagnostic::new(&codes::UNKNOWN_NAME, message, span, "not declared");
     let owner = names
         .agents
         .iter()
@@ -465,11 +469,9 @@ pub(super) fn no_value(names: &Names<'_>, name: &str, global: Option<Global>, sp
     let mut known: Vec<&str> = names.globals.keys().copied().collect();
     known.sort_unstable();
     match (owner, nearest(name, known)) {
-        (Some(owner), _) => diagnostic.help(format!("say of which instance: `{}-{name}`", owner.name.text)),
+        (Some(owner), _) => diagnostic.help(format!("name the instance: `{}-{name}`", owner.name.text)),
         // The article's formulas write `ch` for the channel.
-        (None, _) if name == "ch" => {
-            diagnostic.help("the channel is `chan`; in the article's syntax, `channel`")
-        }
+        (None, _) if name == "ch" => diagnostic.help("write `chan`, or `channel` in the article's syntax"),
         (None, Some(near)) => diagnostic.help(format!("did you mean `{near}`?")),
         (None, None) => diagnostic,
     }

@@ -218,10 +218,10 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
             let (message, help) = match left_value.ty.fits(other.ty) {
                 true => {
                     let message = format!("`{}` compares numbers, not {}", operator.spelling(), names[0]);
-                    (message, "only `=` and `!=` compare all types")
+                    (message, "use `=` or `!=` to compare values of other types")
                 }
                 false => (
-                    format!("{} is compared with {}", names[0], names[1]),
+                    format!("cannot compare {} with {}", names[0], names[1]),
                     "values of different types are never equal",
                 ),
             };
@@ -255,16 +255,20 @@ impl<'f, S: Scope> Lowering<'_, 'f, S> {
         let guard = self.names.guards.get(id)?;
         let parameters = &guard.tree.parameters;
         if context.guards.contains(&id) {
-            let message = format!("the guard `{}` is defined by itself", name.text);
-            context.report(Diagnostic::new(&codes::CYCLIC_GUARD, message, name.span, "here again"));
+            let message = format!("guard `{}` is defined recursively", name.text);
+            context.report(Diagnostic::new(&codes::CYCLIC_GUARD, message, name.span, "recursive use here"));
             return None;
         }
         if parameters.len() != actual.len() {
-            let message =
-                format!("`{}` has {} parameters, not {}", name.text, parameters.len(), actual.len());
+            let message = format!(
+                "wrong number of arguments for `{}`: expected {}, found {}",
+                name.text,
+                parameters.len(),
+                actual.len()
+            );
             context.report(
                 Diagnostic::new(&codes::WRONG_NUMBER, message, span, "")
-                    .label(guard.tree.name.span, "it is defined here"),
+                    .label(guard.tree.name.span, "defined here"),
             );
             return None;
         }
@@ -351,17 +355,17 @@ fn size<A>(term: &mut Term<A>) -> usize {
 }
 
 fn too_large<T>(context: &mut Context<'_>, span: Span) -> Option<T> {
-    let message = "too large once guards are inlined and quantifiers expanded";
+    let message = "the expression is too large after inlining guards and expanding quantifiers";
     if !context.diagnostics.iter().any(|diagnostic| diagnostic.code == &codes::TOO_LARGE) {
-        let help = format!("at most {MAX_NODES} nodes, at most {MAX_HEIGHT} within one another");
+        let help = format!("the limits are {MAX_NODES} nodes and {MAX_HEIGHT} levels of nesting");
         context.report(Diagnostic::new(&codes::TOO_LARGE, message, span, "").help(help));
     }
     None
 }
 
 fn unknown_guard(context: &mut Context<'_>, names: &Names<'_>, name: &Ident) {
-    let message = format!("there is no guard `{}`", name.text);
-    let diagnostic = Diagnostic::new(&codes::UNKNOWN_GUARD, message, name.span, "unknown");
+    let message = format!("unknown guard `{}`", name.text);
+    let diagnostic = Diagnostic::new(&codes::UNKNOWN_GUARD, message, name.span, "not declared");
     let guards = names.guards.iter().map(|guard| guard.tree.name.text.as_str());
     let near = paramcheck_text::nearest::nearest(&name.text, guards);
     context.report(match (near, names.global(&name.text)) {

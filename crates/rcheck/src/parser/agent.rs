@@ -43,10 +43,10 @@ pub(crate) fn agent<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, A
     }
     let has_process = parts.iter().any(|part| matches!(part.kind, PartKind::Repeat(_)));
     if is_whole && !has_process {
-        let message = format!("the agent `{}` has no `repeat:`", name.text);
+        let message = format!("agent `{}` has no `repeat:`", name.text);
         rest.report(
             Diagnostic::new(&codes::PART_TWICE, message, name.span, "")
-                .help("write what it does: `repeat: ( l: {true} *! (true)()[] )`"),
+                .help("define its behavior: `repeat: ( l: {true} *! (true)()[] )`"),
         );
     }
     Ok((rest, Agent { name, parts }))
@@ -58,20 +58,20 @@ fn is_same(part: &PartKind, other: &PartKind) -> bool {
 }
 
 fn report_twice(input: Input<'_>, first: Span) {
-    let message = "this part of the agent is there already";
+    let message = "this part of the agent is defined twice";
     input.report(
         input
-            .diagnose(&codes::PART_TWICE, message, "again")
-            .label(first, "here it is first")
-            .help("join the two, conditions by `&`"),
+            .diagnose(&codes::PART_TWICE, message, "repeated here")
+            .label(first, "first occurrence here")
+            .help("merge the two; join conditions with `&`"),
     );
 }
 
 fn unknown_part(input: Input<'_>) -> Diagnostic {
-    let message = format!("expected a part of an agent, or of the file, found {}", input.found());
+    let message = format!("expected a part of an agent or a top-level declaration, found {}", input.found());
     input
-        .diagnose(&codes::UNKNOWN_PART, message, "no part begins here")
-        .help("an agent has `local:`, `init:`, `relabel:`, `receive-guard:` and `repeat:`")
+        .diagnose(&codes::UNKNOWN_PART, message, "unexpected token")
+        .help("the parts of an agent are `local:`, `init:`, `relabel:`, `receive-guard:` and `repeat:`")
 }
 
 fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
@@ -102,9 +102,9 @@ fn part<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, PartKind> {
                 rest = after.skip(Symbol::Comma);
                 let continues = rest.kind() == TokenKind::Name && rest.is_ahead(1, Symbol::ToLeft);
                 if after.at(Symbol::Comma) {
-                    let message = "relabels are not separated by `,`";
+                    let message = "unexpected `,` between relabelings";
                     let comma = after.peek().span;
-                    after.report(Diagnostic::new(&codes::WRONG_SIGN, message, comma, "leave it out"));
+                    after.report(Diagnostic::new(&codes::WRONG_SIGN, message, comma, "remove this comma"));
                 }
                 if !continues {
                     return Ok((rest, PartKind::Relabel(relabels)));

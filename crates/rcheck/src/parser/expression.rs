@@ -192,15 +192,20 @@ fn enclosed_below(subtree: Subtree, least: Level) -> Subtree {
 }
 
 fn too_high(span: Span) -> Diagnostic {
-    let message = format!("more than {MAX_HEIGHT} operators within one another");
-    Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "one too many")
-        .help("give a part a name, by `guard`")
+    let message = format!("more than {MAX_HEIGHT} nested operators");
+    Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "this exceeds the limit")
+        .help("move a subexpression into a `guard`")
 }
 
 fn chained(span: Span, first: Span) -> Diagnostic {
-    Diagnostic::new(&codes::CHAINED_COMPARISON, "a comparison has two sides", span, "the second comparison")
-        .label(first, "the first one")
-        .help("write two comparisons, joined by `&`: `a < b & b < c`")
+    Diagnostic::new(
+        &codes::CHAINED_COMPARISON,
+        "comparison operators cannot be chained",
+        span,
+        "the second comparison",
+    )
+    .label(first, "the first comparison")
+    .help("write two comparisons, joined by `&`: `a < b & b < c`")
 }
 
 /// Returns the operator at `input` and the input after it.
@@ -268,7 +273,7 @@ fn operand_of_sign<'a>(input: Input<'a>, scope: Scope<'_>, symbol: Symbol) -> Pa
         }
         Symbol::Star => Ok((input.advance(), Subtree::atom(start, ExprKind::Word(Word::Star)))),
         Symbol::At => {
-            let (rest, variable) = name(input.advance(), "a property variable behind `@`")?;
+            let (rest, variable) = name(input.advance(), "a property variable after `@`")?;
             Ok((rest, Subtree::atom(rest.span_from(start), ExprKind::Property(variable.text))))
         }
         Symbol::DoubleLess | Symbol::Less => observed(input, scope, symbol, Symbol::Less),
@@ -394,11 +399,11 @@ fn quantified<'a>(input: Input<'a>, scope: Scope<'_>, is_universal: bool) -> Par
 
 /// Parses `k : A | B .`.
 fn binder(input: Input<'_>) -> ParseResult<'_, (Ident, Vec<Ident>)> {
-    let (rest, variable) = name(input, "the variable of a quantifier")?;
+    let (rest, variable) = name(input, "a bound variable")?;
     let (rest, ()) = sign(rest, Symbol::Colon, &[Symbol::Assign, Symbol::Equal])?;
     let (rest, kinds) = rest.list(Symbol::Bar, |input| name(input, "an agent"))?;
     if !rest.at(Symbol::Dot) {
-        let message = format!("expected `.` behind the agents of a quantifier, found {}", rest.found());
+        let message = format!("expected `.` after the agent types of a quantifier, found {}", rest.found());
         return rest.fail(
             rest.diagnose(&codes::MALFORMED_QUANTIFIER, message, "expected `.`")
                 .help("write `forall k : Client | Manager . F k-done`"),

@@ -69,14 +69,17 @@ impl<'a> RcheckInput<'a> for Input<'a> {
 
     fn report_other_syntax(self, span: Span, right: &str) {
         let (this, other) = match self.language().syntax {
-            Syntax::Today => ("today's", "the article's"),
-            Syntax::Article => ("the article's", "today's"),
+            Syntax::Today => ("the current", "the article's"),
+            Syntax::Article => ("the article's", "the current"),
         };
         let reason = match self.language().syntax {
-            Syntax::Today => "a file with `channels:` is in the article's syntax, this has none",
-            Syntax::Article => "this file has `channels:`, so it is in the article's syntax",
+            Syntax::Today => "only a file with `channels:` uses the article's syntax",
+            Syntax::Article => "this file has `channels:`, so it uses the article's syntax",
         };
-        let message = format!("`{}` is {other} syntax, this file is in {this}", shown(self.slice(span)));
+        let message = format!(
+            "`{}` belongs to {other} syntax, but this file uses {this} syntax",
+            shown(self.slice(span))
+        );
         self.report(
             Diagnostic::new(&codes::OTHER_SYNTAX, message, span, "").help(format!("write {right}; {reason}")),
         );
@@ -125,7 +128,7 @@ pub(crate) fn open<'a>(input: Input<'a>, bracket: Symbol, what: &str) -> ParseRe
 
 /// Builds the diagnostic for a construct that exceeds the nesting limit.
 pub(crate) fn too_deep(span: Span) -> Diagnostic {
-    let message = format!("nested more than {MAX_DEPTH} deep");
+    let message = format!("nested more than {MAX_DEPTH} levels deep");
     Diagnostic::new(&codes::NESTED_TOO_DEEP, message, span, "")
-        .help("give a part a name: conditions by `guard`")
+        .help("reduce the nesting, for example by moving a condition into a `guard`")
 }

@@ -31,15 +31,15 @@ pub(crate) fn item<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Op
 /// Fails at a token that cannot start an item.
 fn unknown(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     const WORDS: [&str; 6] = ["enum", "guard", "agent", "system", "SPEC", "channels"];
-    let message = format!("expected a part of a file, found {}", input.found());
-    let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "no part begins here");
+    let message = format!("expected a top-level declaration, found {}", input.found());
+    let diagnostic = input.diagnose(&codes::UNKNOWN_PART, message, "unexpected token");
     if input.begins_part() {
-        return input.fail(diagnostic.help("what belongs to an agent stands behind `agent NAME`"));
+        return input.fail(diagnostic.help("this belongs in an agent definition, after `agent NAME`"));
     }
     let help = match nearest(input.word(), WORDS) {
         Some(near) if input.kind() == TokenKind::Name => format!("did you mean `{near}`?"),
-        _ => "a file has `enum`, `message-structure:`, `property-variables:`, `guard`, `agent`, `system =` and \
-              `SPEC`"
+        _ => "a declaration starts with `enum`, `message-structure:`, `property-variables:`, `guard`, \
+             `agent`, `system =` or `SPEC`"
             .to_owned(),
     };
     input.fail(diagnostic.help(help))
@@ -141,7 +141,7 @@ fn bound(input: Input<'_>) -> ParseResult<'_, i64> {
 /// Parses `NAME(x : T, …) := …;`.
 fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
     let (rest, name) = name(input, "the name of a guard")?;
-    let (rest, paren) = open(rest, Symbol::LeftParen, "behind the name of a guard")?;
+    let (rest, paren) = open(rest, Symbol::LeftParen, "after the name of a guard")?;
     let (rest, parameters) = match rest.at(Symbol::RightParen) {
         true => (rest, Vec::new()),
         false => declarations(rest)?,
@@ -188,13 +188,12 @@ fn system<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, ItemKind> {
 fn instance<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Instance> {
     let start = input.peek().span;
     let (rest, agent) = name(input, "an agent")?;
-    let (rest, paren) = open(rest, Symbol::LeftParen, "behind an agent")?;
+    let (rest, paren) = open(rest, Symbol::LeftParen, "after the agent type")?;
     let (rest, name): (_, Ident) = name(rest, "the name of an instance")?;
     if !rest.at(Symbol::Comma) {
         return rest.fail(
-            rest.missing(&codes::MISSING_COMMA, ",").help(
-                "behind its name stands what holds of the instance in the beginning: `Client(c1, true)`",
-            ),
+            rest.missing(&codes::MISSING_COMMA, ",")
+                .help("write the initial condition after the instance's name: `Client(c1, true)`"),
         );
     }
     let (rest, init) = expression(rest.advance(), Scope::new(Context::Plain, names))?;

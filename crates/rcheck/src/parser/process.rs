@@ -93,7 +93,7 @@ fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Expr> {
     match input.kind() {
         TokenKind::Symbol(Symbol::LeftBrace) => {
             if input.is_article() {
-                input.report_other_syntax(span, "`<`, and `>` behind the condition");
+                input.report_other_syntax(span, "`<` and `>` around the condition");
             }
             let (rest, guard) = expression(input.advance(), Scope::new(Context::Plain, names))?;
             let (rest, ()) = rest.close(span, Symbol::RightBrace)?;
@@ -119,7 +119,7 @@ fn guard<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Expr> {
             };
             input.fail(
                 Diagnostic::new(&codes::UNEXPECTED, message, span, "expected a command")
-                    .help(format!("a command is written {example}; its label may be left out")),
+                    .help(format!("a command is written {example}; the label is optional")),
             )
         }
     }
@@ -158,7 +158,7 @@ fn action<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, (Action, Ve
                 TokenKind::Symbol(Symbol::QuestionMark) => {
                     Ok((rest.advance(), (Action::Receive(channel), Vec::new())))
                 }
-                _ => rest.expected("`!` or `?` behind the channel"),
+                _ => rest.expected("`!` or `?` after the channel"),
             }
         }
         _ => input.expected("a channel, `GET@` or `SUPPLY@`"),
@@ -192,11 +192,10 @@ fn supply(input: Input<'_>) -> ParseResult<'_, Action> {
 fn data<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignment>> {
     if !input.at(Symbol::LeftParen) {
         let message = format!("expected the data of the message in parentheses, found {}", input.found());
-        return input.fail(
-            input.diagnose(&codes::UNEXPECTED, message, "expected `(`").help(
-                "behind the send guard stand the data, `()` if there are none: `c! (true)(MSG := m)[]`",
-            ),
-        );
+        return input.fail(input.diagnose(&codes::UNEXPECTED, message, "expected `(`").help(
+            "write the data after the send guard, or `()` if there is none: `c! \
+                 (true)(MSG := m)[]`",
+        ));
     }
     assignments(input, Symbol::RightParen, names)
 }
@@ -208,7 +207,7 @@ fn update<'a>(input: Input<'a>, names: Names<'_>) -> ParseResult<'a, Vec<Assignm
         return input.fail(
             input
                 .diagnose(&codes::UNEXPECTED, message, "expected `[`")
-                .help("a command ends with its assignments, `[]` if there are none"),
+                .help("end the command with its assignments, or with `[]` if there are none"),
         );
     }
     assignments(input, Symbol::RightBracket, names)

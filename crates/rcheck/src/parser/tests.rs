@@ -123,7 +123,7 @@ fn constructs_of_the_other_syntax_show_their_translation() {
         ("SPEC <<x = 1>> a", "`<x = 1>`"),
         ("SPEC [[x = 1]] a", "`[x = 1]`"),
         ("guard g() := chan = *;", "`channel`"),
-        ("agent A repeat: {x} c? []", "`<`, and `>` behind the condition"),
+        ("agent A repeat: {x} c? []", "`<` and `>` around the condition"),
         ("system = A(a, x) || A(b, x)", "`|` between instances"),
     ];
     for (text, right) in article {

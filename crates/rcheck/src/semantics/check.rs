@@ -48,7 +48,7 @@ pub fn check_within(
     budget: &Budget,
 ) -> CheckResult {
     decide(system, space, spec, fairness, budget)
-        .unwrap_or(CheckResult::Unknown("the property takes too much work"))
+        .unwrap_or(CheckResult::Unknown("checking the property exceeds the work limit"))
 }
 
 fn decide(

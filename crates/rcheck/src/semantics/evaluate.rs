@@ -22,10 +22,10 @@ impl NoValue {
     pub fn message(self) -> &'static str {
         match self {
             NoValue::Missing => "a value is missing",
-            NoValue::DivisionByZero => "a division by zero",
-            NoValue::Overflow => "a number is too large",
-            NoValue::OutOfRange => "a property variable leaves its range",
-            NoValue::TooMany => "property variables have too many values",
+            NoValue::DivisionByZero => "division by zero",
+            NoValue::Overflow => "integer overflow",
+            NoValue::OutOfRange => "a property variable is out of range",
+            NoValue::TooMany => "the property variables have too many values",
         }
     }
 }

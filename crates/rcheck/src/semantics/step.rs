@@ -106,8 +106,8 @@ pub enum Halt {
 impl std::fmt::Display for Halt {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Halt::Fault(fault) => write!(out, "the model has an error here: {}", fault.message),
-            Halt::TooMany => write!(out, "this state has too many steps to list them"),
+            Halt::Fault(fault) => write!(out, "runtime error: {}", fault.message),
+            Halt::TooMany => write!(out, "this state has too many steps to list"),
         }
     }
 }
@@ -300,7 +300,7 @@ impl<'a> Now<'a> {
         else {
             return Ok(());
         };
-        let message = format!("`{name} := {value}` leaves the range {low}..{high}");
+        let message = format!("`{name} := {value}` is outside the range {low}..{high}");
         Err(Fault { instance, span: command.span, message, is_out_of_range: true })
     }
 

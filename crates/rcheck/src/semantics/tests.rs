@@ -241,8 +241,8 @@ fn a_runtime_error_ends_the_run_and_prevents_proofs() {
         assert_eq!(results.collect::<Vec<_>>(), [CheckResult::Fault, CheckResult::Fault], "{command}");
         space.fault.unwrap().1.message
     };
-    assert_eq!(with("{true} c! (true)()[n := n - 1]"), "`n := -1` leaves the range 0..2");
-    assert_eq!(with("{true} c! (true)(M := n)[n := n + 2]"), "`M := 2` leaves the range 0..1");
-    assert_eq!(with("{1 / n = 1} c! (true)()[]"), "a division by zero");
-    assert_eq!(with("{true} c! (true)()[k := 9223372036854775807 + 1]"), "a number is too large");
+    assert_eq!(with("{true} c! (true)()[n := n - 1]"), "`n := -1` is outside the range 0..2");
+    assert_eq!(with("{true} c! (true)(M := n)[n := n + 2]"), "`M := 2` is outside the range 0..1");
+    assert_eq!(with("{1 / n = 1} c! (true)()[]"), "division by zero");
+    assert_eq!(with("{true} c! (true)()[k := 9223372036854775807 + 1]"), "integer overflow");
 }

@@ -16,8 +16,8 @@ fn folder() -> PathBuf {
 }
 
 fn verdicts(text: &str, options: Options) -> Vec<&'static str> {
-    let system = load(text, options).system.expect("it has a meaning");
-    let space = explore(&system, 1_000, &Budget::unlimited()).expect("it is small");
+    let system = load(text, options).system.expect("the model is valid");
+    let space = explore(&system, 1_000, &Budget::unlimited()).expect("the state space is small");
     let results = system.specs.iter().map(|spec| check(&system, &space, spec, Fairness::None));
     let name = |result| match result {
         CheckResult::Holds => "holds",
@@ -73,8 +73,8 @@ fn an_out_of_range_assignment_is_a_runtime_error() {
     let text = fs::read_to_string(folder().join("range.rcp")).unwrap();
     let system = load(&text, Options::default()).system.unwrap();
     let space = explore(&system, 1_000, &Budget::unlimited()).unwrap();
-    let (state, fault) = space.fault.clone().expect("it has one");
-    assert_eq!(fault.message, "`n := 3` leaves the range 0..2");
+    let (state, fault) = space.fault.clone().expect("a runtime error is reachable");
+    assert_eq!(fault.message, "`n := 3` is outside the range 0..2");
     assert_eq!(space.path_to(state).len(), 2);
     // No run violates the properties, but the runtime error prevents a proof.
     assert_eq!(verdicts(&text, Options::default()), ["fault", "fault"]);

@@ -43,7 +43,7 @@ fn word(result: &Outcome) -> &'static str {
 }
 
 #[test]
-fn evidence_about_random_systems_stands_up() {
+fn evidence_about_random_systems_passes_its_recheck() {
     let (mut violated, mut proved) = (0, 0);
     let plain = (1..60).map(|seed| (seed, random::Systems::new(seed).text(3), false));
     let sensitive = (1..30).map(|seed| (seed, random::Systems::sensitive(seed), true));
@@ -67,7 +67,7 @@ fn evidence_about_random_systems_stands_up() {
     assert!(violated > 50 && proved > 50, "{violated} {proved}");
 }
 
-/// Whether all that a beginning of a run settles is so on the whole run.
+/// Whether every truth value that a prefix of `run` determines is also the value on the whole run.
 fn prefixes_agree(system: &System, run: &Run) -> bool {
     (0..=run.steps.len()).all(|length| {
         let prefix =
@@ -122,7 +122,7 @@ fn nothing_is_proved_of_a_model_with_an_error() {
     );
     let Ok(Status::Violated(found)) = decision.fault.status else { panic!() };
     assert_eq!((found.run.steps.len(), found.run.end), (2, End::Open));
-    assert_eq!(found.fault.unwrap().message, "`n := 3` leaves the range 0..2");
+    assert_eq!(found.fault.unwrap().message, "`n := 3` is outside the range 0..2");
 }
 
 #[test]
