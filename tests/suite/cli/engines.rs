@@ -18,7 +18,7 @@ fn a_library_without_mona_says_so() {
     } else {
         let gave_out = result.unwrap_err();
         assert_eq!(gave_out.what, MonaFailure::NotBuilt);
-        let words = "this build has no MONA; run mona/vendor, then build with --features mona";
+        let words = "this build does not include MONA; run mona/vendor, then build with --features mona";
         assert_eq!(gave_out.to_string(), words);
     }
 }
@@ -83,7 +83,10 @@ mod with_mona {
         let path = folder("engine-certificate").join("lost.json");
         let call = [THIEF, "--error", "lost", "--certificate", path.to_str().unwrap(), "--engine"];
         let by_mona = run(&[&call[..], &["mona"]].concat());
-        assert!(by_mona.code == 2 && by_mona.errors.contains("gives none") && !path.exists(), "{by_mona:?}");
+        assert!(
+            by_mona.code == 2 && by_mona.errors.contains("does not produce certificates") && !path.exists(),
+            "{by_mona:?}"
+        );
         run(&[&call[..], &["all"]].concat()).output_beside_warnings(0);
         assert_eq!(run(&["certify", THIEF, path.to_str().unwrap()]).code, 0);
     }
