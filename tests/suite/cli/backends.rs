@@ -135,10 +135,13 @@ fn a_tool_that_lies_is_found_out() {
     assert_eq!(code("echo '-- invariant !(bad)  is false'"), "engine-failed");
     assert_eq!(code(&claim("false", &["t9999"])), "engine-failed");
     assert_eq!(code(&claim("false", &["tausend"])), "engine-failed");
-    assert!(reason_with(&claim("false", &[]), &[]).1.contains("its run is no counterexample"));
+    assert!(reason_with(&claim("false", &[]), &[]).1.contains("its run is not a counterexample"));
     let (kind, words) = reason_with(&claim("false", &["t1", "t1"]), &[]);
     assert_eq!(kind, "engine-failed");
-    assert!(words.contains("NuSMV claims a violation, but its run is no counterexample: step 1"), "{words}");
+    assert!(
+        words.contains("NuSMV claims a violation, but its run is not a counterexample: step 1"),
+        "{words}"
+    );
 }
 
 #[test]
@@ -149,7 +152,7 @@ fn a_tool_that_takes_too_much_is_ended() {
     // Writes forever.
     let (code, words) = reason_with("yes", &[]);
     assert_eq!(code, "engine-failed");
-    assert!(words.contains("writes more than 64 MiB"), "{words}");
+    assert!(words.contains("wrote more than 64 MiB"), "{words}");
     // Eats memory: all of it in one child, which waits for the end of a line without one.
     assert_eq!(reason_with("exec tail /dev/zero", &["--memory-limit", "200"]).0, "memory-limit");
 }

@@ -21,7 +21,7 @@ fn the_document_says_who_took_part() {
         let number = |key: &str| document["cluster"][key].as_u64().unwrap();
         assert_eq!(["process", "processes", "workers", "level"].map(number), [process as u64, 3, 2, 3]);
         assert!(
-            number("rounds") > 3 && number("bytes_sent") > 0 && document["cluster"]["broke_off"].is_null()
+            number("rounds") > 3 && number("bytes_sent") > 0 && document["cluster"]["abort_reason"].is_null()
         );
     }
 }
@@ -87,7 +87,7 @@ fn a_number_given_twice_is_rejected() {
 #[test]
 fn the_wait_for_the_others_ends() {
     let hosts = Hosts::new(2);
-    let missing = format!("no answer from process 1 ({})", hosts.addresses[1]);
+    let missing = format!("no response from process 1 ({})", hosts.addresses[1]);
     assert_says(&wait([hosts.start(&call(&["--patience", "1"]), 0)]), 3, &missing);
 }
 
