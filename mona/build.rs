@@ -1,11 +1,11 @@
-//! Compiles MONA and the shim, and makes the bindings.
+//! Compiles MONA and the shim, and generates the bindings.
 //!
 //! The source is the unpacked tree in `vendor-src` (see `vendor`) or in `$MONA_SRC`. This script never
 //! fetches anything.
 
 use std::path::{Path, PathBuf};
 
-/// What the engine needs of MONA: no printers, no import and export, no front end.
+/// The parts of MONA that the engine needs. Printing, import, export and the front end are omitted.
 const FILES: &[&str] = &[
     "BDD/bdd_cache.c",
     "BDD/bdd_double.c",
@@ -36,7 +36,7 @@ const FILES: &[&str] = &[
     "Mem/mem.c",
 ];
 
-/// Compiled by itself: its calls that enlarge a table go through the shim, which checks the limit.
+/// Compiled separately, so that its calls that grow a table go through the shim, which checks the node limit.
 const DIAGRAMS: &str = "BDD/bdd.c";
 
 fn main() {
@@ -82,16 +82,16 @@ fn compiler(source: &Path) -> cc::Build {
     build
         .include(source)
         .include(source.join("BDD"))
-        // MONA's inline functions mean what they meant before C99.
+        // MONA's inline functions rely on the semantics before C99.
         .std("gnu89")
         .flag_if_supported("-fno-strict-aliasing")
         .warnings(false)
-        // In debug builds too: an unoptimized MONA makes tests crawl.
+        // Optimize in debug builds too, or the tests become very slow.
         .opt_level(2);
     build
 }
 
-/// The source tree; ends the build where there is none.
+/// The path of MONA's source tree. Fails the build if it is missing.
 fn source() -> PathBuf {
     let (source, named) = match std::env::var_os("MONA_SRC") {
         Some(named) if !named.is_empty() => (PathBuf::from(named), true),

@@ -11,7 +11,7 @@
 
 #include "shim.h"
 
-/* MONA's front end owns this; we stand in its place. */
+/* Normally defined by MONA's front end, which this shim replaces. */
 Guide guide;
 
 static DFA *dfa(const pc_dfa *a) { return (DFA *)a; }
@@ -20,9 +20,10 @@ static bdd_manager *manager(pc_manager *m) { return (bdd_manager *)m; }
 
 /* ---- the limit of 2^24 nodes ----
  *
- * A node's children are 24-bit numbers. MONA checks that when it makes a table and, too late, when a
- * hashed one has grown; a table that is filled in order may grow past the limit unseen, and children
- * lose their high bits: a wrong automaton. build.rs makes bdd.c call these two instead of MONA's own.
+ * A node's children are 24-bit numbers. MONA checks this limit when it creates a table and, too late,
+ * after a hashed table has grown. A sequential table can exceed the limit unnoticed; children then
+ * lose their high bits, and the automaton is wrong. build.rs makes bdd.c call the two checked
+ * functions below instead of MONA's own.
  */
 
 static void out_of_nodes(void) {
@@ -45,8 +46,8 @@ void pc_double_table_sequential(bdd_manager *bddm) {
 void pc_double_table_and_cache_hashed(bdd_manager *bddm, unsigned *some_roots,
                                       void (*update_fn)(unsigned (*new_place)(unsigned node)),
                                       unsigned *p_of_find, unsigned *q_of_find, boolean rehash_p_and_q) {
-  /* Beside 2^k hashed places there are never more than 2^k in the overflow area before a table
-     doubles, for each place there holds a node but one per chain. So 2^23 is the last safe size. */
+  /* A table with 2^k hashed slots has at most 2^k overflow slots before it doubles, because all
+     overflow slots but one per chain hold a node. So 2^23 is the largest safe size. */
   if (bddm->table_size >= BDD_MAX_TOTAL_TABLE_SIZE / 2)
     out_of_nodes();
   double_table_and_cache_hashed(bddm, some_roots, update_fn, p_of_find, q_of_find, rehash_p_and_q);
@@ -59,7 +60,7 @@ void pc_start(void) {
   /* MONA's message before it aborts must not stay in a buffer. */
   setvbuf(stdout, NULL, _IONBF, 0);
   bdd_init();
-  /* The guide keeps the names: they are never freed. */
+  /* The guide owns the names, so they are never freed. */
   name = (char **)mem_alloc(sizeof(char *));
   name[0] = (char *)mem_alloc(2);
   strcpy(name[0], "u");

@@ -1,13 +1,13 @@
-/* What paramcheck calls of MONA: the only header that bindgen reads.
+/* paramcheck's interface to MONA. This is the only header that bindgen reads.
  *
- * Automata are words (DFA, one successor) or trees (guided tree automata over one universe, two
+ * Automata read words (DFA, one successor) or trees (guided tree automata over one universe, two
  * successors). A state's status is 1 (accept), -1 (reject) or 0 (don't care: some first-order track is
- * no single node). Tracks are numbered from 0 and lie in the diagrams in that order.
+ * not a single node). Tracks are numbered from 0, which is also their order in the BDDs.
  *
- * MONA keeps everything in static variables: one thread of one process may call this, after
- * pc_start(). None of these functions reports failure; where MONA fails the process ends:
- * status PC_EXIT_NODES for a diagram past its nodes, SIGABRT for a failed check inside MONA,
- * status 255 for memory. Its words are on standard output, unbuffered.
+ * MONA keeps everything in static variables, so only one thread may call these functions, after
+ * pc_start(). They do not report failure. Instead the process terminates: with status PC_EXIT_NODES
+ * if a BDD exceeds the node limit, with SIGABRT if an internal check of MONA fails, and with status
+ * 255 if memory runs out. MONA's messages go to standard output, unbuffered.
  */
 #ifndef PARAMCHECK_MONA_SHIM_H
 #define PARAMCHECK_MONA_SHIM_H
@@ -19,18 +19,18 @@ typedef struct pc_manager pc_manager;
 typedef struct pc_dfa pc_dfa;
 typedef struct pc_gta pc_gta;
 
-/* Relations that have an automaton of their own; i and j are different tracks. */
+/* The relations that have a basic automaton; i and j are different tracks. */
 enum {
   PC_FIRST_ORDER, /* track i is a node */
   PC_ROOT,        /* node i is the root */
   PC_SAME_NODE,   /* node i = node j */
   PC_CHILD,       /* node i = child n of node j: trees, n is 0 or 1; words: node j + n, n >= 1 */
   PC_MEMBER,      /* node i in set j */
-  PC_SUBSET,      /* set i in set j */
+  PC_SUBSET,      /* set i is a subset of set j */
   PC_SAME_SET     /* set i = set j */
 };
 
-/* Once, before anything else. */
+/* Call once, before any other function. */
 void pc_start(void);
 
 /* A new automaton (NULL: no such relation). */
@@ -39,13 +39,13 @@ void pc_dfa_free(pc_dfa *a);
 pc_dfa *pc_dfa_copy(pc_dfa *a);
 /* A new, minimal automaton: bit 2x+y of `table` is the value for x of a and y of b. */
 pc_dfa *pc_dfa_product(pc_dfa *a, pc_dfa *b, unsigned table);
-/* A new, minimal automaton: track i forgotten, existentially. */
+/* A new, minimal automaton: track i is quantified existentially. */
 pc_dfa *pc_dfa_project(pc_dfa *a, unsigned i);
 /* In place: exchange accept and reject. */
 void pc_dfa_negate(pc_dfa *a);
 /* In place: reject becomes don't care. */
 void pc_dfa_restrict(pc_dfa *a);
-/* In place: track t becomes map[t]; the order of the tracks in use must stay. */
+/* In place: track t becomes map[t]; the order of the tracks in use must be preserved. */
 void pc_dfa_rename(pc_dfa *a, unsigned *map);
 unsigned pc_dfa_states(const pc_dfa *a);
 unsigned pc_dfa_nodes(const pc_dfa *a);

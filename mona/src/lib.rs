@@ -1,29 +1,28 @@
-//! MONA's automata behind safe types: the only `unsafe` code of the project.
+//! Safe wrappers for MONA's automata. This is the only `unsafe` code in the project.
 //!
-//! Here are deterministic automata on words ([`Word`], one successor) and on binary trees ([`Tree`], two),
-//! with their diagrams shared as MONA shares them, and what a decision procedure does with them
-//! ([`Automaton`]). Here are no formulas, no plan of what to build and no child process: those are in crate
-//! `wsks`.
+//! The crate provides deterministic automata on words ([`Word`], one successor) and on binary trees
+//! ([`Tree`], two successors), represented by MONA's shared BDDs. [`Automaton`] has the operations that a
+//! decision procedure needs. Formulas, their compilation and the child process are in the crate `wsks`.
 //!
-//! Relations between numbered tracks go in ([`Relation`]); automata come out, are combined, and are read
-//! state by state ([`Automaton::status`]) and node by node ([`Node`]). Each automaton frees itself. [`Mona`]
-//! is the right to use MONA, held by one thread of the process for good.
+//! Basic automata are built from a [`Relation`] between numbered tracks, then combined, and inspected by
+//! state ([`Automaton::status`]) and by BDD node ([`Node`]). An automaton is freed when dropped. [`Mona`] is
+//! the token that permits the use of MONA; one thread holds it for the life of the process.
 //!
-//! What can't be made safe is MONA's way to fail: it ends the process (see `shim.h`). So this is to run in a
-//! child process. What links this crate is under the GPL.
+//! MONA handles failures by terminating the process (see `shim.h`), so use this crate in a child process. Any
+//! program that links it is subject to the GPL.
 //!
 //! ```
 //! use mona_sys::{Automaton, Mona, Relation, Word};
 //!
 //! const AND: u8 = 0b1000;
 //! let mona = Mona::take().expect("there is one per process");
-//! // A is in B and B is in A: they are equal.
+//! // Two sets that contain each other are equal.
 //! let subset = Word::basic(&mona, Relation::Subset(0, 1)).expect("different tracks");
 //! let superset = Word::basic(&mona, Relation::Subset(1, 0)).expect("different tracks");
 //! let mut both = subset.product(&superset, AND);
 //! let equal = Word::basic(&mona, Relation::SameSet(0, 1)).expect("different tracks");
 //! assert_eq!((both.states(), both.nodes()), (equal.states(), equal.nodes()));
-//! // For every A there is such a B: the automaton that is left reads no track that matters.
+//! // Every set equals some set, so the projection accepts any value of track 0.
 //! let some = both.project(1);
 //! assert_eq!(some.tracks(), [0]);
 //! assert!(some.states() < both.states());
@@ -31,35 +30,35 @@
 //!
 //! # Safety
 //!
-//! Four invariants make the blocks below sound; the comment at each names those that it needs.
+//! The `unsafe` blocks rely on four invariants, which their comments cite by number.
 //!
-//! 1. *One thread.* MONA's static variables see one thread: there is one [`Mona`] in a process's life,
-//!    automata are made from it or from automata, and neither can be sent to another thread (they hold
-//!    pointers).
-//! 2. *Alive.* `raw` is an automaton made by MONA that nothing else owns. It is freed by `drop` alone.
-//! 3. *Tracks.* An automaton knows its tracks (strictly ascending, below [`MAX_TRACKS`]), and no other occurs
-//!    in its diagrams. So a renaming covers what it must, and keeps the order that diagrams need.
-//! 4. *Nodes.* A [`Node`] is a manager's address and the number of a node, never a pointer into the table of
-//!    nodes. The manager lives as long as its automaton, which the node borrows; and while it is borrowed, no
-//!    node is renumbered: what renames, projects or frees takes `&mut self`, and a product writes to its
-//!    operands' marks alone.
+//! 1. *One thread.* Only one thread accesses MONA's static variables. A process creates at most one [`Mona`],
+//!    automata are built from it or from other automata, and neither can be sent to another thread, because
+//!    they hold pointers.
+//! 2. *Ownership.* `raw` is an automaton that MONA allocated and nothing else owns. Only `drop` frees it.
+//! 3. *Tracks.* An automaton records its tracks (strictly ascending, below [`MAX_TRACKS`]), and no other
+//!    track occurs in its BDDs. A renaming therefore covers every track and preserves the variable order.
+//! 4. *Nodes.* A [`Node`] is a manager's address and a node number, never a pointer into the node table. The
+//!    manager lives as long as its automaton, which the node borrows. No node is renumbered during the
+//!    borrow: renaming, projecting and freeing take `&mut self`, and a product writes only to the marks of
+//!    its operands.
 
 use std::marker::PhantomData;
 use std::ptr::NonNull;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The number of tracks an automaton may have: MONA keeps them in 16 bits and needs one number itself.
+/// The maximum number of tracks. MONA stores track numbers in 16 bits and reserves one value.
 pub const MAX_TRACKS: usize = raw::PC_MAX_TRACK as usize + 1;
 
-/// The exit code of a process in which a diagram would have passed 2^24 nodes.
+/// The exit code of a process in which a BDD would have exceeded 2^24 nodes.
 pub const EXIT_NODES: i32 = raw::PC_EXIT_NODES as i32;
 
-/// A relation between tracks that has an automaton of its own.
+/// An atomic relation between tracks, for which MONA has a basic automaton.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// The node is the root.
     Root(u16),
-    /// Two nodes are one.
+    /// Two nodes are equal.
     SameNode(u16, u16),
     /// `child` is child `number` of `parent`, counted from 0 (trees), or lies `number` ≥ 1 steps below
     /// it (words).
@@ -68,14 +67,14 @@ pub enum Relation {
         child: u16,
         /// The upper node.
         parent: u16,
-        /// Which child, or how far below.
+        /// The index of the child, or the distance.
         number: u32,
     },
     /// A node is in a set.
     Member(u16, u16),
-    /// A set is in a set.
+    /// The first set is a subset of the second.
     Subset(u16, u16),
-    /// Two sets are one.
+    /// Two sets are equal.
     SameSet(u16, u16),
 }
 
@@ -84,14 +83,14 @@ mod raw {
     include!(concat!(env!("OUT_DIR"), "/mona_bindings.rs"));
 }
 
-/// The right to use MONA.
+/// The token that permits a thread to use MONA.
 #[derive(Debug)]
 pub struct Mona(PhantomData<*mut ()>);
 
 static TAKEN: AtomicBool = AtomicBool::new(false);
 
 impl Mona {
-    /// Starts MONA, the first time in this process; `None` ever after.
+    /// Initializes MONA on the first call in this process. Later calls return `None`.
     pub fn take() -> Option<Mona> {
         if TAKEN.swap(true, Ordering::SeqCst) {
             return None;
@@ -102,33 +101,33 @@ impl Mona {
     }
 }
 
-/// Whether what ends in a state satisfies the formula.
+/// The acceptance status of a state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     /// Words or trees that end here satisfy the formula.
     Accept,
-    /// They don't.
+    /// They do not satisfy the formula.
     Reject,
-    /// They give some first-order track no node.
+    /// They assign no node to some first-order track.
     Neither,
 }
 
-/// What words and trees have in common.
+/// The operations common to word and tree automata.
 ///
-/// Results of [`product`](Automaton::product) and [`project`](Automaton::project) are minimal; the
-/// operands are afterwards as they were before.
+/// [`product`](Automaton::product) and [`project`](Automaton::project) return minimal automata and leave
+/// their operands unchanged.
 pub trait Automaton: Sized {
-    /// The automaton of a relation, right where its tracks of nodes are nodes; `None` where there is
-    /// none (equal tracks, a number out of range).
+    /// Builds the automaton of a relation, assuming that each first-order track denotes a node. Returns
+    /// `None` if the tracks are equal or a number is out of range.
     fn basic(mona: &Mona, relation: Relation) -> Option<Self>;
-    /// The automaton that accepts where a track is a node.
+    /// Builds the automaton that accepts if `track` denotes a node.
     fn first_order(mona: &Mona, track: u16) -> Option<Self>;
-    /// Combines the answers: bit 2x + y of `table` is the answer for x of `self` and y of `other`.
+    /// Builds the product. Bit 2x + y of the truth table `table` is the result if `self` gives x and `other`
+    /// gives y.
     fn product(&self, other: &Self, table: u8) -> Self;
-    /// Forgets a track, existentially. (MONA changes the operand on the way, and it is restored: hence
-    /// `&mut`.)
+    /// Quantifies `track` existentially. Takes `&mut self` because MONA modifies the operand temporarily.
     fn project(&mut self, track: u16) -> Self;
-    /// A second one of the same.
+    /// Returns a copy.
     fn duplicate(&self) -> Self;
     /// Exchanges [`Status::Accept`] and [`Status::Reject`].
     fn negate(&mut self);
@@ -136,12 +135,12 @@ pub trait Automaton: Sized {
     fn restrict(&mut self);
     /// The tracks that may occur, ascending.
     fn tracks(&self) -> &[u16];
-    /// Renames the tracks, the i-th to the i-th of `to`; `false`, and nothing done, if those are not
-    /// as many and strictly ascending.
+    /// Renames the i-th track to `to[i]`. Returns `false` and changes nothing unless `to` has the same length
+    /// and is strictly ascending.
     fn rename(&mut self, to: &[u16]) -> bool;
     /// The number of states.
     fn states(&self) -> u32;
-    /// The number of diagram nodes.
+    /// The number of BDD nodes.
     fn nodes(&self) -> u32;
     /// The state of the empty word or tree.
     fn start(&self) -> u32;
@@ -149,7 +148,7 @@ pub trait Automaton: Sized {
     fn status(&self, state: u32) -> Status;
 }
 
-/// A node of an automaton's diagrams.
+/// A node in the BDDs of an automaton.
 #[derive(Clone, Copy, Debug)]
 pub struct Node<'a> {
     manager: NonNull<raw::pc_manager>,
@@ -157,29 +156,29 @@ pub struct Node<'a> {
     automaton: PhantomData<&'a ()>,
 }
 
-/// What a node of a diagram is.
+/// The contents of a BDD node.
 #[derive(Clone, Copy, Debug)]
 pub enum Shape<'a> {
-    /// The end: a state.
+    /// A leaf, which holds a state.
     Leaf(u32),
-    /// A test whether a track has its bit here.
+    /// A test of one track's bit.
     Test {
         /// The track.
         track: u16,
-        /// Where it has not.
+        /// The successor if the bit is 0.
         low: Node<'a>,
-        /// Where it has.
+        /// The successor if the bit is 1.
         high: Node<'a>,
     },
 }
 
 impl<'a> Node<'a> {
-    /// Equal for equal nodes of one automaton.
+    /// An identifier that is unique within the automaton.
     pub fn id(self) -> u32 {
         self.node
     }
 
-    /// What this node is.
+    /// The contents of this node.
     pub fn shape(self) -> Shape<'a> {
         let manager = self.manager.as_ptr();
         let child = |node| Node { node, ..self };
@@ -197,7 +196,7 @@ impl<'a> Node<'a> {
     }
 }
 
-/// The shim's number of a relation, its two arguments and the number that goes with them.
+/// The shim's code for `relation`, its two tracks and its numeric argument.
 fn numbers(relation: Relation) -> (u32, u16, u16, u32) {
     match relation {
         Relation::Root(i) => (raw::PC_ROOT, i, i, 0),
@@ -209,7 +208,7 @@ fn numbers(relation: Relation) -> (u32, u16, u16, u32) {
     }
 }
 
-/// Whether MONA has such an automaton. It sizes tables by `number` in 32 bits.
+/// Whether MONA can build this basic automaton. It computes table sizes from `number` in 32 bits.
 fn is_allowed(i: u16, j: u16, unary: bool, number: u32) -> bool {
     usize::from(i.max(j)) < MAX_TRACKS && unary == (i == j) && number <= 1 << 20
 }
@@ -221,8 +220,8 @@ fn union(left: &[u16], right: &[u16]) -> Vec<u16> {
     tracks
 }
 
-/// The table by which MONA renames: a number for every track up to the last that occurs. `None` where the
-/// renaming is not allowed.
+/// MONA's renaming table, with an entry for every track up to the last that occurs. `None` if the renaming is
+/// invalid.
 fn renaming(from: &[u16], to: &[u16]) -> Option<Vec<u32>> {
     let ascending = to.windows(2).all(|pair| pair[0] < pair[1]);
     let in_range = to.last().is_none_or(|&last| (last as usize) < MAX_TRACKS);
@@ -250,7 +249,7 @@ macro_rules! automaton {
         }
 
         impl $name {
-            /// Takes an automaton over. MONA's results are never null: it exits where memory ends.
+            /// Takes ownership of an automaton. MONA never returns null: it exits if it runs out of memory.
             fn own(raw: *mut raw::$raw, tracks: Vec<u16>) -> Self {
                 match NonNull::new(raw) {
                     Some(raw) => $name { raw, tracks },
@@ -281,13 +280,13 @@ macro_rules! automaton {
             }
 
             fn product(&self, other: &Self, table: u8) -> Self {
-                // SAFETY: 1, 2, for both operands; `table` has the four bits that it may have.
+                // SAFETY: 1, 2, for both operands; `table` is masked to four bits.
                 let raw = unsafe { raw::$product(self.raw.as_ptr(), other.raw.as_ptr(), u32::from(table & 15)) };
                 Self::own(raw, union(&self.tracks, &other.tracks))
             }
 
             fn project(&mut self, track: u16) -> Self {
-                // SAFETY: 1, 2. The statuses, changed on the way, are restored; MONA ignores a track that
+                // SAFETY: 1, 2. The shim restores the statuses that MONA changes; MONA ignores a track that
                 // does not occur.
                 let raw = unsafe { raw::$project(self.raw.as_ptr(), track.into()) };
                 Self::own(raw, self.tracks.iter().copied().filter(|&other| other != track).collect())
@@ -343,7 +342,7 @@ macro_rules! automaton {
                 if state >= self.states() {
                     return Status::Neither;
                 }
-                // SAFETY: 1, 2; `state` is one.
+                // SAFETY: 1, 2; `state` is in range.
                 match unsafe { raw::$status(self.raw.as_ptr(), state) } {
                     1 => Status::Accept,
                     -1 => Status::Reject,
@@ -362,28 +361,28 @@ macro_rules! automaton {
 }
 
 automaton! {
-    /// An automaton on words. Its first letter belongs to no position: position p is letter p + 1.
-    /// A first-order track is the first position that has its bit.
+    /// An automaton on words. The first letter corresponds to no position: position p is letter p + 1. A
+    /// first-order track denotes the first position at which its bit is set.
     Word: pc_dfa,
     pc_dfa_basic pc_dfa_free pc_dfa_copy pc_dfa_product pc_dfa_project pc_dfa_negate
     pc_dfa_restrict pc_dfa_rename pc_dfa_states pc_dfa_nodes pc_dfa_start pc_dfa_status
 }
 
 automaton! {
-    /// An automaton on binary trees, from the leaves to the root.
-    /// A first-order track is the one node that has its bit.
+    /// A bottom-up automaton on binary trees. A first-order track denotes the only node at which its bit is
+    /// set.
     Tree: pc_gta,
     pc_gta_basic pc_gta_free pc_gta_copy pc_gta_product pc_gta_project pc_gta_negate
     pc_gta_restrict pc_gta_rename pc_gta_states pc_gta_nodes pc_gta_start pc_gta_status
 }
 
 impl Word {
-    /// The successors of a state.
+    /// The BDD of the successors of `state`, or `None` if there is no such state.
     pub fn successors(&self, state: u32) -> Option<Node<'_>> {
         if state >= self.states() {
             return None;
         }
-        // SAFETY: 1, 2; `state` is one.
+        // SAFETY: 1, 2; `state` is in range.
         let (node, manager) = unsafe {
             (raw::pc_dfa_diagram(self.raw.as_ptr(), state), raw::pc_dfa_manager(self.raw.as_ptr()))
         };
@@ -392,7 +391,7 @@ impl Word {
 }
 
 impl Tree {
-    /// The states of a node whose children are in `left` and `right`.
+    /// The BDD of the states of a node whose children are in the states `left` and `right`.
     pub fn parents(&self, left: u32, right: u32) -> Option<Node<'_>> {
         if left.max(right) >= self.states() {
             return None;

@@ -7,7 +7,7 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
-use paramcheck_verdict::{Candidate, InvariantChoice, Reach, Status, Tuning, Verdict, decide};
+use paramcheck_verdict::{InvariantChoice, PotentialCounterexample, Reach, Status, Tuning, Verdict, decide};
 
 use super::support::scale::{every, is_long};
 use super::support::{self, ALONE};
@@ -115,7 +115,7 @@ fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
     let Status::Unknown(unknown) = ask_queue("overtaken", options) else { panic!("not unknown") };
     assert_eq!(unknown.candidate.map(|candidate| candidate.reach), Some(Reach::Unreached));
     assert!(!unknown.others.is_empty());
-    let occurring = |candidate: &Candidate| -> BTreeSet<_> {
+    let occurring = |candidate: &PotentialCounterexample| -> BTreeSet<_> {
         let components = candidate.net.components().iter().map(|component| component.component_type);
         components.zip(candidate.marking.iter().copied()).collect()
     };

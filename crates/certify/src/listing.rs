@@ -1,6 +1,6 @@
 //! The lowered system as text: the component types and rules that the checker reads.
 //!
-//! Comparing it with the model shows whether the parser and the lowering, which are trusted, did what was meant.
+//! The parser and the lowering are trusted. Users can validate them by comparing this listing with the model.
 
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::quantified_interaction::{Quantified, Quantifier, Region, Side};
@@ -23,9 +23,9 @@ pub(crate) fn listing(system: &System) -> String {
         }
     }
     for (id, predicate) in system.predicates.enumerate() {
-        let parameters = list(&predicate.parameters, ", ", |one| {
-            let ownership = if one.ownership == Ownership::Owned { "owned" } else { "borrowed" };
-            format!("{ownership} {}", types(system, &one.types))
+        let parameters = list(&predicate.parameters, ", ", |parameter| {
+            let ownership = if parameter.ownership == Ownership::Owned { "owned" } else { "borrowed" };
+            format!("{ownership} {}", types(system, &parameter.types))
         });
         lines.push(format!("predicate {}({parameters})", predicate.name));
         for rule in system.rules.iter().filter(|rule| rule.head == id) {
@@ -59,7 +59,7 @@ fn body(system: &System, rule: &Rule) -> Vec<String> {
         let named =
             interaction.participants.iter().map(|(port, x)| format!("{}({})", system.ports[*port], name(x)));
         let all: Vec<_> =
-            named.chain(interaction.quantified.iter().map(|one| quantified(system, one))).collect();
+            named.chain(interaction.quantified.iter().map(|part| quantified(system, part))).collect();
         lines.push(format!("interaction {position}: {}", all.join(", ")));
     }
     for pattern in &rule.patterns {

@@ -1,4 +1,4 @@
-//! The program, called as users call it.
+//! End-to-end tests of the executable.
 
 #![allow(clippy::disallowed_methods, clippy::expect_used, missing_docs, reason = "a test")]
 
@@ -12,10 +12,10 @@ const MODEL: &str = "component Node { states idle, busy; init idle; busy -out-> 
     error exclusion = #busy >= 2;
 ";
 
-/// Written by `paramcheck --certificate`, of the model above.
+/// Written by `paramcheck --certificate` for the model above.
 const CERTIFICATE: &str = include_str!("exclusion.json");
 
-/// Two files to call the program with.
+/// A model and a certificate in a temporary folder.
 struct Call {
     folder: tempfile::TempDir,
 }
@@ -155,7 +155,7 @@ fn help_and_version() {
     assert_eq!(with(&[]), (2, String::new(), help));
 }
 
-/// It is not left out: the certificate's own error is not the one in question then.
+/// The argument must not be ignored, or the certificate's own error condition would be checked instead.
 #[cfg(unix)]
 #[test]
 fn an_error_that_is_no_text_is_bad_input() {

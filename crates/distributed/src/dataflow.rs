@@ -1,10 +1,12 @@
-//! The [`Cluster`] on timely dataflow: it gives each round to the [`worker`]s and waits for what they get.
+//! The implementation of [`Cluster`] on timely dataflow. It passes each round to the [`worker`]s and waits
+//! for the parcels that they receive.
 //!
-//! A round counts only if every worker has a parcel of that very round from every peer. After one that fails, the
-//! process leaves the run and tells the others why.
+//! A round succeeds only if every worker receives a parcel of that round from every peer. After a failed
+//! round, the process leaves the run and sends the reason to the others.
 //!
-//! A limit may strike one process between two rounds, which then leaves, or comes with another question. So parcels
-//! and farewells say which limit their sender has reached, and the round fails for that reason everywhere.
+//! A process may reach a limit between two rounds, and then leave or move on to another property. Parcels and
+//! farewells therefore carry the limit that their sender has reached, so that the round fails for the same
+//! reason everywhere.
 
 use std::fmt;
 use std::io;
@@ -25,33 +27,35 @@ use crate::link::{Farewell, Link, LinkStream};
 use crate::worker::{self, Envelope, Event, Order, Round};
 use crate::{Folder, Problem, lock};
 
-/// How often a process that waits looks at its budget.
-const LOOK: Duration = Duration::from_millis(100);
-/// How long it still waits when the budget has ended: if the round is finished, all end for the same reason.
+/// The interval at which a waiting process checks its budget.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The time that a process keeps waiting after its budget is exhausted. If the round finishes, all processes
+/// stop for the same reason.
 const GRACE: Duration = Duration::from_secs(10);
-/// How long one that breaks off tries to tell the others.
-const LAST_WORDS: Duration = Duration::from_secs(2);
+/// The time that an aborting process spends trying to notify the others.
+const FAREWELL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// This process's part in a run. Dropping it leaves the run, once the others have all that was sent.
+/// This process's part in a distributed run. Dropping it leaves the run, once the others have received
+/// everything sent.
 pub struct Dataflow {
     shape: Shape,
     links: Vec<Arc<Link>>,
     folder: Option<Folder>,
-    /// Flipped once this process has reached a limit.
+    /// Set once this process has reached a limit.
     reached: StopSwitch,
     state: Mutex<State>,
 }
 
-/// How far a run has come, as one process sees it.
+/// The progress of a run, as seen by one process.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
-    /// How many rounds were finished.
+    /// The number of finished rounds.
     pub rounds: u64,
-    /// What it has written to its connections.
+    /// The number of bytes that this process has written to its connections.
     pub bytes_sent: u64,
     /// The level that the latest search reached.
     pub level: u64,
-    /// Why a round failed, if one did.
+    /// The reason why a round failed, if one did.
     pub abort_reason: Option<String>,
 }
 
@@ -59,14 +63,14 @@ struct State {
     /// `None` when the process has left.
     workers: Option<(Vec<Sender<Order>>, WorkerGuards<()>)>,
     events: Receiver<Event>,
-    /// The latest that was begun.
+    /// The most recently started round.
     round: Round,
-    /// Of those that are gone.
+    /// The farewells of the processes that have left.
     farewells: Vec<Farewell>,
     failure: Option<Failure>,
 }
 
-/// Why a round failed, for the search and in words.
+/// The reason why a round failed: a code for the search, and a message.
 type Failure = (Stop, String);
 
 fn at_limit(process: usize, stop: Stop) -> Failure {
@@ -74,18 +78,18 @@ fn at_limit(process: usize, stop: Stop) -> Failure {
 }
 
 impl Dataflow {
-    /// A run of one process with so many workers, at least one, and without checkpoints.
+    /// Starts a single-process run without checkpoints. `workers` must be at least 1.
     ///
     /// # Panics
-    /// As [`thread::spawn`], if the system has no more threads.
+    /// If a thread cannot be created, like [`thread::spawn`].
     pub fn local(workers: usize) -> Dataflow {
         Dataflow::alone(workers, None).unwrap_or_else(|problem| panic!("{problem}"))
     }
 
-    /// A run of one process with so many workers, at least one.
+    /// Starts a single-process run. `workers` must be at least 1.
     ///
     /// # Errors
-    /// The system has no more threads.
+    /// A thread cannot be created.
     pub fn alone(workers: usize, folder: Option<Folder>) -> Result<Dataflow, Problem> {
         Dataflow::start(Shape { process: 0, processes: 1, workers }, vec![None], Duration::MAX, folder)
     }
@@ -108,14 +112,14 @@ impl Dataflow {
         Ok(Dataflow { shape, links, folder, reached: StopSwitch::default(), state: Mutex::new(state) })
     }
 
-    /// The same, told by `reached` of limits that the budget of no round shows.
+    /// Also watches `reached`, for limits that are not visible in the budget of any round.
     #[must_use]
     pub fn watching(mut self, reached: StopSwitch) -> Dataflow {
         self.reached = reached;
         self
     }
 
-    /// How far the run has come.
+    /// The progress of the run.
     pub fn summary(&self) -> Summary {
         let state = lock(&self.state);
         Summary {
@@ -126,18 +130,18 @@ impl Dataflow {
         }
     }
 
-    /// The checkpoint that this process could not read or write, if there was one. That ends the run.
+    /// The failure to read or write a checkpoint, if any. Such a failure ends the run.
     pub fn problem(&self) -> Option<&Problem> {
         self.folder.as_ref()?.problem()
     }
 
-    /// The limit that ends `budget`, or else one that this process has reached before.
+    /// The limit that has exhausted `budget`, or else a limit that this process reached earlier.
     fn limit(&self, budget: &Budget) -> Option<Stop> {
         let earlier = || Budget { switch: self.reached.clone(), ..Budget::default() }.check().err();
         end_of(budget).or_else(earlier).filter(|&stop| stop != Stop::Lost)
     }
 
-    /// Why a round fails that another process has not stayed for.
+    /// The failure of a round that another process left before finishing.
     fn left_by(&self, gone: &Farewell, budget: &Budget) -> Failure {
         match (Stop::of_code(gone.stop), self.limit(budget)) {
             (None, Some(own)) => at_limit(self.shape.process, own),
@@ -145,13 +149,15 @@ impl Dataflow {
         }
     }
 
-    /// Why these are not the parcels of one round.
+    /// The failure for parcels that do not all belong to the same round.
     fn out_of_step(&self, all: &[Envelope]) -> Failure {
-        let limit = all.iter().find_map(|one| Some(at_limit(one.from / self.shape.workers, one.limit?)));
+        let limit = all
+            .iter()
+            .find_map(|envelope| Some(at_limit(envelope.from / self.shape.workers, envelope.limit?)));
         limit.unwrap_or_else(|| (Stop::Lost, "the processes are out of step".to_owned()))
     }
 
-    /// Waits for what the workers get in the round that was begun.
+    /// Waits for the parcels that the workers receive in the current round.
     fn collect(&self, state: &mut State, budget: &Budget) -> Result<Vec<Vec<Parcel>>, Failure> {
         let Shape { process, workers, .. } = self.shape;
         let (mut got, mut ended) = (vec![Vec::new(); workers], None);
@@ -159,20 +165,20 @@ impl Dataflow {
             if let Some(gone) = state.farewells.iter().find(|gone| gone.rounds < state.round.number) {
                 return Err(self.left_by(gone, budget));
             }
-            match state.events.recv_timeout(LOOK) {
+            match state.events.recv_timeout(POLL_INTERVAL) {
                 Ok(Event::Left(farewell)) => state.farewells.push(farewell),
                 Ok(Event::Round(mut all)) => {
-                    all.sort_unstable_by_key(|one| one.from);
+                    all.sort_unstable_by_key(|envelope| envelope.from);
                     if !all
                         .iter()
-                        .filter(|one| one.round == state.round)
-                        .map(|one| one.from)
+                        .filter(|envelope| envelope.round == state.round)
+                        .map(|envelope| envelope.from)
                         .eq(0..self.shape.peers())
                     {
                         return Err(self.out_of_step(&all));
                     }
                     let worker = all[0].to % workers;
-                    got[worker] = all.into_iter().map(|one| one.parcel).collect();
+                    got[worker] = all.into_iter().map(|envelope| envelope.parcel).collect();
                 }
                 Err(RecvTimeoutError::Timeout) if state.is_working() => {
                     if let Some(stop) = end_of(budget)
@@ -187,7 +193,7 @@ impl Dataflow {
         Ok(got)
     }
 
-    /// Says farewell, and ends workers and connections.
+    /// Sends a farewell, then shuts down the workers and connections.
     fn leave(&self, state: &mut State) {
         let Some((orders, guards)) = state.workers.take() else { return };
         let process = self.shape.process;
@@ -196,8 +202,8 @@ impl Dataflow {
             Some((stop, reason)) => (stop.code(), reason),
             None => (0, format!("process {process} has ended")),
         };
-        // Without a failure the links end by themselves, if only because their patience does.
-        let wait = if state.failure.is_some() { LAST_WORDS } else { Duration::MAX };
+        // Without a failure, the links close by themselves, at the latest when they time out.
+        let wait = if state.failure.is_some() { FAREWELL_TIMEOUT } else { Duration::MAX };
         let (farewell, links) = (Farewell { rounds: state.finished(), reason, stop }, &self.links);
         let (leaving, left) = mpsc::channel::<()>();
         thread::scope(|scope| {
@@ -205,7 +211,7 @@ impl Dataflow {
                 let _ = left.recv_timeout(wait);
                 links.iter().for_each(|link| link.close());
             });
-            links.iter().for_each(|link| link.say(&farewell));
+            links.iter().for_each(|link| link.send_farewell(&farewell));
             drop(orders);
             wake(&guards);
             guards.join();
@@ -233,14 +239,15 @@ impl State {
     fn send(&self, limit: Option<Stop>, parcels: Vec<Vec<Parcel>>) {
         let Some((orders, guards)) = &self.workers else { return };
         for (worker, parcels) in orders.iter().zip(parcels) {
-            // A worker that has failed is noticed in the wait.
+            // A failed worker is detected while waiting for the round.
             let _ = worker.send((self.round, limit, parcels));
         }
         wake(guards);
     }
 }
 
-/// Why a budget has ended. Work is counted for parts of a run: its end is not that of the run, and a look takes none.
+/// The limit that has exhausted `budget`. Ignores the work limit, which applies only to parts of a run, and
+/// consumes no work.
 fn end_of(budget: &Budget) -> Option<Stop> {
     Budget { work: Work::default(), ..budget.clone() }.check().err()
 }
@@ -265,7 +272,7 @@ fn spawn_workers(
     let (orders, inboxes): (Vec<_>, Vec<_>) =
         channels.map(|(order, inbox)| (order, Mutex::new(inbox))).unzip();
     let builders = builders.into_iter().map(AllocatorBuilder::Tcp).collect();
-    // Between rounds the search needs the processors.
+    // Do not spin: between rounds, the search needs the processors.
     let config = WorkerConfig::default().idle_spin(Duration::ZERO);
     let guards = timely::execute::execute_from(builders, Box::new(network), config, move |worker| {
         let inbox = lock(&inboxes[worker.index() % shape.workers]);
@@ -300,7 +307,7 @@ impl Cluster for Dataflow {
         got.map_err(|(stop, reason)| {
             state.failure = Some((stop, reason));
             self.leave(&mut state);
-            // What this process would go on to do alone ends too.
+            // Also stop any work that this process would continue alone.
             budget.switch.stop(stop);
             stop
         })

@@ -1,10 +1,10 @@
 //! Checkpoints as files.
 //!
-//! Process `K` uses `FOLDER/process-K` alone, so machines may share the folder or have one each. There
-//! `manifest.json` holds the [`Identity`] of the run, and `JOB-LEVEL-WORKER.level` words and then their checksum.
-//! That covers the manifest and the file's name too: a sound file in the wrong place counts as damaged. A file gets
-//! its name only when it is whole and on the disk. The files are not opened as inputs, since a resumed run
-//! may replace them.
+//! Process `K` uses only `FOLDER/process-K`, so machines may share the folder or have one each. In it,
+//! `manifest.json` holds the [`Identity`] of the run, and each `JOB-LEVEL-WORKER.level` holds words followed
+//! by a checksum. The checksum also covers the manifest and the file name, so an intact file in the wrong
+//! place counts as damaged. A file gets its final name only once it is completely on disk. The files are not
+//! opened as inputs, since a resumed run may replace them.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read, Write};
@@ -30,15 +30,17 @@ pub struct Folder {
     manifest: Vec<u8>,
     /// The first file that could not be read or written.
     problem: OnceLock<Problem>,
-    /// Held as long as the run lasts.
+    /// Held for the duration of the run.
     _lock: File,
 }
 
 impl Folder {
-    /// Takes this process's part of `folder`, which is made if need be. Nothing that was kept there is removed.
+    /// Opens and locks this process's subfolder of `folder`, creating it if necessary. Existing checkpoints
+    /// are kept.
     ///
     /// # Errors
-    /// It can't be written or is in use; or it has levels, and the run does not resume or is another one.
+    /// The folder is not writable or is in use, or it has checkpoints and this run does not resume the run
+    /// that wrote them.
     pub fn open(
         folder: &Path,
         mut identity: Identity,
@@ -53,7 +55,7 @@ impl Folder {
         let lock = fs::create_dir_all(&path)
             .and_then(|()| paramcheck_files::open_lock(&path.join("lock")))
             .map_err(failed)?;
-        // Some shared file systems have no locks: that is no reason to refuse them.
+        // Some shared file systems do not support locks, so other errors are ignored.
         if let Err(TryLockError::WouldBlock) = lock.try_lock() {
             let message = format!("another process is writing checkpoints to `{}`", path.display());
             return Err(Problem::new(message, "wait for that process to finish, or choose another folder"));
@@ -76,7 +78,7 @@ impl Folder {
         self.problem.get()
     }
 
-    /// Where a level is kept, and the beginning of its checksum.
+    /// The path of a level's file, and the initial state of its checksum.
     fn file(&self, job: u64, level: usize, worker: usize) -> (PathBuf, Xxh3) {
         let (name, mut sum) = (format!("{job:016x}-{level}-{worker}.{LEVEL}"), Xxh3::new());
         sum.update(&self.manifest);

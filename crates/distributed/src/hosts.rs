@@ -1,4 +1,4 @@
-//! The hosts file, as timely has it: one `HOST:PORT` per line, the first for process 0.
+//! The hosts file, in timely's format: one `HOST:PORT` per line, starting with process 0.
 
 use std::net::SocketAddr;
 
@@ -7,15 +7,15 @@ use paramcheck_text::diagnostic::codes::input::UNREADABLE;
 use paramcheck_text::line;
 use paramcheck_text::source::Span;
 
-/// Where each process listens. There is at least one.
+/// The address at which each process listens. Never empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hosts(Vec<String>);
 
 impl Hosts {
-    /// Reads a hosts file. Empty lines and what follows a `#` do not count.
+    /// Parses a hosts file, ignoring empty lines and comments that start with `#`.
     ///
     /// # Errors
-    /// A line is no address, or repeats one; or there is none.
+    /// An address is invalid or repeated, or the file lists none.
     pub fn parse(text: &str) -> Result<Hosts, Diagnostic> {
         let wrong = |span, label: &str| {
             Diagnostic::new(&UNREADABLE, "cannot read the hosts file", span, label)

@@ -1,4 +1,4 @@
-//! What must be the same in all processes of a run, and in a run and the one that it resumes.
+//! The data that must agree among all processes of a run, and between a run and the run that it resumes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -10,15 +10,15 @@ use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 use crate::Problem;
 use crate::words::BLOCK;
 
-/// Hashes of things, each under the name that a message has for it: "the model", "--size".
+/// Hashes of the inputs of a run, keyed by their names in messages, such as "the model" or "--size".
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Identity(BTreeMap<String, u64>);
 
 impl Identity {
-    /// That of the running executable. Another build may pack or hash states differently.
+    /// The identity of the running executable. Another build may pack or hash states differently.
     ///
     /// # Errors
-    /// Its file can't be read.
+    /// The executable cannot be read.
     pub fn of_program() -> Result<Identity, Problem> {
         let hash = executable_hash().map_err(|error| {
             let help = "make the executable readable: its hash is compared with other processes and with checkpoints";
@@ -27,12 +27,12 @@ impl Identity {
         Ok(Identity([("the program".to_owned(), hash)].into()))
     }
 
-    /// Adds one more thing.
+    /// Adds the hash of `value` under `name`.
     pub fn add(&mut self, name: &str, value: &str) {
         self.0.insert(name.to_owned(), xxh3_64(value.as_bytes()));
     }
 
-    /// The names of what differs, if anything does.
+    /// The names of the entries that differ, if any.
     pub(crate) fn difference(&self, other: &Identity) -> Option<String> {
         let names: BTreeSet<&str> = self.0.keys().chain(other.0.keys()).map(String::as_str).collect();
         let names: Vec<_> = names.into_iter().filter(|&name| self.0.get(name) != other.0.get(name)).collect();

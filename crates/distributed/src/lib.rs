@@ -1,9 +1,9 @@
-//! Exploration on several machines: the sockets and files under [`paramcheck_interface::cluster`].
+//! Exploration on several machines: the sockets and files that implement [`paramcheck_interface::cluster`].
 //!
-//! The processes that [`Hosts`] lists find each other in a [`Meeting`], where they compare their [`Identity`]. Their
-//! connections then belong to a [`Dataflow`], which carries the rounds of searches on timely dataflow (Murray et
-//! al., *Naiad*, SOSP 2013). A [`Folder`] keeps finished levels. Nothing here knows what the words mean that it
-//! carries and keeps, and nothing prints.
+//! The processes listed in [`Hosts`] connect in a [`Meeting`], where they compare their [`Identity`]. A
+//! [`Dataflow`] then takes over the connections and runs the rounds of each search on timely dataflow (Murray
+//! et al., *Naiad*, SOSP 2013). A [`Folder`] stores finished levels as checkpoints. This crate treats the
+//! data as opaque 64-bit words, and prints nothing.
 
 mod dataflow;
 mod folder;
@@ -22,13 +22,13 @@ pub use meeting::{Meeting, NotMet};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Why a run can't begin or go on.
+/// An error that prevents a run from starting or continuing.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
 #[error("{message}")]
 pub struct Problem {
-    /// What is wrong.
+    /// The error message.
     pub message: String,
-    /// What the user can do about it.
+    /// The suggested fix.
     pub help: String,
 }
 

@@ -1,8 +1,9 @@
 //! The connection to one other process, as a stream that never fails.
 //!
-//! Timely panics where a socket fails, and waits forever where one is silent. So its bytes travel in frames,
-//! between which there is room for heartbeats and a [`Farewell`]. It reads whole messages only, and where the other
-//! process is lost, the message that ends a stream in good order. What really happened is an [`Event`].
+//! Timely panics if a socket fails, and waits forever if a socket is silent. Its bytes are therefore wrapped
+//! in frames, which can be interleaved with heartbeats and a [`Farewell`]. Timely reads only whole messages.
+//! If the other process is lost, timely reads a regular end-of-stream message, and the loss is reported as an
+//! [`Event`].
 
 use std::io::{self, BufReader, BufWriter, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -22,29 +23,29 @@ use crate::worker::Event;
 
 /// The time between two heartbeats, which are frames without data.
 const HEARTBEAT: Duration = Duration::from_millis(200);
-/// A frame begins with its kind and four bytes of length.
+/// The size of a frame header: one byte for the kind and four for the length.
 const HEAD: usize = 5;
 const DATA: u8 = 0;
 const FAREWELL: u8 = 1;
 const MAX_FRAME: usize = 1 << 20;
-/// Timely's last message.
+/// Timely's end-of-stream message.
 const END: MessageHeader =
     MessageHeader { channel: 0, source: 0, target_lower: 0, target_upper: 0, length: 0, seqno: 0 };
 
-/// What a process says when it leaves.
+/// The message that a process sends when it leaves.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Farewell {
-    /// How many rounds it has finished: the others can finish these too.
+    /// The number of rounds that it has finished. The others can finish these rounds too.
     pub(crate) rounds: u64,
-    /// Why there are no more.
+    /// The reason why it leaves.
     pub(crate) reason: String,
-    /// The same as a [`Stop::code`]; 0 from one that has done all its work.
+    /// The reason as a [`Stop::code`], or 0 if the process has finished its work.
     pub(crate) stop: u8,
 }
 
 #[derive(Debug)]
 pub(crate) struct Link {
-    /// Who is at the other end.
+    /// The process at the other end.
     process: usize,
     socket: TcpStream,
     writer: Mutex<BufWriter<TcpStream>>,
@@ -78,13 +79,13 @@ impl Link {
         self.sent.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn say(&self, farewell: &Farewell) {
+    pub(crate) fn send_farewell(&self, farewell: &Farewell) {
         let Ok(message) = serde_json::to_vec(farewell) else { unreachable!("a farewell is plain data") };
         // The peer may be gone already.
         let _ = self.send(FAREWELL, &message);
     }
 
-    /// Ends the connection, and with it every read and write that waits.
+    /// Closes the connection, which unblocks all pending reads and writes.
     pub(crate) fn close(&self) {
         let _ = self.socket.shutdown(Shutdown::Both);
     }
@@ -110,11 +111,11 @@ impl Link {
     }
 }
 
-/// A [`Link`] as timely sees it. Of its clones only one may read.
+/// A [`Link`] as a stream for timely. Only one of its clones may read.
 pub(crate) struct LinkStream {
     link: Arc<Link>,
     reader: BufReader<TcpStream>,
-    /// Up to `given` timely has read it; up to `whole` it may.
+    /// The received bytes. Timely has read them up to `given`; complete messages extend to `whole`.
     received: Vec<u8>,
     given: usize,
     whole: usize,
@@ -145,7 +146,7 @@ impl LinkStream {
             }
         }
         if self.is_over {
-            // One that leaves waits for this: only then it knows that all it sent has come.
+            // A departing process waits for this close, which confirms that all its data has arrived.
             self.link.close();
         }
         Ok(())
@@ -181,7 +182,7 @@ impl Write for LinkStream {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let count = bytes.len().min(MAX_FRAME);
         if self.link.send(DATA, &bytes[..count]).is_err() {
-            // Nothing may follow half a frame. It is the reader who reports the loss.
+            // Nothing may follow a partial frame. The reader reports the loss.
             let _ = self.link.socket.shutdown(Shutdown::Write);
         }
         Ok(count)

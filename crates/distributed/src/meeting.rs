@@ -1,7 +1,8 @@
-//! The handshake: processes find each other, in any order, and refuse each other if they differ.
+//! The handshake. Processes may start in any order, and reject each other if their identities differ.
 //!
-//! Each calls every other one, and both ends say [`Hello`]. Of the two connections of a pair the one is kept that
-//! the higher number made. A process that must refuse still waits for the rest, so that they learn why.
+//! Each process connects to every other, and both ends send a [`Hello`]. Of the two connections between a
+//! pair, the one opened by the higher-numbered process is kept. A process that rejects the run still waits
+//! for the rest, so that they learn the reason.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -17,40 +18,42 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Dataflow, Folder, Hosts, Identity, Problem};
 
-/// Who does not begin with this is a stranger.
+/// The prefix of every handshake. Other connections are ignored.
 const MAGIC: [u8; 12] = *b"paramcheck 1";
-/// How often the listener is looked at, and the least and most time between two calls.
-const LOOK: Duration = Duration::from_millis(5);
+/// The interval for polling the listener, which is also the minimum pause between connection attempts, and
+/// the maximum pause.
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 const MAX_PAUSE: Duration = Duration::from_millis(500);
-/// How long one call may ring.
-const RING: Duration = Duration::from_secs(5);
-/// For which part of its patience a process that can't listen tries to tell the others: its user waits to hear too.
-const TELLING: u32 = 12;
-/// After this time the user is told who is missing.
+/// The timeout of one connection attempt.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// A process that cannot listen spends the timeout divided by this number notifying the others. Its own user
+/// is waiting for the error too.
+const REPORTING_FRACTION: u32 = 12;
+/// The time after which the missing processes are reported to the user.
 const NOTICE: Duration = Duration::from_secs(3);
 
-/// How a process joins the others.
+/// The parameters with which a process joins a run.
 #[derive(Clone, Debug)]
 pub struct Meeting {
     /// All processes.
     pub hosts: Hosts,
-    /// Which of them this is.
+    /// The index of this process in `hosts`.
     pub process: usize,
-    /// How many workers each has.
+    /// The number of workers per process.
     pub workers: usize,
-    /// What else must be the same in all.
+    /// The other data that must agree among all processes.
     pub identity: Identity,
-    /// How long another process may take to come, and later be silent. At least a second.
+    /// The timeout for another process to connect, and later for its silence. At least one second.
     pub patience: Duration,
 }
 
-/// Why a run does not begin.
+/// The reason why a run does not start.
 #[derive(Debug, thiserror::Error)]
 pub enum NotMet {
-    /// Processes differ, or one of them can't take part.
+    /// The processes differ, or one of them cannot take part.
     #[error(transparent)]
     Rejected(#[from] Problem),
-    /// Some did not come.
+    /// Some processes did not connect in time.
     #[error(transparent)]
     Missing(Problem),
 }
@@ -58,10 +61,10 @@ pub enum NotMet {
 #[derive(Debug, Serialize, Deserialize)]
 struct Hello {
     process: usize,
-    /// Tells two processes apart that claim one number.
+    /// Distinguishes two processes that claim the same number.
     nonce: u64,
     identity: Identity,
-    /// Why it can't take part.
+    /// The reason why the sender cannot take part, if any.
     problem: Option<Problem>,
 }
 
@@ -69,8 +72,8 @@ struct Hello {
 type Greeted = (Hello, Option<TcpStream>);
 
 impl Meeting {
-    /// Waits for all other processes. `folder` is what came of opening this one's: they are told of a problem.
-    /// `waiting` is called once with those that are missing, if that takes a while.
+    /// Waits for all other processes. `folder` is the result of opening this process's checkpoints; a failure
+    /// is reported to the others. If the wait is long, `waiting` is called once with the missing processes.
     ///
     /// # Errors
     /// See [`NotMet`].
@@ -97,7 +100,7 @@ impl Meeting {
         Ok(Dataflow::start(shape, sockets, self.patience, folder?)?)
     }
 
-    /// A connection to each other process.
+    /// Establishes a connection to each other process.
     fn gather(
         &self,
         own: &Arc<Hello>,
@@ -105,11 +108,15 @@ impl Meeting {
         waiting: impl FnOnce(&str),
     ) -> Result<Vec<Option<TcpStream>>, NotMet> {
         let (begin, addresses) = (Instant::now(), self.hosts.addresses());
-        let patience = if listener.is_some() { self.patience } else { RING.max(self.patience / TELLING) };
+        let patience = if listener.is_some() {
+            self.patience
+        } else {
+            CONNECT_TIMEOUT.max(self.patience / REPORTING_FRACTION)
+        };
         let (found, greeted) = mpsc::channel();
         let greeter = Greeter { own: Arc::downgrade(own), patience, found };
         for (process, address) in addresses.iter().cloned().enumerate() {
-            // Whoever has this process's port may have been given its number too.
+            // A process that occupies our port may have been given our number too.
             if process != self.process || listener.is_none() {
                 greeter.spawn(move |greeter| greeter.call(&address));
             }
@@ -120,7 +127,7 @@ impl Meeting {
             if let Some(Ok((socket, _))) = listener.as_ref().map(TcpListener::accept) {
                 greeter.spawn(move |greeter| drop(greeter.greet(socket, Side::Listener)));
             }
-            if let Ok((hello, socket)) = greeted.recv_timeout(LOOK) {
+            if let Ok((hello, socket)) = greeted.recv_timeout(POLL_INTERVAL) {
                 if let Some(place @ None) = sockets.get_mut(hello.process) {
                     *place = socket;
                 }
@@ -139,8 +146,8 @@ impl Meeting {
                     return Err(NotMet::Missing(Problem::new(message, help)));
                 }
                 (_, Some(missing)) => {
-                    if let Some(tell) = waiting.take_if(|_| begin.elapsed() > NOTICE) {
-                        tell(&missing);
+                    if let Some(notify) = waiting.take_if(|_| begin.elapsed() > NOTICE) {
+                        notify(&missing);
                     }
                 }
             }
@@ -155,7 +162,7 @@ impl Meeting {
     }
 }
 
-/// Why these can't work together, if they can't.
+/// The reason why these processes cannot work together, if any.
 fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + Clone) -> Option<Problem> {
     let mut numbers: Vec<_> = others.clone().chain([own]).map(|hello| hello.process).collect();
     numbers.sort_unstable();
@@ -178,7 +185,7 @@ fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + C
 
 fn listen(address: &str) -> io::Result<TcpListener> {
     let mut places: Vec<_> = address.to_socket_addrs()?.collect();
-    // Many machines know their own name as a loopback address, where no other would reach them.
+    // Many machines resolve their own name to a loopback address, which other machines cannot reach.
     if address.parse::<SocketAddr>().is_err() && !address.starts_with("localhost:") {
         for place in places.iter_mut().filter(|place| place.ip().is_loopback()) {
             place.set_ip(if place.is_ipv4() {
@@ -193,17 +200,17 @@ fn listen(address: &str) -> io::Result<TcpListener> {
     Ok(listener)
 }
 
-/// The end of a connection.
+/// One end of a connection.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Side {
     Caller,
     Listener,
 }
 
-/// Says hello on a thread of its own, so that a silent stranger holds nobody up.
+/// Performs each handshake on its own thread, so that a silent connection blocks no other.
 #[derive(Clone)]
 struct Greeter {
-    /// Gone when the meeting is over.
+    /// Expires when the meeting is over.
     own: Weak<Hello>,
     patience: Duration,
     found: Sender<Greeted>,
@@ -212,20 +219,21 @@ struct Greeter {
 impl Greeter {
     fn spawn(&self, work: impl FnOnce(Greeter) + Send + 'static) {
         let greeter = self.clone();
-        // Without a thread somebody is not greeted, and is reported as missing.
+        // If no thread can be created, the handshake is skipped and the process is reported as missing.
         let _ = thread::Builder::new().spawn(move || work(greeter));
     }
 
     fn call(&self, address: &str) {
-        let mut pause = LOOK;
+        let mut pause = POLL_INTERVAL;
         while self.own.strong_count() > 0 {
             let places = address.to_socket_addrs().into_iter().flatten();
-            let mut sockets = places.filter_map(|place| TcpStream::connect_timeout(&place, RING).ok());
+            let mut sockets =
+                places.filter_map(|place| TcpStream::connect_timeout(&place, CONNECT_TIMEOUT).ok());
             if sockets.any(|socket| self.greet(socket, Side::Caller).is_ok()) {
                 return;
             }
             thread::sleep(pause);
-            pause = MAX_PAUSE.min(pause + LOOK);
+            pause = MAX_PAUSE.min(pause + POLL_INTERVAL);
         }
     }
 
@@ -245,7 +253,7 @@ impl Greeter {
         let mut text = vec![0; u16::from_le_bytes([low, high]).into()];
         socket.read_exact(&mut text)?;
         let other: Hello = serde_json::from_slice(&text)?;
-        // TCP may connect a socket to itself where nobody listens yet.
+        // TCP may connect a socket to itself if nothing is listening on the port yet.
         if other.nonce == nonce {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }

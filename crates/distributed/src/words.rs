@@ -1,8 +1,8 @@
-//! Words as bytes, least significant first, for sockets and files.
+//! The little-endian encoding of 64-bit words, for sockets and files.
 
-/// The bytes of a word.
+/// The size of a word in bytes.
 pub(crate) const WORD: usize = size_of::<u64>();
-/// How many bytes are converted at a time: they stay in the cache.
+/// The number of bytes converted at a time, small enough to stay in the cache.
 pub(crate) const BLOCK: usize = 1 << 16;
 
 pub(crate) fn append(bytes: &mut Vec<u8>, words: &[u64]) {

@@ -1,5 +1,5 @@
-//! The dataflow that each of timely's workers runs: an input, an exchange by peer, and an operator that hands a
-//! round over when the frontier has passed its time.
+//! The dataflow that each timely worker runs: an input, an exchange by peer, and an operator that delivers a
+//! round once the frontier has passed its timestamp.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -21,19 +21,19 @@ use timely::worker::Worker;
 use crate::link::Farewell;
 use crate::words::{self, BLOCK, WORD};
 
-/// What a process that waits for a round can learn.
+/// An event for a process that is waiting for a round.
 #[derive(Debug)]
 pub(crate) enum Event {
-    /// All that one of its workers will get at one time.
+    /// All parcels that one worker receives for one timestamp.
     Round(Vec<Envelope>),
-    /// Another process is gone.
+    /// Another process has left.
     Left(Farewell),
 }
 
-/// Which round it is, and what about.
+/// The identity of a round: its position in the run, and its job.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Round {
-    /// How often the levels have begun anew.
+    /// The number of times that the level count has restarted.
     pub(crate) search: u64,
     pub(crate) level: u64,
     /// Counted from 1 through the whole run.
@@ -43,7 +43,7 @@ pub(crate) struct Round {
 }
 
 impl Round {
-    /// Its timestamp: search, level and number in one, ordered in this way.
+    /// The timestamp, which orders rounds lexicographically by search, level and number.
     fn time(self) -> u128 {
         (u128::from(self.search) << 88) + (u128::from(self.level) << 48) + u128::from(self.number)
     }
@@ -56,7 +56,7 @@ pub(crate) struct Envelope {
     pub(crate) round: Round,
     pub(crate) from: usize,
     pub(crate) to: usize,
-    /// The limit that the sender has reached, if it has: that is why it may come with another round.
+    /// The limit that the sender has reached, if any. It explains why the sender may be in a different round.
     pub(crate) limit: Option<Stop>,
     pub(crate) parcel: Parcel,
 }
@@ -115,10 +115,12 @@ impl Distributor<Envelope> for ByPeer {
     fn flush<T: Clone, P: Push<Message<T, Envelope>>>(&mut self, _: &Stamp<T>, _: &mut [P]) {}
 }
 
-/// What a worker is to send: the limit that its process has reached, and a parcel for each peer.
+/// The data for a worker to send: the round, the limit that its process has reached, and a parcel for each
+/// peer.
 pub(crate) type Order = (Round, Option<Stop>, Vec<Parcel>);
 
-/// Works until `orders` is closed. The thread sleeps in between: who orders or closes must unpark it.
+/// Runs until `orders` is closed. The thread parks between orders, so the sender must unpark it after sending
+/// or closing.
 pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sender<Event>) {
     let mut input = InputHandle::<u128, CapacityContainerBuilder<Envelope>>::new();
     let (from, dataflow) = (worker.index(), worker.next_dataflow_index());
@@ -146,7 +148,7 @@ pub(crate) fn serve(worker: &mut Worker, orders: &Receiver<Order>, events: Sende
             Err(TryRecvError::Disconnected) => break,
         }
     }
-    // Else timely would wait for the inputs of all processes to close, lost ones too.
+    // Otherwise timely would wait for the inputs of all processes to close, including lost processes.
     drop(input);
     worker.drop_dataflow(dataflow);
 }

@@ -1,4 +1,4 @@
-//! Rounds and checkpoints, without a search. Threads play the processes.
+//! Tests of rounds and checkpoints, without a search. Threads simulate the processes.
 #![cfg(all(test, target_os = "linux"))]
 // Always true here; it lets clippy know that helpers may unwrap.
 #![cfg(test)]
@@ -13,7 +13,7 @@ use paramcheck_distributed::{Dataflow, Folder, Hosts, Identity, Meeting, Problem
 use paramcheck_interface::cluster::{Checkpoints, Cluster, Shape, Stamp};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Does `work` in three processes of two workers, at ports from `port` on.
+/// Runs `work` in three processes with two workers each, on consecutive ports from `port`.
 fn in_three(port: u16, work: impl Fn(usize, Dataflow) + Sync) {
     let host = Ipv4Addr::from(0x7f40_0000 + std::process::id());
     let hosts =
@@ -33,7 +33,7 @@ fn in_three(port: u16, work: impl Fn(usize, Dataflow) + Sync) {
     });
 }
 
-/// A round in which every worker must get exactly what is meant for it.
+/// Runs a round, and checks that every worker receives exactly the parcels addressed to it.
 fn round(cluster: &Dataflow, job: u64, level: Option<usize>, length: usize) -> Result<(), Stop> {
     let shape = cluster.shape();
     let parcel = |from: usize, to: usize| (job + (from * 100 + to) as u64..).take(length).collect();
@@ -63,7 +63,7 @@ fn parcels_of_any_size_reach_their_peers() {
 }
 
 #[test]
-fn who_leaves_spoils_no_round_but_the_next() {
+fn a_departure_fails_only_the_next_round() {
     for attempt in 0..15 {
         in_three(20_100 + 3 * attempt, |process, cluster| {
             round(&cluster, 0, None, 1000).unwrap();

@@ -1,13 +1,13 @@
-//! What helps where the answer is *unknown*: how near the candidate is to what is reachable, and what would
-//! settle the question.
+//! Advice after an *unknown* verdict: the reachable state nearest to the potential counterexample, and the
+//! changes that could decide the property.
 //!
-//! Each look is bounded by work, a count, never by time: the same question has the same advice on every machine.
-//! The limits of the run end it as they end everything.
+//! Each analysis has a work limit instead of a time limit, so the advice is the same on every machine. The
+//! budget of the run still applies.
 //!
-//! In: a question and what is known of it. Out: [`Advice`]. Nothing here is an answer, or evidence. Each
-//! suggestion rests on a look at this model: stronger invariants are suggested only where some would exclude
-//! each candidate in its instance and were not tried, a history only where the engine proves the error with it,
-//! ports of their own for phases only where it proves the error of the system that has them.
+//! [`advise`] takes a property and its unknown result, and returns [`Advice`], which is neither a verdict nor
+//! evidence. Every suggestion is tested on the model. Stronger invariants are suggested only if they are
+//! untried and exclude each potential counterexample in its instance. Histories and split ports are suggested
+//! only if the engine proves the property of the modified system.
 
 mod history;
 mod nearest;
@@ -28,57 +28,58 @@ use paramcheck_model::system::System;
 use paramcheck_nets::system::goal::implies_dead;
 use paramcheck_text::limits::Stop;
 
-use super::{Candidate, Reach, Tuning, Unresolved};
+use super::{PotentialCounterexample, Reach, Tuning, Unresolved};
 
-/// A limit of states is suggested to be raised by this factor.
+/// The factor by which the suggested state limit exceeds the current one.
 const MORE_STATES: usize = 10;
-/// No larger limit is suggested.
+/// The largest state limit that is suggested.
 const MAX_STATES: usize = 100_000_000;
-/// Instances are suggested to be explored up to so many components beyond those that were.
+/// The number of components by which the suggested size exceeds the explored size.
 const MORE_COMPONENTS: usize = 2;
 
-/// How much work it may be to find a stronger invariant that excludes a candidate, in looks at the budget.
+/// The work limit for finding a stronger invariant that excludes a potential counterexample, in budget
+/// checks.
 const MAX_WORK: u64 = 400_000;
 
-/// What is to be said about a question that is open.
+/// Advice on an undecided property.
 #[derive(Clone, Debug, Default)]
 pub struct Advice {
-    /// The reachable marking of the candidate's instance that looks most like the candidate.
+    /// The reachable marking nearest to the potential counterexample, in the same instance.
     pub nearest: Option<Nearest>,
-    /// What would help, the best first.
+    /// The suggestions, best first.
     pub suggestions: Vec<Suggestion>,
 }
 
-/// Something that would help.
+/// A change that may decide the property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Suggestion {
-    /// With these histories the engine proves the error.
+    /// Add these histories, with which the engine proves the property.
     History(Box<Settling>),
-    /// With ports of their own for phases, the engine proves the error.
+    /// Give each phase its own ports, with which the engine proves the property.
     SplitPorts(SplitPorts),
-    /// Combinations of transitions that never fired, and with which nothing was found out.
+    /// Combinations of transitions that never fired. No proof was found by removing them.
     NeverFired(NeverFired),
-    /// No set of any kind excludes the candidate, and no history that was tried settles it: only an order of
-    /// events keeps it from being reached. Of each type the states that its components could remember.
+    /// No kind of invariant excludes the potential counterexample, and no history that was tried yields a
+    /// proof, so only the order of events makes it unreachable. Lists, per component type, the states that a
+    /// history could record.
     Order(Vec<(TypeId, Vec<StateId>)>),
-    /// A port by which something is counted that comes from several components: perhaps it is to be remembered whose it
-    /// was. Said where nothing else was found.
+    /// A port that counts messages from several components; the model may have to record the senders.
+    /// Suggested only if no change yielded a proof.
     PortPerPartner(SharedPort),
-    /// The kinds that are tried by default: they are more than those that were.
+    /// Use the default invariants, which include kinds that were not tried.
     DefaultInvariants,
-    /// These kinds, dead interactions and exclusive states: all that was tried and, for each candidate, one that
-    /// excludes it.
+    /// Use these kinds, with dead interactions and lemmas. The list has every kind that was tried and, for
+    /// each potential counterexample, a kind that excludes it.
     Invariants(Vec<InvariantKind>),
-    /// A search of the candidate's instance that may visit so many states.
+    /// Search the instance of the potential counterexample with this state limit.
     States(usize),
-    /// An exploration of the candidate's instance by stubborn sets.
+    /// Explore the instance of the potential counterexample with stubborn sets.
     Stubborn,
-    /// Exploring all instances of up to so many components.
+    /// Explore all instances with up to this number of components.
     Sizes(usize),
 }
 
-/// What is to be said about `unknown`, the answer to the question about `error`. Nothing where a limit ended
-/// the run.
+/// Computes advice on `unknown`, the result for `error`. The advice is empty if a limit ended the run.
 pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options: &Tuning) -> Advice {
     let mut advice = Advice::default();
     let Some(candidate) = &unknown.candidate else { return advice };
@@ -87,7 +88,7 @@ pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options
     }
     advice.nearest = nearest(candidate, &options.budget);
     let query = Query { system, error, unknown, options };
-    // Where the run must end, there is less advice.
+    // If the budget runs out, keep the advice found so far.
     let _ = query.suggest(candidate, &mut advice);
     advice
 }
@@ -100,7 +101,7 @@ struct Query<'a> {
 }
 
 impl Query<'_> {
-    fn suggest(&self, candidate: &Candidate, advice: &mut Advice) -> Result<(), Stop> {
+    fn suggest(&self, candidate: &PotentialCounterexample, advice: &mut Advice) -> Result<(), Stop> {
         let Query { system, error, unknown, options } = *self;
         let is_open = candidate.reach == Reach::Undecided;
         if is_open {
@@ -108,7 +109,7 @@ impl Query<'_> {
         }
         let (stronger, is_beyond_sets) = self.stronger()?;
         advice.suggestions.extend(stronger);
-        // What is tried by default comes before anything that is done to the model.
+        // Suggest the default invariants before any change to the model.
         if advice.suggestions.contains(&Suggestion::DefaultInvariants) {
             return Ok(());
         }
@@ -117,7 +118,7 @@ impl Query<'_> {
             advice.suggestions.push(Suggestion::History(Box::new(found)));
             return Ok(());
         }
-        // Where interactions that never fire were not left out, that is to be tried first.
+        // If dead interactions were not dropped, the user should try that first.
         let seen = match options.invariants.dead_interactions {
             true => phases::Seen::new(system, &options.budget),
             false => None,
@@ -139,8 +140,8 @@ impl Query<'_> {
         Ok(())
     }
 
-    /// How the candidate's instance could be explored to its end.
-    fn more_states(&self, candidate: &Candidate) -> Vec<Suggestion> {
+    /// Suggests how to explore the instance of the potential counterexample exhaustively.
+    fn more_states(&self, candidate: &PotentialCounterexample) -> Vec<Suggestion> {
         let counts = candidate.net.components().iter().map(|component| component.state_count);
         let all = counts.fold(1_usize, usize::saturating_mul);
         let more = self.options.max_states.saturating_mul(MORE_STATES).min(all).min(MAX_STATES);
@@ -154,14 +155,14 @@ impl Query<'_> {
         found
     }
 
-    /// The invariants that could do more than those that were tried. If there are none, the flag is whether some
-    /// potential counterexample is known to be excluded by no set of any kind.
+    /// Suggests invariants stronger than those tried. If there are none, the flag is whether some potential
+    /// counterexample is known to satisfy the invariants of every kind.
     fn stronger(&self) -> Result<(Option<Suggestion>, bool), Stop> {
         let Query { unknown, options, .. } = *self;
         let mut found = Vec::new();
         let mut is_beyond_sets = false;
         for candidate in unknown.candidate.iter().chain(&unknown.others) {
-            let Candidate { net, marking, .. } = candidate;
+            let PotentialCounterexample { net, marking, .. } = candidate;
             let budget = options.budget.with_work(MAX_WORK);
             match excluded(net, marking, &unknown.dropped, &unknown.tried, &budget) {
                 Ok(Excluded::By(kind)) => found.push(kind),
@@ -177,7 +178,7 @@ impl Query<'_> {
         if !lacks_means && found.len() <= unknown.others.len() {
             return Ok((None, is_beyond_sets));
         }
-        // What is tried by default, if it is more than what is in use.
+        // Prefer the default choice if it is stronger than the current one.
         let by_default = with_last_resort(&default);
         let is_more = by_default.iter().any(|kind| !in_use.contains(kind))
             || default.dead_interactions && !given.dead_interactions
@@ -186,15 +187,15 @@ impl Query<'_> {
         if is_more && kinds().all(|kind| by_default.contains(&kind)) {
             return Ok((Some(Suggestion::DefaultInvariants), false));
         }
-        // Never what is in use.
+        // Never suggest the current choice.
         if !lacks_means && kinds().all(|kind| in_use.contains(&kind) && unknown.tried.contains(&kind)) {
             return Ok((None, is_beyond_sets));
         }
         Ok((Some(Suggestion::Invariants(InvariantChoice::only(kinds()).kinds())), false))
     }
 
-    /// The component types, those first that differ between the candidate and what is reachable.
-    fn types(&self, candidate: &Candidate, nearest: Option<&Nearest>) -> Vec<TypeId> {
+    /// The component types, starting with those in which the potential counterexample differs from `nearest`.
+    fn types(&self, candidate: &PotentialCounterexample, nearest: Option<&Nearest>) -> Vec<TypeId> {
         let differing = nearest.into_iter().flat_map(|nearest| &nearest.differing);
         let differing = differing.map(|&id| candidate.net.components()[id].component_type);
         let mut types: Vec<TypeId> = Vec::new();
@@ -207,7 +208,7 @@ impl Query<'_> {
     }
 }
 
-/// All kinds of a choice.
+/// All kinds of invariants in `choice`, including its last resort.
 fn with_last_resort(choice: &InvariantChoice) -> Vec<InvariantKind> {
     InvariantChoice::only(choice.kinds().into_iter().chain(choice.last_resort.iter().copied())).kinds()
 }

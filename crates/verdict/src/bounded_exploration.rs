@@ -1,5 +1,5 @@
-//! The scout of the engines and the judge of their candidates: exploration of concrete instances for one
-//! question.
+//! Bounded exploration of concrete instances for one property. It guides the engines and checks whether their
+//! potential counterexamples are reachable.
 
 use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::result::Limits;
@@ -20,20 +20,20 @@ use paramcheck_nets::system::search::{Reduction, Until, explore_net, find_direct
 use paramcheck_nets::system::trace::Trace;
 use paramcheck_text::limits::{Budget, Stop};
 
-use super::{Candidate, Explored};
+use super::{Explored, PotentialCounterexample};
 
-/// Markings visited to see which interactions fire.
+/// The maximum number of markings visited to find the interactions that fire.
 const ALIVE_STATES: usize = 20_000;
-/// The markings that an instance counts for, however few it has.
+/// The fixed cost of an instance, in markings.
 pub(super) const STATES_PER_INSTANCE: usize = 20;
-/// So much of [`Sweep::extra_work`] counts for one marking, where no size ends a sweep.
+/// The amount of [`Sweep::extra_work`] that costs as much as one marking, in a sweep without a size bound.
 const WORK_PER_STATE: usize = 4;
-/// Markings visited by each way to search far from the initial marking, before all that may be visited are.
+/// The state limit of each strategy for deep searches, before the full limit is used.
 const NEAR_STATES: usize = 50_000;
-/// What is kept without loss in a search for one error.
+/// The reduction that preserves the reachability of a single error.
 const SYMMETRY: Reduction = Reduction { stubborn: false, symmetry: true };
 
-/// Explores concrete instances for one question.
+/// Explores concrete instances for one property.
 pub(super) struct Explorer<'a> {
     system: &'a System,
     error: &'a NamedError,
@@ -43,7 +43,7 @@ pub(super) struct Explorer<'a> {
     budget: &'a Budget,
     /// An instance that reaches the error, once one was found.
     pub(super) reached: Option<Box<ReachedError>>,
-    /// The last instance explored without reaching the error, and whether it was explored to its end.
+    /// The last instance explored without reaching the error, and whether its exploration was exhaustive.
     last: Option<(RewritingTree, bool)>,
 }
 
@@ -52,12 +52,12 @@ impl<'a> Explorer<'a> {
         Explorer { system, error, threads, is_known_safe: &|_| false, budget, reached: None, last: None }
     }
 
-    /// Whether the instance of `tree` reaches the error, as far as `max_states` states show in each search:
-    /// of the nearest markings; of those up to symmetry; of those that look nearest to `target`, a marking in
-    /// the error; and the first two again, as far as they may go.
+    /// Checks whether the instance of `tree` reaches the error, visiting at most `max_states` states per
+    /// search. Tries a short breadth-first search, then one with symmetry reduction, then a search directed
+    /// at the error marking `target`, and finally symmetry reduction with the full limit.
     ///
     /// # Errors
-    /// The run must end.
+    /// The budget is exhausted.
     pub(super) fn reach(
         &mut self,
         tree: &RewritingTree,
@@ -86,7 +86,7 @@ impl<'a> Explorer<'a> {
         Ok(reach)
     }
 
-    /// Where the nearest markings do not show it.
+    /// Runs the deeper searches, after a short breadth-first search was inconclusive.
     fn far(
         &mut self,
         tree: &RewritingTree,
@@ -112,7 +112,7 @@ impl<'a> Explorer<'a> {
         }
     }
 
-    /// Whether one of the `max_states` nearest markings is in the error.
+    /// Searches the first `max_states` markings in breadth-first order for the error.
     fn breadth_first(
         &mut self,
         tree: &RewritingTree,
@@ -140,8 +140,8 @@ impl<'a> Explorer<'a> {
         self.reached = Some(Box::new(ReachedError { tree, net, trace, is_shortest }));
     }
 
-    /// Explores all instances, smallest first, up to `max_size` and as far as `max_states` last, until one
-    /// reaches the error. Returns the sizes that were explored completely, and the limit that ended the search.
+    /// Explores all instances, smallest first, until one reaches the error or `max_size` or `max_states` is
+    /// exceeded. Returns the sizes that were explored completely, and the limit that ended the search.
     pub(crate) fn sweep(&mut self, max_size: Option<usize>, max_states: usize) -> (Explored, Option<Stop>) {
         let mut explored = Explored::default();
         let mut left = max_states;
@@ -152,7 +152,7 @@ impl<'a> Explorer<'a> {
                 end => return (explored, end.err()),
             };
             if size < sizes.smallest {
-                // No instance is so small.
+                // There is no instance of this size.
                 explored.up_to_size = size;
                 continue;
             }
@@ -172,28 +172,28 @@ impl<'a> Explorer<'a> {
         }
     }
 
-    /// The candidate of an engine, if it is one: a marking of an instance of this system, and an error (as
-    /// far as that can be decided).
+    /// Validates an engine's potential counterexample. Returns `None` if it is not a marking of an instance
+    /// of this system, or is known not to satisfy the error condition.
     ///
     /// # Errors
-    /// The run must end, and the moment that there is for evidence was not enough to see.
+    /// The budget is exhausted, including the grace period for evidence.
     pub(super) fn candidate(
         &self,
         tree: RewritingTree,
         marking: &TreeMarking,
-    ) -> Result<Option<Candidate>, Stop> {
+    ) -> Result<Option<PotentialCounterexample>, Stop> {
         if check_tree(self.system, &tree).is_err() {
             return Ok(None);
         }
         let net = match try_unfold(self.system, &tree, usize::MAX, &self.budget.for_evidence()) {
             Ok(net) => net,
             Err(NotUnfolded::Stopped(stop)) => return Err(self.budget.check().err().unwrap_or(stop)),
-            // None is too large for no bound.
+            // Cannot happen, because no size bound was given.
             Err(NotUnfolded::TooLarge) => return Ok(None),
         };
         let Some(marking) = marking::from_tree(&net, marking) else { return Ok(None) };
         let is_error = marking::evaluate(self.system, &net, &self.error.formula, &marking);
-        let candidate = Candidate { tree, net, marking, reach: Reach::Undecided };
+        let candidate = PotentialCounterexample { tree, net, marking, reach: Reach::Undecided };
         Ok((is_error != Some(false)).then_some(candidate))
     }
 }
@@ -203,13 +203,13 @@ impl BoundedExplorer for Explorer<'_> {
         if (self.is_known_safe)(tree) {
             return false;
         }
-        // Where the run must end, nothing is confirmed.
+        // An exhausted budget confirms nothing.
         let Ok(Some(found)) = self.candidate(tree.clone(), marking) else { return false };
         self.reach(tree, &found.marking, states) == Ok(Reach::Reached)
     }
 
     fn finds(&mut self, states: usize) -> bool {
-        // Where the run must end, nothing was found.
+        // An exhausted budget counts as no counterexample.
         self.sweep(None, states);
         self.reached.is_some()
     }
@@ -217,7 +217,7 @@ impl BoundedExplorer for Explorer<'_> {
     fn alive(&mut self) -> Alive {
         let mut alive = Alive::default();
         let mut left = ALIVE_STATES;
-        // Where the run must end, fewer were seen; any number is right.
+        // If the budget runs out, fewer firings are recorded. Any subset is sound.
         each_net(self.system, self.budget, |_, net| {
             see_firings(net, &mut left, self.budget, &mut alive);
             left > 0
@@ -226,8 +226,8 @@ impl BoundedExplorer for Explorer<'_> {
     }
 }
 
-/// Calls `each` with the instances worth exploring, the smallest first, until it returns false or `budget` is
-/// exhausted. Returns the greatest size for all of whose instances it has returned true.
+/// Calls `each` on the instances, smallest first, until it returns false or `budget` is exhausted. Returns
+/// the greatest size for which `each` returned true on every instance.
 pub(super) fn each_net(
     system: &System,
     budget: &Budget,
@@ -253,14 +253,14 @@ pub(super) fn each_net(
     visit_all().or(complete)
 }
 
-/// The sizes worth exploring: from 1 until it looks as if the system had no larger instance.
+/// The sizes to explore: from 1 until the system appears to have no larger instance.
 pub(super) struct Sizes<'a> {
     system: &'a System,
     /// The size of the smallest instance.
     smallest: usize,
-    /// After so many sizes without an instance none is expected any more.
+    /// The maximum number of consecutive sizes without an instance.
     most_empty: usize,
-    /// How many of the last sizes had none.
+    /// The current number of consecutive sizes without an instance.
     empty: usize,
     /// The last size.
     last: usize,
@@ -268,17 +268,17 @@ pub(super) struct Sizes<'a> {
 
 impl<'a> Sizes<'a> {
     pub(super) fn new(system: &'a System) -> Self {
-        // Between two sizes of instances lies at most what a cycle of rules adds. After a longer gap the
-        // search ends, and nothing wrong is claimed by ending.
+        // Consecutive instance sizes differ by at most the components that a cycle of rules adds. The search
+        // ends after a longer gap, which is sound because it claims nothing about larger sizes.
         let atoms: usize = system.rules.iter().map(|rule| rule.instance_atoms().count()).sum();
         let smallest = usize::try_from(smallest_size(system)).unwrap_or(usize::MAX);
         Sizes { system, smallest, most_empty: atoms + 1, empty: 0, last: 0 }
     }
 
-    /// The next one.
+    /// Returns the next size.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(super) fn next_within(&mut self, budget: &Budget) -> Result<Option<usize>, Stop> {
         budget.check()?;
         self.last += 1;
@@ -289,8 +289,8 @@ impl<'a> Sizes<'a> {
     }
 }
 
-/// Adds to `alive` what fires in `net`; true if that is all. Every marking is taken off `left`, and so is every
-/// member and every enabled choice of a collective.
+/// Adds the firings of `net` to `alive`, and returns whether the exploration was exhaustive. Decrements
+/// `left` for every marking, and for every member and enabled choice of a quantified interaction.
 pub(super) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &mut Alive) -> bool {
     let local = |one: &Move| (net.components()[one.component].component_type, one.transition);
     let is_whole = reachable(net, *left, budget, |marking| {
@@ -342,8 +342,8 @@ mod tests {
     use paramcheck_text::index::Idx;
 
     #[test]
-    fn what_the_picked_and_the_covered_do_is_seen() {
-        // Nobody enters c, so the transitions 2 and 5 never fire.
+    fn firings_of_quantified_participants_are_recorded() {
+        // No component enters c, so transitions 2 and 5 never fire.
         let text = "component A { states a, b, c; init a; a -go-> b; a -help-> a; c -help-> a;
                                   a -hear-> a; b -hear-> a; c -hear-> a; }
              S() <- new x . <go(x) some help all hear> (A(x), S()) | new x . A(x);";

@@ -78,7 +78,7 @@ pub fn property(format: &str, about: &About<'_>, all: &[Property]) -> Result<Opt
     }
 }
 
-/// The question of a program that checks nothing.
+/// The query of a program that checks no property.
 pub fn no_query() -> Query {
     Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
 }

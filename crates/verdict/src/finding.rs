@@ -47,7 +47,7 @@ pub enum Proof {
     Explored,
     /// The possible values of the variables are an inductive invariant that implies the property.
     Values,
-    /// The word of the verifier with this title; the flag is whether its back end is tested.
+    /// The unchecked claim of the verifier with this title. The flag is whether its back end is tested.
     Verifier(&'static str, bool),
 }
 

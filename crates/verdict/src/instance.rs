@@ -28,17 +28,17 @@ use crate::{Finding, Status, recheck, temporal_fairness};
 pub struct InstanceRun {
     /// The transitions, and the markings passed.
     pub trace: Trace,
-    /// For a run that goes on forever, the number of steps before those that repeat: the last marking is where
-    /// they began.
+    /// For a lasso, the length of the prefix. The last marking equals the marking at the start of the cycle.
     pub loop_start: Option<usize>,
 }
 
 /// Whether repeating the steps of `trace` from `begin` on is fair to every component.
 fn is_fair(net: &Net, trace: &Trace, begin: usize, fairness: Fairness) -> bool {
     let (steps, markings) = (&trace.steps[begin..], &trace.markings[begin..]);
-    let moved: FxHashSet<_> = steps.iter().flat_map(|step| &step.moves).map(|one| one.component).collect();
+    let moved: FxHashSet<_> =
+        steps.iter().flat_map(|step| &step.moves).map(|local_move| local_move.component).collect();
     net.components().indices().filter(|id| !moved.contains(id)).all(|id| {
-        let can_move = |marking: &Marking| net.enables_move(marking, |one| one.component == id);
+        let can_move = |marking: &Marking| net.enables_move(marking, |local_move| local_move.component == id);
         match fairness {
             Fairness::None => true,
             Fairness::Weak => !markings.iter().all(can_move),

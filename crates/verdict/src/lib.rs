@@ -1,15 +1,18 @@
-//! From question to verdict: what an engine finds is rechecked here, and only then believed.
+//! From property to verdict. This crate rechecks the results of the engines before they are reported.
 //!
-//! [`decide`] answers a question about a rewriting system for every size: engine, recheck of its certificate,
-//! search of its candidate. [`process`], [`labs`], [`rcheck`] and [`instance`] decide the properties of concrete
-//! systems, with the built-in engines or with other [`verifiers`].
-//! [`crosscheck`] holds verdicts against exploration. A system and a question
-//! come in, a [`Status`] with its evidence goes out: *proved* a certificate that the independent checker has
-//! accepted (or MONA's word, where MONA alone was queried), *violated* a firing sequence that was replayed by
-//! the plain semantics, *unknown* the candidate and what was explored. Nothing is proved here, no file is
-//! read and no process started: other verifiers run on the host that the caller provides.
+//! [`decide`] decides a safety property of a rewriting system for all sizes: it runs an engine, then checks
+//! the certificate or explores the potential counterexample. [`live::decide`] does the same for liveness
+//! properties. [`process`], [`labs`], [`rcheck`] and [`instance`] decide the properties of concrete systems,
+//! with the built-in engines or with other [`verifiers`]. [`crosscheck`] compares verdicts with exploration.
 //!
-//! [`live::decide`] answers about a live property for every size, in the same way.
+//! The result is a [`Status`] with its evidence:
+//!
+//! - *proved*: a certificate accepted by the independent checker (none if only MONA was used);
+//! - *violated*: a trace replayed on the reference semantics;
+//! - *unknown*: the potential counterexample and the extent of the exploration.
+//!
+//! This crate contains no proof search, reads no file and starts no process. Other verifiers run on the host
+//! that the caller provides.
 //!
 //! # Example
 //!
@@ -22,13 +25,13 @@
 //! use paramcheck_verdict::process::{ProcessChecker, ProcessChecks};
 //!
 //! let text = "A = a.b.A; system A | A; check order = always !(did b & can b); check ends = deadlock;";
-//! let system = load(text, Language::Ccs).system.expect("the process has a meaning");
+//! let system = load(text, Language::Ccs).system.expect("the model is valid");
 //! let process = ProcessChecks { name: "two", system: &system, checks: &system.checks };
 //! let found = ProcessChecker::new(process, Schedule::Any, &Options::default(), &Budget::unlimited()).decide();
 //! let status = |check: usize| found.checks[check].status.as_ref().ok();
-//! // Two steps `b` in a row take place after a, a.
+//! // After a, a, b, a second `b` is enabled.
 //! assert!(matches!(status(0), Some(Status::Violated(run)) if run.steps.len() == 3));
-//! // Nothing ever stops.
+//! // There is no deadlock.
 //! assert!(matches!(status(1), Some(Status::Proved(_))));
 //! ```
 
@@ -37,10 +40,10 @@ mod bounded_exploration;
 pub mod crosscheck;
 pub mod export;
 mod finding;
-mod further_candidates;
 pub mod instance;
 pub mod labs;
 pub mod live;
+mod potential_counterexamples;
 pub mod process;
 pub mod rcheck;
 mod recheck;
@@ -75,12 +78,12 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::sweep::ReachedError;
 use paramcheck_text::limits::{Budget, Outcome};
 
-/// The answer to one question, with its evidence.
+/// The verdict on one safety property, with its evidence.
 #[derive(Clone, Debug)]
 pub struct Verdict {
-    /// The error in question.
+    /// The error condition.
     pub error: NamedError,
-    /// The answer.
+    /// The result.
     pub status: Status,
     /// The invariants that the engine was allowed to use.
     pub allowed: InvariantChoice,
@@ -90,15 +93,15 @@ pub struct Verdict {
     pub queries: Vec<QueryRecord>,
 }
 
-/// The three answers, each with its evidence: about rewriting systems by default, about systems of one size
-/// in [`process`].
+/// The three verdicts, each with its evidence. The default type parameters are for rewriting systems;
+/// concrete systems, as in [`process`], use others.
 #[derive(Clone, Debug)]
 pub enum Status<P = Proved, V = ReachedError, U = Unresolved> {
-    /// It can't be violated: no instance, of whatever size, reaches the error.
+    /// The property holds. For a rewriting system, it holds for all sizes.
     Proved(P),
-    /// This instance, or run, violates it.
+    /// The property has this counterexample.
     Violated(V),
-    /// Neither was found, and why.
+    /// Neither a proof nor a counterexample was found.
     Unknown(U),
 }
 
@@ -116,46 +119,46 @@ impl<P, V, U> Status<P, V, U> {
     }
 }
 
-/// Evidence of *proved*.
+/// The evidence for *proved*.
 #[derive(Clone, Debug)]
 pub struct Proved {
-    /// The kinds of invariants that were needed, cheapest first. Empty where no marking at all is an
-    /// error.
+    /// The kinds of invariants that were needed, cheapest first. Empty if no marking satisfies the error
+    /// condition.
     pub invariants: Vec<InvariantKind>,
-    /// How many interactions were dropped because they provably never fire.
+    /// The number of interactions that were dropped because they provably never fire.
     pub dropped: usize,
-    /// How many pairs of states were left out of account because they exclude each other.
+    /// The number of lemmas used, each about a pair of mutually exclusive states.
     pub exclusive: usize,
-    /// Accepted by `certificate::check`. `None` where MONA alone proved it: there is its word, and nothing
-    /// that could be rechecked.
+    /// The certificate, accepted by `certificate::check`. `None` for a proof by MONA alone, which cannot be
+    /// rechecked.
     pub certificate: Option<Certificate>,
-    /// What the error speaks of and never happens, if there is such a thing: no part of the evidence.
+    /// Signs that the property holds vacuously, if any. They are not part of the evidence.
     pub vacuous: Option<Vacuous>,
 }
 
-/// What is known where the answer is *unknown*.
+/// The details of an *unknown* verdict.
 #[derive(Clone, Debug)]
 pub struct Unresolved {
-    /// Why there is no answer.
+    /// The reason why the property is undecided.
     pub why: Unknown,
     /// The subformula that MONA was working on when it failed.
     pub subformula: Option<String>,
-    /// The smallest instance and marking that no invariant refutes, if one was found.
-    pub candidate: Option<Candidate>,
-    /// Candidates in which other states occur, looked for where the first is not reached.
-    pub others: Vec<Candidate>,
-    /// The kinds of invariants that were tried to the end, cheapest first.
+    /// The smallest potential counterexample, if one was found.
+    pub candidate: Option<PotentialCounterexample>,
+    /// Potential counterexamples with other local states, which are sought if the first is not reached.
+    pub others: Vec<PotentialCounterexample>,
+    /// The kinds of invariants whose search finished, cheapest first.
     pub tried: Vec<InvariantKind>,
-    /// Whether states that exclude each other were looked for with all these kinds.
+    /// Whether lemmas about mutually exclusive states were sought with all these kinds.
     pub exclusive: bool,
     /// The interactions that were dropped because they provably never fire.
     pub dropped: Vec<InteractionFiring>,
-    /// What was explored without reaching the error.
+    /// The instances that were explored without reaching the error.
     pub explored: Explored,
 }
 
 impl Unresolved {
-    /// No answer for this reason; nothing was found, tried or explored.
+    /// An unknown result with only a reason.
     fn because(why: impl Into<Unknown>) -> Self {
         Unresolved {
             why: why.into(),
@@ -175,9 +178,9 @@ impl Unresolved {
     }
 }
 
-/// A marking in every invariant and in the error set.
+/// A marking that satisfies the error condition and every invariant found. It may be unreachable.
 #[derive(Clone, Debug)]
-pub struct Candidate {
+pub struct PotentialCounterexample {
     /// The instance's rewriting tree.
     pub tree: RewritingTree,
     /// The instance.
@@ -188,14 +191,14 @@ pub struct Candidate {
     pub reach: Reach,
 }
 
-/// What was explored exhaustively, the error not being reached.
+/// The instances that were explored exhaustively without reaching the error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Explored {
     /// Every instance with at most this many components.
     pub up_to_size: usize,
-    /// How many instances that were.
+    /// The number of these instances.
     pub instances: usize,
-    /// How many states were visited.
+    /// The number of states visited.
     pub states: usize,
 }
 

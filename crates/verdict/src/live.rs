@@ -1,9 +1,9 @@
-//! Live properties of rewriting systems: from a question to a verdict, for every size.
+//! Verdicts on liveness properties of rewriting systems, for all sizes.
 //!
-//! The rungs of [`fairness`] are climbed, the least first. On each the smallest instances are [searched](search)
-//! for a moment, then the direct engine is asked, and the instance of each limit that it leaves is searched. A proof
-//! is the answer once the checker accepts it under the fairness of its rung. A lasso is checked by the plain
-//! semantics, and is the answer on the last rung only. Nothing is proved here.
+//! The levels of [`fairness`] are tried in order, weakest first. At each level, a short [search](search) of
+//! the smallest instances comes first. Then the direct engine runs, and the instance of each limit that it
+//! cannot refute is searched. A proof is the verdict once the checker accepts it under that level. A lasso is
+//! checked against the reference semantics, and is the verdict only at the last level.
 
 mod fairness;
 mod instance;
@@ -31,75 +31,77 @@ pub use fairness::{below, granted, level, strongest};
 pub use instance::search_instance;
 use search::Search;
 
-/// How many markings are visited before the engine is asked.
+/// The number of markings visited before the engine runs.
 const FIRST_STATES: usize = 300;
-/// How many are visited in a search that the verdict does not depend on.
+/// The state limit of searches that the verdict does not depend on.
 const SIDE_STATES: usize = 3_000;
-/// How many joins an attempt may take below the last rung.
+/// The maximum number of joins per proof attempt below the last fairness level.
 const MAX_EFFORT_BELOW: u64 = 300_000;
-/// How often the question whether anybody ever waits may look at its budget.
+/// The work limit of the vacuity check, in budget checks.
 const MAX_VACUITY_WORK: u64 = 5_000;
 
-/// The answer about a live property, with its evidence.
+/// The verdict on a liveness property, with its evidence.
 #[derive(Clone, Debug)]
 pub struct LivenessVerdict {
-    /// The property in question.
+    /// The property.
     pub live: NamedLiveness,
-    /// The fairness that it was asked under.
+    /// The fairness level that the user chose, if any.
     pub choice: Option<Level>,
-    /// The answer.
+    /// The result.
     pub status: Status<LivenessProved, LivenessViolated, LivenessUnknown>,
-    /// The rungs without a proof, the least first, each with the size of the smallest violation that was found.
+    /// The fairness levels without a proof, weakest first, each with the smallest violating instance found.
     pub fairness_levels: Vec<(Strength, Option<RewritingTree>)>,
     /// The smallest instance of the system.
     pub smallest: RewritingTree,
 }
 
-/// Evidence of *proved*.
+/// The evidence for *proved*.
 #[derive(Clone, Debug)]
 pub struct LivenessProved {
-    /// The least rung with a proof.
+    /// The weakest fairness level with a proof.
     pub fairness: Fairness,
-    /// Accepted by the checker under that fairness.
+    /// The certificate, accepted by the checker under that fairness.
     pub certificate: Box<LivenessCertificate>,
-    /// Whether it is proved that nobody is ever in a state left of `~>`.
+    /// Whether the states on the left of `~>` are proved unreachable.
     pub is_vacuous: bool,
 }
 
-/// Evidence of *violated*.
+/// The evidence for *violated*.
 #[derive(Clone, Debug)]
 pub struct LivenessViolated {
     /// The instance's rewriting tree.
     pub tree: RewritingTree,
     /// The instance.
     pub net: Net,
-    /// A fair run that violates the property, checked by the plain semantics.
+    /// A fair run that violates the property, checked against the reference semantics.
     pub lasso: Lasso,
-    /// Whether more fairness would help; `None` where there is no more, or nothing was seen.
+    /// Whether stronger fairness would help. `None` if there is no stronger level or the search was
+    /// inconclusive.
     pub more: Option<MoreFairness>,
 }
 
-/// What small instances show if everything that is not unfair is fair.
+/// The effect on small instances of strengthening the fairness of every transition not declared `unfair`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum MoreFairness {
-    /// With this strength the instance has the property, and no other violation was seen.
+    /// With this strength, the instance satisfies the property, and no other counterexample was found.
     MayHelp(Strength),
-    /// An instance of this size violates it even under strong fairness.
-    InVain(RewritingTree),
+    /// This instance violates the property even under strong fairness.
+    DoesNotHelp(RewritingTree),
 }
 
-/// What is known where the answer is *unknown*.
+/// The details of an *unknown* verdict.
 #[derive(Clone, Debug)]
 pub struct LivenessUnknown {
-    /// Why there is no answer.
+    /// The reason why the property is undecided.
     pub why: Unknown,
-    /// The last limit that nothing refuted.
+    /// The last limit that the engine could not refute.
     pub limit: Option<Limit>,
-    /// The instances that have the property.
+    /// The instances that are known to satisfy the property.
     pub explored: Explored,
 }
 
-/// Answers whether every instance of `system` has `live`. The engine is the direct one, whatever `options` say.
+/// Decides whether every instance of `system` satisfies `live`. Always uses the direct engine, regardless of
+/// `options`.
 ///
 /// # Errors
 /// A certificate or a lasso fails its recheck.
@@ -112,7 +114,7 @@ pub fn decide(
     let smallest = smallest(system)?;
     let search = Search::new(system, live, options);
     let mut query = Query { system, live, options, search, fairness_levels: Vec::new() };
-    let status = query.climb(choice)?;
+    let status = query.try_levels(choice)?;
     Ok(LivenessVerdict {
         live: live.clone(),
         choice,
@@ -124,7 +126,7 @@ pub fn decide(
 
 type LivenessStatus = Status<LivenessProved, LivenessViolated, LivenessUnknown>;
 
-/// A question in progress.
+/// The state of one call of [`decide`].
 struct Query<'a> {
     system: &'a System,
     live: &'a NamedLiveness,
@@ -134,7 +136,7 @@ struct Query<'a> {
 }
 
 impl Query<'_> {
-    fn climb(&mut self, choice: Option<Level>) -> Result<LivenessStatus, Bug> {
+    fn try_levels(&mut self, choice: Option<Level>) -> Result<LivenessStatus, Bug> {
         let granted = granted(choice, &self.system.fairness);
         if self.live.form.is_possibility() {
             return self.fairness_level(&granted, true);
@@ -152,7 +154,7 @@ impl Query<'_> {
             Status::Proved(_) => {}
             Status::Violated(violated) => {
                 self.fairness_levels.push((strongest(&granted), Some(violated.tree.clone())));
-                // A run that is fair here is fair on the rungs below.
+                // A run that is fair at this level is also fair at the weaker levels.
                 for (_, known) in &mut self.fairness_levels {
                     if known.as_ref().is_none_or(|known| known.size() > violated.tree.size()) {
                         *known = Some(violated.tree.clone());
@@ -165,7 +167,7 @@ impl Query<'_> {
         Ok(status)
     }
 
-    /// The answer under one fairness; with little effort unless it `is_last`.
+    /// Decides the property under one fairness level, with small work limits unless it `is_last`.
     fn fairness_level(&mut self, fairness: &Fairness, is_last: bool) -> Result<LivenessStatus, Bug> {
         let options = self.options;
         self.search.raise(fairness);
@@ -201,7 +203,7 @@ impl Query<'_> {
         Ok(Status::Unknown(LivenessUnknown { why, limit, explored: self.search.explored }))
     }
 
-    /// What the engine finds, unless a violation is known.
+    /// Runs the engine, unless a counterexample is already known.
     fn prove(&mut self, fairness: &Fairness, is_last: bool) -> LivenessOutcome {
         if self.search.is_violated() {
             return LivenessOutcome::Open { limit: None, stopped: None };
@@ -221,7 +223,7 @@ impl Query<'_> {
         engine.decide_live(self.live, fairness, &self.options.invariants, &mut is_real, &budget)
     }
 
-    /// Most of the time is kept for the last rung.
+    /// The engine's budget, which reserves most of the time for the last fairness level.
     fn engine_budget(&self, is_last: bool) -> Budget {
         let (budget, now) = (&self.options.budget, Instant::now());
         match budget.deadline {
@@ -238,7 +240,8 @@ impl Query<'_> {
         Ok(matches!(super::decide(self.system, &error, &options)?.status, Status::Proved(_)))
     }
 
-    /// Whether more than `granted` would help, where the instance of `tree` violates the property.
+    /// Checks whether stronger fairness than `granted` would help, given that the instance of `tree` violates
+    /// the property.
     fn more(&mut self, granted: &Fairness, tree: &RewritingTree) -> Result<Option<MoreFairness>, Bug> {
         let mut seen = None;
         for strength in [Strength::Weak, Strength::Strong] {
@@ -249,7 +252,7 @@ impl Query<'_> {
             self.search.raise(&fairness);
             let holds = self.search.holds_in(tree, self.options.sweep_states());
             self.search.sweep(SIDE_STATES);
-            seen = self.search.violation()?.map(|violated| MoreFairness::InVain(violated.tree));
+            seen = self.search.violation()?.map(|violated| MoreFairness::DoesNotHelp(violated.tree));
             if seen.is_none() {
                 return Ok(holds.then_some(MoreFairness::MayHelp(strength)));
             }

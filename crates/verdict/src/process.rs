@@ -1,16 +1,16 @@
-//! Verdicts about processes and choreographies.
+//! Verdicts on processes and choreographies.
 //!
 //! [`ProcessChecker`] is the built-in engine; [`ProcessChecks::ask`] uses another verifier.
 //!
 //! # Evidence
 //!
 //! - *Violated*: a run that has been replayed on the reference semantics.
-//! - *Proved* from triples: all states are known, and two rechecks have accepted them. The triples are strongly
-//!   bisimilar to the process ([`ProcessChecks::is_faithful`]), and the states are an inductive invariant of the
-//!   triples that contains no bad state. If the first cannot be shown, the reference semantics decides alone, and
-//!   its proofs need no recheck. A proof of `eventually` or `ltl` counts as rechecked only if the reference checker
-//!   has repeated it as well; otherwise it is a [`StatesRechecked`](crate::Proof::StatesRechecked).
-//! - *Proved* by another verifier: its word, and reported as that.
+//! - *Proved* from triples: the search was exhaustive and passed two rechecks. The triples are strongly
+//!   bisimilar to the process ([`ProcessChecks::is_faithful`]), and the states are an inductive invariant of
+//!   the triples that contains no bad state. If bisimilarity cannot be shown, the reference semantics decides
+//!   alone, and its proofs need no recheck. A proof of `eventually` or `ltl` counts as rechecked only if the
+//!   reference checker has repeated it; otherwise it is [`StatesRechecked`](crate::Proof::StatesRechecked).
+//! - *Proved* by another verifier: its unchecked claim, which is reported as such.
 
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_interface::{Fairness, Reason, Settings, Unknown};
@@ -41,9 +41,10 @@ pub const MAX_LTS_STATES: usize = 20_000;
 pub struct Findings {
     /// The size of the explored state space.
     pub explored: Explored,
-    /// The result for each check, in order.
+    /// The result for each property, in order.
     pub checks: Vec<Finding<Execution>>,
-    /// For each check, the actions that it mentions and that no reachable state offers, if all states are known.
+    /// For each property, the actions that it mentions and that no reachable state offers, if the search was
+    /// exhaustive.
     pub never_offered: Vec<Vec<ActionLabels>>,
 }
 
@@ -56,7 +57,7 @@ pub struct Explored {
     pub transitions: usize,
     /// The number of deadlock states, if all states are known.
     pub deadlocks: Option<usize>,
-    /// The reason why these are not all.
+    /// The reason why the exploration is incomplete, if it is.
     pub incomplete: Option<Incomplete>,
 }
 

@@ -103,7 +103,7 @@ pub fn decide(
 pub struct Counted {
     /// The numbers of states and transitions.
     pub counts: Counts,
-    /// The reason why these are not all.
+    /// The reason why the counts are incomplete, if they are.
     pub incomplete: Option<Unknown>,
 }
 
@@ -236,16 +236,16 @@ fn confirmed(
     }
 }
 
-/// The searches of one call of [`decide`], with what they share.
+/// The state shared by the searches of one call of [`decide`].
 struct Decider<'a> {
     system: &'a System,
     limits: Limits<'a>,
     budget: &'a Budget,
     engine: &'a Engine<'a>,
     reducer: Reducer<'a>,
-    /// All states, once they were needed.
+    /// The explored state space, computed on demand.
     explored: Option<Explored>,
-    /// All states of the reference semantics if they are few, once they were needed.
+    /// The state space of the reference semantics if it is small, computed on demand.
     space: Option<Option<Space>>,
 }
 

@@ -1,7 +1,8 @@
-//! The recheck of a violation: a trace is taken again by the plain semantics, and its end is looked at.
+//! The recheck of a counterexample: its trace is replayed on the reference semantics, and the error condition
+//! is evaluated in its last state.
 //!
-//! Every trace that any part of the program finds (the engines' scouts, exploration, other verifiers) goes
-//! through [`recheck`] before it is reported. Nothing of the search is used.
+//! Every trace, whether from bounded exploration, exhaustive exploration or another verifier, goes through
+//! [`recheck`] before it is reported. The recheck uses no code of the search.
 
 use paramcheck_certificate::check::Rejection;
 use paramcheck_interface::Bug;

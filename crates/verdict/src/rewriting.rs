@@ -1,7 +1,7 @@
-//! Rewriting systems: from a question to a verdict.
+//! Verdicts on safety properties of rewriting systems.
 //!
-//! An engine is queried, its certificate checked by the crate *certificate*, its candidate
-//! explored, every trace rechecked by [`recheck`](fn@recheck). Nothing is proved here.
+//! An engine searches for a proof. Its certificate is checked by the crate `certificate`, its potential
+//! counterexample is explored, and every trace goes through [`recheck`](fn@recheck).
 
 use std::time::Instant;
 
@@ -21,12 +21,12 @@ use super::bounded_exploration::Explorer;
 use super::recheck::{accepted, recheck};
 use super::shared::Decider;
 use super::vacuity::vacuous;
-use super::{Candidate, EngineChoice, Proved, Reach, Status, Tuning, Unresolved, Verdict};
+use super::{EngineChoice, PotentialCounterexample, Proved, Reach, Status, Tuning, Unresolved, Verdict};
 
 #[cfg(test)]
 mod tests;
 
-/// Answers whether any instance of `system` reaches `error`.
+/// Decides whether any instance of `system` reaches `error`.
 ///
 /// # Errors
 /// The evidence for a verdict fails its recheck.
@@ -35,10 +35,10 @@ pub fn decide(system: &System, error: &NamedError, options: &Tuning) -> Result<V
 }
 
 impl Decider<'_> {
-    /// Answers whether any instance reaches `error`.
+    /// Decides whether any instance reaches `error`.
     ///
     /// # Errors
-    /// As [`decide`].
+    /// See [`decide`].
     pub fn decide(&self, error: &NamedError, options: &Tuning) -> Result<Verdict, Bug> {
         let (system, smallest) = (self.system, smallest(self.system)?);
         let query = Query { shared: self, system, error, options };
@@ -59,8 +59,8 @@ pub(super) fn smallest(system: &System) -> Result<RewritingTree, Bug> {
     smallest_tree(system).ok_or_else(|| Bug::new("the system has no instance"))
 }
 
-/// Another proof of `error`: by sets of these kinds alone, if one is found with at most `effort` joins of the direct
-/// engine, and checked as every proof is.
+/// Searches for an alternative proof that `error` is unreachable, using only invariants of these `kinds` and
+/// at most `effort` joins of the direct engine. The certificate is checked like any other.
 pub fn proof_by(
     system: &System,
     error: &NamedError,
@@ -73,7 +73,7 @@ pub fn proof_by(
     Some(*certificate)
 }
 
-/// A question for one engine or the other.
+/// A system and an error condition, to be decided by either engine.
 pub(super) struct Query<'a, 's> {
     shared: &'a Decider<'s>,
     pub(super) system: &'a System,
@@ -138,7 +138,7 @@ impl Query<'_, '_> {
                 }
                 Err(stop) => Status::Unknown(Unresolved { tried: invariants, ..Unresolved::because(stop) }),
             },
-            // Where an error was found, that is the answer (below); else no invariants were allowed.
+            // Either exploration reached the error (handled below), or no invariants were allowed.
             Outcome::Unsettled { dropped } => {
                 let why = unsupported("no invariants were chosen");
                 Status::Unknown(Unresolved { dropped, ..Unresolved::because(why) })
@@ -151,7 +151,7 @@ impl Query<'_, '_> {
                 }
             })),
             Outcome::Stopped { reason, candidate: found, tried, dropped } => {
-                // One that there is no time to look at is none.
+                // Drop a potential counterexample if there is no time to validate it.
                 let found = found.map(|found| candidate(&explorer, found)).transpose()?.and_then(Result::ok);
                 let has_time =
                     matches!(reason, Unfinished::Stopped(Stop::Time)) && options.budget.check().is_ok();
@@ -162,7 +162,7 @@ impl Query<'_, '_> {
                 }
                 Status::Unknown(unknown)
             }
-            Outcome::Candidate { tree, marking, kinds, exclusive, dropped } => {
+            Outcome::PotentialCounterexample { tree, marking, kinds, exclusive, dropped } => {
                 let mut unknown =
                     Unresolved { tried: kinds, exclusive, dropped, ..Unresolved::because(not_proved(true)) };
                 match candidate(&explorer, (tree, marking))? {
@@ -172,15 +172,20 @@ impl Query<'_, '_> {
                 Status::Unknown(unknown)
             }
         };
-        // Whatever the engine came to: an error that was reached and replays is an answer.
+        // A trace that reaches the error and replays overrides the engine's outcome.
         let Some(reached) = explorer.reached else { return Ok(status) };
         recheck(system, &reached.net, error, &reached.trace)?;
         Ok(Status::Violated(*reached))
     }
 
-    /// Explores the instance of an engine's candidate, then the smallest instances, then those of candidates
-    /// of other kinds, until the error is reached.
-    fn judge(&self, mut found: Candidate, unknown: &mut Unresolved, explorer: &mut Explorer<'_>) {
+    /// Explores until the error is reached: first the instance of the potential counterexample, then the
+    /// smallest instances, then the instances of further potential counterexamples.
+    fn judge(
+        &self,
+        mut found: PotentialCounterexample,
+        unknown: &mut Unresolved,
+        explorer: &mut Explorer<'_>,
+    ) {
         let options = self.options;
         options.budget.progress.enter(Phase::Exploring);
         if explorer.reached.is_none() {
@@ -195,16 +200,16 @@ impl Query<'_, '_> {
                 unknown.why = stop.into();
             }
         }
-        // Further questions cost MONA far more than they gain.
+        // With MONA, further queries cost far more than they gain.
         if explorer.reached.is_none() && options.engine == EngineChoice::Direct {
-            unknown.others = self.further_candidates(&found, unknown, explorer);
+            unknown.others = self.further_potential_counterexamples(&found, unknown, explorer);
         }
         unknown.candidate = Some(found);
     }
 }
 
-/// What an engine may use of a question's budget: where there is a deadline, four fifths of the time from `now`
-/// on, so that instances are explored also where it does not come to an end.
+/// The engine's share of `budget`: four fifths of the time from `now` to the deadline, if any. The rest is
+/// reserved for exploration in case the engine does not finish.
 pub(super) fn engine_budget(budget: &Budget, now: Instant) -> Budget {
     let deadline = budget.deadline.map(|deadline| now + deadline.saturating_duration_since(now) / 5 * 4);
     Budget { deadline, ..budget.clone() }

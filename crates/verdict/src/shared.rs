@@ -1,7 +1,6 @@
-//! What the questions about one system share: the direct engine, and what exploration has seen.
+//! Caches shared by all properties of one system: the direct engine and the results of exploration.
 //!
-//! All of it depends on the system alone, and only ever saves work whose result it knows. So a verdict does not
-//! depend on which questions came before.
+//! The cached data depends only on the system, so verdicts do not depend on the order of the properties.
 
 use std::cell::{Cell, OnceCell, RefCell};
 
@@ -20,15 +19,16 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::vacuity::Open;
 
-/// So often a thing is done for one question alone, before it is done for all, which costs more.
-const TIMES_ALONE: usize = 8;
+/// The number of uses after which a result is computed for all properties and cached, which costs more than
+/// computing it for one.
+const CACHE_THRESHOLD: usize = 8;
 
-/// How many instances are kept, and how many transitions and components each may have.
+/// The maximum number of cached instances, and the maximum numbers of transitions and components in each.
 const MAX_INSTANCES: usize = 64;
 const MAX_TRANSITIONS: usize = 10_000;
 const MAX_COMPONENTS: usize = 32;
 
-/// Something that is made once it was asked for often enough.
+/// A value that is computed once it has been requested often enough.
 struct OnDemand<T> {
     asked: Cell<usize>,
     made: OnceCell<Option<T>>,
@@ -41,14 +41,15 @@ impl<T> OnDemand<T> {
 
     fn get(&self, make: impl FnOnce() -> Option<T>) -> Option<&T> {
         self.asked.set(self.asked.get() + 1);
-        if self.asked.get() > TIMES_ALONE { self.made.get_or_init(make).as_ref() } else { None }
+        if self.asked.get() > CACHE_THRESHOLD { self.made.get_or_init(make).as_ref() } else { None }
     }
 }
 
 /// An instance with all its reachable markings.
 type Explored = (Net, Vec<Marking>);
 
-/// Answers many questions about one system: each as [`decide`](crate::decide) does, but sooner.
+/// Decides several properties of one system. Gives the same verdicts as [`decide`](crate::decide), but
+/// faster.
 pub struct Decider<'a> {
     pub(super) system: &'a System,
     engine: OnceCell<Direct<'a>>,
@@ -57,7 +58,7 @@ pub struct Decider<'a> {
 }
 
 impl<'a> Decider<'a> {
-    /// Nothing is known of `system` yet.
+    /// Creates a decider with empty caches.
     pub fn new(system: &'a System) -> Self {
         Decider { system, engine: OnceCell::new(), explored: RefCell::default(), unseen: OnDemand::new() }
     }
@@ -70,7 +71,7 @@ impl<'a> Decider<'a> {
         }
     }
 
-    /// Whether all markings that the instance of `tree` reaches are known, and none is in the error.
+    /// Whether all reachable markings of the instance of `tree` are cached and none satisfies `error`.
     pub(super) fn is_known_safe(&self, tree: &RewritingTree, error: &NamedError, budget: &Budget) -> bool {
         let mut explored = self.explored.borrow_mut();
         if tree.size() > MAX_COMPONENTS || (explored.len() == MAX_INSTANCES && !explored.contains_key(tree)) {
@@ -89,7 +90,7 @@ impl<'a> Decider<'a> {
         })
     }
 
-    /// The states and interactions that small instances do not show, if they are known.
+    /// The states and interactions that do not occur in small instances, if known.
     pub(super) fn unseen(&self, budget: &Budget) -> Option<&Open> {
         self.unseen.get(|| Open::of_all(self.system, budget))
     }

@@ -1,13 +1,13 @@
-//! Whether a proof is vacuous: which states that its error speaks of are never entered, and which
-//! interactions never fire.
+//! Vacuity detection: states mentioned by a proved property that are never entered, and interactions that
+//! never fire.
 //!
-//! A proof comes in; what [`Vacuous`] lists goes out, or nothing. The smallest instances are explored until
-//! everything was seen, which takes a few markings in most systems. What was not seen is put to the direct
-//! engine with little effort; its proofs are rechecked as those of verdicts are. What it does not prove is
-//! reported as not seen in the instances that were explored, never as more.
+//! The smallest instances are explored until every such state and interaction has occurred, which takes a few
+//! markings in most systems. The direct engine then tries to prove the rest unreachable, with a small work
+//! limit; its certificates are checked as usual. Anything that it does not prove is reported only for the
+//! explored sizes. The result is a [`Vacuous`], or nothing.
 //!
-//! A state whose mere presence is an error (`#broken >= 1`) is left out: that it is never entered is what the
-//! verdict says.
+//! A state that is itself an error (`#broken >= 1`) is skipped, because the verdict already states that it is
+//! never entered.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -31,16 +31,16 @@ use paramcheck_text::limits::Budget;
 use super::bounded_exploration::each_net;
 use super::recheck::accepted;
 use super::shared::Decider;
-use spoken::{spoken_of, suffices};
+use spoken::{mentioned_in, suffices};
 
 mod spoken;
 #[cfg(test)]
 mod tests;
 
-/// How much work the exploration may take: looks at a component of a marking, or at a transition.
+/// The work limit of the exploration, in visits to a transition or to a component of a marking.
 const MAX_WORK: usize = 200_000;
 
-/// The work that an instance counts for, however few markings it has.
+/// The fixed cost of an instance.
 const WORK_PER_INSTANCE: usize = 500;
 
 /// Systems with more rules, or with a larger smallest instance, are not explored: even the smallest instances
@@ -48,25 +48,25 @@ const WORK_PER_INSTANCE: usize = 500;
 const MAX_RULES: usize = 1_000;
 const MAX_SMALLEST: usize = 200;
 
-/// How many joins of the direct engine a question may take.
+/// The maximum number of joins per query.
 const MAX_EFFORT: u64 = 10_000;
 
-/// How many states and how many interactions are put to the engine one by one.
+/// The maximum number of states, and of interactions, that get a query of their own.
 const MAX_QUERIES: usize = 16;
 
-/// Up to what something was found never to happen.
+/// The sizes for which a state or interaction is known never to occur.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UpTo {
-    /// In every instance with at most this many components, which were explored.
+    /// All instances with at most this many components, by exploration.
     Size(usize),
-    /// In every instance, which the direct engine proved.
+    /// All instances, by a proof of the direct engine.
     EverySize,
 }
 
-/// What makes a proof look vacuous; not both lists are empty.
+/// The signs that a property holds vacuously. At least one list is nonempty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vacuous {
-    /// States that the error speaks of and no component enters, ascending.
+    /// The states that the error condition mentions and no component enters, in ascending order.
     pub states: Vec<((TypeId, StateId), UpTo)>,
     /// Interactions that never fire, ascending.
     pub interactions: Vec<((RuleId, InteractionId), UpTo)>,
@@ -77,11 +77,11 @@ pub struct Vacuous {
 type LocalState = (TypeId, StateId);
 type Interaction = (RuleId, InteractionId);
 
-/// What makes the proof that `error` is never reached look vacuous. `smallest` is the size of the smallest
+/// Checks whether the proof that `error` is unreachable looks vacuous. `smallest` is the size of the smallest
 /// instance.
 ///
 /// # Errors
-/// The checker refuses a proof that something never happens.
+/// The checker rejects a proof that a state or interaction never occurs.
 pub(super) fn vacuous(
     shared: &Decider<'_>,
     error: &NamedError,
@@ -118,9 +118,9 @@ pub(super) fn vacuous(
     }))
 }
 
-/// What was not seen to happen.
+/// The states and interactions that have not occurred yet.
 pub(super) struct Open {
-    /// Those together of which one is enough.
+    /// Groups of states. A group is removed once any of its states is entered.
     states: BTreeSet<BTreeSet<LocalState>>,
     interactions: BTreeSet<Interaction>,
 }
@@ -128,17 +128,18 @@ pub(super) struct Open {
 impl Open {
     fn new(system: &System, formula: &ErrorFormula) -> Self {
         let sufficient = suffices(system, formula);
-        let spoken = spoken_of(system, formula);
+        let spoken = mentioned_in(system, formula);
         let mut states: BTreeSet<_> = spoken.iter().map(|states| states - &sufficient).collect();
         states.remove(&BTreeSet::new());
         let reachable =
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
-        let interactions =
-            reachable.flat_map(|(id, rule)| rule.interactions.indices().map(move |one| (id, one)));
+        let interactions = reachable
+            .flat_map(|(id, rule)| rule.interactions.indices().map(move |interaction| (id, interaction)));
         Open { states, interactions: interactions.collect() }
     }
 
-    /// What is left of all states, each by itself, and all interactions. `None` if `budget` ended.
+    /// All individual states and interactions that do not occur in small instances. `None` if `budget` is
+    /// exhausted.
     pub(super) fn of_all(system: &System, budget: &Budget) -> Option<Self> {
         let mut open = Open::new(system, &ErrorFormula::Or(Vec::new()));
         for (component, definition) in system.types.enumerate() {
@@ -148,7 +149,7 @@ impl Open {
         budget.check().is_ok().then_some(open)
     }
 
-    /// Whether exploration would strike out everything, given what it leaves [of all](Open::of_all).
+    /// Whether exploration would remove every entry, given the result `unseen` of [`Open::of_all`].
     fn is_seen_despite(&self, unseen: &Open) -> bool {
         let is_seen = |&state: &LocalState| !unseen.states.contains(&BTreeSet::from([state]));
         unseen.interactions.is_empty() && self.states.iter().all(|states| states.iter().any(is_seen))
@@ -158,9 +159,9 @@ impl Open {
         self.states.is_empty() && self.interactions.is_empty()
     }
 
-    /// Strikes out what happens in small instances, until nothing is left or the work is done. The size up to
-    /// which all instances were explored, and everything that can happen in none of them struck out too;
-    /// `None` if not even the smallest were.
+    /// Removes the entries that occur in small instances, until none is left or the work limit is reached.
+    /// Also removes those whose rule or component type is in no explored instance. Returns the size up to
+    /// which all instances were explored, or `None` if not even the smallest were.
     fn explore(&mut self, system: &System, budget: &Budget) -> Option<usize> {
         let mut left = MAX_WORK;
 
@@ -174,15 +175,15 @@ impl Open {
             types.extend(net.components().iter().map(|component| component.component_type));
             !self.is_empty()
         });
-        // What could have happened in an instance with these rules and component types only.
+        // Keep only the entries that could have occurred with the rules and component types explored.
         self.states.retain(|states| states.iter().all(|(component, _)| types.contains(component)));
         self.interactions.retain(|(rule, _)| rules.contains(rule));
         explored
     }
 
-    /// Strikes out what happens in an instance; false if that was too much work.
+    /// Removes the entries that occur in `net`. Returns false if the work limit is reached.
     fn see(&mut self, net: &Net, left: &mut usize) -> bool {
-        // Depth-first search sees more than breadth-first search does with as many markings.
+        // Depth-first search covers more entries than breadth-first search with the same number of markings.
         let ended = depth_first(net.initial(), |marking, each| {
             *left = left.saturating_sub(net.components().len() + net.roles().len());
             for (component, &state) in net.components().iter().zip(marking.iter()) {
@@ -204,7 +205,7 @@ impl Open {
     }
 }
 
-/// The direct engine, with the checker behind it.
+/// The direct engine, followed by the certificate checker.
 struct Prover<'a> {
     system: &'a System,
     engine: Direct<'a>,
@@ -214,7 +215,7 @@ struct Prover<'a> {
 impl Prover<'_> {
     /// Per state, whether it is proved that no component of any instance enters it.
     fn never_entered(&self, states: &[LocalState]) -> Result<Vec<bool>, Bug> {
-        // Mostly all of them or none can be proved, and one question is cheaper than several.
+        // Usually all or none can be proved, and one query is cheaper than several.
         if states.is_empty() || self.is_proved(states)? {
             return Ok(vec![true; states.len()]);
         }
@@ -237,7 +238,7 @@ impl Prover<'_> {
     /// Whether it is proved that an interaction fires in no instance.
     fn never_fires(&self, (rule, interaction): Interaction) -> Result<bool, Bug> {
         let firings = firings(self.system, rule, interaction);
-        // Each is a question.
+        // Each firing needs a query.
         if firings.len() > MAX_QUERIES {
             return Ok(false);
         }

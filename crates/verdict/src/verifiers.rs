@@ -1,8 +1,9 @@
 //! Other verifiers as engines, for all languages.
 //!
-//! A language translates its model and one property to a sequential [`Program`]. A [`Verifier`] runs the jobs that
-//! its back end requests on the caller's [`Host`]. A counterexample counts only after it has been replayed on the
-//! program's triples and confirmed by the language's reference semantics. A proof is the verifier's word.
+//! A language translates its model and one property to a sequential [`Program`]. A [`Verifier`] runs the jobs
+//! that its back end requests on the caller's [`Host`]. A counterexample counts only after it has been
+//! replayed on the program's triples and confirmed by the language's reference semantics. A proof is taken on
+//! trust.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -86,8 +87,9 @@ impl<'a> Verifier<'a> {
         Ok(Verifier { backend, host, tools: tools.collect::<Result<_, _>>()?, memory: options.memory })
     }
 
-    /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the language,
-    /// and returns a [`Bug`] if it is no counterexample. That is the verifier's fault, so the result is *unknown*.
+    /// Decides a program. `confirm` checks a run of its triples against the reference semantics of the
+    /// language, and returns a [`Bug`] if the run is not a counterexample. That is the verifier's fault, so
+    /// the result is *unknown*.
     pub fn decide<V>(
         &self,
         program: &Program<'_>,
@@ -135,7 +137,7 @@ impl<'a> Verifier<'a> {
         Finding { details: Vec::from_iter(log.memory.map(memory)), transcript: log.transcript, ..finding }
     }
 
-    /// A proof on this verifier's word.
+    /// A proof that rests on this verifier's claim.
     pub(crate) fn proved<V>(&self) -> Finding<V> {
         let about = self.backend.about();
         Finding::new(Ok(Status::Proved(Proof::Verifier(about.title, about.is_tested))))

@@ -19,7 +19,7 @@ use paramcheck_verdict::advice::{
     self, Memory, Nearest, NeverFired, Settling, SharedPort, SplitPorts, Suggestion,
 };
 use paramcheck_verdict::live::LivenessUnknown;
-use paramcheck_verdict::{Candidate, Reach, Status, Tuning, Unresolved};
+use paramcheck_verdict::{PotentialCounterexample, Reach, Status, Tuning, Unresolved};
 
 use super::checker::MONA;
 use super::{Core, Evidence, sizes, words};
@@ -82,7 +82,11 @@ fn after_limit(stop: Stop) -> Option<Advice> {
 }
 
 /// The differences between a potential counterexample and the most similar reachable state.
-fn nearest_state(system: &System, Candidate { net, marking, .. }: &Candidate, nearest: &Nearest) -> Detail {
+fn nearest_state(
+    system: &System,
+    PotentialCounterexample { net, marking, .. }: &PotentialCounterexample,
+    nearest: &Nearest,
+) -> Detail {
     let differences = nearest.differing.iter().map(|&id| {
         let [reached, potential] =
             [&nearest.marking, marking].map(|state| words::state(system, net, state, id));
@@ -153,7 +157,10 @@ impl Advisor<'_> {
 
     /// Advice to draw a potential counterexample if it is spurious, and otherwise to check whether it is
     /// reachable.
-    fn inspect(&self, Candidate { tree, net, marking, reach }: &Candidate) -> Advice {
+    fn inspect(
+        &self,
+        PotentialCounterexample { tree, net, marking, reach }: &PotentialCounterexample,
+    ) -> Advice {
         let (tree, marking) =
             (print_term(self.system, tree), words::marking_argument(self.system, net, marking));
         let state = ["--tree", &tree, "--marking", &marking];
@@ -175,7 +182,7 @@ impl Advisor<'_> {
         &self,
         suggestion: &Suggestion,
         error: &NamedError,
-        candidate: &Candidate,
+        candidate: &PotentialCounterexample,
         nearest: Option<&Nearest>,
     ) -> Advice {
         match suggestion {
@@ -286,7 +293,7 @@ impl Advisor<'_> {
     fn order(
         &self,
         memorable: &[(TypeId, Vec<StateId>)],
-        candidate: &Candidate,
+        candidate: &PotentialCounterexample,
         nearest: Option<&Nearest>,
     ) -> String {
         let differing = nearest.map_or(&[][..], |nearest| &nearest.differing);

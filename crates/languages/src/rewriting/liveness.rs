@@ -137,7 +137,7 @@ fn more_fairness(system: &System, more: &MoreFairness) -> String {
                 level(*strength).name()
             )
         }
-        MoreFairness::InVain(tree) => {
+        MoreFairness::DoesNotHelp(tree) => {
             format!(
                 "fairness does not help: the property fails with {}, even under `--fairness strong`",
                 sizes::of_tree(system, tree)

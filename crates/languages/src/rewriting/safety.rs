@@ -14,7 +14,9 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{ComponentId, Marking, Net};
 use paramcheck_nets::instance::term::print_term;
 use paramcheck_nets::system::goal::implies_dead;
-use paramcheck_verdict::{Candidate, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict};
+use paramcheck_verdict::{
+    PotentialCounterexample, Proved, Reach, Status, Unresolved, UpTo, Vacuous, Verdict,
+};
 use serde_json::json;
 
 use super::instance::{self, Recorder};
@@ -179,7 +181,7 @@ fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
 fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
-    for (position, Candidate { tree, net, marking, reach }) in
+    for (position, PotentialCounterexample { tree, net, marking, reach }) in
         unresolved.candidate.iter().chain(&unresolved.others).enumerate()
     {
         let (scene, lines) = (Scene { system, tree, net, marking }, [words::marking(system, net, marking)]);

@@ -1,8 +1,8 @@
-//! States that remember: which histories of component types let the engine prove an open question.
+//! The search for history variables with which the engine proves an undecided property.
 //!
-//! A history changes nothing in what a system does ([`paramcheck_model::history`]), so a proof of the system
-//! that remembers is one of the system as it is. One history is tried after the other, then pairs of histories
-//! of two types, each with little effort. What was tried depends on the model alone, never on time.
+//! A history does not change the behavior of a system ([`paramcheck_model::history`]), so a proof for the
+//! extended system also holds for the original. Single histories are tried first, then pairs for two
+//! component types, each with a small work limit. The attempts depend only on the model, never on time.
 
 use paramcheck_invariants::direct::{Direct, Outcome};
 use paramcheck_invariants::firing::Alive;
@@ -17,36 +17,36 @@ use paramcheck_text::limits::Budget;
 
 use crate::bounded_exploration::Explorer;
 
-/// How many histories are tried.
+/// The maximum number of single histories tried.
 const MAX_HISTORIES: usize = 16;
-/// How many pairs of histories are tried.
+/// The maximum number of pairs of histories tried.
 const MAX_PAIRS: usize = 24;
-/// How many joins of the engine a question about one may take.
+/// The maximum number of joins per proof attempt.
 const EFFORT: u64 = 5_000;
-/// How much work all of them may be, in looks at the budget.
+/// The work limit for all attempts together, in budget checks.
 const MAX_WORK: u64 = 400_000;
 
-/// Histories with which the error is proved.
+/// Histories with which the error is proved unreachable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settling {
-    /// Who remembers what: one type or two.
+    /// The histories, for one or two component types.
     pub memories: Vec<Memory>,
     /// The kinds of invariants that the proof uses.
     pub kinds: Vec<InvariantKind>,
-    /// The system whose components remember; it has no errors of its own.
+    /// The system extended with the histories. It defines no errors.
     pub system: System,
-    /// The error, about its states.
+    /// The error condition, over the states of the extended system.
     pub error: NamedError,
 }
 
-/// What the components of a type remember.
+/// A history of one component type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Memory {
-    /// The type.
+    /// The component type.
     pub component: TypeId,
-    /// What they remember.
+    /// The event that its components record.
     pub history: History,
-    /// The states of that type that come in several copies then.
+    /// The states that the history splits into several copies.
     pub split: Vec<StateId>,
 }
 
@@ -57,7 +57,7 @@ impl Memory {
     }
 }
 
-/// Histories that settle the question, of the types in this order.
+/// Searches for histories that yield a proof, trying `types` in order.
 pub(super) fn settling(
     system: &System,
     error: &NamedError,
@@ -83,7 +83,7 @@ pub(super) fn settling(
         }
         single.push((memory, found));
     }
-    // First those of which both were tried early.
+    // Start with the pairs whose members both come early in the list.
     let mut pairs: Vec<(usize, usize)> = (0..single.len())
         .flat_map(|first| (first + 1..single.len()).map(move |second| (first, second)))
         .filter(|&(first, second)| single[first].0.component != single[second].0.component)
@@ -102,7 +102,7 @@ pub(super) fn settling(
     None
 }
 
-/// The proof of the error in the system with these `memories`, if it takes little effort.
+/// Tries to prove the property of the system with these `memories`, within a small work limit.
 fn settled(memories: Vec<Memory>, found: &WithHistory, budget: &Budget) -> Option<Settling> {
     let WithHistory { system, error, .. } = found;
     let choice = InvariantChoice { last_resort: Vec::new(), exclusive: false, ..InvariantChoice::default() };
@@ -110,7 +110,7 @@ fn settled(memories: Vec<Memory>, found: &WithHistory, budget: &Budget) -> Optio
     Some(Settling { memories, kinds, system: system.clone(), error: error.clone() })
 }
 
-/// The kinds of invariants by which the direct engine proves `error` with at most `effort` joins.
+/// The kinds of invariants with which the direct engine proves `error` unreachable in at most `effort` joins.
 pub(super) fn proved(
     system: &System,
     error: &NamedError,
@@ -127,7 +127,7 @@ pub(super) fn proved(
     Some(invariants)
 }
 
-/// Of each type the states that its components could remember to have been in.
+/// For each component type, the states whose visit a history could record.
 pub(super) fn memorable(system: &System, error: &NamedError) -> Vec<(TypeId, Vec<StateId>)> {
     let of = |component: TypeId| {
         let tells =
@@ -138,7 +138,8 @@ pub(super) fn memorable(system: &System, error: &NamedError) -> Vec<(TypeId, Vec
     all.filter(|(_, states)| !states.is_empty()).collect()
 }
 
-/// Looks which interactions fire, and for nothing else: that the error is not near is known.
+/// An explorer that only records which interactions fire. Small instances are already known not to reach the
+/// error.
 struct SeesFirings<'a>(Explorer<'a>);
 
 impl BoundedExplorer for SeesFirings<'_> {

@@ -1,23 +1,24 @@
-//! Ports by which a component counts what comes, without knowing from whom.
+//! Ports on which a component counts messages without recording their senders.
 //!
-//! In: a system. Out: a component type that goes on by the same port twice, and a rule in which that port meets
-//! several components alike. Read off the rules alone: that it settles the question is not found out here.
+//! Finds a component type that advances twice in a row on the same port, and a rule that connects this port
+//! to several components in the same way. The analysis is syntactic: it does not check that a change would
+//! yield a proof.
 
 use paramcheck_model::component::{ComponentType, PortId, TypeId};
 use paramcheck_model::rule::{InteractionId, Rule, RuleId, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// A port that meets several components alike.
+/// A port that is connected to several components in the same way.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SharedPort {
-    /// The type whose port it is.
+    /// The component type that has the port.
     pub component: TypeId,
     /// The port.
     pub port: PortId,
-    /// A rule with several interactions of it.
+    /// A rule with several interactions on the port.
     pub rule: RuleId,
-    /// Those it meets there, each by the same port.
+    /// The partners in these interactions, which all use the same port.
     pub partners: Vec<VariableId>,
 }
 
@@ -36,7 +37,7 @@ pub(super) fn shared(system: &System, types: &[TypeId]) -> Option<SharedPort> {
     })
 }
 
-/// The ports by which a component may go on twice in a row, to a new state each time.
+/// The ports that a component can take twice in a row, entering a new state each time.
 fn counted(component: &ComponentType) -> Vec<PortId> {
     let mut ports: Vec<PortId> = Vec::new();
     for one in &component.transitions {
@@ -51,7 +52,7 @@ fn counted(component: &ComponentType) -> Vec<PortId> {
     ports
 }
 
-/// Whom the port of a variable meets alone, if all of them take part by the same port.
+/// The partners of `port` of `variable` in binary interactions. Empty unless they all use the same port.
 fn partners(rule: &Rule, variable: VariableId, port: PortId) -> Vec<VariableId> {
     let mut met: Vec<(PortId, VariableId)> = Vec::new();
     for one in rule.interactions.indices().map(|id: InteractionId| &rule.interactions[id]) {
@@ -65,7 +66,7 @@ fn partners(rule: &Rule, variable: VariableId, port: PortId) -> Vec<VariableId> 
     }
     let is_alike = met.iter().all(|(port, _)| met.first().is_some_and(|(first, _)| first == port));
     let mut partners: Vec<VariableId> = met.into_iter().map(|(_, partner)| partner).collect();
-    partners.sort_by_key(|one| one.index());
+    partners.sort_by_key(|partner| partner.index());
     partners.dedup();
     if is_alike { partners } else { Vec::new() }
 }

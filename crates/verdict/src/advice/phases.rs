@@ -1,9 +1,9 @@
-//! Combinations of transitions that never fire: how many there are, and whether the error is proved once each
-//! phase has ports of its own.
+//! Combinations of transitions that never fire, and whether giving each phase its own ports yields a proof.
 //!
-//! Small instances are explored; which combinations fire in none of them is counted ([`NeverFired`]). The
-//! system in which those that mix phases can't fire ([`paramcheck_model::phases`]) is put to the engine. Its
-//! proof is none of the given system: that they never fire in a larger instance either, nothing shows.
+//! Bounded exploration counts the combinations that fire in no small instance ([`NeverFired`]). The engine
+//! then checks a system in which the combinations that mix phases are disabled
+//! ([`paramcheck_model::phases`]). That proof does not carry over to the original system, because the
+//! combinations might fire in a larger instance.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,48 +21,48 @@ use super::history::proved;
 use crate::bounded_exploration::{each_net, see_firings};
 use crate::vacuity::simple_after;
 
-/// Markings visited to see what fires.
+/// The maximum number of markings visited to find the combinations that fire.
 const MAX_STATES: usize = 20_000;
-/// Systems with more combinations are not looked at.
+/// Systems with more combinations are skipped.
 const MAX_COMBINATIONS: usize = 5_000;
-/// How many joins of the engine a question about the split system may take.
+/// The maximum number of joins per query about the split system.
 const EFFORT: u64 = 40_000_000;
-/// How much work the questions about it may be, in looks at the budget.
+/// The work limit for all queries about the split system, in budget checks.
 const MAX_WORK: u64 = 1_000_000;
 
-/// An interaction some of whose combinations of transitions never fired.
+/// An interaction with combinations of transitions that never fired.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NeverFired {
     /// The rule.
     pub rule: RuleId,
     /// The interaction of the rule.
     pub interaction: InteractionId,
-    /// How many combinations it has.
+    /// The total number of its combinations.
     pub all: usize,
-    /// How many of them never fired.
+    /// The number of combinations that never fired.
     pub never: usize,
-    /// One that did not.
+    /// A combination that never fired.
     pub example: InteractionFiring,
-    /// How many other interactions have such combinations.
+    /// The number of other interactions with such combinations.
     pub others: usize,
     /// Every instance with at most this many components was explored.
     pub up_to_size: usize,
 }
 
-/// Ports of which each phase needs one of its own.
+/// The ports to split so that each phase has its own.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SplitPorts {
-    /// The interaction of which most combinations mix phases, with those that never fired.
+    /// The interaction with the most combinations that mix phases.
     pub never_fired: NeverFired,
-    /// The ports, ascending, each with the names that take its place.
+    /// The ports in ascending order, each with the names that replace it.
     pub ports: Vec<(PortId, Vec<String>)>,
     /// The phases.
     pub phases: Phases,
-    /// The kinds of invariants by which the error is proved then.
+    /// The kinds of invariants that prove the property after the split.
     pub kinds: Vec<InvariantKind>,
 }
 
-/// What was seen to fire in small instances, and what was not.
+/// The combinations that did and did not fire in small instances.
 pub(super) struct Seen {
     fired: Vec<InteractionFiring>,
     never: Vec<InteractionFiring>,
@@ -70,8 +70,8 @@ pub(super) struct Seen {
 }
 
 impl Seen {
-    /// Explores small instances. `None` where some reachable rule is in no instance that was explored to its
-    /// end, or where nothing is left that never fired.
+    /// Explores small instances. Returns `None` if some reachable rule occurs in no exhaustively explored
+    /// instance, or if every combination fired.
     pub(super) fn new(system: &System, budget: &Budget) -> Option<Seen> {
         let reachable_rules =
             || system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
@@ -86,7 +86,7 @@ impl Seen {
                         .sum::<usize>()
                 });
                 let picked = rule.interactions[interaction].picked().map(|picked| {
-                    system.types.iter().map(|one| one.transitions_on(picked.port).count()).sum()
+                    system.types.iter().map(|component| component.transitions_on(picked.port).count()).sum()
                 });
                 let more = choices.chain(picked).fold(1, usize::saturating_mul);
                 if more.saturating_add(all.len()) > MAX_COMBINATIONS {
@@ -105,26 +105,33 @@ impl Seen {
         })?;
         let is_covered =
             reachable_rules().all(|(id, _)| first_uses.get(&id).is_some_and(|&size| size <= up_to_size));
-        let (fired, never): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| alive.contains(one));
+        let (fired, never): (Vec<_>, Vec<_>) = all.into_iter().partition(|firing| alive.contains(firing));
         (is_covered && !never.is_empty()).then_some(Seen { fired, never, up_to_size })
     }
 
-    /// The interaction that has the most combinations of those that never fired and are `counted`.
+    /// The interaction with the most combinations that never fired and satisfy `counted`.
     pub(super) fn most(&self, counted: impl Fn(&InteractionFiring) -> bool) -> Option<NeverFired> {
         let never_in = |rule, interaction| {
-            self.never.iter().filter(move |one| one.rule == rule && one.interaction == interaction)
+            self.never.iter().filter(move |firing| firing.rule == rule && firing.interaction == interaction)
         };
-        let places: BTreeSet<(RuleId, InteractionId)> =
-            self.never.iter().filter(|one| counted(one)).map(|one| (one.rule, one.interaction)).collect();
+        let places: BTreeSet<(RuleId, InteractionId)> = self
+            .never
+            .iter()
+            .filter(|firing| counted(firing))
+            .map(|firing| (firing.rule, firing.interaction))
+            .collect();
         let number = |&(rule, interaction): &(RuleId, InteractionId)| {
-            never_in(rule, interaction).filter(|one| counted(one)).count()
+            never_in(rule, interaction).filter(|firing| counted(firing)).count()
         };
-        // The first of those with the most.
+        // Ties go to the first interaction.
         let &(rule, interaction) = places.iter().rev().max_by_key(|place| number(place))?;
-        let example = never_in(rule, interaction).find(|one| counted(one))?.clone();
+        let example = never_in(rule, interaction).find(|firing| counted(firing))?.clone();
         let never = never_in(rule, interaction).count();
-        let fired =
-            self.fired.iter().filter(|one| one.rule == rule && one.interaction == interaction).count();
+        let fired = self
+            .fired
+            .iter()
+            .filter(|firing| firing.rule == rule && firing.interaction == interaction)
+            .count();
         Some(NeverFired {
             rule,
             interaction,
@@ -136,7 +143,7 @@ impl Seen {
         })
     }
 
-    /// The ports to split, where that is what a proof lacks.
+    /// The ports to split, if splitting them yields a proof.
     pub(super) fn settling(
         &self,
         system: &System,
@@ -144,14 +151,14 @@ impl Seen {
         budget: &Budget,
     ) -> Option<SplitPorts> {
         // The split system has other ports and fewer interactions: `meets` would mean something else there.
-        if error.formula.relations().iter().any(|one| matches!(one, Relation::Meets(..))) {
+        if error.formula.relations().iter().any(|relation| matches!(relation, Relation::Meets(..))) {
             return None;
         }
         let combinations = |firings: &'_ [InteractionFiring]| {
-            firings.iter().map(|one| one.combination.clone()).collect::<Vec<_>>()
+            firings.iter().map(|firing| firing.combination.clone()).collect::<Vec<_>>()
         };
         let phases = Phases::new(system, &combinations(&self.fired), &combinations(&self.never));
-        let never_fired = self.most(|one| phases.mixes(&one.combination))?;
+        let never_fired = self.most(|firing| phases.mixes(&firing.combination))?;
         budget.check().ok()?;
         let choice = simple_after(vec![InvariantKind::TRAP, InvariantKind::Parity]);
         let kinds = proved(&phases.split(system), error, &choice, EFFORT, &budget.with_work(MAX_WORK))?;

@@ -6,8 +6,8 @@ use super::*;
 use crate::rewriting::not_proved;
 use crate::{Explored, Tuning, Unresolved, decide};
 
-/// Rings in which all but the last two nodes start as they like: some of three nodes begin with `two` tokens;
-/// none is ever `lost`.
+/// Rings in which all but the last two nodes start in any state. A ring of three nodes can start with `two`
+/// tokens; the token is never `lost`.
 const MODEL: &str = "\
 component Node { states idle, busy; init *; busy -out-> idle; idle -in-> busy; }
 Ring() <- new x, y . <out(y) in(x)> (Chain(x, y));
@@ -29,7 +29,7 @@ fn plan(max_size: usize) -> Plan {
     Plan { max_size, max_states: 100_000, threads: 1 }
 }
 
-/// Compares a verdict about the error at `position` with what exploration finds.
+/// Compares a verdict on the error at `position` with the result of exploration.
 fn judge(system: &System, verdict: &Verdict, position: usize) -> Result<Seen, Bug> {
     let (plan, budget) = (plan(5), Budget::unlimited());
     compare(system, verdict, &sweep(system, &errors(system), &plan, &budget), position, &plan, &budget)
@@ -84,7 +84,7 @@ fn limits_end_exploration_where_they_come() {
     let few = sweep(&system, &errors, &Plan { max_states: 10, ..plan(9) }, &Budget::unlimited());
     assert_eq!((few.end, complete_sizes(&few), few.sizes.len()), (End::StateLimit, 3, 4));
     assert!(!few.sizes[3].is_complete);
-    // What was seen in the size that is not complete counts only where something was reached.
+    // An incompletely explored size counts only for the errors that it reached.
     assert_eq!((few.seen(LOST).holds_up_to, few.seen(TWO).holds_up_to), (3, 2));
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Time);
@@ -99,13 +99,13 @@ fn right_results_agree() {
     let reached = Seen { holds_up_to: 2, smallest: Some((3, 0)) };
     assert_eq!(judge(&system, &result(&system, LOST), LOST), Ok(never));
     assert_eq!(judge(&system, &result(&system, TWO), TWO), Ok(reached));
-    // Nothing larger than what the verdict shows was explored.
+    // The counterexample is larger than every explored instance.
     let small = plan(2);
     let budget = Budget::unlimited();
     let seen = sweep(&system, &errors(&system), &small, &budget);
     let beyond = compare(&system, &result(&system, TWO), &seen, TWO, &small, &budget);
     assert_eq!(beyond, Ok(Seen { holds_up_to: 2, smallest: None }));
-    // An instance larger than need be is none the less a violation.
+    // A counterexample need not have the smallest size.
     let mut larger = result(&system, TWO);
     let tree = trees(&system, 4).last().expect("a ring with three tokens");
     let Status::Violated(violated) = &mut larger.status else { panic!("violated") };
@@ -119,15 +119,15 @@ fn right_results_agree() {
     assert_eq!(open(TWO, 2), Ok(reached));
 }
 
-/// Every lie that a verdict can tell is found out, and by its own name.
+/// Every kind of false verdict is detected, each with its own message.
 #[test]
-fn lies_are_found_out() {
+fn false_verdicts_are_detected() {
     let system = system();
     let errors = errors(&system);
     let assert_rejected = |verdict: &Verdict, position, expected: &str| {
         assert_eq!(judge(&system, verdict, position).unwrap_err().message, expected);
     };
-    // What is proved of another error.
+    // A proof of a different property.
     let proved = Verdict { error: errors[TWO].clone(), ..result(&system, LOST) };
     assert_rejected(&proved, TWO, "`two` is proved, but exploration finds a counterexample of size 3");
     // A violation of another error.
@@ -142,7 +142,7 @@ fn lies_are_found_out() {
     let Status::Violated(violated) = &mut elsewhere.status else { panic!("violated") };
     violated.tree = trees(&system, 3).next().expect("a ring with one token");
     assert_rejected(&elsewhere, TWO, "the instance of the counterexample does not reach `two`");
-    // A way longer than need be.
+    // A trace that is not the shortest.
     let mut longer = result(&system, TWO);
     let Status::Violated(violated) = &mut longer.status else { panic!("violated") };
     let step = violated.net.transitions().iter().next().expect("a transition").clone();
@@ -151,7 +151,7 @@ fn lies_are_found_out() {
     // Sizes that are reported as explored.
     let explored = Verdict { status: unknown(3), ..result(&system, TWO) };
     assert_rejected(&explored, TWO, "`two` is reported to hold up to size 3, but it is violated at size 3");
-    // Another smallest instance, larger or smaller than the real one.
+    // A wrong smallest instance, too large or too small.
     let mut larger = result(&system, LOST);
     larger.smallest = trees(&system, 3).next().expect("a ring");
     assert_rejected(&larger, LOST, "the verdict gives the smallest size as 3, but size 2 has 1 instances");
@@ -160,9 +160,9 @@ fn lies_are_found_out() {
     assert_rejected(&smaller, LOST, "the verdict gives the smallest size as 1, but size 1 has 0 instances");
 }
 
-/// Exploration is not believed either.
+/// Exploration is not trusted either.
 #[test]
-fn lies_of_exploration_are_found_out() {
+fn false_exploration_results_are_detected() {
     let system = system();
     let (plan, budget) = (plan(4), Budget::unlimited());
     let mut seen = sweep(&system, &errors(&system), &plan, &budget);

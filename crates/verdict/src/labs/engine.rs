@@ -15,7 +15,7 @@ use paramcheck_labs_engine::reduce::Reductions;
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::recheck::proof::{MAX_RECHECKED_STATES, is_implied};
-use super::recheck::{confirm, for_replay, gone_round};
+use super::recheck::{confirm, for_replay, unroll_lasso};
 use super::{Goal, NoStart, Proof, ReplayedRun, deadlock, fitted, runtime_error, within_bound};
 
 /// The values of [`Options::reduction`].
@@ -37,7 +37,7 @@ pub struct Explored {
 
 /// The result of the search for one goal.
 pub(super) enum Claim<'a> {
-    /// The property holds in all of these many states.
+    /// The property holds. Carries the number of states.
     Holds(&'a Property, u64),
     /// This run violates the property.
     Violated(&'a Property, Violation),
@@ -294,7 +294,7 @@ impl Search<'_> {
         let cycle = evidence.cycle;
         let run = run(evidence);
         if let Some(step) = cycle {
-            let (run, ending) = gone_round(system, rules, run, step, budget);
+            let (run, ending) = unroll_lasso(system, rules, run, step, budget);
             return Violation { run, ending, searched };
         }
         // A run is said to be stuck only if the violation depends on it.
@@ -312,7 +312,7 @@ impl Search<'_> {
     }
 }
 
-/// The steps of `evidence`, without its ending.
+/// The steps of `evidence`, as an open run.
 pub(super) fn run(evidence: Evidence) -> Run {
     let mut steps = evidence.steps.into_iter();
     let initial = steps.next().map_or_else(Vec::new, |first| first.store.cells);

@@ -1,8 +1,8 @@
-//! What the search claims to be violated, held against the rules of the language.
+//! The recheck of counterexamples against the reference semantics of LAbS.
 //!
-//! In: what the search claims. Out: the run as the rules go through it, if it shows a violation
-//! ([`judge`]); where the formula can't be reached any more, the closed set behind its end as well. Shares nothing
-//! with the search but the rules. [`proof`] does the same for what is claimed to hold.
+//! A claimed counterexample is replayed and then evaluated by [`judge`]. If it claims that a formula has
+//! become unreachable, the closed set of states after its end is explored too. The recheck shares only the
+//! language's rules with the search. [`proof`] rechecks proofs.
 
 use std::time::Instant;
 
@@ -18,7 +18,7 @@ use crate::{Rechecked, Status};
 
 pub(super) mod proof;
 
-/// How often a run goes round, at most, until what is left to do is the same.
+/// The maximum number of times that a cycle is unrolled until the process terms repeat.
 const MAX_ROUNDS: usize = 16;
 
 /// The verdict that follows from the result of [`confirm`].
@@ -47,9 +47,10 @@ pub(crate) fn for_replay(budget: &Budget) -> Budget {
     }
 }
 
-/// A run that comes back to the state before the step of this number, and its ending. Elsewhere states are alike where
-/// what is left to do is alike, though it may be written otherwise: it goes round until it is the same.
-pub(super) fn gone_round(
+/// Closes a lasso whose cycle starts before step `step`, and returns it with an [`Ending`]. The engine
+/// identifies states with equivalent process terms, so the cycle is unrolled until the terms are
+/// syntactically equal.
+pub(super) fn unroll_lasso(
     system: &System,
     rules: Rules,
     run: Run,
@@ -61,7 +62,7 @@ pub(super) fn gone_round(
     for rounds in 0..MAX_ROUNDS {
         for begin in (0..=rounds).rev().map(|before| step + before * round.len()) {
             let ending = Ending::BackTo(begin);
-            // What is too much is so with more rounds too.
+            // A run that is too expensive to replay stays so with more unrolling.
             if matches!(
                 replay_all(system, rules, &longer, &ending, &budget),
                 Ok(_) | Err(NoRun::TooMuch | NoRun::Stopped(_))
@@ -74,11 +75,11 @@ pub(super) fn gone_round(
     (run, Ending::BackTo(step))
 }
 
-/// The run of a violation, if it is one, with the closed set behind its end, if it is about that. `budget` is that
-/// of the search; `judging` bounds the search for the closed set.
+/// Replays a counterexample and, if the property needs it, explores the closed set after its end. `budget` is
+/// the budget of the search; `judging` bounds the exploration of the closed set.
 ///
 /// # Errors
-/// A [`Bug`] if it is none; [`Stop::Work`] if its steps have too many outcomes.
+/// A [`Bug`] if the run is not a counterexample; [`Stop::Work`] if its steps have too many outcomes.
 pub(super) fn confirm(
     system: &System,
     rules: Rules,
@@ -99,7 +100,7 @@ pub(super) fn confirm(
         })?;
     let closed = match judge(system, rules, property, &mut replayed, ending, steps, judging) {
         Ok(Judgment::Violated(closed)) => closed.map(|states| ClosedSet { states, is_rechecked: true }),
-        // What is too much to be searched again is reported as the search found it.
+        // A closed set that is too large to recheck is reported as the search found it.
         Ok(Judgment::TooMuch) => Some(ClosedSet { states: searched.ok_or(Stop::Work)?, is_rechecked: false }),
         Ok(Judgment::Nothing(why)) => {
             return Err(Bug::new(format!("the counterexample does not violate the property: {why}")).into());

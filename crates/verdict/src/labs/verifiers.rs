@@ -17,7 +17,7 @@ use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
 
 use super::engine::share;
-use super::recheck::{confirm, gone_round};
+use super::recheck::{confirm, unroll_lasso};
 use super::{FaultyRun, NoStart, Violation, within_bound};
 use crate::verifiers::Verifier;
 use crate::{Finding, Status};
@@ -157,7 +157,7 @@ impl Translation<'_> {
             )
         };
         if let Some(start) = claimed.loop_start {
-            return ending_in(gone_round(system, rules, claimed.run, start, budget));
+            return ending_in(unroll_lasso(system, rules, claimed.run, start, budget));
         }
         let may_stop = matches!(
             property.modality,

@@ -1,6 +1,7 @@
-//! Live properties of one given instance: the search for fair cycles, with every lasso rechecked.
+//! Liveness properties of a single instance: a search for fair cycles.
 //!
-//! That a property holds is the search's word, as it is the explorer's of an error; it is not rechecked.
+//! Every lasso is rechecked. As with the exploration of safety properties, the result that a property holds
+//! is not rechecked.
 
 use paramcheck_interface::Bug;
 use paramcheck_model::live::{Fairness, NamedLiveness};
@@ -9,7 +10,8 @@ use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::system::fair::{self, Lasso, Outcome, Rejection, StateSpace};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Decides whether `net`, an instance of `system` with the state space `space`, has `live` under `fairness`.
+/// Decides whether `net`, an instance of `system` with the state space `space`, satisfies `live` under
+/// `fairness`.
 ///
 /// # Errors
 /// A lasso fails its recheck.
@@ -27,7 +29,7 @@ pub fn search_instance(
         .map_or_else(|stop| Outcome::Unknown(stop.into()), |()| outcome))
 }
 
-/// Checks a lasso that the search found, also a moment after the budget has ended.
+/// Rechecks a lasso, using the grace period for evidence if the budget is exhausted.
 pub(super) fn recheck(
     system: &System,
     net: &Net,

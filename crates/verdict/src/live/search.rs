@@ -1,7 +1,9 @@
-//! The search for a violation of one live property: in all instances, the smallest first, and in single ones.
+//! The search for a counterexample to one liveness property, in a sweep over all instances (smallest first)
+//! and in selected instances.
 //!
-//! What holds under some fairness holds under more. So the fairness only ever rises, and the sweep goes on where it
-//! stood. All is bounded by counts of markings: an answer does not depend on how quick a machine is.
+//! A property that holds under some fairness also holds under stronger fairness. The fairness only increases,
+//! so the sweep resumes where it stopped. All limits count markings, so verdicts do not depend on the speed
+//! of the machine.
 
 use rustc_hash::FxHashSet;
 
@@ -18,7 +20,7 @@ use super::instance::recheck;
 use crate::bounded_exploration::{STATES_PER_INSTANCE, Sizes};
 use crate::{Explored, Tuning};
 
-/// A marking with more steps, or more components, counts for several.
+/// The number of steps, or of components, that cost as much as one marking.
 const PER_STATE: usize = 16;
 
 /// A search in progress.
@@ -27,15 +29,15 @@ pub(super) struct Search<'a> {
     live: &'a NamedLiveness,
     options: &'a Tuning,
     fairness: Fairness,
-    /// The smallest violation under that fairness that was found.
+    /// The smallest counterexample found under the current fairness.
     found: Option<LivenessViolated>,
-    /// Single instances that have the property.
+    /// The instances outside the sweep that satisfy the property.
     holding: FxHashSet<RewritingTree>,
     sizes: Sizes<'a>,
-    /// What is left of the size that the sweep is at: the tree that it broke off at, and the others.
+    /// The remaining trees of the current size: the tree at which the sweep was interrupted, and the rest.
     next: Option<RewritingTree>,
     trees: Option<Trees<'a>>,
-    /// What it has seen to have the property, with that size and without.
+    /// The instances known to satisfy the property, with and without those of the current size.
     begun: Explored,
     pub(super) explored: Explored,
 }
@@ -57,7 +59,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Goes on under `fairness`, which owes no transition less than what was searched under before.
+    /// Continues under `fairness`, which must be at least as strong as before for every transition.
     pub(super) fn raise(&mut self, fairness: &Fairness) {
         (self.fairness, self.found) = (fairness.clone(), None);
     }
@@ -66,7 +68,7 @@ impl<'a> Search<'a> {
         self.found.is_some()
     }
 
-    /// Takes the violation that was found, once it is rechecked.
+    /// Rechecks and returns the counterexample, if one was found.
     pub(super) fn violation(&mut self) -> Result<Option<LivenessViolated>, Bug> {
         let Some(found) = self.found.take() else { return Ok(None) };
         let Tuning { budget, .. } = self.options;
@@ -74,7 +76,8 @@ impl<'a> Search<'a> {
         Ok(checked.is_ok().then_some(found))
     }
 
-    /// Searches one instance, within `states` markings; whether it was seen to have the property.
+    /// Searches at most `states` markings of one instance, and returns whether the property was shown to hold
+    /// in it.
     pub(super) fn holds_in(&mut self, tree: &RewritingTree, states: usize) -> bool {
         if tree.size() <= self.explored.up_to_size || self.holding.contains(tree) {
             return true;
@@ -83,7 +86,7 @@ impl<'a> Search<'a> {
             && self.holding.insert(tree.clone())
     }
 
-    /// Goes on through the instances for `states` markings, until none can have a smaller violation.
+    /// Continues the sweep for `states` markings, or until no instance can have a smaller counterexample.
     pub(super) fn sweep(&mut self, states: usize) {
         let mut left = states.min(self.options.sweep_states());
         while let Some(tree) = self.next_tree() {
@@ -97,7 +100,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// `None` also where the run must end, which the budget tells again.
+    /// The next tree of the sweep. Also `None` if the budget is exhausted, which the caller can see from the
+    /// budget.
     fn next_tree(&mut self) -> Option<RewritingTree> {
         let Tuning { budget, max_size, .. } = self.options;
         while self.next.is_none() {
@@ -110,7 +114,7 @@ impl<'a> Search<'a> {
             }
             let size = self.sizes.next_within(budget).ok()??;
             if size != self.begun.up_to_size + 1 || max_size.is_some_and(|most| size > most) {
-                // It has ended before.
+                // The sweep is over.
                 return None;
             }
             self.trees = Some(trees_within(self.system, size, budget).ok()?);
@@ -119,8 +123,8 @@ impl<'a> Search<'a> {
         self.next.take()
     }
 
-    /// If the instance has the property: its markings, and how many the work counts for. It is not searched unless
-    /// it is smaller than the known violation.
+    /// Searches an instance, if it is smaller than the known counterexample. If the property holds, returns
+    /// the number of markings and the cost of the search in markings.
     fn instance(&mut self, tree: &RewritingTree, max_states: usize) -> Option<(usize, usize)> {
         if max_states == 0 || self.found.as_ref().is_some_and(|found| found.tree.size() <= tree.size()) {
             return None;
@@ -129,7 +133,7 @@ impl<'a> Search<'a> {
         let mut space = StateSpace::new(&net, max_states);
         match space.search(&self.live.form, &self.fairness, &self.options.budget) {
             Outcome::Holds => {
-                // Each component may be searched for by itself.
+                // Each component may need a separate search.
                 let work = space.states().max(space.steps() / PER_STATE) * tree.size().div_ceil(PER_STATE);
                 return Some((space.states(), work + STATES_PER_INSTANCE + net.member_count()));
             }

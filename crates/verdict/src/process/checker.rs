@@ -23,7 +23,7 @@ mod triples;
 /// The built-in engine for processes. With a cluster, its processes search for deadlock and `always` together.
 #[derive(Clone, Copy, Debug)]
 pub struct ProcessChecker<'a> {
-    /// The model and its checks.
+    /// The model and its properties.
     pub process: ProcessChecks<'a>,
     /// The order in which agents act.
     pub schedule: Schedule,
@@ -49,7 +49,7 @@ impl<'a> ProcessChecker<'a> {
         ProcessChecker { process, schedule, options: *options, max_lts_states: MAX_LTS_STATES, budget }
     }
 
-    /// Explores the state space and decides the checks.
+    /// Explores the state space and decides the properties.
     pub fn decide(&self) -> Findings {
         self.structure()
             .map_or_else(|reason| self.undecided(reason), |structure| self.decide_from(structure.as_ref()))
@@ -66,7 +66,7 @@ impl<'a> ProcessChecker<'a> {
         findings.unwrap_or_else(|reason| self.undecided(reason))
     }
 
-    /// Counts the states; under round-robin, each with whose turn it is.
+    /// Counts the states. Under round-robin, the turn is part of the state.
     pub fn count(&self) -> Explored {
         let structure = if self.schedule == Schedule::RoundRobin { Ok(None) } else { self.structure() };
         let explored = structure.and_then(|structure| match structure {
@@ -104,7 +104,7 @@ impl<'a> ProcessChecker<'a> {
         structure
     }
 
-    /// The findings for all checks. `unseen` is absent unless all states are known.
+    /// The findings for all properties. `unseen` is absent unless the search was exhaustive.
     fn findings(
         &self,
         goals: &[Goal],
@@ -120,9 +120,9 @@ impl<'a> ProcessChecker<'a> {
         Findings { explored, checks, never_offered }
     }
 
-    /// Answers all checks. Where the budget ends on the way, the rest is answered from the states found, for
-    /// a violation among them should not be lost: each check may take its share of a moment, unless it has
-    /// taken as long already. What takes most memory, *eventually* and *ltl*, comes last.
+    /// Decides all properties. If the budget runs out, the remaining ones are decided from the states found
+    /// so far, so that no counterexample is lost. Each gets a share of the grace period for evidence, unless
+    /// it has already run for that long. `eventually` and `ltl` come last, because they need the most memory.
     fn results(
         &self,
         incomplete: Option<Incomplete>,

@@ -1,19 +1,19 @@
-//! Whether triples are those of a process: agent by agent, against the rules.
+//! The check that triples are bisimilar to a process, done agent by agent against the reference semantics.
 //!
-//! Shown is that three things are the same by triples and by the rules; then the whole is strongly bisimilar,
-//! with labels, participants and termination, for a state is a state of each agent and a step concerns those
-//! that take part.
+//! A global state is a tuple of agent states, and a step affects only its participants. The following three
+//! conditions therefore imply strong bisimilarity of the whole, including labels, participants and
+//! termination.
 //!
-//! 1. *Shape*: the counters and the start and join triples of a structure belong to one agent each, and a
-//!    step is made of one part per participant. So an agent by itself is a labeled transition system: of its
-//!    parts by the definition of a structure, and of its moves by the rules.
-//! 2. *Agents*: for each agent the two are strongly bisimilar, with termination.
-//! 3. *Together*: the steps are exactly those combinations of parts that the operators above the agents
+//! 1. *Shape*: each counter, start triple and join triple belongs to one agent, and a step consists of one
+//!    part per participant. An isolated agent thus has two labeled transition systems: one from its parts,
+//!    and one from its moves in the reference semantics.
+//! 2. *Agents*: for each agent, these two are strongly bisimilar, including termination.
+//! 3. *Composition*: the steps are exactly the combinations of parts that the operators above the agents
 //!    allow.
 //!
-//! Parts and moves that can't take part in any step are left out on both sides first. What each part is
-//! called within its agent is a hint of the triples ([`Triple::parts`]); a wrong one fails 2 or 3. The sizes
-//! of agents add where those of states multiply, so this is quick where there are several agents.
+//! Parts and moves that occur in no step are first removed on both sides. The label of each part is an
+//! untrusted hint from the triples ([`Triple::parts`]); a wrong hint fails condition 2 or 3. The cost is the
+//! sum of the agents' sizes instead of their product, so the check is fast for systems of several agents.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,11 +33,11 @@ use paramcheck_process::semantics::network::{Incomplete, Interpreter};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Whether the triples are those of the interpreter's process. False also if an agent has more than
-/// `max_states` states, or the triples have a shape that can't be compared.
+/// Whether the triples are bisimilar to the interpreter's process. Also false if an agent has more than
+/// `max_states` states, or the triples do not have the required shape.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub(super) fn is_faithful(
     structure: &Structure,
     interpreter: &mut Interpreter<'_>,
@@ -60,7 +60,7 @@ pub(super) fn is_faithful(
     parts.are_all_combinations(interpreter, budget)
 }
 
-/// What an agent contributes to a step.
+/// One agent's contribution to a step.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Part {
     label: LabelId,
@@ -71,21 +71,23 @@ struct Part {
 /// A structure whose steps are made of parts.
 struct Parts<'a> {
     structure: &'a Structure,
-    /// Per agent, its parts.
+    /// The parts of each agent.
     parts: Vec<IndexVec<PartId, Part>>,
-    /// The steps that can be taken as far as each agent is concerned: labels, and agents with their parts.
+    /// The steps whose parts are all locally enabled in some state: the label, and each participant with its
+    /// part.
     steps: Vec<(LabelId, Vec<(u32, PartId)>)>,
-    /// Per agent its start and join triples.
+    /// The start and join triples of each agent.
     silent: Vec<Vec<TripleId>>,
 }
 
 paramcheck_text::define_index! {
-    /// A part, among those of one agent.
+    /// The index of a part within its agent.
     pub struct PartId;
 }
 
 impl<'a> Parts<'a> {
-    /// `None` if a triple is not made of one part per agent.
+    /// Splits the triples into parts. Returns `None` if a triple does not consist of one part per
+    /// participant.
     fn new(structure: &'a Structure) -> Option<Parts<'a>> {
         if !structure.variables.is_empty() {
             return None;
@@ -104,7 +106,7 @@ impl<'a> Parts<'a> {
                 part.entry.push((*counter, *offer));
             }
             for (counter, location) in &triple.exit {
-                // A counter that is set is one of an agent that takes part.
+                // A triple may only set the counters of its participants.
                 let part = concerned.get_mut(&agent_of(*counter)?)?;
                 part.exit.push((*counter, *location));
             }
@@ -132,8 +134,8 @@ impl<'a> Parts<'a> {
         Some(Parts { structure, parts, steps, silent })
     }
 
-    /// The agents by themselves, with the parts of steps that can be taken as far as each agent is concerned;
-    /// only these steps are kept. `None` if one has too many states.
+    /// The transition system of each isolated agent. Removes the steps with a part that is never enabled,
+    /// until a fixed point. Returns `None` if an agent has too many states.
     fn agents(&mut self, max_states: usize, budget: &Budget) -> Result<Option<Vec<Lts>>, Stop> {
         loop {
             let mut agents = Vec::new();
@@ -153,7 +155,7 @@ impl<'a> Parts<'a> {
         }
     }
 
-    /// An agent by itself, and which of its parts are enabled in some state.
+    /// The transition system of an isolated agent, and its parts that are enabled in some state.
     fn agent(
         &self,
         agent: u32,
@@ -176,8 +178,8 @@ impl<'a> Parts<'a> {
         }
     }
 
-    /// The structure of one agent: its counters, and as triples first these parts, then what starts and
-    /// joins.
+    /// The structure of one agent: its counters, then the parts `used` as triples, then its start and join
+    /// triples.
     fn alone(&self, agent: u32, used: &[PartId]) -> Structure {
         let structure = self.structure;
         let mut alone = Structure { labels: structure.labels.clone(), ..Structure::default() };
@@ -228,7 +230,7 @@ impl<'a> Parts<'a> {
         for step in &combinations {
             pace()?;
             let this = (step.label, step.changes.as_slice());
-            // They ascend; the way to a `tau` makes no difference.
+            // The combinations are sorted, so duplicates are adjacent. The origin of a `tau` is irrelevant.
             if before == Some(this) {
                 continue;
             }
@@ -242,8 +244,8 @@ impl<'a> Parts<'a> {
     }
 }
 
-/// The agents by themselves, by the rules, without moves that can't take part in any step. `None` if one has
-/// too many states.
+/// The transition system of each isolated agent in the reference semantics, without the moves that occur in
+/// no step. Returns `None` if an agent has too many states.
 fn agents_by_rules(
     interpreter: &mut Interpreter<'_>,
     labels: &IndexVec<LabelId, String>,

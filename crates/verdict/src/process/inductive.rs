@@ -1,16 +1,16 @@
-//! The recheck of a set of states: that it is an inductive invariant of the triples.
+//! The recheck that a set of states is an inductive invariant of the triples.
 //!
-//! A set is one if it contains the initial states and what every step leads to, by the definition of a
-//! structure ([`Evolution`]). Then it contains all reachable states, however it was found. Nothing of the
-//! search is used: no packed step, no table of states, no goal. Conditions are evaluated by their definition
-//! too. States are stored packed, but packing is not trusted: a state is in the set only if what is stored
-//! for it stands for it and no other (`Packing::stands_for`). Where agents take turns, whose turn it is belongs
-//! to the state, and who may act is worked out here a second time.
+//! The set must contain the initial states and be closed under the steps that [`Evolution`] defines. It then
+//! contains all reachable states, however it was found. The recheck uses none of the search's packed steps,
+//! state tables or goals, and it evaluates conditions by their definition. States are stored packed, but
+//! packing is not trusted: a state is in the set only if the stored value represents exactly that state
+//! (`Packing::stands_for`). Under round-robin, the turn is part of the state, and the acting agent is
+//! computed again here.
 //!
 //! For a temporal property, the steps of the packed system are also compared with the definition, one by one.
 //!
-//! Where several processes each have a part of the set, each checks the steps from its own states. A successor
-//! that it does not have is sent to another, who must have it. So who keeps which state is not trusted either.
+//! On a cluster, each process checks the steps from its own states. It sends each successor that it lacks to
+//! another process, which must have it. The partition of the states is therefore not trusted either.
 
 use std::cell::OnceCell;
 use std::collections::VecDeque;
@@ -32,29 +32,29 @@ use paramcheck_process::model::LabelId;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Phase, Stop};
 
-/// Why a set of states is no proof.
+/// The reason why a set of states is not a proof.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 pub(super) enum Fault {
     /// An initial state is missing.
     #[error("the explored states lack an initial state")]
     Initial,
-    /// A step leads out of it.
+    /// A step leaves the set.
     #[error("a step leads out of the explored states")]
     Open,
     /// A step or state of the packed system differs from the definition.
     #[error("the steps of an explored state differ from the reference semantics")]
     Steps,
-    /// What must never be holds in it.
+    /// A state in the set violates the property.
     #[error("an explored state violates the property")]
     Bad,
-    /// The budget ended.
+    /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
 }
 
-/// How many states a thread takes at a time.
+/// The number of states that a thread takes at a time.
 const CHUNK: usize = 1 << 10;
-/// After how many steps of one state the budget is looked at.
+/// The number of steps from one state between two budget checks.
 const STEPS_PER_CHECK: usize = 1 << 6;
 
 /// The treatment of the steps that the search saw.
@@ -100,7 +100,7 @@ fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(),
     let Recheck { job, system, never, threads, budget, .. } = recheck;
     let (structure, packing) = (system.structure, &system.packing);
     let set: FxHashSet<Key<S>> = states.iter().cloned().map(Key).collect();
-    // False where the state can't be stored.
+    // Returns false if the state cannot be packed.
     let look_up = |state: &State, turn, missing: &mut Vec<S>| {
         let stored = Key(packing.pack::<S>(state, turn));
         let is_stored = packing.stands_for(&stored.0, state, turn);
@@ -110,7 +110,7 @@ fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(),
         is_stored
     };
     let evolution = Evolution::new(structure);
-    // What concerns the step before is looked at after every step, the rest once in every state.
+    // Conditions on the previous step are evaluated after every step; the others once per state.
     let (of_steps, of_states): (Vec<_>, Vec<_>) =
         never.iter().copied().partition(|condition| condition.concerns_last_step());
     let judge = |never| Judge { structure, evolution: &evolution, never };
@@ -173,7 +173,7 @@ fn check_set<S: system::State>(recheck: Recheck<'_>, states: &[S]) -> Result<(),
         chunk.iter().try_for_each(|state| check(state, &mut memory, &mut missing))?;
         Ok(missing)
     };
-    // As many chunks at a time as there are threads.
+    // Process one chunk per thread at a time.
     let missing = states.chunks(CHUNK.saturating_mul(threads.max(1))).flat_map(|now| match now.len() {
         ..=CHUNK => vec![work(now)],
         _ => std::thread::scope(|scope| {
@@ -195,7 +195,7 @@ fn find_elsewhere<S: system::State>(
     let Some(job) = job.map(|job| job.part(absent)) else {
         return missing.try_for_each(|states| if states?.is_empty() { Ok(()) } else { Err(absent) });
     };
-    // Who has found a fault sends no more, but stays for the rounds of the others.
+    // A process that has found a fault stops sending, but still takes part in the remaining rounds.
     let (mut own, mut is_absent) = (None, false);
     let sent = missing.map_while(|states| states.map_err(|fault| own = Some(fault)).ok()).fuse().flatten();
     job.deal(sent, |state| is_absent |= !set.contains(&Key(state)), budget).map_err(Fault::Stopped)?;
@@ -218,14 +218,14 @@ fn label(structure: &Structure, id: TripleId) -> Option<LabelId> {
     structure.triples.get(id)?.label()
 }
 
-/// Looks for what must never be, by the definition of conditions.
+/// Evaluates the error conditions by their definition.
 struct Judge<'a> {
     structure: &'a Structure,
     evolution: &'a Evolution<'a>,
     never: &'a [&'a Condition],
 }
 
-/// Memory that is used again from state to state.
+/// Buffers that are reused from state to state.
 #[derive(Default)]
 struct Memory {
     state: State,
@@ -237,7 +237,7 @@ struct Memory {
 }
 
 impl Judge<'_> {
-    /// The steps that are enabled, whoever has the turn.
+    /// The enabled steps, regardless of the turn.
     fn enabled(&self, state: &State) -> Vec<TripleId> {
         let mut steps = Vec::new();
         let ControlFlow::Continue(()) =
@@ -255,12 +255,12 @@ impl Judge<'_> {
         in_order.find(|agent| steps.iter().any(|id| self.is_of(Some(*agent), *id)))
     }
 
-    /// Whether `actor` takes part in a step, if anybody has to.
+    /// Whether `actor` takes part in a step. Always true if there is no `actor`.
     fn is_of(&self, actor: Option<u32>, id: TripleId) -> bool {
         actor.is_none_or(|actor| self.structure.triples[id].agents.contains(&actor))
     }
 
-    /// Whether no condition holds in a state that the step `last` leads to.
+    /// Checks that no error condition holds in a state reached by the step `last`.
     fn check(&self, state: &State, turn: Option<u32>, last: Option<LabelId>) -> Result<(), Fault> {
         let enabled = OnceCell::new();
         let find = || {
@@ -270,7 +270,7 @@ impl Judge<'_> {
         self.check_with(state, last, &|| enabled.get_or_init(find))
     }
 
-    /// The same, where `enabled` gives the steps that can be taken in the state.
+    /// Like `check`, but `enabled` supplies the steps that are enabled in the state.
     fn check_with<'s>(
         &self,
         state: &State,

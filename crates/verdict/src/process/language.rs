@@ -1,4 +1,4 @@
-//! The checks of a process on its reference semantics, and their translation for other verifiers.
+//! The properties of a process on its reference semantics, and their translation for other verifiers.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::program::Program;
@@ -18,19 +18,19 @@ use crate::Finding;
 
 use crate::verifiers::Verifier;
 
-/// Some checks of a process or choreography.
+/// A process or choreography, with selected properties.
 #[derive(Clone, Copy, Debug)]
 pub struct ProcessChecks<'a> {
     /// The model's name, for comments in programs.
     pub name: &'a str,
     /// The model.
     pub system: &'a System,
-    /// The checks.
+    /// The properties.
     pub checks: &'a [Check],
 }
 
 impl ProcessChecks<'_> {
-    /// Decides the checks with another verifier, one per call of the iterator.
+    /// Decides the properties with another verifier, one per call of the iterator.
     pub fn ask(
         self,
         verifier: &Verifier<'_>,

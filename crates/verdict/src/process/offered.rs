@@ -1,9 +1,9 @@
-//! Actions of which a check speaks and that no reachable state offers: what is proved of them says little.
+//! Vacuity detection for processes: actions that a property mentions but no reachable state offers.
 //!
-//! That an action never happens may be the very demand (`always !did nok`): such a one is left out.
+//! An action is skipped if the property itself requires that it never happens (`always !did nok`).
 //!
-//! Checks and the states come in, all of them; sets of labels go out. The states are looked through only
-//! until every action has been seen, so this takes time only where one is missing.
+//! The input is the properties and the complete state space; the output is sets of labels. The scan stops
+//! once every action has been seen, so it is slow only if an action is missing.
 
 use std::collections::BTreeSet;
 
@@ -19,16 +19,16 @@ use paramcheck_text::limits::{Budget, Stop};
 #[cfg(test)]
 mod tests;
 
-/// An action of a check: the labels that it stands for.
+/// An action in a property, as the labels that it matches.
 pub type ActionLabels = Vec<LabelId>;
 
-/// The actions of which a check speaks, but for those of which it demands just that they never happen.
-pub(super) fn spoken_of(goal: &Goal) -> BTreeSet<ActionLabels> {
+/// The actions that a property mentions, except those that it merely forbids.
+pub(super) fn mentioned_in(goal: &Goal) -> BTreeSet<ActionLabels> {
     let mut actions = BTreeSet::new();
     if let Goal::Ltl(formula) = goal {
-        return spoken_of_in_time(formula);
+        return mentioned_in_ltl(formula);
     }
-    // With each formula, whether the check demands that it always holds (or never, for false).
+    // Each formula is paired with the truth value that the property always requires of it, if any.
     let mut waiting = match goal {
         Goal::NoDeadlock | Goal::Ltl(_) => Vec::new(),
         Goal::Always(formula) => vec![(formula, Some(true))],
@@ -36,7 +36,7 @@ pub(super) fn spoken_of(goal: &Goal) -> BTreeSet<ActionLabels> {
     };
     while let Some((formula, demand)) = waiting.pop() {
         match (formula, demand) {
-            // That it never happens is what the proof says.
+            // The verdict itself states that this action never happens.
             (Formula::Atom(_), Some(false)) => {}
             (Formula::Atom(Atom::Did(labels) | Atom::Can(labels)), _) => {
                 actions.insert(labels.clone());
@@ -51,8 +51,8 @@ pub(super) fn spoken_of(goal: &Goal) -> BTreeSet<ActionLabels> {
     actions
 }
 
-/// The actions of which a temporal formula speaks, but for those that it mentions right behind `!`.
-fn spoken_of_in_time(formula: &Formula) -> BTreeSet<ActionLabels> {
+/// The actions that a temporal formula mentions, except directly under `!`.
+fn mentioned_in_ltl(formula: &Formula) -> BTreeSet<ActionLabels> {
     let mut actions = BTreeSet::new();
     let mut open = vec![formula];
     while let Some(formula) = open.pop() {
@@ -70,25 +70,25 @@ fn spoken_of_in_time(formula: &Formula) -> BTreeSet<ActionLabels> {
     actions
 }
 
-/// Per check the actions of which it speaks and that are not among those that were seen.
+/// For each property, the actions that it mentions and that were never seen.
 pub(super) fn never_offered(goals: &[Goal], unseen: &Unseen) -> Vec<Vec<ActionLabels>> {
     let is_unseen = |labels: &ActionLabels| labels.iter().all(|label| unseen.labels.contains(label));
-    goals.iter().map(|goal| spoken_of(goal).into_iter().filter(is_unseen).collect()).collect()
+    goals.iter().map(|goal| mentioned_in(goal).into_iter().filter(is_unseen).collect()).collect()
 }
 
-/// Labels of which checks speak, without those that were seen.
+/// The labels that properties mention and that have not been seen yet.
 #[derive(Clone, Debug)]
 pub(super) struct Unseen {
     labels: BTreeSet<LabelId>,
 }
 
 impl Unseen {
-    /// All labels of which the checks speak.
+    /// All labels that the properties mention.
     pub(crate) fn new(goals: &[Goal]) -> Unseen {
-        Unseen { labels: goals.iter().flat_map(spoken_of).flatten().collect() }
+        Unseen { labels: goals.iter().flat_map(mentioned_in).flatten().collect() }
     }
 
-    /// The labels of which the checks speak and that no state of `lts` offers.
+    /// The labels that the properties mention and that no state of `lts` offers.
     pub(crate) fn of(goals: &[Goal], lts: &Lts) -> Unseen {
         let (mut unseen, mut transitions) = (Unseen::new(goals), lts.all_transitions().iter());
         while let Some(transition) = transitions.next().filter(|_| !unseen.labels.is_empty()) {
@@ -100,7 +100,7 @@ impl Unseen {
     /// Removes the labels that these states offer.
     ///
     /// # Errors
-    /// The budget ended.
+    /// The budget is exhausted.
     pub(crate) fn look_at<'s>(
         &mut self,
         system: &PackedTriples<'_>,
@@ -117,10 +117,11 @@ impl Unseen {
         Ok(())
     }
 
-    /// Strikes out what the other processes have seen; `looked` is how [`Unseen::look_at`] ended here.
+    /// Removes the labels that other processes have seen. `looked` is this process's result of
+    /// [`Unseen::look_at`].
     ///
     /// # Errors
-    /// Some process has not looked at all its states.
+    /// Some process has not scanned all its states.
     pub(crate) fn share(
         &mut self,
         job: Job<'_>,

@@ -22,9 +22,9 @@ use super::offered::Unseen;
 pub(super) struct Task<'a, 'b> {
     pub structure: &'a Structure,
     pub schedule: Schedule,
-    /// The conditions that must never hold, each with the position of its check.
+    /// The conditions that must never hold, each with the index of its property.
     pub never: &'b [(usize, Condition)],
-    /// The labels that are to be looked for.
+    /// The labels to look for.
     pub unseen: &'b Unseen,
     pub limits: Limits<'b>,
 }
@@ -34,9 +34,10 @@ pub(super) struct Search<'a> {
     pub system: PackedTriples<'a>,
     pub reached: Reached,
     pub explored: Explored,
-    /// A shortest counterexample for each check that has one.
+    /// A shortest counterexample for each property that has one.
     pub runs: BTreeMap<usize, Vec<TripleId>>,
-    /// If all states were found, the result of rechecking them for the checks without a counterexample.
+    /// If the search was exhaustive, the result of rechecking its states for the properties without a
+    /// counterexample.
     pub recheck: Result<(), Fault>,
     /// The labels that no state offers, if that is known.
     pub unseen: Option<Unseen>,

@@ -1,5 +1,5 @@
-//! The road to verdicts about processes: faults in triples and in sets of states are found, and large models
-//! answered.
+//! Tests of verdicts on processes: faults injected into triples and state sets are detected, and large models
+//! are decided.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::evolution::Evolution;
@@ -29,7 +29,7 @@ fn load(text: &str) -> System {
     paramcheck_process::load(text, Ccs).system.unwrap()
 }
 
-/// Milner's scheduler with this many cells: each has a few states, all together many.
+/// Milner's scheduler with `cells` cells. Each cell has few states, but the product is large.
 fn scheduler(cells: usize) -> String {
     let mut text = String::new();
     for cell in 1..=cells {
@@ -83,7 +83,8 @@ pub(super) fn decide(cluster: Option<&dyn Cluster>, text: &str, setup: &Setup) -
     checker.decide_from(Some(&structure))
 }
 
-/// The result for the only check of a text whose triples are changed, by each way to find the states.
+/// The results for the only property of `text` after `change` corrupts its triples, with and without the
+/// reference checker.
 fn with_fault(text: &str, change: fn(&mut Structure)) -> [Finding<Execution>; 2] {
     [MAX_LTS_STATES, 1].map(|max_lts_states| {
         decide(None, text, &Setup { max_lts_states, change: Some(change), ..Setup::default() })
@@ -106,7 +107,7 @@ const NEVER_B: &str = "A = a.b.A; B = c.B; system A | B; check never = always !d
 
 #[test]
 fn a_wrong_triple_is_found() {
-    // It does `a` where the process does `b`.
+    // The triple does `a` where the process does `b`.
     for verdict in with_fault(NEVER_B, |structure| {
         let a = structure.labels.enumerate().find(|(_, label)| *label == "a").unwrap().0;
         for id in of_b(structure) {
@@ -116,7 +117,7 @@ fn a_wrong_triple_is_found() {
     }) {
         assert!(is_rejected(&verdict), "{verdict:?}");
     }
-    // It goes back to where it was, so the agent never comes to `b`.
+    // The triple loops back to its source, so the agent never reaches `b`.
     for verdict in with_fault(NEVER_B, |structure| {
         let first = structure.steps().find(|(_, triple)| triple.agents == [0]).unwrap().0;
         let start = structure.triples.iter().find(|triple| triple.label().is_none() && triple.agents == [0]);
@@ -138,7 +139,7 @@ fn a_dropped_triple_is_found() {
     for verdict in with_fault(NEVER_B, drop_b) {
         assert!(is_rejected(&verdict), "{verdict:?}");
     }
-    // Where the verdict is right all the same, the rules have given it.
+    // If the verdict is still correct, it comes from the reference semantics.
     for verdict in with_fault("system a.b.0 | c.0; check never = always !(did c & can c);", drop_b) {
         assert!(matches!(verdict.status.unwrap(), Status::Proved(Proof::Explored)));
     }
@@ -319,7 +320,7 @@ fn length(status: Status<Proof, Execution, Unknown>) -> Option<usize> {
     }
 }
 
-/// In turn there may be few states where there are too many in any order.
+/// Round-robin may reach few states even if the unscheduled system has too many.
 #[test]
 fn turns_are_taken_while_exploring() {
     let text = include_str!("../../../../tests/cases/found/round-robin-once.ccs");
@@ -337,7 +338,7 @@ fn turns_are_taken_while_exploring() {
     assert!(matches!(verdict, Status::Unknown(_)), "{verdict:?}");
 }
 
-/// However the states are found, round-robin has the same answers.
+/// Verdicts under round-robin do not depend on how the states are found.
 #[test]
 fn round_robin_has_one_result_however_states_are_found() {
     let mut kinds = [0, 0];
@@ -371,7 +372,7 @@ fn triples_are_compared_agent_by_agent() {
     assert_eq!(process.is_faithful(&structure, 10, &budget), Ok(false), "no shape to compare");
 }
 
-/// What is decided about the only check of a text with these options, and how many transitions were seen.
+/// The verdict on the only property of `text`, and the number of transitions explored.
 fn decided(text: &str, setup: Setup) -> (Status<Proof, Execution, Unknown>, usize) {
     let mut found = decide(None, text, &setup);
     (found.checks.remove(0).status.unwrap(), found.explored.transitions)
@@ -387,7 +388,7 @@ fn an_agent_alone_may_be_larger_than_the_whole() {
 
 #[test]
 fn a_limit_on_states_limits_work() {
-    // The first state has thousands of successors, and so have these.
+    // The initial state has thousands of successors, and so does each of them.
     let text = "P = a.b.P; Q = 'a.c.Q; system P ^ 128 | Q; check deadlock;";
     let options = Setup { max_states: 20_001, ..Setup::default() };
     let (verdict, transitions) = decided(text, options);
@@ -397,7 +398,7 @@ fn a_limit_on_states_limits_work() {
 
 #[test]
 fn a_recheck_by_the_rules_may_need_more_states() {
-    // By the rules `0` and `0 \\ {c}` are two.
+    // The reference semantics distinguishes `0` from `0 \\ {c}`.
     let text = "system b.0 + (a.0) \\ {c}; check deadlock;";
     let options = Setup { max_states: 2, ..Setup::default() };
     let (verdict, _) = decided(text, options);

@@ -1,7 +1,7 @@
-//! Runs as evidence, by the rules as they are written.
+//! The replay of runs on the reference semantics of R-CHECK.
 //!
-//! In: a trace of the engine. Out: the states and messages that the rules find along it, or what is
-//! wrong; and whether it violates a property by the definition of formulas.
+//! Turns a trace of the engine into the states and messages of the reference semantics, or reports the
+//! mismatch. [`truth`] then evaluates a property on the run, by the definition of formulas.
 
 use std::collections::HashMap;
 
@@ -16,7 +16,7 @@ use paramcheck_text::limits::Budget;
 
 use super::Violation;
 
-/// The most steps by which a run is continued whose continuation does not matter.
+/// The maximum number of steps added to complete a bad prefix.
 const MAX_CONTINUED: usize = 1_000;
 
 /// A run of the reference semantics.
@@ -34,7 +34,7 @@ pub(super) fn last_state(run: &Run) -> &State {
 /// Replays a run of the engine.
 ///
 /// # Errors
-/// It is no run of the reference semantics.
+/// It is not a run of the reference semantics.
 pub(super) fn replayed(system: &System, found: &Trace) -> Result<Violation, Bug> {
     let run = walked(system, found)?;
     if run.end == End::Deadlock && !steps(system, last_state(&run)).is_ok_and(|steps| steps.is_empty()) {
@@ -43,10 +43,10 @@ pub(super) fn replayed(system: &System, found: &Trace) -> Result<Violation, Bug>
     Ok(Violation { run, fault: None })
 }
 
-/// Replays a run to a runtime error; `None` if the last state has too many steps to find the error.
+/// Replays a run to a runtime error. Returns `None` if the last state has too many steps to find the error.
 ///
 /// # Errors
-/// It is no run of the reference semantics, or there is no error at its end.
+/// It is not a run of the reference semantics, or it does not end in a runtime error.
 pub(super) fn faulty(system: &System, found: &Trace) -> Result<Option<Violation>, Bug> {
     let run = walked(system, found)?;
     match steps(system, last_state(&run)) {
@@ -82,8 +82,8 @@ fn walked(system: &System, found: &Trace) -> Result<Run, Bug> {
     Ok(run)
 }
 
-/// The run with its end, whatever that is: one that is open goes on by the first steps that are no error of
-/// the model. None, if that leads nowhere or is too much work.
+/// Completes an open run to a lasso or a deadlock, always taking the first step that avoids a runtime error.
+/// Returns `None` if that fails or exceeds a limit.
 pub(super) fn continued(system: &System, run: &Run, budget: &Budget) -> Option<Run> {
     let mut run = run.clone();
     if run.end != End::Open {

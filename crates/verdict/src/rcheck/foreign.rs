@@ -68,7 +68,8 @@ impl Foreign<'_> {
         let (system, budget) = (self.system, &for_replay(self.budget));
         let space = self.engine.space(budget);
         let mut run = made.run(space, replayed).ok_or_else(|| Bug::new("the system has no such steps"))?;
-        // The automaton may see that no continuation helps before the definition does, which then needs a whole run.
+        // The automaton may recognize a bad prefix earlier than the definition, which then needs a complete
+        // run.
         if let (Goal::Spec(position, _), End::Open) = (goal, run.end)
             && let Ok(trace) = space.trace(&run)
             && truth(system, &system.specs[position], &evidence::replayed(system, &trace)?.run) == Ok(None)

@@ -16,7 +16,7 @@ pub fn starved(system: &System, fairness: Fairness, run: &Run) -> Option<Instanc
     let instances = |steps: &[Step]| -> BTreeSet<InstanceId> {
         steps.iter().flat_map(|step| step.message.commands()).map(|(instance, _)| instance).collect()
     };
-    // A state with too many steps to list them enables no instance that is known.
+    // If a state has too many steps to list, no instance counts as enabled.
     let enabled =
         |step: &Step| steps(system, &step.target).map_or_else(|_| BTreeSet::new(), |all| instances(&all));
     paramcheck_reference::starved(fairness, &cycle.iter().map(enabled).collect::<Vec<_>>(), &instances(cycle))

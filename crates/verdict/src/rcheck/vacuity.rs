@@ -1,5 +1,5 @@
-//! Properties that hold for want of occasion: no step satisfies what they observe, or what they demand something
-//! after never holds.
+//! Properties that hold vacuously: no step satisfies their observations, or the left sides of their
+//! implications are never true.
 
 use paramcheck_explore::result::{CheckResult, Limits};
 use paramcheck_rcheck::model::Proposition::{self, State};
@@ -9,10 +9,10 @@ use paramcheck_temporal::formula::{Modality, Unary};
 use paramcheck_temporal::system::Fairness;
 use paramcheck_text::limits::Budget;
 
-/// The most states of a system whose properties are looked at: it takes a search for each part.
+/// The maximum number of states of a system that is checked for vacuity. Each subformula needs a search.
 pub(super) const MAX_STATES: usize = 20_000;
 
-/// Why a property that holds says little, if it does.
+/// The reason why a proved property is vacuous, if it is.
 pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -> Option<&'static str> {
     let mut parts = Parts::default();
     parts.add(&spec.formula, false);
@@ -34,13 +34,13 @@ pub(super) fn vacuous(reducer: &mut Reducer<'_>, spec: &Spec, budget: &Budget) -
     all(unobserved.collect(), &mut never).then_some("holds vacuously: no step satisfies its observations")
 }
 
-/// What a property makes demands for.
+/// The antecedents of a property.
 #[derive(Default)]
 struct Parts {
-    /// The opposites of what stands left of an implication that is demanded always.
+    /// The negated left sides of the implications under `G`.
     left_sides: Vec<Formula>,
-    /// The observations behind which something is demanded that may hold or not. (`G [[o]] false` says that there
-    /// are none.)
+    /// The observations that guard a nonconstant formula. (`G [[o]] false` itself states that `o` never
+    /// occurs.)
     observations: Vec<Proposition>,
 }
 
@@ -62,7 +62,7 @@ impl Parts {
                     self.add(&Formula::Atom(State(part.clone())), is_always);
                 }
             }
-            // An implication was written, or what is the same.
+            // An implication, or the equivalent disjunction.
             Formula::Atom(State(Term::Any(parts))) if is_always => {
                 if let [negated @ Term::Not(_), _] = parts.as_slice() {
                     self.left_sides.push(Formula::Atom(State(negated.clone())));

@@ -1,4 +1,4 @@
-//! A trace that is changed in any way is no violation.
+//! Tests that a modified trace fails its recheck.
 
 use super::recheck;
 use paramcheck_explore::result::Limits;
@@ -41,7 +41,7 @@ fn example() -> (System, Net, [NamedError; 2], Trace) {
 }
 
 #[test]
-fn traces_are_taken_again() {
+fn traces_are_replayed() {
     let (system, net, [moved, none], trace) = example();
     assert_eq!(recheck(&system, &net, &moved, &trace), Ok(()));
     let rejection = |error, trace: &Trace| recheck(&system, &net, error, trace).unwrap_err().message;

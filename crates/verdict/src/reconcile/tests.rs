@@ -22,20 +22,20 @@ fn open() -> [Status; 3] {
     [Reason::MemoryLimit, Reason::EngineFailed, Reason::Unsupported].map(unknown)
 }
 
-fn with_candidate() -> [Status; 3] {
+fn with_potential_counterexample() -> [Status; 3] {
     [violated(), unknown(Reason::Inconclusive), unknown(Reason::StateLimit)]
 }
 
 #[test]
-fn a_proof_contradicts_every_candidate() {
-    for other in with_candidate() {
+fn a_proof_contradicts_every_potential_counterexample() {
+    for other in with_potential_counterexample() {
         assert!(contradict(&proved(0), &other) && contradict(&other, &proved(0)), "{other:?}");
     }
 }
 
 #[test]
 fn nothing_else_contradicts() {
-    let all = [open(), with_candidate()].concat();
+    let all = [open(), with_potential_counterexample()].concat();
     for one in &all {
         assert!(all.iter().all(|other| !contradict(one, other)), "{one:?}");
     }

@@ -9,7 +9,7 @@ use super::{Query, engine_budget};
 use crate::bounded_exploration::Explorer;
 use crate::{Decider, Status, Tuning};
 
-/// A ring with a token, which reaches its error with three nodes at the least.
+/// A token ring that needs at least three nodes to reach its error.
 const RING: &str = "component Node { states idle, busy, done; init idle; busy -out-> done; idle -in-> busy; }
      Ring()      <- new x, y . <out(y) in(x)> (Chain(x, y));
      Chain(x, y) <- <out(x) in(y)> (Node(x), Node[busy](y));
@@ -27,19 +27,19 @@ fn the_engine_has_four_fifths_of_the_time() {
     assert_eq!(given(10), Duration::from_secs(8));
     assert_eq!(given(1), Duration::from_millis(800));
     assert_eq!(given(0), Duration::ZERO);
-    // What is over stays over, and what has no end has none.
+    // An expired deadline stays expired, and an unlimited budget stays unlimited.
     let later = now + Duration::from_secs(5);
     let over = engine_budget(&Budget { deadline: Some(now), ..Budget::default() }, later);
     assert_eq!(over.deadline, Some(later));
     assert_eq!(engine_budget(&Budget::unlimited(), now).deadline, None);
-    // Whatever else ends the run ends the engine.
+    // Any other limit of the run also stops the engine.
     let budget = Budget { deadline: Some(later), ..Budget::default() };
     let part = engine_budget(&budget, now);
     budget.switch.stop(Stop::Memory);
     assert_eq!(part.check(), Err(Stop::Memory));
 }
 
-/// What becomes of a question whose engine was stopped for this reason, when the question has this budget.
+/// The verdict on `error` under `budget` after the engine was stopped by `stop`.
 fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let system = load(RING).system.expect("a model");
     let error = system.error_named(error).expect("an error");
@@ -55,12 +55,12 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
 
 #[test]
 fn the_time_that_is_kept_goes_to_small_instances() {
-    // The engine's time is up, that of the question is not: an error that is near is found.
+    // The engine has timed out but time remains, so a shallow error is found.
     let Status::Violated(found) = stopped("two", Stop::Time, Budget::unlimited()) else {
         panic!("not found")
     };
     assert_eq!(found.tree.size(), 3);
-    // One that is not there leaves the question open, with what was explored.
+    // An unreachable error stays unknown, and the explored sizes are reported.
     let Status::Unknown(open) = stopped("never", Stop::Time, Budget::unlimited()) else { panic!("decided") };
     assert_eq!((&open.why, open.explored.up_to_size), (&Stop::Time.into(), 5));
     assert_eq!(open.explored.instances, 4);

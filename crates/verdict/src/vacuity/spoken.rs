@@ -1,4 +1,4 @@
-//! The states that an error speaks of, and those whose mere presence is an error.
+//! The states that an error condition mentions, and the states that are errors by themselves.
 
 use std::collections::BTreeSet;
 
@@ -11,9 +11,9 @@ use paramcheck_model::system::System;
 
 type States = BTreeSet<(TypeId, StateId)>;
 
-/// The states that the formula names, those together that one sum, set or condition names: it is about
-/// something as long as one of them is entered. (`deadlock` names none.)
-pub(super) fn spoken_of(system: &System, formula: &ErrorFormula) -> BTreeSet<States> {
+/// The states that `formula` mentions, grouped by sum, set or condition. A group is not vacuous if any of its
+/// states is entered. `deadlock` mentions no state.
+pub(super) fn mentioned_in(system: &System, formula: &ErrorFormula) -> BTreeSet<States> {
     let mut states = BTreeSet::new();
     let mut waiting = vec![formula];
     while let Some(formula) = waiting.pop() {
@@ -35,12 +35,13 @@ pub(super) fn spoken_of(system: &System, formula: &ErrorFormula) -> BTreeSet<Sta
     states
 }
 
-/// States whose presence alone makes the formula true, as far as its form shows.
+/// The states whose presence alone makes `formula` true, judging by its syntax.
 pub(super) fn suffices(system: &System, formula: &ErrorFormula) -> States {
     suffices_for(system, formula, true)
 }
 
-/// States whose presence alone makes the formula true, or false. As deep as formulas are, which is bounded.
+/// The states whose presence alone gives `formula` the value `truth`. The recursion is bounded by the height
+/// of formulas.
 fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States {
     match formula {
         ErrorFormula::Deadlock => States::new(),
@@ -54,7 +55,7 @@ fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States 
             single.flat_map(|pattern| &pattern.conditions).flat_map(|(_, places)| places).copied().collect()
         }
         ErrorFormula::Pattern(_) => States::new(),
-        // Where a component stands matters too.
+        // The position of a component matters too.
         ErrorFormula::Structure(_) => States::new(),
         ErrorFormula::Components(formula) => named_once(formula),
         ErrorFormula::Not(inner) => suffices_for(system, inner, !truth),
@@ -70,7 +71,7 @@ fn suffices_for(system: &System, formula: &ErrorFormula, truth: bool) -> States 
     }
 }
 
-/// Whether a sum that is at least `weight` compares so.
+/// Whether every sum of at least `weight` satisfies the comparison.
 fn makes_true(count: &Count, weight: u64) -> bool {
     match count.comparison {
         Comparison::AtLeast => weight >= count.bound,
@@ -79,7 +80,7 @@ fn makes_true(count: &Count, weight: u64) -> bool {
     }
 }
 
-/// Whether a sum that is at least `weight` does not compare so.
+/// Whether every sum of at least `weight` fails the comparison.
 fn makes_false(count: &Count, weight: u64) -> bool {
     match count.comparison {
         Comparison::Less => weight >= count.bound,
@@ -88,8 +89,8 @@ fn makes_false(count: &Count, weight: u64) -> bool {
     }
 }
 
-/// The states of a formula over components that names states in one place only: as in `ex1 x: x in broken`,
-/// it asks for nothing else.
+/// The states of a formula over components that mentions only one set of states. Such a formula, like
+/// `ex1 x: x in broken`, is taken to be about their presence alone.
 fn named_once(formula: &ComponentFormula) -> States {
     let is_set = |term: &SetTerm| matches!(term, SetTerm::States(_));
     let names = formula.parts().iter().map(|part| match part {

@@ -4,7 +4,7 @@ use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use super::spoken::{spoken_of, suffices};
+use super::spoken::{mentioned_in, suffices};
 use super::{UpTo, Vacuous, vacuous};
 use crate::{Decider, Status, Tuning, decide};
 
@@ -30,7 +30,7 @@ fn found(system: &System, error: &str) -> Option<Vacuous> {
     }
 }
 
-/// The states of a list of names, as positions are hard to read.
+/// The names of the reported states, which are easier to read than indices.
 fn names(system: &System, vacuous: &Vacuous) -> Vec<(String, UpTo)> {
     vacuous.states.iter().map(|&((owner, state), up_to)| (system.state_name(owner, state), up_to)).collect()
 }
@@ -45,7 +45,7 @@ fn what_never_happens_is_proved_for_every_size() {
     assert!(vacuous.all_interactions);
     assert!(vacuous.states.iter().all(|(_, up_to)| *up_to == UpTo::EverySize));
 
-    // A deadlock speaks of no state, but that nothing happens is worth a remark too.
+    // `deadlock` mentions no state, but interactions that never fire still deserve a remark.
     let vacuous = found(&system, "deadlock").expect("nothing ever happens");
     assert_eq!((vacuous.states.len(), vacuous.interactions.len()), (0, 4));
 }
@@ -55,22 +55,22 @@ fn a_proof_about_what_happens_has_no_remark() {
     let system = users("free", "error exclusion = #crit >= 2; error gone = #lost >= 1;");
     assert_eq!(found(&system, "exclusion"), None);
     assert_eq!(found(&system, "deadlock"), None);
-    // That `lost` is never entered is the answer itself.
+    // The verdict itself states that `lost` is never entered.
     assert_eq!(found(&system, "gone"), None);
 }
 
 #[test]
-fn a_part_that_never_happens_is_told_from_one_that_does() {
+fn only_unreachable_parts_are_reported() {
     let system = users("free", "error both = #crit >= 2 & #lost >= 1; error sum = #crit + #lost >= 2;");
     let vacuous = found(&system, "both").expect("`lost` is never entered");
     assert_eq!(names(&system, &vacuous), [("User.lost".to_owned(), UpTo::EverySize)]);
     assert!(vacuous.interactions.is_empty() && !vacuous.all_interactions);
-    // A sum counts something as long as one of its states is entered.
+    // A sum is not vacuous if any of its states is entered.
     assert_eq!(found(&system, "sum"), None);
 }
 
-/// In a chain a signal goes on to the next component; how far it came is its state. Beside each component one
-/// changes its state all the time: there are many markings, and the work is done before the chains are long
+/// A signal travels along a chain, and each component's state records the distance. An independent toggle
+/// next to each component inflates the state space, so the work limit is reached before a chain is long
 /// enough for the last state.
 #[test]
 fn what_happens_in_large_instances_only_is_not_called_impossible() {
@@ -84,7 +84,7 @@ fn what_happens_in_large_instances_only_is_not_called_impossible() {
     assert!(found.interactions.iter().all(|&(_, up_to)| up_to == UpTo::Size(size)), "{found:?}");
 }
 
-/// Chains in which the last of `length` states is reached by the component of that number.
+/// Chains in which only component number `length` reaches the last of `length` states.
 fn signal(length: usize) -> String {
     let last = length - 1;
     let states: Vec<String> = (0..length).map(|at| format!("s{at}")).collect();
@@ -134,7 +134,11 @@ fn states_whose_presence_decides() {
             let name = |(owner, state)| system.types[owner].states[state].name.clone();
             states.into_iter().map(name).collect::<Vec<_>>().join(" ")
         };
-        assert_eq!(names(spoken_of(&system, formula).into_iter().flatten().collect()), spoken, "{formula:?}");
+        assert_eq!(
+            names(mentioned_in(&system, formula).into_iter().flatten().collect()),
+            spoken,
+            "{formula:?}"
+        );
         assert_eq!(names(suffices(&system, formula)), sufficient, "{formula:?}");
     }
 }
@@ -154,7 +158,7 @@ fn patterns_of_one_state_are_about_that_state() {
     assert_eq!(names(&system, &vacuous), [("N.c".to_owned(), UpTo::EverySize)]);
 }
 
-/// A run that must end looks at nothing more, and its proof stands.
+/// With an exhausted budget, the vacuity check is skipped and the proof remains valid.
 #[test]
 fn without_time_there_is_no_remark() {
     let system = users("taken", "error exclusion = #crit >= 2;");

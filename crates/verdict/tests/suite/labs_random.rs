@@ -1,4 +1,4 @@
-//! Random systems of agents: no answer is at odds with its recheck by the rules.
+//! Tests that every verdict on random LAbS systems passes its recheck against the reference semantics.
 
 use paramcheck_interface::Options;
 use paramcheck_labs::format::format;
@@ -90,7 +90,7 @@ fn temporal(chance: &mut random::Chance, atoms: &[&str], depth: usize) -> String
     format!("({left} {} {})", operators[chosen], temporal(chance, atoms, depth - 1))
 }
 
-/// A random system whose properties come in pairs that say the same, the second with `ltl`.
+/// A random system with pairs of equivalent properties, the second of each written in `ltl`.
 fn with_pairs(seed: u64) -> String {
     let text = random::system(seed);
     let (system, checks) = text.split_once("check {").expect("it has properties");
@@ -103,7 +103,7 @@ fn with_pairs(seed: u64) -> String {
         (format!("eventually {q}"), format!("F ({q})")),
         (format!("from ({p}) until (false), thereIs {r}"), format!("!({p}) W (({p}) & F ({r}))")),
         (format!("from ({p}) until ({q}), always {r}"), format!("G (({p}) -> ({r}) W ({q}))")),
-        // With `X` no state is left out.
+        // `X` disables the reductions that skip states.
         (format!("ltl {any}"), format!("{any} & X true")),
     ];
     let lines =

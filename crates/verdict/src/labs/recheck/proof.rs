@@ -1,9 +1,8 @@
-//! What the search claims to hold, held against the rules of the language.
+//! The recheck of proofs against the reference semantics of LAbS.
 //!
-//! In: a property that holds by the search. Out: whether the rules on process terms agree. They explore
-//! all states again, if those are few, and decide the property as it is defined; and there must be as many different
-//! stores as the search has. What implies a property without a search is checked to be inductive
-//! ([`implies`](paramcheck_labs::semantics::inductive::implies)).
+//! If the state space is small, the reference semantics explores it again and decides the property by its
+//! definition. Both must also find the same number of distinct stores. An invariant from value analysis is
+//! checked to be inductive ([`implies`](paramcheck_labs::semantics::inductive::implies)).
 
 use paramcheck_interface::Bug;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
@@ -18,32 +17,33 @@ use paramcheck_text::limits::Budget;
 
 use crate::Proof;
 
-/// The most states that are explored again.
+/// The maximum number of states that are explored again.
 pub const MAX_RECHECKED_STATES: usize = 5_000;
 
-/// The most work for that: initial states, states and transitions, and outcomes of a step. It takes some tenths of a
-/// second at the most, whatever the question.
+/// The work limit of a recheck, counting initial states, states, transitions and outcomes of steps. This
+/// amounts to a few tenths of a second at most.
 const MAX_WORK: u64 = 1 << 15;
 
-/// The most parts of formulas that are evaluated for that, with quantifiers written out.
+/// The maximum number of subformulas evaluated in a recheck, with quantifiers expanded.
 const MAX_PARTS: u64 = 1 << 23;
 
-/// The evaluation of so many parts of formulas, or a store of so many values, is as much work as a transition.
-const PARTS_OF_A_LOOK: u64 = 64;
+/// The number of subformulas, or of values in a store, that cost as much as one transition.
+const PARTS_PER_WORK_UNIT: u64 = 64;
 
 /// The rechecks of the properties of a system.
 pub(in crate::labs) struct Rechecks<'a> {
     system: &'a System,
     rules: Rules,
     budget: Budget,
-    /// The states explored so far, by where the exploration ends; nothing, where there are too many.
+    /// The cached state spaces, keyed by the formula at which exploration stops. `None` marks a space that is
+    /// too large.
     spaces: Vec<(Option<Expr>, Option<Known>)>,
 }
 
-/// All states by the rules.
+/// A state space of the reference semantics.
 struct Known {
     space: Space,
-    /// How many stores they have, and how many those of the search, once that was counted.
+    /// The numbers of distinct stores in this space and in the search, once counted.
     stores: Option<(usize, Option<usize>)>,
 }
 
@@ -52,15 +52,15 @@ impl<'a> Rechecks<'a> {
         Rechecks { system, rules, budget: budget.clone(), spaces: Vec::new() }
     }
 
-    /// Whether the rules agree that a property holds; `stores` counts those of the search, going on behind states in
-    /// which a formula is true or not. With too many states, the proof is not rechecked.
+    /// Rechecks the proof of `property`. `stores` counts the stores of the search, which stops at states that
+    /// satisfy the given formula, if any. The recheck is skipped if there are too many states.
     pub(in crate::labs) fn holds(
         &mut self,
         property: &Property,
         stores: impl FnOnce(Option<&Expr>) -> Option<usize>,
     ) -> Result<Proof, Bug> {
         let ends = match property.modality {
-            // What lies behind the formula does not matter, and may be very much.
+            // The states after the formula holds are irrelevant, and may be numerous.
             Modality::Eventually { .. } | Modality::Fairly => Some(&property.formula),
             Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. } | Modality::Ltl(_) => None,
         };
@@ -70,7 +70,7 @@ impl<'a> Rechecks<'a> {
         if parts.saturating_mul(space.states.len() as u64) > MAX_PARTS {
             return Ok(Proof::Explored);
         }
-        // The search does not go on where a temporal formula is settled, so a fault may lie behind.
+        // The search stops once a temporal formula is decided, so it may miss a later runtime error.
         let is_temporal = matches!(property.modality, Modality::Ltl(_));
         if let Some(FaultyStep { fault, .. }) = &space.fault {
             if is_temporal {
@@ -100,7 +100,7 @@ impl<'a> Rechecks<'a> {
         }
     }
 
-    /// All states by the rules, not going on behind those in which a formula is true.
+    /// The state space of the reference semantics, without expanding states that satisfy `ends`.
     fn space(&mut self, ends: Option<&Expr>) -> Option<&mut Known> {
         let known = self.spaces.iter().position(|(known, _)| known.as_ref() == ends);
         let at = known.unwrap_or_else(|| {
@@ -108,13 +108,13 @@ impl<'a> Rechecks<'a> {
                 ends.is_some_and(|ends| holds_in(self.system, ends, cells, &self.rules) == Ok(true))
             };
             let system = self.system;
-            // In each state the formula is evaluated, with each step a store made, and links are evaluated.
+            // Each state evaluates the formula; each step builds a store and evaluates links.
             let links = system.tuples.iter().map(|tuple| {
                 let link = &system.stigmergies[tuple.stigmergy].link;
                 system.size(link).saturating_mul(system.agents.len() as u64)
             });
             let parts = ends.map_or(0, |ends| system.size(ends)).saturating_add(links.max().unwrap_or(0));
-            let each = parts.saturating_add(Store::size(system) as u64) / PARTS_OF_A_LOOK;
+            let each = parts.saturating_add(Store::size(system) as u64) / PARTS_PER_WORK_UNIT;
             let budget = self.budget.with_work(MAX_WORK / (each + 1));
             let outcomes = usize::try_from(MAX_WORK).unwrap_or(usize::MAX);
             let mut stepper = Stepper::limited(self.system, self.rules, outcomes);
@@ -126,8 +126,7 @@ impl<'a> Rechecks<'a> {
     }
 }
 
-/// Whether these values of cells, wherever they come from, are all that there can be by the rules, and a formula is
-/// true of all of them.
+/// Whether the untrusted `values` of the cells are an inductive invariant that implies `formula`.
 pub(in crate::labs) fn is_implied(
     system: &System,
     rules: Rules,
@@ -153,7 +152,7 @@ mod tests {
         load(&text, &Parameters::new()).system.expect("the model is valid")
     }
 
-    /// What the rules say to the claim that a property holds, by a search that has so many stores.
+    /// Rechecks the claim that `formula` holds, made by a search that found `stores` stores.
     fn claimed(formula: &str, stores: Option<usize>) -> Result<Proof, Bug> {
         let system = system(formula);
         let mut rechecks = Rechecks::new(&system, Rules::default(), &Budget::unlimited());

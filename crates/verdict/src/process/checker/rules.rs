@@ -16,7 +16,8 @@ use crate::process::offered::Unseen;
 use crate::process::{Explored, Findings, unknown};
 use crate::{Proof, Status};
 
-/// The state limit of a recheck of `states` states. The rules may distinguish states that the triples do not.
+/// The state limit for rechecking `states` states. The reference semantics may distinguish states that the
+/// triples do not.
 pub(super) fn recheck_limit(states: usize) -> usize {
     states.saturating_mul(2).max(1_000)
 }
@@ -26,7 +27,8 @@ pub(super) fn recheck_limit(states: usize) -> usize {
 pub(super) enum States {
     /// All states of the unscheduled system.
     All,
-    /// The states that are reached in turn, each with its turn. These may be far fewer, or a few times more.
+    /// The states reachable under round-robin, each paired with its turn. There may be far fewer of these, or
+    /// several times more.
     InTurn,
 }
 
@@ -94,7 +96,8 @@ impl ProcessChecker<'_> {
         Ok(findings)
     }
 
-    /// Replays a counterexample that is given by its steps. If that fails, the rules must find another one.
+    /// Replays a counterexample that is given by its steps. If that fails, the reference semantics must find
+    /// another one.
     pub(super) fn violation(
         &self,
         goal: &Goal,
@@ -112,7 +115,7 @@ impl ProcessChecker<'_> {
         }
     }
 
-    /// Decides one check from the beginning.
+    /// Decides one property from scratch.
     pub(super) fn by_rules(&self, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         let max_states = self.options.state_limit();
         let found = self.process.interpret(budget, |interpreter| {

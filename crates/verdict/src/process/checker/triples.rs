@@ -93,7 +93,7 @@ impl ProcessChecker<'_> {
     }
 }
 
-/// The searched triples, and the rechecks that all checks share.
+/// The searched triples, and the rechecks that all properties share.
 struct Decider<'a> {
     checker: &'a ProcessChecker<'a>,
     search: &'a Search<'a>,
@@ -188,8 +188,8 @@ impl Decider<'_> {
         })
     }
 
-    /// A proof from triples, given the result of rechecking their states. If the triples cannot be shown to be those
-    /// of the process, the rules decide.
+    /// Completes a proof from triples, given the result of rechecking their states. If the triples cannot be
+    /// shown to be bisimilar to the process, the reference semantics decides.
     fn proof(&self, recheck: Result<(), Fault>, goal: &Goal, budget: &Budget) -> Result<Decided, Stop> {
         match recheck {
             Ok(()) => {}
@@ -211,7 +211,7 @@ impl Decider<'_> {
     }
 }
 
-/// The value of `cell`, which `compute` provides the first time that it is not stopped.
+/// The value of `cell`, initialized by the first call of `compute` that is not stopped.
 fn once<T: Copy>(cell: &OnceCell<T>, compute: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
     cell.get().copied().map_or_else(compute, Ok).map(|value| *cell.get_or_init(|| value))
 }

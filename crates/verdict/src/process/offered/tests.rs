@@ -5,7 +5,7 @@ use paramcheck_text::limits::Budget;
 use crate::process::tests::{Setup, decide};
 use crate::process::{MAX_LTS_STATES, ProcessChecker, ProcessChecks};
 
-/// Per check the actions that no state offers, found in each way.
+/// For each configuration and each property, the actions that no state offers.
 fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
     let system = paramcheck_process::load(text, Language::Ccs).system.unwrap();
     let process = ProcessChecks { name: "offered", system: &system, checks: &system.checks };
@@ -13,7 +13,7 @@ fn never_offered(text: &str) -> Vec<Vec<Vec<String>>> {
         never.iter().map(|labels: &Vec<_>| show::action(&system, labels)).collect::<Vec<String>>()
     };
     let mut found = Vec::new();
-    // With one state kept the engine explores.
+    // With a limit of one state, only the engine explores.
     for max_lts_states in [MAX_LTS_STATES, 1] {
         for schedule in [Schedule::Any, Schedule::RoundRobin] {
             let options = Setup { max_lts_states, schedule, ..Setup::default() };
@@ -51,7 +51,7 @@ fn actions_that_no_state_offers_are_found_in_every_way() {
 }
 
 #[test]
-fn where_not_all_states_are_known_nothing_is_said() {
+fn incomplete_searches_report_no_actions() {
     let text = "A = a.A; B = b.c.d.0; system A | B; check never = always !did d;";
     let options = Setup { max_states: 2, ..Setup::default() };
     assert_eq!(decide(None, text, &options).never_offered, [Vec::<super::ActionLabels>::new()]);

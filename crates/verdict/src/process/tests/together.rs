@@ -1,18 +1,18 @@
-//! Several processes under round-robin, and at their limits.
+//! Tests of clusters under round-robin and at their resource limits.
 
 use paramcheck_explore::cluster::{Checkpoints, Parcel, Shape, Stamp};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use super::*;
 
-/// Four states, and eight with whose turn it is.
+/// Four states, or eight if the turn is included.
 const TWO_TURNS_EACH: &str = "P = a.P + b.Q; Q = c.Q + d.P; system P | P; check deadlock;";
 
 fn in_turn(max_states: usize) -> Setup {
     Setup { schedule: Schedule::RoundRobin, max_states, max_lts_states: 1, ..Setup::default() }
 }
 
-/// How many states the only check is proved from, or why it is not.
+/// The number of states in the proof of the only property, or the reason why it is unknown.
 fn proved(cluster: Option<&dyn Cluster>, text: &str, options: &Setup) -> Result<usize, Unknown> {
     let found = decide(cluster, text, options);
     match found.checks[0].status.clone().unwrap() {
@@ -48,7 +48,7 @@ fn a_dropped_turn_is_found() {
     let can = |name| {
         Condition::Can(vec![structure.labels.enumerate().find(|(_, label)| *label == name).unwrap().0])
     };
-    // In any order both can be.
+    // Without a schedule, both actions could be enabled together.
     assert_eq!((all.len(), check(&all, &[&Condition::And(vec![can("a"), can("c")])])), (8, Ok(())));
     assert_eq!(check(&all, &[&can("c")]), Err(Fault::Bad));
     for dropped in 0..all.len() {
@@ -93,7 +93,7 @@ fn too_little_memory_in_one_process_ends_all() {
     }
 }
 
-/// The time of process 1 is over after so many rounds.
+/// A cluster in which process 1 times out after the given number of rounds.
 #[derive(Debug)]
 struct Ending<'a>(&'a dyn Cluster, AtomicUsize);
 

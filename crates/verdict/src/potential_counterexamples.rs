@@ -1,9 +1,8 @@
-//! Further candidates: where else to look when a candidate is not reached.
+//! The search for further potential counterexamples, when the first is not reached.
 //!
-//! A candidate's *kind* is the set of states that occur in it. Candidates of another kind are markings in the
-//! error that differ in the occurrence of one state: the engine is queried for one state after the other,
-//! with one count more. Such a marking is allowed by the invariants as well, and may be reached where the
-//! first is not.
+//! The *kind* of a potential counterexample is the set of local states that occur in it. To find other kinds,
+//! the engine is queried once per local state, with an extra constraint that flips whether the state occurs.
+//! The resulting marking also satisfies the invariants, and may be reachable even if the first is not.
 
 use std::collections::BTreeSet;
 
@@ -15,27 +14,27 @@ use paramcheck_model::system::System;
 
 use super::bounded_exploration::Explorer;
 use super::rewriting::Query;
-use super::{Candidate, Reach, Unresolved};
+use super::{PotentialCounterexample, Reach, Unresolved};
 
-/// How many candidates are searched for beside the first.
-const MAX_CANDIDATES: usize = 4;
-/// How many queries they may take.
+/// The maximum number of potential counterexamples in addition to the first.
+const MAX_FURTHER: usize = 4;
+/// The maximum number of queries.
 const MAX_QUERIES: usize = 12;
-/// How many joins of the engine each of these may take.
+/// The maximum number of joins per query.
 const EFFORT: u64 = 100_000;
 
-/// Which states occur in a marking.
+/// The local states that occur in a marking.
 type Kind = BTreeSet<(TypeId, StateId)>;
 
 impl Query<'_, '_> {
     /// Potential counterexamples of other kinds than `first`, under the invariants that `unknown` has tried. Each is
     /// explored. The search ends when one is reachable, or with the budget.
-    pub(super) fn further_candidates(
+    pub(super) fn further_potential_counterexamples(
         &self,
-        first: &Candidate,
+        first: &PotentialCounterexample,
         unknown: &Unresolved,
         explorer: &mut Explorer<'_>,
-    ) -> Vec<Candidate> {
+    ) -> Vec<PotentialCounterexample> {
         let Query { system, error, options, .. } = *self;
         let (budget, max_states) = (&options.budget, options.sweep_states());
         let Ok(engine) = Direct::within(system, budget) else { return Vec::new() };
@@ -45,16 +44,16 @@ impl Query<'_, '_> {
         let mut seen = BTreeSet::from([kind(first)]);
         let mut found = Vec::new();
         for place in differences(system, first).take(MAX_QUERIES) {
-            if found.len() == MAX_CANDIDATES || explorer.reached.is_some() || budget.check().is_err() {
+            if found.len() == MAX_FURTHER || explorer.reached.is_some() || budget.check().is_err() {
                 break;
             }
             let other =
                 NamedError { name: error.name.clone(), formula: with(&error.formula, place, &kind(first)) };
             let outcome = engine.decide(&other, &invariants, explorer, budget);
-            let Outcome::Candidate { tree, marking, .. } = outcome else { continue };
+            let Outcome::PotentialCounterexample { tree, marking, .. } = outcome else { continue };
             let Ok(Some(mut candidate)) = explorer.candidate(tree, &marking) else { continue };
             if seen.insert(kind(&candidate)) {
-                // Where the run must end, nothing is known of this one, and the loop ends.
+                // If the budget runs out, reachability stays undecided and the loop ends.
                 candidate.reach = explorer
                     .reach(&candidate.tree, &candidate.marking, max_states)
                     .unwrap_or(Reach::Undecided);
@@ -65,13 +64,16 @@ impl Query<'_, '_> {
     }
 }
 
-fn kind(candidate: &Candidate) -> Kind {
+fn kind(candidate: &PotentialCounterexample) -> Kind {
     let components = candidate.net.components().iter();
     components.zip(&candidate.marking).map(|(component, &state)| (component.component_type, state)).collect()
 }
 
-/// The states in which another candidate may differ: first those that occur in it, then the others.
-fn differences<'a>(system: &'a System, first: &Candidate) -> impl Iterator<Item = (TypeId, StateId)> + 'a {
+/// The local states to flip: those that occur in `first`, then the others.
+fn differences<'a>(
+    system: &'a System,
+    first: &PotentialCounterexample,
+) -> impl Iterator<Item = (TypeId, StateId)> + 'a {
     let occurring = kind(first);
     let all = system.types.enumerate().flat_map(|(id, component)| {
         component.states.indices().map(move |state| (id, state)).collect::<Vec<_>>()
@@ -80,7 +82,7 @@ fn differences<'a>(system: &'a System, first: &Candidate) -> impl Iterator<Item 
     there.into_iter().chain(missing)
 }
 
-/// The error, and the state occurs where it does not in `kind`, or the other way round.
+/// Conjoins `formula` with the constraint that the state occurs if and only if it is absent from `kind`.
 fn with(formula: &ErrorFormula, (component, state): (TypeId, StateId), kind: &Kind) -> ErrorFormula {
     let is_there = kind.contains(&(component, state));
     let (comparison, bound) = if is_there { (Comparison::Equal, 0) } else { (Comparison::AtLeast, 1) };
