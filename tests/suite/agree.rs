@@ -36,7 +36,9 @@ fn engine_agrees_with_its_naive_reference() {
                 Direct::new(&system).decide(error, &invariants, &mut NoExplorer, &Budget::unlimited());
             let direct = match direct {
                 Outcome::Proved { .. } => naive::NaiveResult::Proved,
-                Outcome::Candidate { tree, .. } => naive::NaiveResult::Fails { size: tree.size() },
+                Outcome::PotentialCounterexample { tree, .. } => {
+                    naive::NaiveResult::Fails { size: tree.size() }
+                }
                 other => panic!("seed {seed}: {other:?}\n{text}"),
             };
             assert_eq!(direct, naive, "seed {seed}, {} with {kinds:?}\n{text}", error.name);

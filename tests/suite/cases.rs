@@ -86,7 +86,9 @@ fn a_small_disjunction_is_not_split() {
 #[test]
 fn the_smallest_potential_counterexample_of_all_cases_is_reported() {
     let (system, error) = with_error(DEPOTS, "#away0 >= 4 | overloaded | #away1 >= 2 | #away2 >= 3");
-    let Outcome::Candidate { tree, .. } = decide(&system, &error, JOINS) else { panic!("it is reachable") };
+    let Outcome::PotentialCounterexample { tree, .. } = decide(&system, &error, JOINS) else {
+        panic!("it is reachable")
+    };
     assert_eq!(tree.size(), 9);
 }
 
@@ -240,7 +242,10 @@ fn random_errors_are_proved_if_and_only_if_exploration_agrees() {
         let net = unfold(&system, &trees(&system, 3).next().unwrap());
         let check = ErrorCheck::new(&system, &net, &error.formula);
         if reaches(&net, 100, |marking| check.holds(&net, marking) == Some(true)) {
-            assert!(matches!(decide(&system, &error, u64::MAX), Outcome::Candidate { .. }), "{text}");
+            assert!(
+                matches!(decide(&system, &error, u64::MAX), Outcome::PotentialCounterexample { .. }),
+                "{text}"
+            );
             reached += 1;
         } else {
             by_cases += usize::from(!prove(&system, &error, u64::MAX).cases.is_empty());

@@ -165,7 +165,7 @@ fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, St
     let budget = Budget::for_duration(allowance.time);
     match Direct::new(case.system).decide(&case.error, &invariants, &mut NoExplorer, &budget) {
         Outcome::Proved { .. } => Ok(None),
-        Outcome::Candidate { tree, .. } => Ok(Some(tree.size())),
+        Outcome::PotentialCounterexample { tree, .. } => Ok(Some(tree.size())),
         Outcome::Stopped { reason, .. } => Err(format!("{reason:?}")),
         other => panic!("{}: {other:?}", case.about()),
     }
@@ -379,8 +379,8 @@ fn compare_dead(
             // Nothing was dropped: nothing new.
             Outcome::Proved { dropped: 0, .. } => continue,
             // What is dropped in the end does not depend on the error: once is enough.
-            Outcome::Candidate { .. } if is_candidate_compared => continue,
-            Outcome::Candidate { .. } => is_candidate_compared = true,
+            Outcome::PotentialCounterexample { .. } if is_candidate_compared => continue,
+            Outcome::PotentialCounterexample { .. } => is_candidate_compared = true,
             _ => {}
         }
         let mona =
@@ -392,8 +392,8 @@ fn compare_dead(
                 tally.dropped += 1;
             }
             (
-                Outcome::Candidate { tree, dropped, .. },
-                Outcome::Candidate { tree: other, dropped: other_dropped, .. },
+                Outcome::PotentialCounterexample { tree, dropped, .. },
+                Outcome::PotentialCounterexample { tree: other, dropped: other_dropped, .. },
             ) => {
                 assert_eq!(dropped, other_dropped, "{about}");
                 assert!(tree.size() <= other.size(), "{about}: {tree:?} is not smallest: {other:?}");

@@ -86,7 +86,7 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
                         }
                     }
                 }
-                Outcome::Candidate { tree, marking, .. } => {
+                Outcome::PotentialCounterexample { tree, marking, .. } => {
                     let net = unfold(&system, &tree);
                     let marking = from_tree(&net, &marking).expect("a marking");
                     let Some(invariants) = invariants(&net, kind) else { continue };

@@ -48,7 +48,10 @@ fn random_systems_have_the_same_results_and_as_small_candidates() {
                     assert!(is_accepted(&system, &evidence), "{place}");
                     merged += usize::from(merges(&evidence));
                 }
-                (Outcome::Candidate { tree, .. }, Outcome::Candidate { tree: other, .. }) => {
+                (
+                    Outcome::PotentialCounterexample { tree, .. },
+                    Outcome::PotentialCounterexample { tree: other, .. },
+                ) => {
                     assert_eq!(tree.size(), other.size(), "{place}");
                     candidates += 1;
                 }

@@ -1,24 +1,25 @@
-//! The direct engine: tree automata over rewriting trees, computed from the leaves up.
+//! The direct engine: tree automata over rewriting trees, computed bottom-up.
 //!
-//! It reads downwards as counterexample-guided inductive synthesis (CEGIS): [`Learner::settle`] computes a
-//! fixpoint, [`Learner::learn`] refutes the markings at which it fails, and what refutes them is learned for
-//! the next fixpoint.
+//! The engine performs counterexample-guided inductive synthesis (CEGIS). [`Learner::settle`] computes a
+//! fixpoint, [`Learner::learn`] refutes the markings at which the fixpoint fails, and the refuting invariants
+//! are used in the next fixpoint.
 //!
-//! The question "is there an instance and a marking of it that is in every invariant and in the error
-//! set" is answered by [`fixpoint`] over a binary [`grammar`], with the [`sets`] learned so far. A
-//! failing configuration gives an instance and a marking ([`derivation`]); [`refute`] looks for a set
-//! that excludes that marking in that instance. If there is one, what it shows at every node is
-//! learned, and the fixpoint starts again; if not, the marking is a genuine candidate: in every
-//! invariant there is. Every round learns something, and there are finitely many things to learn, so
-//! the loop ends; it ends early because what one instance teaches holds in all.
+//! A query asks whether some instance has an error marking that satisfies every invariant. [`fixpoint`]
+//! decides this over a binary [`grammar`], using the [`sets`] of places learned so far. A failing
+//! configuration yields an instance and a marking ([`derivation`]), and [`refute`] searches that instance for
+//! an invariant that excludes the marking. If there is one, the engine learns its automaton state at every
+//! node and restarts the fixpoint. Otherwise the marking is a potential counterexample. The loop terminates
+//! because every round learns one of finitely many states. It usually terminates early, because states
+//! learned from one instance apply to all instances.
 //!
-//! Which question comes next is not decided here but by the [strategy](crate::strategy). What has been
-//! learned for one question serves all later ones. An error with many disjuncts is split into [`cases`].
+//! The [strategy](crate::strategy) determines the order of the queries. Later queries reuse the invariants
+//! learned by earlier ones. An error condition with many disjuncts is split into [`cases`].
 //!
-//! For the paper's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`], [`derivation`],
-//! [`refute`] and [`certify`]. Collectives, exclusive views and structural formulas follow markings through the one
-//! trait of [`extension`]; [`extensions`] lists them. What collectives do to sets is in `sets/collective.rs` and
-//! `refute/collective.rs`.
+//! For the paper's method alone, read [`grammar`], [`error`], [`frame`], [`sets`], [`fixpoint`],
+//! [`derivation`], [`refute`] and [`certify`]. Quantified interactions, exclusive views and structural
+//! formulas are added through the trait in [`extension`] and combined in [`extensions`]. The effect of
+//! quantified interactions on invariants is in `sets/quantified_interaction.rs` and
+//! `refute/quantified_interaction.rs`.
 
 mod by_pairs;
 mod cases;
@@ -85,16 +86,16 @@ use summaries::Summaries;
 pub use engine::Direct;
 pub use stronger::{Excluded, excluded};
 
-/// The threshold for [`Learner::restart`]: the joins of an attempt that ended without a result.
+/// The number of joins after which an inconclusive attempt triggers [`Learner::restart`].
 const RESTART_EFFORT: u64 = 100_000;
 
-/// What the engine found, with the certificate of a proof.
+/// The engine's result. A proof carries its certificate.
 pub type Outcome = outcome::Outcome<Box<Certificate>>;
 
 impl Direct<'_> {
-    /// Decides whether some instance has a marking in the error set and in all invariants that may be used.
-    /// They are tried in the order of [`InvariantChoice::attempts`] until some prove, or `scout` finds an
-    /// instance that reaches the error.
+    /// Decides whether some instance has an error marking that satisfies all permitted invariants. Invariants
+    /// are tried in the order of [`InvariantChoice::attempts`] until a proof is found or
+    /// `bounded_exploration` reaches the error.
     pub fn decide(
         &self,
         error: &NamedError,
@@ -129,7 +130,7 @@ impl Direct<'_> {
         }
     }
 
-    /// A proof that no instance reaches `error`, by sets of these kinds alone, if it is found with at most `effort`
+    /// Proves that no instance reaches `error`, using only invariants of these kinds and at most `effort`
     /// joins.
     pub fn prove_by(
         &self,
@@ -143,9 +144,8 @@ impl Direct<'_> {
         Some(session.certificate(error, proof))
     }
 
-    /// Proves that none of these firings ever happens, with these kinds of invariants: the certificate drops
-    /// them, and what it proves besides is that nothing is an error that never holds, given with it. `None`
-    /// where that is not proved.
+    /// Proves that none of `firings` can occur, using these kinds of invariants. Returns an unsatisfiable
+    /// error condition and a certificate for it that drops the firings, or `None` if the proof fails.
     pub fn never_fire(
         &self,
         firings: Vec<InteractionFiring>,
@@ -167,7 +167,7 @@ impl Direct<'_> {
     }
 }
 
-/// The questions about one error.
+/// The state shared by all queries about one error condition.
 struct Session<'e, 'a> {
     learner: Learner<'e, 'a>,
     /// The cases that are not proved yet. An error that is not split is one case, which stays here.
@@ -177,7 +177,7 @@ struct Session<'e, 'a> {
     dropped: Vec<(InteractionFiring, Proof)>,
     /// The exclusive views that were found so far.
     tables: FxHashMap<Precision, Rc<[View]>>,
-    /// Those that proofs about dropped interactions rest on.
+    /// The views that support the proofs for dropped interactions.
     supports: Vec<certify::Support>,
 }
 
@@ -211,7 +211,8 @@ impl<'e, 'a> Session<'e, 'a> {
         })
     }
 
-    /// The certificate, once [`Prover::ask`] or one of its variants has returned `proof` for the error.
+    /// Builds the certificate from the `proof` that [`Prover::ask`] or one of its variants returned for the
+    /// error.
     fn certificate(mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
         let pairs = self.open.pop().and_then(|whole| whole.pairs);
         let mut certificate =
@@ -262,7 +263,7 @@ impl Prover for Session<'_, '_> {
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Proof) {
         self.learner.known.dead.insert(&firing);
         if self.learner.engine.system.rules[firing.rule].interactions[firing.interaction].is_quantified() {
-            // Summaries are about other choices from now on.
+            // Dropping a choice invalidates the summaries computed so far.
             self.learner.learned.clear();
             for case in &mut self.open {
                 case.learned.clear();
@@ -275,7 +276,7 @@ impl Prover for Session<'_, '_> {
         }
     }
 
-    fn ask_with_pairs(
+    fn check_with_pairs(
         &mut self,
         precision: Precision,
         kinds: &[InvariantKind],
@@ -285,7 +286,7 @@ impl Prover for Session<'_, '_> {
         self.by_pairs(precision, kinds, effort, known)
     }
 
-    fn ask_in_rounds(
+    fn check_in_rounds(
         &mut self,
         suspects: Vec<InteractionFiring>,
         kinds: &[InvariantKind],
@@ -295,52 +296,52 @@ impl Prover for Session<'_, '_> {
     }
 }
 
-/// A question with what doesn't depend on the sets learned.
+/// A query, with the data that does not depend on the learned sets.
 struct Query<'a> {
     frame: Frame<'a, Extensions<'a>>,
     without_sets: WithoutSets,
 }
 
-/// What is known of a question without any set: it begins there for every set of kinds.
+/// The result of a query without any invariant, which is the starting point for every set of kinds.
 enum WithoutSets {
-    /// This many joins were not enough.
+    /// No result within this number of joins.
     Beyond(u64),
     /// The failing markings, ordered by size.
     Failing(Vec<Derivation>),
 }
 
-/// One learned state, independent of the run it was learned in.
+/// A learned automaton state, independent of the fixpoint in which it was learned.
 type Learned = (SymbolId, SetState);
 
-/// Everything learned so far, and what later questions may leave out.
+/// The invariants learned so far, and the lemmas that later queries may assume.
 struct Learner<'e, 'a> {
     engine: &'e Direct<'a>,
     budget: &'e Budget,
     interned: Interned<'e>,
     learned: Vec<Learned>,
     known: Lemmas,
-    /// The joins of all questions so far.
+    /// The total number of joins in all queries so far.
     spent: u64,
-    /// Whether uniform sets are learned where there are any: see [`Learner::restart`].
+    /// Whether to learn uniform sets when possible; see [`Learner::restart`].
     prefers_uniform: bool,
 }
 
 impl<'e> Learner<'e, '_> {
-    /// A question with what is known by now: about a firing, or about the error.
+    /// Creates a query about a firing or about the error, under the current lemmas.
     fn query<'q>(&self, firing: Option<&'q InteractionFiring>, error: ErrorAutomaton) -> Query<'q>
     where
         'e: 'q,
     {
         let views = Recognizer::new(Rc::clone(&self.known.exclusive));
         let structure = Structure::new(self.engine, error.structures(), self.budget);
-        // Planning collectives may exhaust the budget, so `settle` does it.
+        // Planning quantified interactions may exhaust the budget, so it is left to `settle`.
         let extensions = Extensions { views, readiness: None, structure };
         let frame = Frame::new(self.engine, self.known.clone(), firing, error, extensions);
         Query { frame, without_sets: WithoutSets::Beyond(0) }
     }
 
-    /// Learns until the question is settled for these kinds, or `effort` joins were tried. What has been
-    /// learned stays.
+    /// Learns invariants of these kinds until the query is decided or `effort` joins are spent. The learned
+    /// invariants are kept.
     fn settle<'q>(
         &mut self,
         query: &mut Query<'q>,
@@ -350,7 +351,7 @@ impl<'e> Learner<'e, '_> {
     where
         'e: 'q,
     {
-        // A question may be too small for a look at the budget on the way, and there may be many.
+        // Many small queries could otherwise run without ever checking the budget.
         self.budget.check()?;
         let Frame { extension, error, suspect, known, .. } = &mut query.frame;
         if extension.readiness.is_none() {
@@ -384,9 +385,9 @@ impl<'e> Learner<'e, '_> {
                     &checked
                 }
             };
-            let candidate = self.learn(&mut sets, kinds, failing)?;
-            if let Some(Derivation { tree, marking, .. }) = candidate {
-                break CheckResult::Candidate(tree, marking);
+            let potential_counterexample = self.learn(&mut sets, kinds, failing)?;
+            if let Some(Derivation { tree, marking, .. }) = potential_counterexample {
+                break CheckResult::PotentialCounterexample(tree, marking);
             }
         };
         self.interned = sets.into_interned();
@@ -407,8 +408,9 @@ impl<'e> Learner<'e, '_> {
         }
     }
 
-    /// Learns from failing markings, ordered by size, or returns the first of the smallest that no set
-    /// refutes. (A larger one that no set refutes shows nothing yet: a smaller one may have been overlooked.)
+    /// Learns from failing markings, which are ordered by size. Returns the first marking of minimal size
+    /// that no set refutes, if any. A larger unrefuted marking is not returned, because a smaller one may
+    /// have been missed.
     fn learn(
         &mut self,
         sets: &mut Sets<'_>,
@@ -421,7 +423,7 @@ impl<'e> Learner<'e, '_> {
         let mut last = None;
         for derivation in failing {
             self.budget.check()?;
-            // What was learned from another marking may refute this one too.
+            // A set learned from another marking may refute this one too.
             if derivation.is_refuted(system, sets, self.budget)? {
                 last = Some(derivation);
                 continue;
@@ -429,7 +431,7 @@ impl<'e> Learner<'e, '_> {
             let instance = match self.engine.memory.instance(system, &derivation.tree, self.budget) {
                 Ok(instance) => instance,
                 Err(NotUnfolded::Stopped(stop)) => return Err(stop),
-                // None is too large for no bound.
+                // Cannot happen, because the instance size is not limited here.
                 Err(NotUnfolded::TooLarge) => return Ok(Some(derivation.clone())),
             };
             let net = &instance.net;
@@ -468,13 +470,14 @@ impl<'e> Learner<'e, '_> {
             }
             last = Some(derivation);
         }
-        // As long as something fails there is something to learn. Were that ever wrong, an open question is a
-        // better end than an endless loop.
+        // Every failure should yield a new state. If it does not, an unknown result is better than an
+        // infinite loop.
         debug_assert!(self.learned.len() > before);
         Ok(if self.learned.len() > before { None } else { last.cloned() })
     }
 
-    /// One fixpoint with what has been learned: a proof, or markings that nothing learned refutes.
+    /// Computes one fixpoint with the learned sets. Returns a proof, or markings that these sets do not
+    /// refute.
     fn check(
         &self,
         frame: &mut Frame<'_, Extensions<'_>>,
@@ -494,8 +497,8 @@ impl<'e> Learner<'e, '_> {
         Ok(Err(failing.into_iter().map(derivation).collect::<Result<_, _>>()?))
     }
 
-    /// Tries to do without kinds of invariants, the most expensive first, so that a proof names what it
-    /// needs. If the run is stopped meanwhile, the proof at hand is as good.
+    /// Removes unnecessary kinds of invariants from a proof, the most expensive first. If the budget runs
+    /// out, returns the best proof so far.
     fn minimize_kinds(&mut self, query: &mut Query<'_>, kinds: &[InvariantKind], proof: Proof) -> Proof {
         let mut best = proof;
         let mut used: Vec<InvariantKind> = kinds.to_vec();
@@ -525,7 +528,7 @@ impl<'e> Learner<'e, '_> {
         best
     }
 
-    /// What has been learned of these kinds.
+    /// Returns the learned sets of these kinds.
     fn sets(&mut self, kinds: &[InvariantKind]) -> Result<Sets<'e>, Stop> {
         let Direct { system, grammar, .. } = self.engine;
         if self.interned.summaries.is_none() {
@@ -544,7 +547,8 @@ impl<'e> Learner<'e, '_> {
     }
 }
 
-/// There is no proof; an error may be found all the same.
+/// Reports an unsupported error condition. Bounded exploration still runs, because it may find a
+/// counterexample.
 fn unsupported(why: String, bounded_exploration: &mut dyn BoundedExplorer) -> Outcome {
     let _found = bounded_exploration.finds(QUICK_STATES) || bounded_exploration.finds(THOROUGH_STATES);
     Outcome::Unsupported(why)

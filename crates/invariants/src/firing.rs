@@ -1,8 +1,9 @@
-//! Interactions in one combination of transitions, and those of them that are suspected of never firing.
+//! Firings, which are interactions with one combination of transitions, and *suspects*: firings that may be
+//! dead.
 //!
-//! An interaction that provably never fires constrains no invariant, so both engines try to prove that of
-//! every one that was not seen to fire. Both take the suspects from here: which interactions are dropped
-//! decides what is proved.
+//! An interaction that provably never fires constrains no invariant, so both engines try to prove this for
+//! every firing that was not observed. Both take their suspects from this module, because the dropped
+//! interactions determine what can be proved.
 
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
@@ -14,21 +15,22 @@ use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 
-/// An interaction of a rule in one combination.
+/// An interaction of a rule with one combination of transitions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct InteractionFiring {
     /// The rule.
     pub rule: RuleId,
-    /// Which of the rule's interactions.
+    /// The index of the interaction in its rule.
     pub interaction: InteractionId,
-    /// What its named and its picked participants do; empty where there is a `choice`.
+    /// The transitions of the named and the picked participants; empty if there is a `choice`.
     pub combination: Combination,
-    /// In place of a combination: whatever the others do, somebody whom an `all` covers does this.
+    /// An alternative to `combination`: some component covered by an `all` takes this transition, and the
+    /// others are unconstrained.
     pub choice: Option<Choice>,
 }
 
 impl InteractionFiring {
-    /// Whether it stands for a choice of `collective`, given as by [`QuantifiedInteraction::choices`].
+    /// Whether this firing includes the choice `moves`, as returned by [`QuantifiedInteraction::choices`].
     pub fn has(&self, net: &Net, quantified_interaction: &QuantifiedInteraction, moves: &[Move]) -> bool {
         let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
         let picked =
@@ -46,7 +48,7 @@ impl InteractionFiring {
     }
 }
 
-/// One transition on the menu of an `all`.
+/// One transition that a participant of an `all` may take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Choice {
     /// The position of the `all` in `Interaction::quantified`.
@@ -57,11 +59,12 @@ pub struct Choice {
     pub transition: TransitionId,
 }
 
-/// Interactions known to fire in some instance. Any subset of those that do is right, the empty one too.
+/// Interactions known to fire in some instance. Any subset of those that fire is valid, including the empty
+/// set.
 pub type Alive = FxHashSet<InteractionFiring>;
 
-/// Every interaction of every reachable rule, in every combination that the types of its variables allow,
-/// and then with every choice; without those known to fire.
+/// Returns the firings that are not known to occur: every interaction of every reachable rule, first with
+/// every combination that its variables' types allow, and then with every choice.
 pub fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
     let reachable = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
     let interactions: Vec<_> =
@@ -72,7 +75,7 @@ pub fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
     all.filter(|firing| !alive.contains(firing)).collect()
 }
 
-/// An interaction of a rule in every combination that the types of its variables allow.
+/// Returns the firings of an interaction for every combination that its variables' types allow.
 pub fn firings(system: &System, rule: RuleId, interaction: InteractionId) -> Vec<InteractionFiring> {
     let definition = &system.rules[rule];
     let combinations = combinations(system, definition, &definition.interactions[interaction]).into_iter();
@@ -81,7 +84,7 @@ pub fn firings(system: &System, rule: RuleId, interaction: InteractionId) -> Vec
         .collect()
 }
 
-/// An interaction of a rule with every transition of each of its `all`.
+/// Returns the firings of an interaction for every transition of each of its `all` terms.
 fn choices(system: &System, rule: RuleId, interaction: InteractionId) -> Vec<InteractionFiring> {
     let all = system.rules[rule].interactions[interaction].quantified.iter().enumerate();
     let all = all.filter(|(_, one)| one.quantifier == Quantifier::All).flat_map(|(quantified, one)| {

@@ -17,12 +17,12 @@ impl<T> Default for Numbered<T> {
 }
 
 impl<T: Eq + Hash> Numbered<T> {
-    /// Only `first`, which has the number 0.
+    /// Creates an interner in which `first` has the number 0.
     pub(crate) fn starting_with(first: T) -> Self {
         Numbered(IndexSet::from_iter([first]))
     }
 
-    /// The number of `value`: the next one, if it is new.
+    /// Returns the number of `value`, interning it if it is new.
     pub(crate) fn number(&mut self, value: T) -> u32 {
         self.0.insert_full(value).0 as u32
     }
@@ -38,10 +38,10 @@ impl<T: Eq + Hash> Numbered<T> {
     }
 }
 
-/// Numbered rows of one length, stored in one vector.
+/// Interned rows of equal length, stored in one vector.
 ///
-/// A run meets millions of small rows (places of slots, bit sets, error states). As boxes in a [`Numbered`] they
-/// would be allocated and freed one by one.
+/// A fixpoint creates millions of small rows (places of slots, bit sets, error states). A [`Numbered`] would
+/// allocate and free each of them separately.
 #[derive(Clone, Debug)]
 pub(crate) struct Rows<T> {
     width: usize,
@@ -50,12 +50,12 @@ pub(crate) struct Rows<T> {
 }
 
 impl<T: Copy + Eq + Hash> Rows<T> {
-    /// No rows yet; all will have `width` items.
+    /// Creates an empty interner for rows of `width` items.
     pub(crate) fn new(width: usize) -> Self {
         Rows { width, items: vec![], numbers: HashTable::new() }
     }
 
-    /// The number of `row`: the next one, if it is new.
+    /// Returns the number of `row`, interning it if it is new.
     pub(crate) fn number(&mut self, row: &[T]) -> u32 {
         assert_eq!(row.len(), self.width);
         let (next, hash) = (self.numbers.len() as u32, |row: &[T]| FxBuildHasher.hash_one(row));

@@ -1,15 +1,16 @@
-//! The kinds of structural invariants, each a table row of when a set of places is one.
+//! The kinds of structural invariants, and the conditions under which a set of places is an invariant of each
+//! kind.
 //!
-//! A set of places θ of a marked net is an invariant of a kind if a condition on the number of its
-//! places that are initially marked holds, and one on the numbers `pre` = |θ ∩ •t|,
-//! `post` = |θ ∩ t•| for every transition t. Then the number of marked places of θ stays in a known
-//! relation forever, in every 1-safe net; a marking that breaks the relation is *refuted* by θ: it is
-//! not reachable. Trap and mutex are Def. 2 of the paper; mutex in the weaker form that lets a
-//! transition take more of θ than θ ever holds.
+//! A set of places θ of a marked net is an invariant of a kind if it satisfies two conditions: one on the
+//! number of its initially marked places, and one on `pre` = |θ ∩ •t| and `post` = |θ ∩ t•| for every
+//! transition t. In a 1-safe net, the number of marked places of θ then satisfies a fixed constraint forever.
+//! A marking that violates this constraint is *refuted* by θ: it is unreachable. Traps and mutexes are Def. 2
+//! of the paper. The mutex condition here is weaker: it allows a transition to consume more tokens from θ
+//! than θ ever holds.
 //!
-//! Two kinds are *weighted*: θ gives every place a weight, and what was a number of places is the sum of
-//! their weights. They compare a marking with the initial one, whatever that is. No sets are searched here;
-//! see [`direct`](crate::direct).
+//! Two kinds are *weighted*: θ assigns a weight to every place, and sums of weights replace numbers of
+//! places. These kinds compare a marking with the initial marking, which is unconstrained. The search for
+//! invariants is in [`direct`](crate::direct).
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -26,8 +27,8 @@ pub enum InvariantKind {
     AtMost(u8),
     /// The number of marked places stays even, or odd.
     Parity,
-    /// The weight of the marked places, each −1, 0 or 1, never grows. The engine follows how much a part
-    /// of an instance weighs more than initially from minus this bound (≥ 1) up to it.
+    /// The total weight of the marked places never increases; each weight is −1, 0 or 1. The engine tracks
+    /// the change in weight of each part of an instance between −B and B, where B (≥ 1) is this bound.
     Linear(u8),
     /// The weight of the marked places stays the same modulo this number (≥ 3).
     Modulo(u8),
@@ -38,16 +39,16 @@ impl InvariantKind {
     pub const TRAP: Self = Self::AtLeast(1);
     /// A mutex: exactly one.
     pub const MUTEX: Self = Self::Exactly(1);
-    /// A siphon that is initially unmarked: none.
+    /// An initially unmarked siphon: no place is ever marked.
     pub const SIPHON: Self = Self::AtMost(0);
     /// At most one.
     pub(crate) const AT_MOST_ONE: Self = Self::AtMost(1);
 
-    /// Weighted sums that never grow, with a bound that small systems don't exceed.
+    /// Nonincreasing weighted sums, with a bound that suffices for small systems.
     pub const LINEAR: Self = Self::Linear(4);
-    /// The largest number of places, and the largest weight, that is followed.
+    /// The largest supported bound on counts and linear sums.
     pub const MAX_BOUND: u8 = 100;
-    /// The largest modulus: each costs a variable per place.
+    /// The largest supported modulus. Each residue costs one SAT variable per place.
     pub(crate) const MAX_MODULUS: u8 = 16;
 
     /// The kinds with bounds up to `k`, cheapest first, without the weighted ones.
@@ -60,7 +61,7 @@ impl InvariantKind {
         Self::sorted(kinds)
     }
 
-    /// A rank: kinds that are cheaper to search and more often needed come first.
+    /// Returns a sort key: kinds that are cheaper to search and more often needed come first.
     pub(crate) fn cost(self) -> (u8, u8) {
         match self {
             Self::AtLeast(1) => (0, 0),
@@ -76,7 +77,7 @@ impl InvariantKind {
         }
     }
 
-    /// These kinds, each once, cheapest first.
+    /// Sorts and deduplicates kinds, cheapest first.
     pub(crate) fn sorted(kinds: impl IntoIterator<Item = InvariantKind>) -> Vec<InvariantKind> {
         let mut kinds: Vec<_> = kinds.into_iter().collect();
         kinds.sort_by_key(|kind| kind.cost());
@@ -93,18 +94,18 @@ impl InvariantKind {
         }
     }
 
-    /// Whether θ is more than a set of places.
+    /// Whether θ assigns weights, instead of being a plain set of places.
     pub fn is_weighted(self) -> bool {
         matches!(self, Self::Linear(_) | Self::Modulo(_))
     }
 
-    /// Whether a marking is compared with the initial one: then only the change counts.
+    /// Whether the kind compares a marking with the initial one, so that only the change matters.
     pub(crate) fn is_relative(self) -> bool {
         matches!(self, Self::Parity | Self::Linear(_) | Self::Modulo(_))
     }
 
-    /// Counts above this need not be distinguished: c + 1, or c for at-least. Relative kinds have no counts,
-    /// but changes.
+    /// Returns the value at which counts saturate: c + 1, or c for at-least. For relative kinds, returns the
+    /// largest change that is tracked.
     pub fn cap(self) -> u8 {
         match self {
             Self::AtLeast(c) => c,
@@ -115,7 +116,7 @@ impl InvariantKind {
         }
     }
 
-    /// `count` as far as this kind distinguishes counts; of relative kinds, modulo.
+    /// Saturates `count` at the cap or, for parity and modular kinds, reduces it to its residue.
     pub fn saturate(self, count: usize) -> u8 {
         match self {
             Self::Parity => (count % 2) as u8,
@@ -134,7 +135,8 @@ impl InvariantKind {
         }
     }
 
-    /// Whether a transition may take places that weigh `pre` and give places that weigh `post`.
+    /// Whether θ is preserved by a transition whose preset has the weight `pre` and whose postset has the
+    /// weight `post`.
     pub fn admits_transition(self, pre: i64, post: i64) -> bool {
         match self {
             Self::AtLeast(c) => post >= pre.min(i64::from(c)),
@@ -146,7 +148,8 @@ impl InvariantKind {
         }
     }
 
-    /// Whether a marking in which θ weighs `marked` is unreachable, when it weighs `initial` initially.
+    /// Whether a marking in which θ has the weight `marked` is unreachable, given the initial weight
+    /// `initial`.
     pub fn refutes(self, initial: i64, marked: i64) -> bool {
         match self {
             Self::AtLeast(c) => marked < i64::from(c),

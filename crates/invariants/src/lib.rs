@@ -1,21 +1,23 @@
-//! Structural invariants of every instance at once: their kinds, the engine that finds them, and the order in
-//! which an engine tries them.
+//! Inductive invariants for all instances of a system: their kinds, the engine that finds them, and the proof
+//! strategy.
 //!
-//! A system and an error come in, with a choice of invariants
-//! ([`InvariantChoice`](strategy::InvariantChoice)). A proof with its certificate goes out, or the smallest
-//! marking that no invariant excludes. [`kind`] is the table of kinds, [`direct`] the engine, [`pairs`] what states exclude each other,
-//! [`mod@strategy`] the table of attempts that every engine follows, [`outcome`] and [`record`] what an
-//! engine reports, [`summary`] what a subtree shows of collectives.
+//! The input is a system, an error condition and an [`InvariantChoice`](strategy::InvariantChoice). The output is a
+//! proof with its certificate, or a potential counterexample: a smallest error marking that no invariant excludes.
 //!
-//! Live properties are proved by [`direct::live`], with these invariants and with rankings.
+//! - [`kind`]: the kinds of structural invariants.
+//! - [`direct`]: the engine. [`direct::live`] proves liveness properties with invariants and ranking functions.
+//! - [`pairs`]: lemmas about mutually exclusive states.
+//! - [`mod@strategy`]: the table of attempts that every engine follows.
+//! - [`outcome`], [`record`]: the results of an engine.
+//! - [`summary`]: the contribution of a subtree to quantified interactions.
 //!
-//! Not here: whether an instance really reaches that marking (crate `verdict`), and the check of a
-//! certificate (crate `certificate`, which has a table of kinds of its own).
+//! Crate `verdict` checks whether a potential counterexample is reachable. Crate `certificate` checks certificates,
+//! with its own definition of the kinds.
 //!
 //! ```
 //! use paramcheck_invariants::direct::{Direct, Outcome};
 //! use paramcheck_invariants::kind::InvariantKind;
-//! use paramcheck_invariants::outcome::NoScout;
+//! use paramcheck_invariants::outcome::NoExplorer;
 //! use paramcheck_invariants::strategy::InvariantChoice;
 //! use paramcheck_text::limits::Budget;
 //!
@@ -26,10 +28,10 @@
 //!      Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
 //!      error exclusion = #busy >= 2;",
 //! );
-//! let system = loaded.system.expect("the model has a meaning");
+//! let system = loaded.system.expect("the model is valid");
 //! let error = system.error_named("exclusion").expect("defined above");
 //! let choice = InvariantChoice::default();
-//! let outcome = Direct::new(&system).decide(&error, &choice, &mut NoScout, &Budget::unlimited());
+//! let outcome = Direct::new(&system).decide(&error, &choice, &mut NoExplorer, &Budget::unlimited());
 //! let Outcome::Proved { invariants, evidence, .. } = outcome else { panic!("it is safe") };
 //! assert_eq!(invariants, [InvariantKind::MUTEX]);
 //! assert_eq!(evidence.error, "exclusion");

@@ -1,10 +1,10 @@
-//! Effort, counted down: a bound on work that does not depend on the machine.
+//! Effort limits: bounds on work that do not depend on the machine.
 
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::outcome::Halt;
 
-/// Counts effort down, and looks at the budget now and then.
+/// Counts down the remaining effort, and checks the budget periodically.
 pub(crate) struct Meter<'a> {
     left: u64,
     unchecked: u64,
@@ -13,7 +13,7 @@ pub(crate) struct Meter<'a> {
 }
 
 impl<'a> Meter<'a> {
-    /// `per_check` of the effort is spent between two looks at the budget.
+    /// Creates a meter that checks the budget after every `per_check` units of effort.
     pub(crate) fn new(effort: u64, per_check: u64, budget: &'a Budget) -> Self {
         Meter { left: effort, unchecked: 0, per_check, budget }
     }
@@ -29,7 +29,7 @@ impl<'a> Meter<'a> {
     }
 }
 
-/// `None` where the effort was not enough.
+/// Maps an exhausted effort limit to `None`.
 pub(crate) fn within_effort<T>(result: Result<T, Halt>) -> Result<Option<T>, Stop> {
     match result {
         Ok(value) => Ok(Some(value)),

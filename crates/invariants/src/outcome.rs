@@ -1,10 +1,10 @@
-//! What an engine finds, and who looks at concrete instances for it.
+//! The results of an engine, and its interface to bounded exploration.
 //!
-//! An engine looks for a marking that is in every invariant and in the error set. None: proved. Some:
-//! a smallest one is the *candidate*; whether its instance really reaches it is not the engine's business
-//! (see crate `verdict`). There are two engines, which share this file and the [strategy](crate::strategy):
+//! An engine searches for an error marking that satisfies every invariant. If there is none, the property is
+//! proved. Otherwise a smallest such marking is a *potential counterexample*, and crate `verdict` checks
+//! whether it is reachable. Two engines share this module and the [strategy](crate::strategy):
 //!
-//! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for what it proves;
+//! - [`direct`](crate::direct): tree automata over rewriting trees, with a certificate for every proof;
 //! - crate `wsks`: the paper's formulas, decided by MONA.
 
 use crate::firing::{Alive, InteractionFiring};
@@ -12,68 +12,68 @@ use crate::kind::InvariantKind;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-/// What an engine found. `P` is its evidence for a proof.
+/// The result of an engine. `P` is its evidence for a proof.
 #[derive(Clone, Debug)]
 pub enum Outcome<P> {
-    /// No marking of any instance is in all invariants and in the error set.
+    /// No instance has an error marking that satisfies all invariants.
     Proved {
         /// The kinds of invariants that the proof uses, cheapest first.
         invariants: Vec<InvariantKind>,
-        /// How many interactions were dropped on the way.
+        /// The number of dropped interactions.
         dropped: usize,
-        /// How many exclusive views the proof rests on.
+        /// The number of exclusive views that the proof depends on.
         exclusive: usize,
         /// The evidence.
         evidence: P,
     },
     /// An instance and a marking that no invariant excludes; a smallest one, if the engine is
     /// [`direct`](crate::direct).
-    Candidate {
+    PotentialCounterexample {
         /// The instance.
         tree: RewritingTree,
         /// The marking.
         marking: TreeMarking,
-        /// The kinds of invariants that it is in, cheapest first.
+        /// The kinds of invariants that the marking satisfies, cheapest first.
         kinds: Vec<InvariantKind>,
-        /// Whether it was looked for among markings without states that exclude each other.
+        /// Whether the search excluded the markings that contain an exclusive view.
         exclusive: bool,
-        /// The interactions dropped on the way.
+        /// The dropped interactions.
         dropped: Vec<InteractionFiring>,
     },
-    /// The run was ended; the best candidate so far, if there is one, is in every invariant of the
-    /// stages that were finished.
+    /// The engine was stopped. The best potential counterexample so far, if any, satisfies every invariant of
+    /// the completed stages.
     Stopped {
-        /// Why.
+        /// The reason for stopping.
         reason: Unfinished,
-        /// A candidate of an earlier stage.
+        /// A potential counterexample from an earlier stage.
         candidate: Option<(RewritingTree, TreeMarking)>,
         /// The kinds of the stages that were finished without a proof, cheapest first.
         tried: Vec<InvariantKind>,
-        /// The interactions dropped on the way.
+        /// The dropped interactions.
         dropped: Vec<InteractionFiring>,
     },
-    /// Nothing was settled: the scout found an error first, or no invariants were allowed.
+    /// No result: bounded exploration reached the error first, or no invariants were allowed.
     Unsettled {
-        /// The interactions dropped on the way.
+        /// The dropped interactions.
         dropped: Vec<InteractionFiring>,
     },
-    /// The engine does not decide this error.
+    /// The engine does not support this error condition, for the given reason.
     Unsupported(String),
 }
 
-/// Why MONA gave no answer.
+/// The reason why MONA returned no result.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MonaFailure {
     /// MONA is not in this build.
     #[error("this build does not include MONA; run mona/vendor, then build with --features mona")]
     NotBuilt,
-    /// MONA decides for one successor and two.
+    /// MONA supports only one or two successors.
     #[error("MONA decides formulas over 1 or 2 successors, not {0}")]
     Successors(u8),
-    /// A subformula has too many variables; how many it may have.
+    /// A subformula has more variables than this maximum.
     #[error("a subformula has more than {0} free variables")]
     Tracks(usize),
-    /// A diagram grew too large.
+    /// A BDD grew too large.
     #[error("a BDD exceeds MONA's limit of 2^24 nodes")]
     Nodes,
     /// The memory limit was reached.
@@ -85,13 +85,13 @@ pub enum MonaFailure {
     /// The user interrupted the run.
     #[error("interrupted")]
     Interrupted,
-    /// The child died of something else; how.
+    /// The child process terminated for another reason, which is given.
     #[error("the MONA process terminated: {0}")]
     Died(String),
-    /// No child could be started; why.
+    /// The child process could not be started, for the given reason.
     #[error("cannot start the MONA process: {0}")]
     NoChild(String),
-    /// The child did not understand the request: a bug.
+    /// The child process did not understand the request. This is a bug.
     #[error("the MONA process rejected the request (this is a bug): {0}")]
     Rejected(String),
 }
@@ -108,14 +108,14 @@ impl MonaFailure {
     }
 }
 
-/// Why an engine ended without an answer.
+/// The reason why an engine ended without a result.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unfinished {
-    /// A limit, or the user.
+    /// A limit was reached, or the user interrupted the run.
     Stopped(Stop),
     /// MONA failed.
     Mona {
-        /// How.
+        /// The failure.
         what: MonaFailure,
         /// The subformula that it was working on, if work had begun.
         at: Option<String>,
@@ -128,12 +128,12 @@ impl From<Stop> for Unfinished {
     }
 }
 
-/// Why a fixpoint was given up.
+/// The reason why a fixpoint was abandoned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Halt {
-    /// The run must end.
+    /// The budget is exhausted.
     Stopped(Stop),
-    /// More effort than it may take for now.
+    /// The effort limit of the current attempt was reached.
     Effort,
 }
 
@@ -143,27 +143,27 @@ impl From<Stop> for Halt {
     }
 }
 
-/// Explores concrete instances while an engine works on all of them. What it sees saves time and never makes
-/// a proof. Unless a method is implemented otherwise, it sees nothing.
+/// Explores concrete instances while an engine works on all sizes. Its findings save time but are never part
+/// of a proof. The default methods find nothing.
 pub trait BoundedExplorer {
-    /// Whether the error is really reached in the instance of `tree`, as far as about that many states show:
-    /// then there is nothing to prove. By the invariants so far it may be reached in `marking`.
+    /// Whether the instance of `tree` reaches the error within about `states` explored states, in which case
+    /// no proof exists. `marking` is the potential counterexample.
     fn confirms(&mut self, _tree: &RewritingTree, _marking: &TreeMarking, _states: usize) -> bool {
         false
     }
 
-    /// Whether the error is reached in some small instance, as far as that many states show.
+    /// Whether some small instance reaches the error within `states` explored states.
     fn finds(&mut self, _states: usize) -> bool {
         false
     }
 
-    /// Interactions seen to fire.
+    /// Returns the interactions that were observed to fire.
     fn alive(&mut self) -> Alive {
         Alive::default()
     }
 }
 
-/// A scout that sees nothing.
+/// An explorer that finds nothing.
 pub struct NoExplorer;
 
 impl BoundedExplorer for NoExplorer {}

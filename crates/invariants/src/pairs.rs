@@ -1,13 +1,15 @@
-//! Pairs: which states two components, or three, are never in at once, in any instance.
+//! Lemmas ("pairs"): combinations of states that two or three components are never in at once, in any
+//! instance.
 //!
-//! This is view abstraction (Abdulla, Haziza and Holík, *All for the price of few*, 2013) over rewriting trees.
-//! The *table* is the least set of [views](View) that has the initial ones and is closed under steps, where a
-//! step may be taken whenever all views of its participants and of those who look on are in the table. What
-//! is not in the table is *exclusive*: no reachable marking has it.
+//! This is view abstraction (Abdulla, Haziza and Holík, *All for the price of few*, 2013) over rewriting
+//! trees. The *table* is the least set of [views](View) that contains the initial views and is closed under
+//! steps. A step may be taken whenever all views of its participants and observers are in the table. A view
+//! that is not in the table is *exclusive*: it occurs in no reachable marking.
 //!
-//! A system comes in, its exclusive views go out. First `excerpt` finds, without states, how a few
-//! components can stand to each other and to an interaction in any tree; then `table` saturates states over
-//! these. No error is known here: [`direct`](crate::direct) leaves out the markings that have an exclusive view.
+//! The input is a system, and the output is its exclusive views. First, `excerpt` ignores states and computes
+//! how a few components can be related to each other and to an interaction in any tree. Then `table`
+//! saturates the states over these excerpts. This module does not depend on the error condition;
+//! [`direct`](crate::direct) rules out the markings that contain an exclusive view.
 
 mod excerpt;
 mod table;
@@ -20,34 +22,35 @@ use crate::firing::InteractionFiring;
 use crate::meter::{Meter, within_effort};
 use view::View;
 
-/// How much the table tells apart. Each costs more than the one before.
+/// The precision of the table. Each level is more expensive than the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Precision {
-    /// Pairs by their classes, and who is left of whom.
+    /// Pairs, distinguished by their classes and their left-to-right order.
     Order,
     /// Also pairs in one cluster, and pairs bound together by a rule.
     Relations,
-    /// As `Relations`; a step also needs a fitting state for every other component of the instance.
+    /// Like `Relations`, but a step also requires a compatible state for every other component of the
+    /// instance.
     Bystanders,
-    /// As `Relations`, and triples.
+    /// Like `Relations`, with triples.
     Triples,
 }
 
 impl Precision {
-    /// All, the cheapest first.
+    /// All levels, cheapest first.
     pub const ALL: [Self; 4] = [Self::Order, Self::Relations, Self::Bystanders, Self::Triples];
 
-    /// How many components a view has at most.
+    /// Returns the maximum number of components in a view.
     fn width(self) -> usize {
         if self == Self::Triples { 3 } else { 2 }
     }
 }
 
-/// The exclusive views of `system`, ascending, without those that follow from a shorter or more general one.
-/// `None` if that takes more than `effort`, counted in looks at the table.
+/// Returns the exclusive views of `system` in ascending order, omitting those that follow from a shorter or
+/// more general one. Returns `None` if this takes more than `effort` table lookups.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn exclusive(
     system: &System,
     precision: Precision,
@@ -57,10 +60,10 @@ pub fn exclusive(
     exclusive_without(system, &[], precision, effort, budget)
 }
 
-/// As [`exclusive`], of the system without the firings that are `gone`.
+/// Like [`exclusive`], for the system without the firings in `gone`.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn exclusive_without(
     system: &System,
     gone: &[InteractionFiring],
@@ -75,5 +78,5 @@ pub fn exclusive_without(
     within_effort(found)
 }
 
-/// How much effort is spent between two looks at the budget: about a millisecond.
+/// The effort between two budget checks: about a millisecond.
 const EFFORT_PER_CHECK: u64 = 50_000;

@@ -1,7 +1,7 @@
-//! The record of a proof by formulas: which were decided, and what that took.
+//! The record of a proof by formulas: the formulas that were decided, and their cost.
 //!
-//! The engine of crate `wsks` writes it, reports print it; it is all the evidence that there is of such a
-//! proof. It lies here, so that reports need not be built with that engine.
+//! The engine in crate `wsks` writes the record, and reports print it. It is the only evidence for such a
+//! proof. It is defined here so that reports do not depend on that engine.
 
 use std::time::Duration;
 
@@ -9,31 +9,31 @@ use crate::kind::InvariantKind;
 use crate::outcome::MonaFailure;
 use crate::strategy::Subject;
 
-/// A formula that was decided, or was not.
+/// An attempt to decide one formula.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueryRecord {
-    /// Which markings it is about.
+    /// The markings that the formula describes.
     pub subject: Subject,
-    /// The kinds of invariants that the marking is to be in.
+    /// The kinds of invariants that the marking must satisfy.
     pub kinds: Vec<InvariantKind>,
-    /// How many interactions had been dropped.
+    /// The number of interactions dropped so far.
     pub dropped: usize,
-    /// How many different subformulas it has.
+    /// The number of distinct subformulas.
     pub subformulas: usize,
-    /// The answer.
+    /// The result.
     pub finding: Finding,
     /// The automata built, in this order.
     pub automata: Vec<Automaton>,
-    /// How long it took, from making the formula to the answer.
+    /// The time from building the formula to the result.
     pub time: Duration,
 }
 
-/// Whether a formula can be satisfied.
+/// Whether a formula is satisfiable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Finding {
     /// No instance has such a marking.
     Unsatisfiable,
-    /// Some instance has.
+    /// Some instance has such a marking.
     Satisfiable,
     /// MONA failed.
     Failed(MonaFailure),
@@ -42,12 +42,12 @@ pub enum Finding {
 /// An automaton that MONA built.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Automaton {
-    /// The subformula that it is for, shortened; `None` for a product of conjuncts of the whole.
+    /// Its subformula, abbreviated; `None` for a product of top-level conjuncts.
     pub subformula: Option<String>,
-    /// Its states.
+    /// The number of states.
     pub states: u32,
-    /// The nodes of its diagrams.
+    /// The number of BDD nodes.
     pub nodes: u32,
-    /// How long it took, without its parts.
+    /// The construction time, excluding subformulas.
     pub time: Duration,
 }

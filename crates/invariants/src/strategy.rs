@@ -1,14 +1,14 @@
-//! In which order an engine tries what it can: a table of attempts, made from a choice of invariants.
+//! The proof strategy: a table of attempts, generated from a choice of invariants.
 //!
-//! An [`InvariantChoice`] comes in, a list of [`Attempt`]s goes out; the loop ([`run`]) goes through it for
-//! either engine, which only has to answer single questions ([`Prover`]). The test of this module prints the
-//! tables. Nothing here knows how a question is answered.
+//! An [`InvariantChoice`] yields a list of [`Attempt`]s. [`run`] executes this list for either engine, so an
+//! engine only has to decide single queries ([`Prover`]). The tests of this module print the tables.
 //!
-//! The order rests on three observations. What is hard for one set of kinds is often easy for another, so all
-//! get a little effort before one gets much. The error may well be reached in a small instance, so some are
-//! explored before a proof is given more effort. Dead interactions, weighted kinds and pairs cost the
-//! most and are needed least, so they come last. With collectives it is pairs that prove most of what traps and
-//! mutexes leave open, so there they get a little effort right after these.
+//! The order is based on three observations. A problem that is hard for one set of kinds is often easy for
+//! another, so all sets get a little effort before any gets much. The error may well be reachable in a small
+//! instance, so some instances are explored before a proof gets more effort. Dead interactions, weighted
+//! kinds and pairs are the most expensive and the least often needed, so they come last. With quantified
+//! interactions, however, pairs prove most of the properties that traps and mutexes leave open, so they get a
+//! little effort directly after these.
 
 mod run;
 
@@ -17,47 +17,47 @@ pub use run::{CheckResult, Findings, Prover, Subject, run};
 use crate::kind::InvariantKind;
 use crate::pairs::Precision;
 
-/// States visited in small instances, or in the instance of a candidate, before a proof is given more than
-/// [`MAX_TRY`].
+/// The number of states to explore in small instances, or in the instance of a potential counterexample,
+/// before a proof gets more effort than [`MAX_TRY`].
 pub const QUICK_STATES: usize = 5_000;
 
-/// The same before a proof is given all the effort it takes.
+/// The number of states to explore before a proof gets unlimited effort.
 pub(crate) const THOROUGH_STATES: usize = 100_000;
 
-/// How many joins a set of kinds may take before small instances are explored.
+/// The maximum number of joins for a set of kinds before small instances are explored.
 const MAX_TRY: u64 = 60_000;
 
-/// How many joins each set of kinds may take in the first round and in the second.
+/// The maximum number of joins for each set of kinds in the first and in the second round.
 const MAX_FIRST: u64 = 100_000;
 const MAX_SECOND: u64 = 2_000_000;
 
-/// How many joins a question to the kinds of the last resort may take.
+/// The maximum number of joins for a query with the last-resort kinds.
 const MAX_LAST: u64 = 2_000_000;
 
-/// How many joins pairs may take before dead interactions are looked for, in a system with collectives.
+/// The maximum number of joins for pairs before dead-interaction analysis, in a system with quantified
+/// interactions.
 const MAX_PAIRS: u64 = 10_000_000;
 
-/// Which invariants may be used.
+/// The invariants that a proof may use.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvariantChoice {
-    /// The stages: sets of kinds, tried in order until one proves. Later stages include what
-    /// earlier ones found.
+    /// Sets of kinds, tried in order until one yields a proof. Later stages reuse the invariants found by
+    /// earlier ones.
     pub stages: Vec<Vec<InvariantKind>>,
-    /// Whether, after the last stage, interactions that provably never fire are dropped and the
-    /// question is put again.
+    /// Whether to drop provably dead interactions after the last stage and repeat the query.
     pub dead_interactions: bool,
-    /// Kinds that are added to those of the last stage when all else has failed. Only the direct engine knows
-    /// them.
+    /// Kinds that are added to the last stage when everything else has failed. Only the direct engine
+    /// supports them.
     pub last_resort: Vec<InvariantKind>,
-    /// Whether states that exclude each other are looked for as well, by [pairs](crate::pairs). Only the direct
-    /// engine knows them.
+    /// Whether to also use lemmas about mutually exclusive states ([pairs](crate::pairs)). Only the direct
+    /// engine supports them.
     pub exclusive: bool,
 }
 
 impl Default for InvariantChoice {
-    /// The cheapest set that proves: traps, siphons, mutexes, traps and mutexes, those and siphons and
-    /// at-most-one sets, everything up to bound 2 with parity; then dead interactions; at last sets with
-    /// weights, and states that exclude each other.
+    /// Tries the cheapest invariants first: traps; siphons; mutexes; traps and mutexes; these with siphons
+    /// and at-most-one sets; all kinds up to bound 2 with parity. Then come dead interactions, and finally
+    /// weighted sets and lemmas.
     fn default() -> Self {
         Self::up_to(2)
     }
@@ -83,7 +83,7 @@ impl InvariantChoice {
         }
     }
 
-    /// Exactly these kinds, together, without dropping dead interactions or states that exclude each other.
+    /// Uses exactly these kinds in one stage, without dead-interaction analysis or lemmas.
     pub fn only(kinds: impl IntoIterator<Item = InvariantKind>) -> Self {
         InvariantChoice {
             stages: vec![InvariantKind::sorted(kinds)],
@@ -98,7 +98,7 @@ impl InvariantChoice {
         InvariantKind::sorted(self.stages.iter().flatten().copied())
     }
 
-    /// The table for an engine whose effort can be bounded, and which knows all kinds.
+    /// Returns the table for an engine that supports effort limits and all kinds.
     pub(crate) fn attempts(&self, has_quantified_interactions: bool) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let mut table = Vec::new();
@@ -123,7 +123,7 @@ impl InvariantChoice {
         let with_weights = InvariantKind::sorted(all.iter().chain(&self.last_resort).copied());
         if self.dead_interactions {
             table.push(Attempt::Confirm { states: THOROUGH_STATES });
-            // Components with many states have hundreds of choices to suspect: even a large table is cheaper.
+            // Components with many states have hundreds of suspect choices, so even a large table is cheaper.
             if self.exclusive && has_quantified_interactions {
                 table.extend(pairs(&Precision::ALL, &with_weights, MAX_PAIRS));
             }
@@ -131,7 +131,8 @@ impl InvariantChoice {
             table.push(Attempt::Explore { states: THOROUGH_STATES });
             table.push(Attempt::DropDead { kinds: all.clone(), effort: u64::MAX });
         }
-        // As a last resort pairs get no more than that; alone they were chosen by name.
+        // As a last resort, pairs get limited effort. Otherwise they were requested explicitly, and have no
+        // limit.
         let mut effort = u64::MAX;
         if !self.last_resort.is_empty() {
             effort = MAX_LAST;
@@ -144,8 +145,8 @@ impl InvariantChoice {
         table
     }
 
-    /// The table for an engine that answers by formulas: its effort can't be bounded, and there are no
-    /// formulas for weighted kinds and pairs.
+    /// Returns the table for an engine that decides formulas. Such an engine has no effort limits, and no
+    /// formulas for weighted kinds or pairs.
     pub fn attempts_by_formulas(&self) -> Vec<Attempt> {
         let Some(all) = self.stages.last().cloned() else { return Vec::new() };
         let effort = u64::MAX;
@@ -159,68 +160,71 @@ fn pairs(precisions: &[Precision], kinds: &[InvariantKind], effort: u64) -> Vec<
     precisions.iter().map(|&precision| Attempt::Pairs { precision, kinds: kinds.to_vec(), effort }).collect()
 }
 
-/// One row of the table. *Effort* is a number of joins of the direct engine.
+/// One row of the table. *Effort* is measured in joins of the direct engine.
 ///
-/// A proof ends the run, and so does an instance that reaches the error. Rows are skipped where they would
-/// add nothing: each variant describes when.
+/// The strategy ends when it finds a proof or an instance that reaches the error. Redundant rows are skipped,
+/// as described for each variant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Attempt {
-    /// Proves without any invariant: no marking at all is an error. A candidate is ignored here.
+    /// Tries to prove that no marking at all is an error, without invariants. A potential counterexample is
+    /// ignored.
     NoInvariant,
-    /// Proves with these kinds. A candidate's instance is explored up to [`QUICK_STATES`]. Skipped
-    /// once small instances were explored (the next row has more effort), or when the kinds have failed.
+    /// Tries a proof with these kinds. The instance of a potential counterexample is explored up to
+    /// [`QUICK_STATES`]. Skipped if small instances have been explored (the next attempt has more effort), or
+    /// if the kinds have failed.
     Try {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// The same, skipped only when the kinds, or more of them, have failed: left a candidate.
+    /// Like `Try`, but skipped only if these kinds, or a superset, have failed by leaving a potential
+    /// counterexample.
     Prove {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// Explores small instances. Skipped if the next row is, or if as many states were explored before.
+    /// Explores small instances. Skipped if the next row is skipped, or if this many states have already been
+    /// explored.
     Explore {
-        /// How many states may be visited.
+        /// The maximum number of states to visit.
         states: usize,
     },
-    /// Explores the instance of the last candidate.
+    /// Explores the instance of the last potential counterexample.
     Confirm {
-        /// How many states may be visited.
+        /// The maximum number of states to visit.
         states: usize,
     },
-    /// Drops the interactions that provably never fire and proves again, until nothing changes. Each question
-    /// has the effort. Skipped if it was done with less effort and that was enough.
+    /// Drops provably dead interactions and retries the proof, until nothing changes. The effort limit
+    /// applies to each query. Skipped if an earlier such attempt stayed within its limit.
     DropDead {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// Proves with kinds that cost more; then, if dead interactions are looked for at all, drops those that
-    /// these kinds show to be dead. What was dropped before stays dropped. Skipped when the kinds have
-    /// failed.
+    /// Tries a proof with more expensive kinds. Then, if dead-interaction analysis is enabled, drops any
+    /// further interactions that these kinds prove dead. Skipped if the kinds have failed.
     LastResort {
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// Proves without the markings that have an exclusive view. Without sets, if the effort was not enough for
-    /// the last resort.
+    /// Tries a proof that rules out the markings with an exclusive view. Uses no sets if the last resort
+    /// exceeded its effort limit.
     Pairs {
-        /// Which views.
+        /// The precision of the views.
         precision: Precision,
         /// The kinds.
         kinds: Vec<InvariantKind>,
         /// The effort.
         effort: u64,
     },
-    /// Drops the interactions that pairs and sets together show never to fire, finds both anew without these,
-    /// and proves again, until nothing changes. Without sets as [`Attempt::Pairs`].
+    /// Drops the interactions that pairs and sets together prove dead, recomputes both, and retries the
+    /// proof, until nothing changes. Omits sets under the same condition as [`Attempt::Pairs`].
     Rounds {
         /// The kinds.
         kinds: Vec<InvariantKind>,

@@ -1,17 +1,21 @@
-//! Summaries: what a subtree shows of collectives, without their choices being listed.
+//! Summaries: the contribution of a subtree to quantified interactions, computed without enumerating their
+//! choices.
 //!
-//! A choice of a collective has a *value*, the sum of what its participants contribute ([`values`]). They choose
-//! independently, but for being picked once. So the values of all choices are a product over disjoint parts of
-//! the instance. Beside its parameters a subtree shows a [`Summary`], one set of values per [`Key`]:
+//! A choice of a quantified interaction has a *value*, the sum of its participants' contributions
+//! ([`values`]). Participants choose independently, except that each `some` picks exactly one. The values of
+//! all choices are therefore a product over disjoint parts of the instance. Besides its parameters, the
+//! interface of a subtree has a [`Summary`], with one set of values per [`Key`]:
 //!
-//! - *interior*: what its components contribute to a collective elsewhere;
-//! - *pending*: what its own collectives have so far, where their regions go on outside.
+//! - *interior*: the contribution of its components to a quantified interaction outside the subtree;
+//! - *pending*: the partial values of its own quantified interactions whose regions extend outside the
+//!   subtree.
 //!
-//! Which products a rule computes depends on the system alone ([`plan`]). Each has one factor per atom. So atoms
-//! are [lifted](Plan::lift) one by one, [joined](Algebra::join) in any order, and the rule is
-//! [closed](Plan::close) at the end. The same plan serves sets of places and markings; only the [`Measure`] differs.
+//! The products that a rule computes depend only on the system ([`plan`]), and each has one factor per atom.
+//! Atoms are [lifted](Plan::lift) one by one and [joined](Algebra::join) in any order, and finally the rule
+//! is [closed](Plan::close). Sets of places and markings use the same plan; only the [`Measure`] differs.
 //!
-//! Not here: what to do with a finished value (module `direct`). `docs/internals/engine.md` has the argument.
+//! Module `direct` interprets the completed values. `docs/internals/engine.md` gives the correctness
+//! argument.
 
 mod document;
 mod plan;
@@ -30,10 +34,11 @@ pub(crate) use selection::Selection;
 use values::Value;
 pub use values::{Algebra, Measure, ValuesId};
 
-/// Sets of values: of a predicate one per key, of some atoms of a rule one per product. Empty without collectives.
+/// Sets of values: one per key for a predicate, or one per product for some atoms of a rule. Empty if there
+/// are no quantified interactions.
 pub type Summary = Box<[ValuesId]>;
 
-/// Where a factor of a rule comes from.
+/// The source of a factor in a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Site {
     /// An atom, by its position in the rule.
@@ -42,7 +47,7 @@ pub enum Site {
     Parameter(usize),
 }
 
-/// One component, as a measure sees it.
+/// The data about one component that a measure needs.
 #[derive(Clone, Copy, Debug)]
 pub enum Member<'a> {
     /// Its type, and the weight of each of its states in a set.
@@ -52,7 +57,7 @@ pub enum Member<'a> {
 }
 
 impl Member<'_> {
-    /// What it contributes in a role.
+    /// Returns the component's possible contributions in a role.
     fn values(self, system: &System, measure: Measure, role: &Role) -> Vec<Value> {
         let (Member::Weighted(component, _) | Member::At(component, _)) = self;
         let definition = &system.types[component];
@@ -111,8 +116,9 @@ impl Plan<'_> {
         factors.collect()
     }
 
-    /// The summary of the head of `rule`, from the join of all its sites. `found` is called for each collective that
-    /// finishes here with a choice that is enabled, or that breaks the set.
+    /// Returns the summary of the head of `rule`, given the join of all its sites. Calls `found` for each
+    /// quantified interaction that is completed here with a choice that is enabled or that violates the
+    /// invariant.
     pub fn close(
         &self,
         algebra: &mut Algebra,
@@ -133,7 +139,8 @@ impl Plan<'_> {
         summary.into()
     }
 
-    /// What [`Plan::close`] finds, for the collectives that are pending in a whole instance.
+    /// Returns the purposes that [`Plan::close`] would report for the quantified interactions still pending
+    /// in a complete instance.
     pub fn at_root(&self, algebra: &Algebra, summary: &[ValuesId]) -> impl Iterator<Item = Purpose> {
         self.keys[self.system.root].values().iter().zip(summary).filter_map(|((purpose, key), &values)| {
             let Key::Pending { terms, .. } = key else { return None };

@@ -8,7 +8,7 @@ use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::letter::{Letter, set, words};
 use paramcheck_temporal::system::{End, Kind, Run};
 
-/// The letter in which the atom with the number `i` holds if the `i`th value is true.
+/// Returns the letter in which atom `i` holds if the `i`th value is true.
 pub fn letter(values: impl ExactSizeIterator<Item = bool>) -> Letter {
     let mut letter = vec![0; words(values.len())];
     for (atom, _) in (0..).zip(values).filter(|(_, holds)| *holds) {
@@ -63,8 +63,9 @@ impl Alphabet {
         }
     }
 
-    /// The value of a formula on a run that is given by the letters of its states and steps. Only an open run can
-    /// have none; it is evaluated in three-valued logic. No automaton is involved.
+    /// Evaluates a formula directly, without an automaton, on a run given by the letters of its states and
+    /// steps. An open run is evaluated in three-valued logic, and is the only case in which the result can be
+    /// `None`.
     pub fn value(&self, formula: &Formula<Atom>, run: &Run<Letter, Letter>) -> Option<bool> {
         let back = run.positions.len();
         // The cycle is unrolled once, so that the previous steps repeat too.

@@ -1,10 +1,10 @@
 //! Strong bisimilarity that respects termination, by partition refinement.
 //!
-//! Blocks are refined by signatures: the labels of a state's transitions with the blocks that they lead to.
-//! When a block is split its largest part keeps the number, and only states with a transition into another
-//! part are looked at again, so a state's block changes at most log n times (Jacobs and Wißmann, *Fast
-//! Coalgebraic Bisimilarity Minimization*, POPL 2023). Own code: the crates that exist know no termination,
-//! no limits, and would bring a toolset along.
+//! Blocks are refined by signatures: the labels of a state's transitions, each with its target block. When a
+//! block is split, its largest part keeps the block number, and only states with a transition into another
+//! part are reexamined. A state therefore changes its block at most log n times (Jacobs and Wißmann, *Fast
+//! Coalgebraic Bisimilarity Minimization*, POPL 2023). Existing crates are not used, because they support
+//! neither termination nor budgets and would pull in an entire toolset.
 
 use rustc_hash::FxHashMap;
 
@@ -16,20 +16,20 @@ use paramcheck_text::limits::{Budget, Stop};
 #[cfg(test)]
 mod tests;
 
-/// For each state its block: states have the same block exactly if they are strongly bisimilar and agree on
-/// termination. Blocks are numbered in the order of their first states. `lts` must be complete: states that
-/// are not expanded count as ones without transitions.
+/// Returns the block of each state. Two states have the same block if and only if they are strongly bisimilar
+/// and agree on termination. Blocks are numbered in the order of their first states. `lts` must be complete:
+/// unexpanded states are treated as having no transitions.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn classes(lts: &Lts, budget: &Budget) -> Result<Vec<u32>, Stop> {
     Refinement::new(lts).run(budget)
 }
 
-/// The quotient by bisimilarity: one state per class. Who takes part in a step is dropped.
+/// Returns the bisimulation quotient, with one state per class. The participants of steps are discarded.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn quotient(lts: &Lts, budget: &Budget) -> Result<Lts, Stop> {
     let classes = classes(lts, budget)?;
     let mut result = Lts::new(lts.labels.clone(), Vec::new());
@@ -52,11 +52,11 @@ pub fn quotient(lts: &Lts, budget: &Budget) -> Result<Lts, Stop> {
     Ok(result)
 }
 
-/// Whether the initial states of two complete systems are strongly bisimilar, termination respected. Labels
-/// are the same if they are written the same.
+/// Whether the initial states of two complete systems are strongly bisimilar, respecting termination. Labels
+/// are compared by their text.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn are_bisimilar(one: &Lts, other: &Lts, budget: &Budget) -> Result<bool, Stop> {
     let mut labels = Numbering::<&str>::default();
     let mut union = Lts::default();
@@ -83,19 +83,19 @@ pub fn are_bisimilar(one: &Lts, other: &Lts, budget: &Budget) -> Result<bool, St
     Ok(classes.first() == classes.get(one.states()))
 }
 
-/// How many states are looked at between two looks at the budget.
+/// The number of states examined between two budget checks.
 const STEPS_PER_CHECK: usize = 4096;
 
-/// A block: its states stand side by side, those that are to be looked at again first.
+/// A block: a contiguous range of states, with the marked states (those to reexamine) first.
 #[derive(Clone, Copy)]
 struct Block {
     begin: usize,
-    /// The end of those to be looked at, and the beginning of the others.
+    /// The boundary between the marked and the unmarked states.
     middle: usize,
     end: usize,
 }
 
-/// Where a state's transitions lead: labels and blocks, sorted.
+/// The sorted labels and target blocks of a state's transitions.
 type Signature = Vec<(LabelId, u32)>;
 
 struct Refinement<'a> {
@@ -103,17 +103,17 @@ struct Refinement<'a> {
     /// The states with a transition to each state: `sources[starts[s]..starts[s + 1]]`.
     starts: Vec<usize>,
     sources: Vec<u32>,
-    /// All states, block by block, and where each stands.
+    /// All states, grouped by block, and the position of each.
     elements: Vec<u32>,
     place: Vec<usize>,
     block: Vec<u32>,
     blocks: Vec<Block>,
-    /// Blocks with something to look at.
+    /// The blocks that have marked states.
     waiting: Vec<u32>,
 }
 
 impl<'a> Refinement<'a> {
-    /// Two blocks, terminated or not; everything is to be looked at.
+    /// Starts with two blocks, terminated and not terminated, in which all states are marked.
     fn new(lts: &'a Lts) -> Self {
         let count = lts.states();
         let mut starts = vec![0; count + 1];
@@ -160,7 +160,7 @@ impl<'a> Refinement<'a> {
         refinement
     }
 
-    /// A new block of the states that stand from `begin` to `end`.
+    /// Adds a block with the states at positions `begin..end`.
     fn add(&mut self, begin: usize, end: usize) -> u32 {
         let id = self.blocks.len() as u32;
         self.blocks.push(Block { begin, middle: begin, end });
@@ -170,7 +170,7 @@ impl<'a> Refinement<'a> {
         id
     }
 
-    /// Has a state looked at again.
+    /// Marks a state for reexamination.
     fn mark(&mut self, state: u32) {
         let id = self.block[state as usize];
         let block = &mut self.blocks[id as usize];
@@ -220,7 +220,7 @@ impl<'a> Refinement<'a> {
                     moved.extend_from_slice(&self.elements[begin..end]);
                 }
             }
-            // Marking moves states within their blocks, so this waits until all blocks are made.
+            // Marking moves states within their blocks, so it must wait until all new blocks exist.
             for state in moved {
                 for position in self.starts[state as usize]..self.starts[state as usize + 1] {
                     self.mark(self.sources[position]);
@@ -230,9 +230,9 @@ impl<'a> Refinement<'a> {
         Ok(in_order(&self.block))
     }
 
-    /// Sorts the states of a block that are to be looked at by their signatures, those that go with the
-    /// others last; the ranges of equal signature. (The others all have one signature: none of their
-    /// transitions leads to a block that was split since.)
+    /// Groups the marked states of a block by signature, and returns the ranges of equal signature. The group
+    /// that matches the unmarked states comes last. The unmarked states all have the same signature, because
+    /// none of their target blocks has been split since they were examined.
     fn arrange(&mut self, id: u32) -> Vec<(usize, usize)> {
         let Block { begin, middle, end } = self.blocks[id as usize];
         let mut groups: FxHashMap<Signature, Vec<u32>> = FxHashMap::default();

@@ -169,8 +169,8 @@ impl<S, L> Graph<S, L> {
         (0..is_goal.len()).map(|state| backward.states.contains(&state)).collect()
     }
 
-    /// The states and labels of a run that is given by numbers of states and indices of transitions; `None` if it
-    /// is no run of this graph.
+    /// Returns the states and labels of a run given by state numbers and transition indices, or `None` if it
+    /// is not a run of this graph.
     pub fn follow(&self, run: &Run<usize, usize>) -> Option<Run<&S, &L>> {
         let after_last = match run.end {
             End::Loop(from) => Some(run.positions.get(from)?.0),

@@ -8,7 +8,7 @@ pub const MAX_PROCESSES: usize = 1 << 20;
 /// The reason why a search is incomplete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Incomplete {
-    /// The budget ended.
+    /// The budget is exhausted.
     Stopped(Stop),
     /// There are more states than allowed; this many were found.
     States(usize),

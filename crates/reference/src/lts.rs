@@ -1,8 +1,8 @@
 //! Labeled transition systems with termination.
 //!
-//! Plain data, whoever made it: states are numbers, the first is the initial one; each transition has a
-//! label and the set of agents that take part. Which states are terminated is part of what the system is:
-//! two systems that differ there are not bisimilar.
+//! An LTS is plain data, independent of any input language. States are numbers, and state 0 is initial. Each
+//! transition has a label and a set of participating agents. Termination is observable: a terminated state is
+//! not bisimilar to one that is not terminated.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -22,20 +22,20 @@ paramcheck_text::define_index! {
 /// A labeled transition system.
 #[derive(Clone, Debug, Default)]
 pub struct Lts {
-    /// The labels as they are written; the first is `tau`.
+    /// The text of each label. The first is `tau`.
     pub labels: IndexVec<LabelId, String>,
     /// The agents' names.
     pub agents: Vec<String>,
     /// Sets of agents, each ascending.
     pub agent_sets: IndexVec<AgentSetId, Vec<u32>>,
     agent_set_ids: FxHashMap<Vec<u32>, AgentSetId>,
-    /// Where the transitions of each state that is expanded end.
+    /// For each expanded state, the end of its range in `transitions`.
     ends: Vec<usize>,
     transitions: Vec<Transition>,
     is_terminated: Vec<bool>,
-    /// Whether the last state with transitions has more of them, to states that there are not.
+    /// Whether the last state with transitions has further ones, to states that were not stored.
     is_last_partial: bool,
-    /// Why not all states are expanded; `None` if all are.
+    /// The reason why some states are unexpanded; `None` if all are expanded.
     pub incomplete: Option<Incomplete>,
 }
 
@@ -46,23 +46,23 @@ pub struct Transition {
     pub label: LabelId,
     /// The state it leads to.
     pub target: u32,
-    /// Who takes part.
+    /// The participating agents.
     pub agents: AgentSetId,
 }
 
 impl Lts {
-    /// Without states.
+    /// Creates an LTS without states.
     pub fn new(labels: IndexVec<LabelId, String>, agents: Vec<String>) -> Self {
         Lts { labels, agents, ..Lts::default() }
     }
 
-    /// Adds a state. Its transitions are still to be given, in the order of the states.
+    /// Adds a state. Transitions are added later, in state order.
     pub fn add_state(&mut self, is_terminated: bool) -> u32 {
         self.is_terminated.push(is_terminated);
         self.is_terminated.len() as u32 - 1
     }
 
-    /// The set of these agents (ascending).
+    /// Interns a set of agents, which must be in ascending order.
     pub fn agent_set(&mut self, agents: &[u32]) -> AgentSetId {
         if let Some(id) = self.agent_set_ids.get(agents) {
             return *id;
@@ -72,7 +72,7 @@ impl Lts {
         id
     }
 
-    /// Gives the next state its transitions; the same one twice is one.
+    /// Sets the transitions of the next unexpanded state, removing duplicates.
     pub fn expand(&mut self, mut transitions: Vec<Transition>) {
         transitions.sort();
         transitions.dedup();
@@ -80,19 +80,19 @@ impl Lts {
         self.ends.push(self.transitions.len());
     }
 
-    /// Gives the next state those of its transitions that lead to known states, where there may be no more
-    /// states. It does not count as expanded, and is the last to be given any.
+    /// Sets the transitions from the next state to known states, after the state limit is reached. This state
+    /// does not count as expanded, and no later state may be given transitions.
     pub fn expand_partly(&mut self, transitions: Vec<Transition>) {
         self.expand(transitions);
         self.is_last_partial = true;
     }
 
-    /// How many states there are, expanded or not.
+    /// Returns the number of states, expanded or not.
     pub fn states(&self) -> usize {
         self.is_terminated.len()
     }
 
-    /// How many states have been expanded: these are the first ones.
+    /// Returns the number of expanded states. They come first.
     pub fn expanded(&self) -> usize {
         self.ends.len() - usize::from(self.is_last_partial)
     }
@@ -107,7 +107,7 @@ impl Lts {
         self.is_terminated[state as usize]
     }
 
-    /// Where the transitions of a state stand among all; empty where none is known.
+    /// Returns the range of a state's transitions, which is empty if none are known.
     fn range(&self, state: u32) -> std::ops::Range<usize> {
         let state = state as usize;
         let end = self.ends.get(state).copied();
@@ -123,17 +123,17 @@ impl Lts {
         &self.transitions[self.range(state)]
     }
 
-    /// All transitions, in the order of the states they begin in.
+    /// Returns all transitions, ordered by source state.
     pub fn all_transitions(&self) -> &[Transition] {
         &self.transitions
     }
 
-    /// How many transitions there are if it does not matter who takes part.
+    /// Returns the number of distinct transitions, ignoring participants.
     pub fn transition_count(&self) -> usize {
         self.steps().count()
     }
 
-    /// The transitions if it does not matter who takes part: state, label, state.
+    /// Returns the distinct transitions as (source, label, target), ignoring participants.
     fn steps(&self) -> impl Iterator<Item = (u32, &str, u32)> {
         (0..self.ends.len() as u32).flat_map(move |state| {
             // They are sorted.
@@ -142,11 +142,11 @@ impl Lts {
         })
     }
 
-    /// In the format of Aldébaran (`.aut`), which CADP, mCRL2 and others read. Termination is not part of
-    /// that format.
+    /// Formats the LTS in the Aldébaran format (`.aut`), which CADP, mCRL2 and other tools read. The format
+    /// cannot express termination.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub fn to_aut(&self, budget: &Budget) -> Result<String, Stop> {
         let mut step = budget.pace();
         let mut text = format!("des (0, {}, {})\n", self.transition_count(), self.states());
@@ -157,10 +157,10 @@ impl Lts {
         Ok(text)
     }
 
-    /// As a graph for Graphviz: terminated states are drawn with a double line.
+    /// Formats the LTS for Graphviz. Terminated states are drawn as double circles.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub fn to_dot(&self, budget: &Budget) -> Result<String, Stop> {
         let mut step = budget.pace();
         let mut graph = Graph::directed("lts", "");

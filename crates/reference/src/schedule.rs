@@ -7,12 +7,12 @@ use paramcheck_temporal::system::Fairness;
 /// The assumption about the order in which agents act.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Default)]
 pub enum Schedule {
-    /// Nothing: all runs count.
+    /// No assumption: all runs are considered.
     #[default]
     Any,
-    /// Weak fairness: no agent stops forever while it can act in every state.
+    /// Weak fairness: an agent that is continuously enabled eventually acts.
     WeaklyFair,
-    /// Strong fairness: no agent stops forever while it can act infinitely often.
+    /// Strong fairness: an agent that is enabled infinitely often acts infinitely often.
     StronglyFair,
     /// The agent that has the turn takes any step of its own, or passes if it has none.
     RoundRobin,
@@ -28,7 +28,7 @@ impl Schedule {
         }
     }
 
-    /// The assumption in words, for an answer.
+    /// Describes the assumption, for use in a verdict.
     pub fn words(self) -> &'static str {
         match self {
             Schedule::Any => "in any order",

@@ -126,7 +126,7 @@ impl Prover for Session<'_, '_> {
             }
             Ok(mona::Decision { result: mona::CheckResult::Satisfiable(witness), built }) => {
                 let found = query.decode(&witness.sets());
-                let result = found.map(|(tree, marking)| CheckResult::Candidate(tree, marking));
+                let result = found.map(|(tree, marking)| CheckResult::PotentialCounterexample(tree, marking));
                 (result.map_err(Obstacle::Model), Finding::Satisfiable, built)
             }
             Err(Undecided { what, at, built }) => {

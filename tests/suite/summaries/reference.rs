@@ -109,7 +109,7 @@ fn compare(
         Outcome::Proved { .. } => {
             return if is_reached(system, error) { Err("it is reached") } else { Ok(true) };
         }
-        Outcome::Candidate { tree, marking, dropped, .. } => {
+        Outcome::PotentialCounterexample { tree, marking, dropped, .. } => {
             let Some(reference) = Expanded::new(unfold(system, &tree), kind, &dropped) else {
                 return Ok(false);
             };

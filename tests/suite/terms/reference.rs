@@ -268,7 +268,7 @@ fn engine_and_checker_agree_with_brute_force_on_what_can_hold() {
         let Some(is_refuted) = checker_refutes(system, &error.formula) else { return };
         let smallest = match outcome(&starting_anywhere(system), &error, "trap") {
             Outcome::Proved { .. } => usize::MAX,
-            Outcome::Candidate { tree, marking, .. } => {
+            Outcome::PotentialCounterexample { tree, marking, .. } => {
                 assert!(
                     tree.size() > 12 || Instance::new(system, &tree, &marking).satisfies(formula),
                     "{case}"

@@ -1,8 +1,9 @@
-//! Proofs by pairs: the question is put again and again, each time without an exclusive view of the last candidate.
+//! Proofs with lemmas ("pairs"): the query is repeated, each time excluding an exclusive view that occurs in
+//! the last potential counterexample.
 //!
-//! Every place that the [recognizer](super::exclusive) watches may double the number of cells, so of the views
-//! that [`pairs`](crate::pairs) finds only those are used that a candidate asks for, and those that cost nothing
-//! more. Each table is tried alone first, then with sets.
+//! Every place that the [recognizer](super::exclusive) watches may double the number of cells. A view found
+//! by [`pairs`](crate::pairs) is therefore used only if it excludes a potential counterexample or adds no
+//! cost. Each table is tried alone first, then together with sets.
 
 mod rounds;
 
@@ -17,7 +18,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 use paramcheck_text::limits::Stop;
 
-use super::cases::{Candidate, Case};
+use super::cases::{Case, PotentialCounterexample};
 use super::error::ErrorAutomaton;
 use super::exclusive::{Exclusive, slots};
 use super::{Direct, Learner, Query, Session};
@@ -27,22 +28,22 @@ use crate::pairs::Precision;
 use crate::pairs::view::{Class, Layout, Owner, Relation, View};
 use crate::strategy::CheckResult;
 
-/// How many looks at a table take about as long as a join.
-const LOOKS_PER_JOIN: u64 = 10;
-/// The effort for a table, however little or much is given to the question.
-const MIN_LOOKS: u64 = 3_000_000;
-const MAX_LOOKS: u64 = 100_000_000;
-/// How many joins a table may take alone, if there are sets to try it with.
+/// The number of table lookups that take about as long as one join.
+const LOOKUPS_PER_JOIN: u64 = 10;
+/// The bounds on the lookups for a table, regardless of the effort allowed for the query.
+const MIN_LOOKUPS: u64 = 3_000_000;
+const MAX_LOOKUPS: u64 = 100_000_000;
+/// The maximum number of joins for a table alone, before sets are added.
 const MAX_ALONE: u64 = 100_000;
 
 impl Session<'_, '_> {
-    /// See [`Prover::ask_with_pairs`](crate::strategy::Prover::ask_with_pairs).
+    /// See [`Prover::check_with_pairs`](crate::strategy::Prover::check_with_pairs).
     pub(super) fn by_pairs(
         &mut self,
         precision: Precision,
         kinds: &[InvariantKind],
         effort: u64,
-        known: Option<&Candidate>,
+        known: Option<&PotentialCounterexample>,
     ) -> Result<CheckResult<Proof>, Stop> {
         let engine = self.learner.engine;
         let effort = effort.min(engine.max_effort);
@@ -50,32 +51,34 @@ impl Session<'_, '_> {
         let known =
             known.filter(|(tree, marking)| Selection::new(engine, &views).had_by(tree, marking).is_empty());
         self.for_each_case(|learner, case| {
-            match known.filter(|&known| case.candidate.as_ref() == Some(known)) {
-                Some((tree, marking)) => Ok(CheckResult::Candidate(tree.clone(), marking.clone())),
+            match known.filter(|&known| case.potential_counterexample.as_ref() == Some(known)) {
+                Some((tree, marking)) => {
+                    Ok(CheckResult::PotentialCounterexample(tree.clone(), marking.clone()))
+                }
                 None => learner.by_views(case, &views, precision, kinds, effort),
             }
         })
     }
 
-    /// The exclusive views, if they are found with an effort like that of so many joins.
+    /// Returns the exclusive views, if they can be computed with an effort equivalent to `joins` joins.
     fn table(&mut self, precision: Precision, joins: u64) -> Result<Option<Rc<[View]>>, Stop> {
         if !self.tables.contains_key(&precision) {
-            let looks = looks(joins);
+            let lookups = lookups(joins);
             let Direct { system, memory, .. } = self.learner.engine;
-            let views = memory.table(system, precision, looks, self.learner.budget)?;
+            let views = memory.table(system, precision, lookups, self.learner.budget)?;
             self.tables.extend(views.map(|views| (precision, views)));
         }
         Ok(self.tables.get(&precision).cloned())
     }
 }
 
-/// The effort for a table, where a question has so many joins.
-fn looks(joins: u64) -> u64 {
-    joins.saturating_mul(LOOKS_PER_JOIN).clamp(MIN_LOOKS, MAX_LOOKS)
+/// Converts the effort for a query, in joins, to the effort for a table, in lookups.
+fn lookups(joins: u64) -> u64 {
+    joins.saturating_mul(LOOKUPS_PER_JOIN).clamp(MIN_LOOKUPS, MAX_LOOKUPS)
 }
 
 impl<'e> Learner<'e, '_> {
-    /// Tries to prove a case of the error for the markings without these exclusive views.
+    /// Tries to prove a case of the error, assuming that none of these exclusive views occurs.
     fn by_views(
         &mut self,
         case: &mut Case<'e>,
@@ -100,13 +103,14 @@ impl<'e> Learner<'e, '_> {
             case.pairs =
                 Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive: named.collect() });
         }
-        // Later questions do without pairs.
+        // Later queries do not use the views.
         self.known.exclusive = Rc::default();
         case.is_stale = true;
         Ok(result)
     }
 
-    /// Uses more views until there is a proof, or a candidate that has none. All rounds share the effort.
+    /// Adds views until there is a proof, or a potential counterexample that contains no view. All rounds
+    /// share `effort`.
     fn refine<'q>(
         &mut self,
         suspect: Option<&'q InteractionFiring>,
@@ -128,7 +132,7 @@ impl<'e> Learner<'e, '_> {
                 CheckResult::Proved(proof) => {
                     return Ok(CheckResult::Proved(self.minimize_kinds(query, kinds, proof)));
                 }
-                CheckResult::Candidate(tree, marking)
+                CheckResult::PotentialCounterexample(tree, marking)
                     if selection.exclude(&tree, &marking, &query.frame.error) => {}
                 open => return Ok(open),
             }
@@ -136,12 +140,12 @@ impl<'e> Learner<'e, '_> {
     }
 }
 
-/// Which of the exclusive views are used.
+/// The subset of the exclusive views that is in use.
 struct Selection<'a> {
     engine: &'a Direct<'a>,
     views: &'a [View],
     used: BTreeSet<usize>,
-    /// The places that cells remember for them.
+    /// The places that cells track for these views.
     watched: FxHashSet<(Relation, (Class, StateId))>,
 }
 
@@ -150,21 +154,21 @@ impl<'a> Selection<'a> {
         Selection { engine, views, used: BTreeSet::new(), watched: FxHashSet::default() }
     }
 
-    /// The positions of the views that a marking has, and that could be used as well.
+    /// Returns the positions of the unused views that occur in a marking and that the recognizer can detect.
     fn had_by(&self, tree: &RewritingTree, marking: &TreeMarking) -> Vec<usize> {
         let layout = Layout::new(self.engine.system, tree);
         let is_in = |owner: Owner, state| marking[owner.node][owner.atom] == state;
-        let is_had = |view| layout.occurrences(view, is_in).next().is_some() && self.is_in_sight(view);
+        let is_had = |view| layout.occurrences(view, is_in).next().is_some() && self.is_detectable(view);
         (0..self.views.len()).filter(|at| !self.used.contains(at) && is_had(&self.views[*at])).collect()
     }
 
-    /// Whether the recognizer can see a view: two variables of a rule need not meet in any join.
-    fn is_in_sight(&self, view: &View) -> bool {
+    /// Whether the recognizer can detect a view. Two variables of a rule need not occur together in any join.
+    fn is_detectable(&self, view: &View) -> bool {
         let mut productions = self.engine.grammar.productions.iter();
         view.relation != Relation::Bound || productions.any(|production| slots(production, view).is_some())
     }
 
-    /// The places that cells would have to remember for a view, and do not yet.
+    /// Returns the additional places that cells would have to track for a view.
     fn unwatched(&self, view: &View) -> Vec<(Class, StateId)> {
         if view.relation == Relation::Bound || view.places.len() == 1 {
             return Vec::new();
@@ -172,9 +176,11 @@ impl<'a> Selection<'a> {
         view.places.iter().copied().filter(|&place| !self.watched.contains(&(view.relation, place))).collect()
     }
 
-    /// Uses the cheapest view that a marking has, and all that are free then; false if it has none.
+    /// Selects the cheapest view that occurs in a marking, and all views that then add no cost. Returns
+    /// `false` if no view occurs.
     fn exclude(&mut self, tree: &RewritingTree, marking: &TreeMarking, error: &ErrorAutomaton) -> bool {
-        // What the error counts is remembered anyway, and is likely to be what all candidates have.
+        // States that the error counts are tracked anyway, and probably occur in all potential
+        // counterexamples.
         let cost = |&at: &usize| {
             let new = self.unwatched(&self.views[at]);
             let foreign = new.iter().filter(|(class, state)| !error.counts(class.component, *state)).count();
@@ -185,7 +191,7 @@ impl<'a> Selection<'a> {
         self.watched.extend(self.unwatched(chosen).into_iter().map(|place| (chosen.relation, place)));
         for (at, view) in self.views.iter().enumerate() {
             let is_free = match view.relation {
-                Relation::Bound => chosen.relation == Relation::Bound && self.is_in_sight(view),
+                Relation::Bound => chosen.relation == Relation::Bound && self.is_detectable(view),
                 _ => view.places.len() < 3 && self.unwatched(view).is_empty(),
             };
             if is_free || at == best {

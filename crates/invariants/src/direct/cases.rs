@@ -59,7 +59,7 @@ fn cheapest(system: &System, formula: ErrorFormula, room: &mut usize) -> (Vec<Er
 
 type Disjuncts<'a> = Box<dyn ExactSizeIterator<Item = ErrorFormula> + 'a>;
 
-/// Splits at the first disjunction: `formula` has the value `truth` if and only if one of the results has.
+/// Splits at the first disjunction: `formula` has the value `truth` if and only if one of the results does.
 fn disjuncts<'a>(system: &'a System, formula: &'a ErrorFormula, truth: bool) -> Option<Disjuncts<'a>> {
     use ErrorFormula::{And, Components, Count, Deadlock, Not, Or, Pattern, Structure};
     Some(match (formula, truth) {
@@ -81,7 +81,7 @@ fn disjuncts<'a>(system: &'a System, formula: &'a ErrorFormula, truth: bool) -> 
     })
 }
 
-/// Something that the automaton of an error keeps track of.
+/// An atom that the error automaton tracks.
 #[derive(PartialEq, Eq, Hash)]
 enum Atom<'a> {
     Deadlock,
@@ -136,8 +136,8 @@ impl<'a> Atoms<'a> {
     }
 }
 
-/// An instance and a marking of it.
-pub(super) type Candidate = (RewritingTree, TreeMarking);
+/// An instance and one of its markings.
+pub(super) type PotentialCounterexample = (RewritingTree, TreeMarking);
 
 /// A case that is not proved yet.
 pub(super) struct Case<'e> {
@@ -145,13 +145,13 @@ pub(super) struct Case<'e> {
     position: usize,
     formula: ErrorFormula,
     pub(super) query: Query<'e>,
-    /// Whether something was dropped or left out since `question` was prepared.
+    /// Whether the lemmas have changed since `query` was prepared.
     pub(super) is_stale: bool,
     /// The invariants learned for this case. An error that is not split uses those of the [`Learner`].
     pub(super) learned: Vec<Learned>,
     prefers_uniform: bool,
     /// Its latest potential counterexample.
-    pub(super) candidate: Option<Candidate>,
+    pub(super) potential_counterexample: Option<PotentialCounterexample>,
     /// The exclusive views that its proof uses.
     pub(super) pairs: Option<Pairs>,
 }
@@ -165,7 +165,7 @@ impl<'e> Case<'e> {
             is_stale: false,
             learned: vec![],
             prefers_uniform: false,
-            candidate: None,
+            potential_counterexample: None,
             pairs: None,
         }
     }
@@ -179,9 +179,9 @@ impl<'e> Case<'e> {
 impl<'e, 'a> Session<'e, 'a> {
     /// Makes one attempt on every open case.
     ///
-    /// The result is `Exhausted` if it is for some case, so that the strategy comes back with more effort. Otherwise
-    /// it is the smallest potential counterexample, if there is one. The proof of a split error is empty: the proofs
-    /// of its cases are collected in `self.proved`.
+    /// If any case is `Exhausted`, so is the result, and the strategy retries with more effort. Otherwise the
+    /// result is the smallest potential counterexample, if there is one. The proof of a split error is empty:
+    /// the proofs of its cases are collected in `self.proved`.
     pub(super) fn for_each_case(
         &mut self,
         mut attempt: impl FnMut(&mut Learner<'e, 'a>, &mut Case<'e>) -> Result<CheckResult<Proof>, Stop>,
@@ -189,8 +189,8 @@ impl<'e, 'a> Session<'e, 'a> {
         let Session { learner, open, proved, dropped, .. } = self;
         if let ([whole], []) = (&mut open[..], &proved[..]) {
             let result = attempt(learner, whole)?;
-            if let CheckResult::Candidate(tree, marking) = &result {
-                whole.candidate = Some((tree.clone(), marking.clone()));
+            if let CheckResult::PotentialCounterexample(tree, marking) = &result {
+                whole.potential_counterexample = Some((tree.clone(), marking.clone()));
             }
             return Ok(result);
         }
@@ -207,7 +207,9 @@ impl<'e, 'a> Session<'e, 'a> {
                     proved.push((position, case));
                     continue;
                 }
-                CheckResult::Candidate(tree, marking) => case.candidate = Some((tree, marking)),
+                CheckResult::PotentialCounterexample(tree, marking) => {
+                    case.potential_counterexample = Some((tree, marking))
+                }
                 CheckResult::Exhausted => is_exhausted = true,
             }
             at += 1;
@@ -215,10 +217,12 @@ impl<'e, 'a> Session<'e, 'a> {
         if is_exhausted {
             return Ok(CheckResult::Exhausted);
         }
-        let smallest =
-            open.iter().filter_map(|case| case.candidate.as_ref()).min_by_key(|(tree, _)| tree.size());
+        let smallest = open
+            .iter()
+            .filter_map(|case| case.potential_counterexample.as_ref())
+            .min_by_key(|(tree, _)| tree.size());
         Ok(match smallest {
-            Some((tree, marking)) => CheckResult::Candidate(tree.clone(), marking.clone()),
+            Some((tree, marking)) => CheckResult::PotentialCounterexample(tree.clone(), marking.clone()),
             None => CheckResult::Proved(Proof::default()),
         })
     }

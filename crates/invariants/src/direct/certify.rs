@@ -1,4 +1,4 @@
-//! Writes a closed fixpoint down as a certificate, all by name.
+//! Converts a successful fixpoint to a certificate, which refers to everything by name.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,7 @@ use super::level;
 use super::sets::Sets;
 use super::structure::TermTable;
 
-/// The certificate of a proof that rests on dropped interactions.
+/// Builds the certificate of a proof, including the dropped interactions that it depends on.
 pub(crate) fn certificate(
     system: &System,
     error: &NamedError,
@@ -45,11 +45,11 @@ pub(crate) fn certificate(
     }
 }
 
-/// The views that the proof of one excluded transition rests on.
+/// The views that the proof for one excluded transition depends on.
 pub(super) struct Support {
     /// The position of the transition among the dropped ones.
     pub(super) position: usize,
-    /// The table of its round, if it is the first to need it.
+    /// The table of its round, if this is the first transition that needs it.
     pub(super) table: Option<Pairs>,
     /// Positions in that table.
     pub(super) views: Vec<usize>,
@@ -64,7 +64,7 @@ impl Support {
 }
 
 impl InteractionFiring {
-    /// As a certificate lists it, with the proof that it never fires.
+    /// Converts the firing to a certificate entry, with the proof that it never fires.
     pub fn dropped(&self, system: &System, proof: Proof) -> DroppedInteraction {
         let named = system.rules[self.rule].interactions[self.interaction].participants.len();
         let mut moves = self.combination.iter().map(|&(component, id)| named_move(system, component, id));
@@ -94,10 +94,10 @@ pub(super) fn named_move(system: &System, component: TypeId, transition: Transit
     }
 }
 
-/// The `needed` configurations of predicates, and the sets that they mention.
+/// Builds a proof from the `needed` configurations of predicates and the sets that they mention.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub(crate) fn proof(
     system: &System,
     fixpoint: &Fixpoint<'_, '_, Extensions<'_>>,
@@ -109,7 +109,7 @@ pub(crate) fn proof(
     let mut table = TermTable::default();
     for (id, predicate) in system.predicates.enumerate() {
         let symbol = SymbolId::new(id.index());
-        // Only the sets that some configuration speaks of are worth listing.
+        // List only the sets that some configuration refers to.
         let mut positions: Vec<Option<usize>> = vec![None; sets.symbols[symbol].states.len()];
         for &configuration in &needed[symbol] {
             pace()?;
@@ -156,7 +156,7 @@ pub(crate) fn proof(
     Ok(Proof { terms: table.terms.values().iter().cloned().collect(), ..proof })
 }
 
-/// What the sets contain of the components at the leaves of rules.
+/// Returns the restrictions of the sets to the components at the leaves of rules.
 fn parts(system: &System, sets: &Sets<'_>) -> Vec<Part> {
     let mut parts = BTreeSet::new();
     for (id, symbol) in sets.grammar().symbols.enumerate() {

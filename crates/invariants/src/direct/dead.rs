@@ -1,7 +1,8 @@
-//! Interactions that provably never fire, in no instance.
+//! Dead interactions: those that provably never fire in any instance.
 //!
-//! One entry is an interaction of a rule in one combination of component types and transitions, or with one
-//! choice of an `all`. What is dropped constrains no set any more, and a marking that enables it is not reachable.
+//! An entry is an interaction of a rule with one combination of component types and transitions, or with one
+//! choice of an `all`. A dropped entry no longer constrains any set, and a marking that enables it is
+//! unreachable.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -20,7 +21,7 @@ pub(crate) struct DeadInteractions {
 }
 
 impl DeadInteractions {
-    /// Drops one more.
+    /// Drops a firing.
     pub(crate) fn insert(&mut self, firing: &InteractionFiring) {
         if firing.choice.is_none() {
             self.by_interaction
@@ -31,12 +32,13 @@ impl DeadInteractions {
         self.firings.push(firing.clone());
     }
 
-    /// All of them, in the order dropped.
+    /// Returns the dropped firings, in order.
     pub(crate) fn all(&self) -> &[InteractionFiring] {
         &self.firings
     }
 
-    /// Collectives whose choices are those of `net` that are not dropped. Somebody's menu may be empty.
+    /// Returns the quantified interactions of `net` without their dropped choices. A component's menu may
+    /// become empty.
     pub(crate) fn quantified_interactions_left(&self, net: &Net) -> Vec<QuantifiedInteraction> {
         let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
         let mut left = Vec::new();
@@ -77,7 +79,7 @@ impl DeadInteractions {
     }
 }
 
-/// Per participant that a combination speaks of, who it may be.
+/// Returns, for each participant in a combination, the menus of the components that can fill that role.
 fn named_and_picked(quantified_interaction: &mut QuantifiedInteraction) -> impl Iterator<Item = &mut [Menu]> {
     let picked =
         quantified_interaction.quantified.iter_mut().filter(|covered| covered.quantifier == Quantifier::Some);

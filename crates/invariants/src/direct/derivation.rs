@@ -1,5 +1,5 @@
-//! Back from a failing configuration to the instance it comes from, and from a set in that instance to
-//! the states it shows at every symbol of the derivation.
+//! Reconstructs the instance of a failing configuration, and maps a set of places of that instance to its
+//! automaton state at every symbol of the derivation.
 
 use crate::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -26,7 +26,7 @@ struct Step {
     configuration: u32,
     production: Option<ProductionId>,
     children: Vec<usize>,
-    /// The component at each slot; borrowed ones are known once their owner is.
+    /// The component in each slot. A borrowed component is known once its owner is.
     slots: Vec<Option<Owner>>,
     /// The component a leaf creates.
     creates: Option<Owner>,
@@ -38,12 +38,12 @@ pub(crate) struct Derivation {
     steps: Vec<Step>,
     /// The rewriting tree.
     pub(crate) tree: RewritingTree,
-    /// The marking that the configuration stands for.
+    /// The marking that the configuration represents.
     pub(crate) marking: TreeMarking,
 }
 
-/// What waits to be unfolded: a configuration, the tree node it belongs to, the predicate atom of that
-/// node which it rewrites.
+/// A configuration that is still to be unfolded, with its tree node and the predicate atom of that node that
+/// it rewrites.
 struct Pending {
     symbol: SymbolId,
     configuration: u32,
@@ -53,10 +53,11 @@ struct Pending {
 }
 
 impl Derivation {
-    /// The derivation of configuration `root` of the grammar's root. `origin` gives the origin of each configuration.
+    /// Builds the derivation of the configuration `root` of the grammar's root. `origin` returns the origin
+    /// of each configuration.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn new(
         Direct { system, places, grammar, .. }: &Direct<'_>,
         origin: impl Fn(SymbolId, u32) -> Origin,
@@ -142,7 +143,7 @@ impl Derivation {
         node
     }
 
-    /// Finds the component at every slot: owners upwards, then borrowers downwards.
+    /// Finds the component in every slot: owners bottom-up, then borrowers top-down.
     fn bind(&mut self, grammar: &Grammar, budget: &Budget) -> Result<(), Stop> {
         let mut pace = budget.pace();
         for here in (0..self.steps.len()).rev() {
@@ -175,7 +176,7 @@ impl Derivation {
         Ok(())
     }
 
-    /// The components at the slots of a production's parts, as far as known, shared ones agreeing.
+    /// Returns the components known so far in the slots of a production's parts. Shared slots agree.
     fn combined(&self, grammar: &Grammar, here: usize) -> Vec<Option<Owner>> {
         let step = &self.steps[here];
         let mut combined: Vec<Option<Owner>> =
@@ -191,10 +192,10 @@ impl Derivation {
         combined
     }
 
-    /// Whether the sets learned refute the marking.
+    /// Whether the learned sets refute the marking.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn is_refuted(&self, system: &System, sets: &Sets<'_>, budget: &Budget) -> Result<bool, Stop> {
         let mut pace = budget.pace();
         let mut elements: Vec<Vec<u64>> = vec![vec![]; self.steps.len()];
@@ -216,8 +217,8 @@ impl Derivation {
         Ok(sets.refutes(&elements[0]))
     }
 
-    /// How the instance is made, parts after what they are parts of: the component that a step creates,
-    /// and the steps that it joins.
+    /// Returns the structure of the instance, parents first: for each step, the component that it creates and
+    /// the steps that it joins.
     pub(crate) fn joins(&self, net: &Net) -> Joins<'_> {
         self.steps
             .iter()
@@ -225,12 +226,13 @@ impl Derivation {
             .collect()
     }
 
-    /// Per step its symbol, and the components in its slots.
+    /// Returns the symbol of each step and the components in its slots.
     pub(crate) fn slots(&self) -> impl Iterator<Item = (SymbolId, &[Option<Owner>])> {
         self.steps.iter().map(|step| (step.symbol, step.slots.as_slice()))
     }
 
-    /// Per step its symbol, its configuration, and the components in the slots of its parts; of a leaf, its own.
+    /// Returns the symbol and configuration of each step, and the components in the slots of its parts (for a
+    /// leaf, in its own slot).
     pub(crate) fn bindings(&self) -> impl Iterator<Item = (SymbolId, u32, Vec<Option<Owner>>)> {
         self.steps.iter().map(|step| {
             let parts = step
@@ -242,11 +244,11 @@ impl Derivation {
         })
     }
 
-    /// What a set of this instance shows at every step. `set` has a weight for each place of `net`.
-    /// `None` if summaries can't follow it: they cut linear sums off.
+    /// Returns the automaton state of `set` at every step. `set` has a weight for each place of `net`.
+    /// Returns `None` if summaries, which truncate linear sums, cannot represent the set.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn states(
         &self,
         system: &System,

@@ -30,7 +30,7 @@ impl<'a> Direct<'a> {
     /// Like [`Direct::new`], but stops when `budget` is exhausted.
     ///
     /// # Errors
-    /// `budget` ended before it was prepared.
+    /// The budget is exhausted.
     pub fn within(system: &'a System, budget: &Budget) -> Result<Self, Stop> {
         Self::prepared(system, &mut || budget.check())
     }
@@ -48,8 +48,8 @@ impl<'a> Direct<'a> {
         Direct { max_effort: joins, ..self }
     }
 
-    /// Whether states that no rule tells apart are taken as one; by default in large systems only. What can be
-    /// proved is the same.
+    /// Sets whether to merge states that no rule distinguishes. By default they are merged only in large
+    /// systems. This does not affect which properties can be proved.
     #[must_use]
     pub fn merging_states(self, merges_states: bool) -> Self {
         Direct { scale: Scale { merges_states, ..self.scale }, ..self }

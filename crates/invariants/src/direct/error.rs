@@ -1,10 +1,10 @@
-//! What a subtree shows of the error: a finite state, composed bottom up.
+//! The error automaton: a finite state for each subtree, computed bottom-up.
 //!
-//! The state records whether a transition of the subtree is enabled, whether a component is unfinished,
-//! which groups of patterns occurred, and each count, saturated just above its bound. Where the
-//! formula can't become true whatever joins later (`hopeless`), the marking is given up at once; for
-//! deadlock that is the pruning that keeps configurations few. The terms of structural formulas are
-//! beside this state ([`structure`](super::structure)); here only their values are asked for.
+//! The state records whether a transition of the subtree is enabled, whether a component is unfinished, which
+//! pattern groups occur, and each count, saturated just above its bound. If no context can make the formula
+//! true, the state is *hopeless* and the marking is discarded at once. For deadlock, this pruning keeps the
+//! number of configurations small. The terms of structural formulas are stored separately
+//! ([`structure`](super::structure)); this module only uses their truth values.
 
 use std::sync::Arc;
 
@@ -23,8 +23,8 @@ use crate::intern::Rows;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct ErrorStateId(u32);
 
-/// A group of patterns that an error mentions: one of the system's, or the pre-places of an interaction
-/// that might never fire.
+/// A pattern group that an error mentions: a group of the system, or the preset of an interaction that may be
+/// dead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Group {
     /// A group of the system.
@@ -33,7 +33,7 @@ pub(crate) enum Group {
     Suspect,
 }
 
-/// An atom of the formula, with numbers for what it mentions.
+/// An atom of the formula, with its operands replaced by indices.
 #[derive(Clone, Copy, Debug)]
 enum Atom {
     Deadlock,
@@ -66,7 +66,7 @@ pub(crate) struct ErrorAutomaton {
     groups: Vec<Group>,
     compared: Vec<Sum>,
     structures: Vec<Arc<StructuralFormula>>,
-    /// The states met: flags, a mask of patterns, the counts.
+    /// The states seen so far. Each row has flags, a pattern mask and the counts.
     states: Rows<u64>,
     hopeless: Vec<bool>,
     scratch: Vec<u64>,
@@ -77,7 +77,7 @@ pub(crate) struct ErrorAutomaton {
 const LIVE: u64 = 1;
 const UNFINISHED: u64 = 2;
 
-/// A row of the table of states, and whether each structural formula may be true.
+/// A row of the state table, with a function that returns whether each structural formula may be true.
 #[derive(Clone, Copy)]
 struct View<'a>(&'a [u64], &'a dyn Fn(usize) -> bool);
 
@@ -95,13 +95,13 @@ impl View<'_> {
     }
 }
 
-/// What the direct engine can't decide.
+/// The reason why the direct engine does not support an error condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Unsupported(pub String);
 
 impl ErrorAutomaton {
-    /// The automaton of `formula`; `Err` where it holds a formula over components that stands for too many
-    /// counts, or more than 64 groups of patterns.
+    /// Builds the automaton of `formula`. Fails if a formula over components expands to too many counts, or
+    /// if there are more than 64 pattern groups.
     pub(crate) fn new(formula: &ErrorFormula) -> Result<Self, Unsupported> {
         let mut automaton = Self::empty();
         let formula = formula.counting().map_err(|reason| Unsupported(reason.to_string()))?;
@@ -113,7 +113,7 @@ impl ErrorAutomaton {
         Ok(automaton)
     }
 
-    /// The automaton of "the suspect's pre-places are all marked".
+    /// Builds the automaton for "the suspect's preset is marked".
     pub(crate) fn suspect() -> Self {
         let mut automaton = Self::empty();
         automaton.formula = Node::Atom(Atom::Pattern(0));
@@ -157,11 +157,11 @@ impl ErrorAutomaton {
             ErrorFormula::Structure(formula) => {
                 Node::Atom(Atom::Structure(position(&mut self.structures, Arc::clone(formula))))
             }
-            // The order of terms is that of formulas that count positively.
+            // The order on terms is valid only for formulas that occur positively.
             ErrorFormula::Not(inner) if inner.has_structure() => {
                 return Err(Unsupported("a structural formula under a negation".to_owned()));
             }
-            // `counting` has left none.
+            // `counting` has eliminated these.
             ErrorFormula::Components(_) => {
                 return Err(Unsupported("a formula over components where counts are expected".to_owned()));
             }
@@ -192,12 +192,12 @@ impl ErrorAutomaton {
         &self.groups
     }
 
-    /// Whether the formula speaks of `deadlock`.
+    /// Whether the formula mentions `deadlock`.
     pub(crate) fn tracks_deadlock(&self) -> bool {
         self.tracks_deadlock
     }
 
-    /// Whether it does so under a negation.
+    /// Whether `deadlock` occurs under a negation.
     pub(crate) fn denies_deadlock(&self) -> bool {
         denies_deadlock(&self.formula, false)
     }
@@ -226,7 +226,7 @@ impl ErrorAutomaton {
         }
     }
 
-    /// The state of a component alone.
+    /// Returns the state of a single component.
     pub(crate) fn component(&mut self, system: &System, component: TypeId, state: StateId) -> ErrorStateId {
         let definition = &system.types[component];
         let deadlock = self.tracks_deadlock;
@@ -247,7 +247,7 @@ impl ErrorAutomaton {
         self.intern(&vec![0; 2 + self.compared.len()])
     }
 
-    /// The state of two parts side by side.
+    /// Returns the state of the union of two disjoint parts.
     pub(crate) fn sum(&mut self, a: ErrorStateId, b: ErrorStateId) -> ErrorStateId {
         if let Some(&id) = self.sums.get(&(a, b)) {
             return id;
@@ -268,7 +268,7 @@ impl ErrorAutomaton {
         id
     }
 
-    /// The state after an enabled transition (`live`) and patterns (by mask) were seen.
+    /// Records an enabled transition (`live`) and a mask of patterns in a state.
     pub(crate) fn mark(&mut self, id: ErrorStateId, live: bool, patterns: u64) -> ErrorStateId {
         let live = live && self.tracks_deadlock;
         if !live && patterns == 0 {
@@ -284,12 +284,12 @@ impl ErrorAutomaton {
         marked
     }
 
-    /// Whether the formula is false whatever joins later.
+    /// Whether the formula is false in every context.
     pub(crate) fn is_hopeless(&self, id: ErrorStateId) -> bool {
         self.hopeless[id.0 as usize]
     }
 
-    /// The same, given which structural formulas may still come true.
+    /// Like `is_hopeless`, given which structural formulas may still become true.
     pub(crate) fn is_hopeless_with(&self, id: ErrorStateId, is_open: &dyn Fn(usize) -> bool) -> bool {
         !is_possible(&self.formula, View(self.states.get(id.0), is_open))
     }
@@ -316,7 +316,7 @@ fn position<T: PartialEq>(list: &mut Vec<T>, value: T) -> usize {
     })
 }
 
-/// Whether `node` may have the value `wanted`, given the same for its atoms.
+/// Whether `node` may have the value `wanted`. `atom` decides the same for atoms.
 fn may_be(node: &Node, wanted: bool, atom: &impl Fn(Atom, bool) -> bool) -> bool {
     match (node, wanted) {
         (Node::Atom(one), _) => atom(*one, wanted),
@@ -339,14 +339,15 @@ fn is_true(node: &Node, state: View<'_>) -> bool {
     })
 }
 
-/// Whether a comparison of a saturated sum may be `wanted`. A sum of 2^64 − 1 stands for greater ones too.
+/// Whether a comparison of a saturated sum may have the value `wanted`. A sum of 2^64 − 1 also represents all
+/// greater sums.
 fn compares(comparison: Comparison, sum: u64, bound: u64, wanted: bool) -> bool {
-    let tells_apart = matches!(comparison, Comparison::AtLeast | Comparison::Less);
-    (sum == u64::MAX && bound == u64::MAX && !tells_apart) || comparison.holds(sum, bound) == wanted
+    let is_exact = matches!(comparison, Comparison::AtLeast | Comparison::Less);
+    (sum == u64::MAX && bound == u64::MAX && !is_exact) || comparison.holds(sum, bound) == wanted
 }
 
-/// Whether `node` may still come true when more is joined: an over-approximation, with every atom taken by itself.
-/// Flags only rise and counts only grow.
+/// Whether some context may make `node` true. This is an over-approximation that treats the atoms
+/// independently. Flags are never cleared and counts never decrease.
 fn is_possible(node: &Node, state: View<'_>) -> bool {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
     may_be(node, true, &|atom, wanted| match atom {

@@ -1,9 +1,9 @@
-//! Recognizes the markings that have one of some exclusive views, from the leaves up.
+//! A bottom-up recognizer for the markings that contain an exclusive view.
 //!
-//! Views come in (from [`pairs`](crate::pairs), chosen by [`by_pairs`](super::by_pairs)). A pair that is bound
-//! together is seen at the slots of a production. Of the others a part of a marking shows which *pieces* it
-//! has: runs of consecutive places of a view. Joins are not in document order, so until a rule is complete
-//! pieces are kept per atom.
+//! The views are computed by [`pairs`](crate::pairs) and selected by [`by_pairs`](super::by_pairs). A pair
+//! that is bound by one rule is detected in the slots of a production. For other views, a partial marking
+//! records which *pieces* it contains: sequences of consecutive places of a view. Joins do not follow
+//! document order, so pieces are stored per atom until the rule is complete.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -23,43 +23,43 @@ use super::place::{PlaceId, Places};
 use crate::intern::Numbered;
 use crate::pairs::view::{Class, Relation, View};
 
-/// The number of what a part of a marking has of the views; 0 is nothing.
+/// The index of the set of pieces in a partial marking; 0 is the empty set.
 pub(crate) type Seen = u32;
 
-/// Atoms, and the numbers of pieces found in them. Leaves and predicates are one atom, 0.
+/// Pairs of an atom and a piece found in it. A leaf or a predicate counts as the single atom 0.
 type Found = BTreeSet<(usize, usize)>;
 
-/// Some views, prepared for the grammar; by default none.
+/// A set of views, prepared for the grammar. The default is empty.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Exclusive {
     joins: IndexVec<ProductionId, Step>,
     pieces: Vec<Watched>,
-    /// The pieces of one place.
+    /// The pieces that consist of a single place.
     single: FxHashMap<(Class, StateId), Vec<usize>>,
-    /// What one piece left of another makes.
+    /// The concatenation of two pieces.
     longer: FxHashMap<(usize, usize), usize>,
 }
 
 #[derive(Clone, Debug)]
 struct Watched {
-    /// As a certificate names it.
+    /// The name of the piece in a certificate.
     name: Piece,
     relation: Relation,
     is_whole: bool,
 }
 
-/// What a production has to do with views.
+/// The data about views for one production.
 #[derive(Clone, Debug)]
 struct Step {
-    /// Two slots, and the places that exclude each other there.
+    /// For pairs of slots, the places that exclude each other in them.
     bound: FxHashMap<[usize; 2], FxHashSet<[PlaceId; 2]>>,
-    /// Which atom of the rule each part is, if it is one.
+    /// For each part, its atom in the rule, unless it is not an atom.
     atoms: [Option<usize>; 2],
-    /// The predicate, if the rule is complete with it.
+    /// The head predicate, if this production completes its rule.
     completes: Option<PredicateId>,
 }
 
-/// The slots at which a production sees a pair that is bound together.
+/// Returns the slots in which a production can detect a bound pair.
 pub(super) fn slots(production: &Production, view: &View) -> Option<[usize; 2]> {
     let (Relation::Bound, [(one, _), (other, _)]) = (view.relation, view.places.as_slice()) else {
         return None;
@@ -88,7 +88,7 @@ impl Step {
 }
 
 impl Exclusive {
-    /// Those of `views` whose positions are `used`.
+    /// Prepares the views at the positions in `used`.
     pub(crate) fn new(
         system: &System,
         places: &Places,
@@ -120,7 +120,7 @@ impl Exclusive {
         exclusive
     }
 
-    /// Numbers a piece of `view`, and its own pieces.
+    /// Interns a piece of `view` and all its subpieces.
     fn watch(&mut self, known: &mut FxHashMap<View, usize>, view: &View, name: Piece) -> usize {
         let (relation, places) = (view.relation, &view.places[name.from..name.to]);
         let piece = *known.entry(View { relation, places: places.to_vec() }).or_insert(self.pieces.len());
@@ -139,18 +139,18 @@ impl Exclusive {
         piece
     }
 
-    /// Whether this is the default: the question does without pairs.
+    /// Whether this is the default, which means that the query uses no views.
     pub(crate) fn is_absent(&self) -> bool {
         self.joins.is_empty()
     }
 
-    /// Whether components bound to the slots of a production are where they are never at once.
+    /// Whether the places in the slots of a production exclude each other.
     pub(crate) fn forbids(&self, production: ProductionId, bound: &[PlaceId]) -> bool {
         let mut pairs = self.joins.get(production).into_iter().flat_map(|join| &join.bound);
         pairs.any(|(slots, places)| places.contains(&slots.map(|slot| bound[slot])))
     }
 
-    /// The pieces that two parts have together; `None` if that is a whole view.
+    /// Returns the pieces in the union of two parts, or `None` if they complete a view.
     fn together(&self, production: ProductionId, parts: [&Found; 2]) -> Option<Found> {
         let join = &self.joins[production];
         let parts = parts.into_iter().zip(join.atoms);
@@ -174,7 +174,7 @@ impl Exclusive {
     }
 }
 
-/// The extension that follows the pieces of views.
+/// The extension that tracks the pieces of views.
 pub(crate) struct Recognizer {
     views: Rc<Exclusive>,
     found: Numbered<Found>,
@@ -190,7 +190,7 @@ impl Extension for Recognizer {
         Some(self.found.number(pieces.into_iter().flatten().map(|&piece| (0, piece)).collect()))
     }
 
-    /// Rules out the markings that have a whole view.
+    /// Rules out the markings that contain a complete view.
     fn join(&mut self, join: &Join<'_>, parts: [Seen; 2], _: &mut ErrorSoFar<'_>) -> Option<Seen> {
         if parts == [0, 0] {
             return Some(0);
@@ -205,7 +205,7 @@ impl Extension for Recognizer {
         true
     }
 
-    /// Whatever completes a view with fewer pieces does so with more.
+    /// A context that completes a view with fewer pieces also completes it with more.
     fn covers(&self, _: SymbolId, one: Seen, other: Seen) -> bool {
         one == 0 || one == other || self.found.get(one).is_subset(self.found.get(other))
     }

@@ -1,7 +1,7 @@
-//! The interface between the [frame](super::frame) and whatever goes beyond the paper's method.
+//! The interface between the [frame](super::frame) and the extensions of the paper's method.
 //!
-//! An [`Extension`] attaches a *note* to each marking of a subtree, and may rule the marking out. The certificate
-//! checker has an interface of the same form, with its own code.
+//! An [`Extension`] attaches a *note* to each marking of a subtree, and may rule the marking out. The
+//! certificate checker has an interface of the same form, with its own code.
 
 use std::hash::Hash;
 
@@ -24,15 +24,17 @@ pub(crate) struct ErrorSoFar<'e> {
     pub(crate) state: ErrorStateId,
 }
 
-/// Follows markings through the grammar. `None` rules a marking out: it is unreachable, or no part of an error.
+/// Tracks markings through the grammar. Returning `None` rules a marking out: it is unreachable, or cannot be
+/// part of an error.
 pub(crate) trait Extension {
-    /// The information kept about a marking. The default stands for a right part that is absent.
+    /// The information kept about a marking. The default represents a missing right part.
     type Note: Copy + Default + Eq + Hash;
 
-    /// A component in this state enters as a leaf.
+    /// Returns the note of a leaf whose component is in `state`.
     fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<Self::Note>;
 
-    /// A production joins two parts with these notes. If it makes a predicate, this completes its rule.
+    /// Combines the notes of the two parts of a production. If the result is a predicate, this completes its
+    /// rule.
     fn join(
         &mut self,
         join: &Join<'_>,
@@ -40,9 +42,10 @@ pub(crate) trait Extension {
         error: &mut ErrorSoFar<'_>,
     ) -> Option<Self::Note>;
 
-    /// A rule of the root ends, and its subtree is the whole instance. Returns whether it may be an error.
+    /// Returns whether a complete instance with this note may be an error.
     fn end(&self, note: Self::Note, error: &mut ErrorSoFar<'_>) -> bool;
 
-    /// Whether every context that makes an error of a marking with the note `other` makes one with `one`.
+    /// Whether every context that completes a marking with the note `other` to an error also does so for
+    /// `one`.
     fn covers(&self, symbol: SymbolId, one: Self::Note, other: Self::Note) -> bool;
 }

@@ -1,4 +1,5 @@
-//! The three [extensions](super::extension) as one: exclusive views, collectives and structural formulas.
+//! The product of the three [extensions](super::extension): exclusive views, quantified interactions and
+//! structural formulas.
 
 use paramcheck_certificate::data::Configuration;
 use paramcheck_model::component::{StateId, TypeId};
@@ -12,10 +13,10 @@ use super::readiness::Readiness;
 use super::structure::{Failure, Structure, TermTable, TermsId};
 use super::summaries::{NOTHING, SummaryId};
 
-/// The extensions of one question.
+/// The extensions of one query.
 pub(crate) struct Extensions<'a> {
     pub(crate) views: Recognizer,
-    /// `None` if no collective matters.
+    /// `None` if no quantified interaction is relevant.
     pub(crate) readiness: Option<Readiness<'a>>,
     /// `None` if the error has no structural formula.
     pub(crate) structure: Option<Structure<'a>>,
@@ -40,7 +41,7 @@ impl Extension for Extensions<'_> {
         })
     }
 
-    // Collectives come before terms: they add to the error state, which terms read.
+    // Quantified interactions come before terms: they update the error state, which terms read.
     fn join(&mut self, join: &Join<'_>, [x, y]: [Notes; 2], error: &mut ErrorSoFar<'_>) -> Option<Notes> {
         Some(Notes {
             seen: self.views.join(join, [x.seen, y.seen], error)?,
@@ -71,10 +72,10 @@ impl Extensions<'_> {
         self.structure.as_ref()?.failure
     }
 
-    /// Makes sure that no cell is missing because its terms were not computed.
+    /// Checks that no cell is missing because its terms were not computed.
     ///
     /// # Errors
-    /// The reason why the budget ended; [`Stop::Work`] for a limit on terms.
+    /// The reason why the budget is exhausted, or [`Stop::Work`] if a limit on terms was reached.
     pub(crate) fn check_complete(&self) -> Result<(), Stop> {
         self.failure().map_or(Ok(()), |failure| Err(failure.stop().unwrap_or(Stop::Work)))
     }

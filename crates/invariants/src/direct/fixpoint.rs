@@ -1,15 +1,15 @@
-//! Configurations: what markings of subtrees show their context, from the leaves up, smallest first.
+//! The bottom-up fixpoint over configurations, which abstract the markings of subtrees.
 //!
-//! A configuration of a symbol is a cell (places of its slots and error state, see [`frame`](super::frame))
-//! with the set Q of elements (a learned set with the number of its places marked) that could still refute the
-//! marking. Q is a subset construction: it follows all learned sets at once. A smaller Q is easier to make an
-//! error of, so of two configurations of one cell the one with the larger Q is dropped, unless it
-//! comes from a smaller tree. Configurations are settled in the order of their trees' size (Knuth's
-//! generalization of Dijkstra's algorithm), so the first failing one at the root is a smallest failing
-//! instance. Cells that differ only in the notes of extensions are compared too: one *kin*.
+//! A configuration of a symbol consists of a cell (the places in its slots and an error state, see
+//! [`frame`](super::frame)) and the set Q of elements that could still refute the marking. An element is a
+//! learned set with its number of marked places. Q is a subset construction that tracks all learned sets at
+//! once. A smaller Q leads to an error more easily, so of two configurations with the same cell, the one with
+//! the larger Q is dropped, unless it comes from a smaller tree. Configurations are settled in order of tree
+//! size (Knuth's generalization of Dijkstra's algorithm), so the first failure at the root comes from a
+//! smallest failing instance. Subsumption also compares cells that differ only in their extension notes;
+//! these form a *kin*.
 //!
-//! Lists of configurations are chained through the configurations: there may be a million cells with one
-//! each.
+//! Lists of configurations are intrusive, because there may be a million cells with one configuration each.
 
 use itertools::Itertools;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -34,26 +34,26 @@ pub(crate) struct Configuration {
     pub cell: CellId,
     /// The number of its Q.
     pub refuting: u32,
-    /// Components of the smallest tree that shows it.
+    /// The number of components in the smallest tree that has this configuration.
     pub size: u32,
-    /// How it was made.
+    /// The step that derived it.
     pub origin: Origin,
     /// Settled, waiting, or dropped.
     status: Status,
-    /// The next one, not dropped, of the same kin.
+    /// The next configuration of the same kin that is not dropped.
     next: Option<u32>,
-    /// The next one of the same cell that joins were tried with.
+    /// The next configuration of the same cell that is available as a join partner.
     next_met: Option<u32>,
 }
 
-/// How a configuration was made.
+/// The step that derived a configuration.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Origin {
     /// A component that started in the `initial`-th of its atom's initial states.
     Instance {
         /// Position in `InstanceAtom::initial`.
         initial: u32,
-        /// Where it is; its cell may show another place for that.
+        /// The actual place. The cell may contain a representative instead.
         place: PlaceId,
     },
     /// A guess for a borrowed component.
@@ -79,16 +79,16 @@ enum Status {
 /// The first configurations in the two lists of a cell.
 #[derive(Clone, Copy, Debug, Default)]
 struct Heads {
-    /// The first of its kin that is not dropped.
+    /// The first configuration of the cell's kin that is not dropped.
     of_kin: Option<u32>,
-    /// The first of its own that was met.
+    /// The first configuration of the cell that is available as a join partner.
     met: Option<u32>,
 }
 
 /// The configurations of one symbol.
 struct SymbolState {
     refuting: Rows<u64>,
-    /// What productions make of two Q, by the left one, which is of this symbol.
+    /// Cached joins of two sets Q, indexed by the left one, which belongs to this symbol.
     joins: Vec<FxHashMap<(ProductionId, u32, u32), u32>>,
     configurations: Vec<Configuration>,
     /// Per cell, the heads of its lists of configurations.
@@ -113,7 +113,7 @@ impl SymbolState {
     }
 }
 
-/// A configuration in the making.
+/// A configuration that has not been inserted yet.
 #[derive(Clone, Copy)]
 struct Joined {
     symbol: SymbolId,
@@ -123,30 +123,30 @@ struct Joined {
     origin: Origin,
 }
 
-/// How many batches of failing configurations are collected in all, beyond those of the smallest size.
+/// The total number of batches of failing configurations to collect, beyond those of the smallest size.
 const BATCHES: usize = 4;
-/// About so many pairs of a Q and a production share a table of joins. One table for all would be read all over
-/// for each configuration.
+/// The approximate number of pairs of a Q and a production that share a join table. A single table would have
+/// poor locality.
 const PER_TABLE: u32 = 256;
-/// How many combinations of elements are about as much work as a join.
+/// The number of element combinations that cost about as much as one join.
 const COMBINATIONS_PER_JOIN: u64 = 16;
-/// How many joins make a run expensive.
+/// The number of joins above which a fixpoint counts as expensive.
 const EXPENSIVE: u64 = 100_000;
 
-/// A fixpoint computation: one question with the sets learned so far.
+/// A fixpoint computation: one query with the sets learned so far.
 pub(crate) struct Fixpoint<'f, 'a, E: Extension> {
     pub(crate) frame: &'f mut Frame<'a, E>,
     pub(crate) sets: &'f Sets<'f>,
     symbols: IndexVec<SymbolId, SymbolState>,
-    /// How many failing configurations of one size are collected.
+    /// The number of failing configurations to collect per size.
     batch: usize,
-    /// Configurations of this size are not made larger any more, but to a whole instance.
+    /// Configurations of this size are only extended to complete instances.
     last_size: u32,
     queue: Queue<(SymbolId, u32)>,
-    /// Joins tried, not yet taken off the effort.
+    /// The joins not yet deducted from the effort.
     joined: u64,
     scratch: Vec<u64>,
-    /// Failing configurations of the root, how many of each size, and the smallest size.
+    /// The failing configurations of the root, their number per size, and the smallest size.
     failing: Vec<u32>,
     failing_of: FxHashMap<u32, usize>,
     failing_size: u32,
@@ -176,13 +176,14 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         }
     }
 
-    /// Runs to the end, or until some configurations of the root fail. Of those returned, ordered by size,
-    /// the first come from smallest failing instances; none: proved. An expensive run goes on for as long
-    /// again after the first failure: what fails later may teach something too, and costs less than another
-    /// run.
+    /// Runs until the fixpoint is reached or some configurations of the root fail. Returns the failing
+    /// configurations, ordered by size; the first come from smallest failing instances. An empty result is a
+    /// proof. An expensive computation continues for the same amount of work after its first failure, because
+    /// learning from later failures is cheaper than another fixpoint.
     ///
     /// # Errors
-    /// [`Halt::Stopped`] when the budget ends, [`Halt::Effort`] after `effort` joins, which are taken off it.
+    /// [`Halt::Stopped`] if the budget is exhausted, and [`Halt::Effort`] after `effort` joins. The joins are
+    /// deducted from `effort`.
     pub(super) fn run(&mut self, budget: &Budget, effort: &mut u64) -> Result<Vec<u32>, Halt> {
         let mut pause = Pause::default();
         for position in 0..self.frame.leaves.len() {
@@ -194,7 +195,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         let mut first_failed = None;
         let mut made = Vec::new();
         while let Some((size, (symbol, id))) = self.queue.pop() {
-            // Nothing of this size or below fails any more.
+            // All failures of the smallest size have been found.
             if size > self.failing_size {
                 let enough = *first_failed.get_or_insert(if done < EXPENSIVE { done } else { 2 * done });
                 if done >= enough || self.failing.len() >= BATCHES * self.batch {
@@ -214,7 +215,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             self.meet(symbol, id, &mut made, &mut pause, budget)?;
             let work = std::mem::take(&mut self.joined);
             if done < EXPENSIVE && done + work >= EXPENSIVE && !self.failing.is_empty() {
-                // It failed while it was cheap: what is larger will not be looked at.
+                // The failure was found cheaply, so larger configurations will not be considered.
                 (self.last_size, first_failed) = (self.failing_size, Some(0));
             }
             done += work;
@@ -229,9 +230,9 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         Ok(failing)
     }
 
-    /// After a proof: the configurations it needs, per symbol, ascending. Those of the leaves, and for
-    /// whatever needed ones join to, one that covers it (same cell, no larger Q). Others were
-    /// made on the way from configurations that better ones replaced.
+    /// Returns the configurations that a completed proof needs, per symbol, in ascending order: those of the
+    /// leaves and, for each join of needed configurations, one that covers it (same cell, no larger Q). The
+    /// rest were derived from configurations that were later subsumed.
     pub(crate) fn needed(&mut self, budget: &Budget) -> Result<IndexVec<SymbolId, Vec<u32>>, Stop> {
         let mut needed: IndexVec<SymbolId, FxHashSet<u32>> =
             self.symbols.iter().map(|_| FxHashSet::default()).collect();
@@ -310,8 +311,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         self.insert(Joined { symbol, cell, refuting, size: u32::from(start.is_some()), origin });
     }
 
-    /// Adds a configuration unless another one makes it superfluous. Returns with how many it was compared,
-    /// and one more.
+    /// Adds a configuration unless it is subsumed. Returns the number of comparisons plus one.
     fn insert(&mut self, joined: Joined) -> u64 {
         let Joined { symbol, cell, refuting, size, origin } = joined;
         let mut configuration = Configuration {
@@ -324,7 +324,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
             next_met: None,
         };
         if symbol == self.frame.grammar.root && self.fails(cell, refuting) {
-            // Collected before others make it superfluous: each may teach something else.
+            // Record it before it is subsumed, because each failure may yield a different invariant.
             self.record_failing(Configuration { status: Status::Settled, ..configuration.clone() });
         }
         let state = &mut self.symbols[symbol];
@@ -371,8 +371,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         compared
     }
 
-    /// Puts into `made` what a configuration makes with all those met before, and with itself; it is met from
-    /// now on. The budget is looked at as the work goes on.
+    /// Joins a configuration with itself and with all earlier partners, appends the results to `made`, and
+    /// registers it as a partner. Checks the budget periodically.
     fn meet(
         &mut self,
         symbol: SymbolId,
@@ -398,7 +398,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
                 made.push(self.combine(production, result, id, None));
             }
         }
-        // A symbol joined with itself comes twice: as a left part it met no right one, now itself.
+        // Register between the two loops, so that a self-join happens exactly once.
         let state = &mut self.symbols[symbol];
         let before = state.at(cell).met.replace(id);
         state.configurations[id as usize].next_met = before;
@@ -408,8 +408,8 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         Ok(())
     }
 
-    /// Joins a configuration, as one part of a production, with all that were met as its other part. For `position`
-    /// see [`Frame::key`].
+    /// Joins a configuration, as one part of a production, with all registered partners for the other part.
+    /// For `position`, see [`Frame::key`].
     fn meet_partners<const IS_LEFT: bool>(
         &mut self,
         production: ProductionId,
@@ -451,7 +451,7 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
         Ok(())
     }
 
-    /// The configuration of cell `cell` that a production makes of two.
+    /// Applies a production to two configurations. The result has the cell `cell`.
     fn combine(&mut self, id: ProductionId, cell: CellId, left: u32, right: Option<u32>) -> Joined {
         let production = &self.frame.grammar.productions[id];
         let x = self.configuration(production.left, left);
@@ -503,15 +503,15 @@ impl<'f, 'a, E: Extension> Fixpoint<'f, 'a, E> {
     }
 }
 
-/// How much work is done between two looks at the budget: milliseconds.
+/// The work between two budget checks, on the order of milliseconds.
 const WORK_PER_CHECK: u64 = 1024;
 
-/// Looks at the budget now and then.
+/// Checks the budget periodically.
 #[derive(Default)]
 struct Pause(u64);
 
 impl Pause {
-    /// After some work, counted in joins or what takes no longer.
+    /// Records `work`, measured in joins or cheaper operations.
     fn step(&mut self, work: u64, budget: &Budget) -> Result<(), Stop> {
         self.0 += work;
         if self.0 < WORK_PER_CHECK {
@@ -522,7 +522,7 @@ impl Pause {
     }
 }
 
-/// Whether a production adds a component, and makes no whole instance.
+/// Whether a production adds a component without completing an instance.
 fn grows_below_root(grammar: &Grammar, id: ProductionId) -> bool {
     let production = &grammar.productions[id];
     let is_component = |right: SymbolId| matches!(grammar.symbols[right].kind, SymbolKind::Instance { .. });

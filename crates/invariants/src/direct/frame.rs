@@ -1,11 +1,10 @@
-//! What parts of markings make together, whatever sets have been learned: places and error states.
+//! The part of the fixpoint that does not depend on the learned sets: places and error states.
 //!
-//! A *cell* of a symbol is a configuration without its Q: the places of its slots, an error state, and the note of
-//! the [`Extension`].
+//! A *cell* of a symbol is a configuration without its Q: the places in its slots, an error state, and the
+//! note of the [`Extension`].
 //!
-//! Which cells exist, and which cell two cells make by a production, depends only on the system, the error and the
-//! [`Lemmas`]. So the fixpoints of a question, one after each learned set, share one [`Frame`]; it grows as they
-//! need it.
+//! The cells and their joins depend only on the system, the error and the [`Lemmas`]. All fixpoints of a
+//! query therefore share one [`Frame`], which grows on demand.
 
 use rustc_hash::FxHashMap;
 
@@ -24,7 +23,8 @@ use super::place::{PlaceId, Places};
 use super::results::{BLOCKED, CellId, Results, UNTRIED};
 use super::unobserved::Unobserved;
 
-/// The maximum number of cached [`JoinedPlaces`]. A lookup among more takes longer than the computation.
+/// The maximum number of cached [`JoinedPlaces`]. In a larger cache, a lookup is slower than recomputing the
+/// result.
 const MAX_CACHED: usize = 14_000;
 
 /// The initial state of a component.
@@ -35,15 +35,14 @@ pub(crate) struct Start {
     pub(crate) position: u32,
 }
 
-/// A component alone: what fixpoints begin with.
+/// A single component, the base case of a fixpoint.
 #[derive(Clone, Copy)]
 pub(crate) struct Leaf {
     /// The leaf's symbol.
     pub(crate) symbol: SymbolId,
-    /// Where the component is.
+    /// The component's current place.
     pub(crate) place: PlaceId,
-    /// Where it started, and the position of that state in `InstanceAtom::initial`; a borrowed one is
-    /// created elsewhere.
+    /// The component's initial state; `None` for a borrowed component, which is created elsewhere.
     pub(crate) start: Option<Start>,
     /// Its cell.
     pub(crate) cell: CellId,
@@ -60,7 +59,7 @@ struct JoinedPlaces {
     patterns: u64,
 }
 
-/// A cell; see the module's text.
+/// A cell; see the module documentation.
 #[derive(Clone, Copy)]
 pub(crate) struct Cell<N> {
     /// The number of its places.
@@ -75,24 +74,24 @@ pub(crate) struct Cell<N> {
 struct SymbolFrame<N> {
     places: Rows<PlaceId>,
     cells: Vec<Cell<N>>,
-    /// The first cell with these places and this error state: the *kin* of all that have them.
+    /// The first cell with these places and this error state. It represents the *kin* of all such cells.
     kins: FxHashMap<(u32, ErrorStateId), CellId>,
     /// The cells that are not the first of their kin.
     further: FxHashMap<(CellId, N), CellId>,
-    /// Per cell and production in which the symbol is a part (as left, then as right), the key of what must
-    /// agree with the other part.
+    /// The join key for each cell and each production that uses the symbol (first as left part, then as right
+    /// part).
     keys: Vec<u32>,
 }
 
-/// What one production makes of cells.
+/// The join index of one production.
 struct ProductionFrame {
-    /// What must agree between left and right parts.
+    /// The join keys: the places in the slots that both parts share.
     keys: Rows<PlaceId>,
     /// Per key, the left and the right cells that have it.
     partners: Vec<[Vec<CellId>; 2]>,
 }
 
-/// The cells of one question.
+/// The cells of one query.
 pub(crate) struct Frame<'a, E: Extension> {
     system: &'a System,
     pub(crate) places: &'a Places,
@@ -104,7 +103,7 @@ pub(crate) struct Frame<'a, E: Extension> {
     symbols: IndexVec<SymbolId, SymbolFrame<E::Note>>,
     productions: IndexVec<ProductionId, ProductionFrame>,
     results: Results,
-    /// The latest results of [`Frame::join_places`]: cells with the same places tend to come together.
+    /// Recent results of [`Frame::join_places`]. Cells with the same places tend to be joined consecutively.
     joined_places: FxHashMap<(ProductionId, u32, u32), Option<JoinedPlaces>>,
     /// Whether it matters which transitions are enabled.
     follows_enabling: bool,
@@ -116,7 +115,7 @@ pub(crate) struct Frame<'a, E: Extension> {
 }
 
 impl<'a, E: Extension> Frame<'a, E> {
-    /// The leaves' cells.
+    /// Creates a frame with the cells of the leaves.
     pub(crate) fn new(
         engine: &'a Direct<'a>,
         known: Lemmas,
@@ -163,7 +162,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         frame
     }
 
-    /// The error's automaton, for another frame in place of this one.
+    /// Takes the error automaton, for reuse in the frame that replaces this one.
     pub(crate) fn take_error(&mut self) -> ErrorAutomaton {
         std::mem::replace(&mut self.error, ErrorAutomaton::suspect())
     }
@@ -177,7 +176,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         self.symbols[symbol].places.get(self.cell(symbol, cell).places)
     }
 
-    /// Whether a whole instance that shows this cell of the root is in the error.
+    /// Whether a complete instance with this root cell satisfies the error condition.
     pub(crate) fn is_error(&mut self, cell: CellId) -> bool {
         let Cell { error, note, .. } = self.cell(self.grammar.root, cell);
         let mut error = ErrorSoFar { automaton: &mut self.error, state: error };
@@ -185,27 +184,29 @@ impl<'a, E: Extension> Frame<'a, E> {
         self.extension.end(note, &mut error) && error.automaton.is_error(error.state, &|_| true)
     }
 
-    /// Of two cells of one kin: whether every context that makes an error of `other` makes one of `one`.
+    /// For two cells of the same kin, whether every context that completes `other` to an error also completes
+    /// `one`.
     pub(crate) fn covers(&self, symbol: SymbolId, one: CellId, other: CellId) -> bool {
         one == other
             || self.extension.covers(symbol, self.cell(symbol, one).note, self.cell(symbol, other).note)
     }
 
-    /// The key of what must agree between a cell and its partners in a production. `position` is that of the
-    /// production among those in which the symbol is a part: as left first, then as right.
+    /// Returns the join key of a cell for a production. `position` indexes the productions that use the
+    /// symbol: first as left part, then as right part.
     pub(crate) fn key(&self, symbol: SymbolId, cell: CellId, position: usize) -> usize {
         let definition = &self.grammar.symbols[symbol];
         let uses = definition.as_left.len() + definition.as_right.len();
         self.symbols[symbol].keys[cell.index() * uses + position] as usize
     }
 
-    /// The cells of one side (0: left, 1: right) of a production that have a key. New ones come at the end.
+    /// Returns the cells on one side (0: left, 1: right) of a production that have `key`. New cells are
+    /// appended.
     pub(crate) fn partners(&self, production: ProductionId, side: usize, key: usize) -> &[CellId] {
         &self.productions[production].partners[key][side]
     }
 
-    /// The cell that two cells make by a production (0 for a part that isn't there); `None` if no reachable
-    /// marking or no error looks so.
+    /// Applies a production to two cells (0 for a missing part). Returns `None` if the result is unreachable
+    /// or cannot be part of an error.
     pub(crate) fn join(&mut self, production: ProductionId, left: CellId, right: CellId) -> Option<CellId> {
         let mut result = *self.results.at(production, left, right);
         if result == UNTRIED {
@@ -393,7 +394,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         })
     }
 
-    /// Whether the pre-places of an interaction's combination are all marked.
+    /// Whether the preset of an interaction's combination is marked.
     fn is_marked(&self, interaction: &SlotInteraction, combination: &Combination, bound: &[PlaceId]) -> bool {
         interaction.participants.iter().zip(combination).all(|(one, &(component, transition))| {
             let from = self.system.types[component].transitions[transition].from;

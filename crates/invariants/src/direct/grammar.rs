@@ -1,15 +1,15 @@
-//! The rewriting system as a binary grammar: rules cut into joins of two parts.
+//! The rewriting system as a binary grammar: each rule is split into joins of two parts.
 //!
-//! A rule with many atoms is worked off one atom at a time. What has been joined so far is a *symbol*
-//! of its own, with an interface of the variables that are still needed; interactions and patterns are
-//! checked as soon as their variables are together, and a variable is forgotten after its last use.
-//! So the cost of a rule depends on how many variables meet, not on how many it has (the same cut
-//! makes a rule with many predicate atoms binary, which the paper's κ requires).
+//! A rule is processed one atom at a time. The atoms joined so far form a new *symbol*, whose interface
+//! consists of the variables that are still needed. Interactions and patterns are checked as soon as all
+//! their variables are bound, and a variable is projected away after its last use. The cost of a rule
+//! therefore depends on the number of variables needed at once, not on their total number. The same splitting
+//! makes a rule with many predicate atoms binary, as the paper's κ requires.
 //!
-//! Symbols are: predicates; leaves, one per instance atom and one per borrowed parameter that a rule
-//! hands on to no predicate (its component's type and state are guessed, its owner is joined further up);
-//! prefixes of rules. Rejected: enumerating a rule's atoms as a product, which is exponential in the
-//! number of local components.
+//! There are three kinds of symbols: predicates, prefixes of rules, and leaves. There is a leaf for each
+//! instance atom, and for each borrowed parameter that a rule passes to no predicate (its type and state are
+//! guessed, and its owner is joined higher up). Enumerating a rule's atoms as a product instead would be
+//! exponential in the number of local components.
 
 use rustc_hash::FxHashMap;
 
@@ -32,22 +32,22 @@ define_index! {
     pub(crate) struct ProductionId;
 }
 
-/// A symbol: something that derives parts of rewriting trees.
+/// A grammar symbol, which derives parts of rewriting trees.
 #[derive(Clone, Debug)]
 pub(crate) struct Symbol {
-    /// What it stands for.
+    /// The kind of symbol.
     pub(crate) kind: SymbolKind,
-    /// The number of variables it shows.
+    /// The number of variables in its interface.
     pub(crate) slots: usize,
     /// Productions in which it is the left part.
     pub(crate) as_left: Vec<ProductionId>,
     /// Productions in which it is the right part.
     pub(crate) as_right: Vec<ProductionId>,
-    /// Productions that make it.
+    /// Productions of which it is the result.
     pub(crate) made_by: Vec<ProductionId>,
 }
 
-/// What a symbol stands for.
+/// The kind of a symbol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SymbolKind {
     /// A predicate; its slots are its parameters.
@@ -72,8 +72,8 @@ pub(crate) enum SymbolKind {
     Prefix,
 }
 
-/// Joins one or two parts to a bigger one. Slots of the parts are numbered together: those of `left`
-/// first, those of `right` after them.
+/// Joins one or two parts into a larger one. The slots of the parts are numbered consecutively, `left` before
+/// `right`.
 #[derive(Clone, Debug)]
 pub(crate) struct Production {
     /// The rule it belongs to.
@@ -82,21 +82,21 @@ pub(crate) struct Production {
     pub(crate) left: SymbolId,
     /// The second part, if there is one.
     pub(crate) right: Option<SymbolId>,
-    /// What is made.
+    /// The resulting symbol.
     pub(crate) result: SymbolId,
     /// The variable of each slot of the left, then of the right.
     pub(crate) variables: Vec<VariableId>,
     /// The slots that both parts have.
     pub(crate) shared: Vec<SharedSlot>,
-    /// Interactions, but collectives, whose participants are together for the first time.
+    /// The unquantified interactions whose participants are all bound for the first time.
     pub(crate) interactions: Vec<SlotInteraction>,
-    /// Patterns whose variables are together for the first time.
+    /// The patterns whose variables are all bound for the first time.
     pub(crate) patterns: Vec<SlotPattern>,
     /// For each slot of the result, the slot it comes from.
     pub(crate) output: Vec<usize>,
     /// For predicate parts, which predicate atom of the rule each is (left, right).
     pub(crate) children: [Option<usize>; 2],
-    /// Where in the rule each part stands (left, right), unless it is a prefix.
+    /// The position of each part (left, right) in the rule, unless it is a prefix.
     pub(crate) sites: [Option<Site>; 2],
 }
 
@@ -127,7 +127,7 @@ pub(crate) struct SlotCondition {
 /// An interaction over slots.
 #[derive(Clone, Debug)]
 pub(crate) struct SlotInteraction {
-    /// Which of the rule's interactions.
+    /// The index of the interaction in its rule.
     pub(crate) id: InteractionId,
     /// The participants, in the interaction's order.
     pub(crate) participants: Vec<SlotParticipant>,
@@ -151,11 +151,11 @@ pub(crate) struct Grammar {
     pub(crate) productions: IndexVec<ProductionId, Production>,
     /// The system's predicate.
     pub(crate) root: SymbolId,
-    /// Per rule where its instance atoms stand among its atoms.
+    /// For each rule, the positions of its instance atoms among all its atoms.
     instances: IndexVec<RuleId, Vec<usize>>,
 }
 
-/// How many waiting parts are compared for the next join: enough for rules that people write.
+/// The number of waiting parts that are considered for the next join. This suffices for handwritten rules.
 const LOOK_AHEAD: usize = 16;
 
 /// An atom of a rule, or a borrowed parameter, waiting to be joined.
@@ -167,13 +167,13 @@ struct Part {
 }
 
 impl Part {
-    /// Its variables, each once, ascending.
+    /// Returns its distinct variables, in ascending order.
     fn distinct(&self) -> Vec<VariableId> {
         distinct(self.variables.iter().copied())
     }
 }
 
-/// Variables, each once, ascending.
+/// Sorts and deduplicates variables.
 fn distinct(variables: impl Iterator<Item = VariableId>) -> Vec<VariableId> {
     let mut all: Vec<VariableId> = variables.collect();
     all.sort_unstable();
@@ -182,8 +182,9 @@ fn distinct(variables: impl Iterator<Item = VariableId>) -> Vec<VariableId> {
 }
 
 impl Grammar {
-    /// Cuts all rules of `system` that occur in some rewriting tree. `step` is called for every join, and may
-    /// end the work: a rule with thousands of variables that meet has as many joins of as many slots.
+    /// Splits all rules of `system` that occur in some rewriting tree. `step` is called for every join and
+    /// may abort the construction: a rule with thousands of connected variables has thousands of joins with
+    /// thousands of slots each.
     pub(crate) fn new<E>(
         system: &System,
         places: &Places,
@@ -202,7 +203,8 @@ impl Grammar {
         for (id, predicate) in system.predicates.enumerate() {
             grammar.symbol(SymbolKind::Predicate(id), predicate.parameters.len());
         }
-        // What occurs in no rewriting tree has nothing to say (nor known types for its borrowed parameters).
+        // Skip unreachable rules: they are irrelevant, and the types of their borrowed parameters are
+        // unknown.
         for (id, rule) in system.rules.enumerate() {
             if system.predicates[rule.head].is_reachable {
                 grammar.cut(system, places, id, step)?;
@@ -218,7 +220,7 @@ impl Grammar {
         Ok(grammar)
     }
 
-    /// The `atom`-th instance atom of a rule, found without a walk through the atoms before it.
+    /// Returns the `atom`-th instance atom of a rule in constant time.
     pub(crate) fn instance<'s>(&self, system: &'s System, rule: RuleId, atom: usize) -> &'s InstanceAtom {
         match &system.rules[rule].atoms[self.instances[rule][atom]] {
             Atom::Instance(instance) => instance,
@@ -323,14 +325,14 @@ impl Grammar {
     }
 }
 
-/// Where variables are among those bound.
+/// The slot of each bound variable.
 struct Slots(FxHashMap<VariableId, usize>);
 
 impl Slots {
     fn new(bound: &[VariableId]) -> Self {
         let mut slots = FxHashMap::default();
         for (slot, &variable) in bound.iter().enumerate() {
-            // The first, where a variable is bound twice.
+            // If a variable is bound twice, use its first slot.
             slots.entry(variable).or_insert(slot);
         }
         Slots(slots)
@@ -354,27 +356,28 @@ fn shared(left: &Part, right: &Part) -> Vec<SharedSlot> {
 /// The number of an interaction or a pattern of a rule: interactions first.
 type ConditionId = usize;
 
-/// What of a rule is still to be done.
+/// The unprocessed parts, interactions and patterns of a rule.
 ///
-/// All is counted per variable, so that a join takes no look at what it does not concern: a rule may have
-/// thousands of atoms, or of interactions.
+/// Counts are kept per variable, so that a join touches only the data that concerns it. A rule may have
+/// thousands of atoms or interactions.
 struct Waiting<'a> {
     rule: &'a Rule,
-    /// The parts, the first one last: those looked at next are taken out at the end.
+    /// The parts in reverse order, so that the next ones are removed near the end.
     parts: Vec<Part>,
-    /// Per variable the logarithm of the number of places it may be at.
+    /// For each variable, the logarithm of its number of places.
     weights: IndexVec<VariableId, f64>,
-    /// Per variable in how many waiting parts it is.
+    /// For each variable, the number of waiting parts that contain it.
     in_parts: IndexVec<VariableId, usize>,
     /// Per variable whether it was bound.
     is_bound: IndexVec<VariableId, bool>,
-    /// Per variable the interactions and patterns that it is in, and how many of these wait for others.
+    /// For each variable, the interactions and patterns that contain it, and the number of these that have
+    /// unbound variables.
     conditions_of: IndexVec<VariableId, Vec<ConditionId>>,
     open_of: IndexVec<VariableId, usize>,
     /// Per interaction and pattern its variables, and how many of these are not bound.
     variables_of: Vec<Vec<VariableId>>,
     unbound: Vec<usize>,
-    /// Those whose variables are all bound, to be taken.
+    /// The conditions whose variables are all bound.
     ready: Vec<ConditionId>,
 }
 
@@ -382,7 +385,8 @@ impl<'a> Waiting<'a> {
     fn new(system: &System, rule: &'a Rule, mut parts: Vec<Part>) -> Self {
         parts.reverse();
         let interactions = rule.interactions.iter();
-        // A collective keeps no variable in sight: its summary has what the named contribute.
+        // A quantified interaction keeps no variable in the interface: its summary includes the named
+        // participants.
         let interactions = interactions.map(|interaction| {
             distinct(interaction.participants.iter().filter(|_| !interaction.is_quantified()).map(|p| p.1))
         });
@@ -422,14 +426,14 @@ impl<'a> Waiting<'a> {
         }
     }
 
-    /// Takes out the part that shows most, to begin with: it is then joined once, not at every step.
+    /// Removes the part with the widest interface. Starting with it means that it is joined only once.
     fn widest(&mut self) -> Option<Part> {
         let shows = |&i: &usize| (self.parts[i].child.is_some(), self.parts[i].variables.len());
         let first = (0..self.parts.len()).max_by_key(shows)?;
         Some(self.take(first))
     }
 
-    /// Takes out the part that shows least once it is joined to `left`.
+    /// Removes the part whose join with `left` has the narrowest interface.
     fn narrowest(&mut self, left: &Part) -> Option<Part> {
         let count = self.parts.len();
         let costs = (count.saturating_sub(LOOK_AHEAD)..count).rev().map(|i| (i, self.width(left, i)));
@@ -437,7 +441,7 @@ impl<'a> Waiting<'a> {
         Some(self.take(next))
     }
 
-    /// Takes out a part; its variables are bound.
+    /// Removes a part and marks its variables as bound.
     fn take(&mut self, position: usize) -> Part {
         let part = self.parts.remove(position);
         for variable in part.distinct() {
@@ -499,8 +503,8 @@ impl<'a> Waiting<'a> {
         SlotPattern { group: pattern.group, conditions: conditions.collect() }
     }
 
-    /// The variables among those bound that must stay visible: parameters, and those of a part or a condition
-    /// that waits.
+    /// Returns the bound variables that must stay in the interface: parameters, and variables of a waiting
+    /// part or condition.
     fn still_needed(&self, bound: &[VariableId]) -> Vec<VariableId> {
         let mut kept = distinct(bound.iter().copied());
         kept.retain(|&variable| {
@@ -511,12 +515,12 @@ impl<'a> Waiting<'a> {
         kept
     }
 
-    /// The logarithm of the number of markings that would show if `parts[next]` were joined now; among
-    /// equals, of those looked at for it.
+    /// Returns the logarithm of the number of interface markings after joining `parts[next]`. Ties are broken
+    /// by the number of markings that the join enumerates.
     fn width(&self, left: &Part, next: usize) -> f64 {
         let part = &self.parts[next];
         let own = part.distinct();
-        // What waits for variables of this part alone would wait no more.
+        // Find the conditions whose only unbound variables are in this part.
         let mut missing: FxHashMap<ConditionId, usize> = FxHashMap::default();
         let mut closed_of: FxHashMap<VariableId, usize> = FxHashMap::default();
         for &variable in own.iter().filter(|&&variable| !self.is_bound[variable]) {

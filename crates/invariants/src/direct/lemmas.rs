@@ -1,4 +1,4 @@
-//! Facts that were proved earlier, and that a question may assume.
+//! Lemmas: facts that were proved earlier and that a query may assume.
 
 use std::rc::Rc;
 
@@ -7,7 +7,7 @@ use super::exclusive::Exclusive;
 use super::grammar::ProductionId;
 use super::place::PlaceId;
 
-/// The lemmas of one question; by default none.
+/// The lemmas of one query. The default is empty.
 #[derive(Clone, Default)]
 pub(crate) struct Lemmas {
     /// Interactions that never fire.

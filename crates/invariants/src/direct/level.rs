@@ -1,16 +1,15 @@
-//! Levels: what is distinguished about the places of a set that a marking marks.
+//! Levels: a finite abstraction of the number of marked places in a set.
 //!
-//! For kinds with a count the level *is* the count of marked places, saturated. Relative kinds compare with
-//! the initial marking, so their level is how much more the marked places weigh than the initial ones:
-//! modulo, or, for linear sums, as a lower bound from −B to B. A lower bound may be lowered, so a level of a
-//! linear sum holds with all levels below it, and bit sets hold them all: then a larger set of elements is
-//! stronger for this kind, too.
+//! For counting kinds, the level is the saturated number of marked places. Relative kinds compare a marking
+//! with the initial one, so their level is the change in weight: a residue or, for linear sums, a lower bound
+//! from −B to B. A lower bound implies all smaller ones, and bit sets contain them all. A larger set of
+//! elements is therefore stronger for linear sums too.
 
 use crate::kind::InvariantKind;
 
-/// How many levels there are; they are numbered from 0.
+/// Returns the number of levels, which are numbered from 0.
 ///
-/// At-least sets with c or more marked places refute nothing: those counts have no level.
+/// At-least sets with c or more marked places refute nothing, so those counts have no level.
 pub(crate) fn levels(kind: InvariantKind) -> usize {
     match kind {
         InvariantKind::AtLeast(c) => c as usize,
@@ -21,7 +20,8 @@ pub(crate) fn levels(kind: InvariantKind) -> usize {
     }
 }
 
-/// The level where a set weighs `marked` now and `initial` initially. `None`: not worth following.
+/// Returns the level of a set with current weight `marked` and initial weight `initial`, or `None` if it need
+/// not be tracked.
 pub(crate) fn level(kind: InvariantKind, initial: i64, marked: i64) -> Option<usize> {
     let change = marked - initial;
     let level = match kind {
@@ -33,19 +33,19 @@ pub(crate) fn level(kind: InvariantKind, initial: i64, marked: i64) -> Option<us
     usize::try_from(level).ok().filter(|&level| level < levels(kind))
 }
 
-/// The level of two parts with these levels together. `None`: not worth following.
+/// Returns the level of the union of two parts, or `None` if it need not be tracked.
 pub(crate) fn sum(kind: InvariantKind, left: usize, right: usize) -> Option<usize> {
     let level = match kind {
         InvariantKind::Parity => (left + right) % 2,
         InvariantKind::Modulo(modulus) => (left + right) % modulus as usize,
-        // Each is a bound away from what it stands for, and so must the sum be.
+        // Both levels are offset by `bound`, and the sum must have the same offset.
         InvariantKind::Linear(bound) => (left + right).checked_sub(bound as usize)?.min(2 * bound as usize),
         _ => (left + right).min(kind.cap() as usize),
     };
     (level < levels(kind)).then_some(level)
 }
 
-/// What is distinguished about the initial weight: its saturated count; nothing for relative kinds.
+/// Abstracts the initial weight to a saturated count, or to 0 for relative kinds.
 pub(crate) fn initial(kind: InvariantKind, weight: i64) -> u8 {
     if kind.is_relative() { 0 } else { weight.clamp(0, i64::from(kind.cap())) as u8 }
 }
@@ -65,7 +65,7 @@ pub(crate) fn is_bound(kind: InvariantKind) -> bool {
     matches!(kind, InvariantKind::Linear(_))
 }
 
-/// The number in a certificate: the level, or the lower bound that it stands for.
+/// Returns the number that a certificate lists: the level, or the lower bound that it represents.
 pub(crate) fn claim(kind: InvariantKind, level: usize) -> i64 {
     match kind {
         InvariantKind::Linear(bound) => level as i64 - i64::from(bound),

@@ -1,13 +1,14 @@
-//! Liveness for every size.
+//! Liveness proofs for all sizes.
 //!
-//! A fair run that violates a property ends, which is a matter of [`safety`], or it has a *limit*: who stays where
-//! forever, which transitions fire again and again, and a marking that recurs. A limit is refuted if a component
-//! that moves does not go round in circles, if fairness forbids it, if it has places that are never together,
-//! if an invariant excludes its marking, or if a ranking falls in it. Limits of all instances are computed as
-//! markings are: by a [`fixpoint`] over the grammar, with what is [learned](learn) from single instances.
+//! A fair run that violates a property is either finite, which is a [`safety`] problem, or has a *limit*. A
+//! limit consists of the components that stay in one state forever, the transitions that fire infinitely
+//! often, and a recurring marking. It is refuted if a moving component follows no cycle, if it is unfair, if
+//! it has mutually exclusive places, if an invariant excludes its marking, or if a ranking decreases in it.
+//! Like markings, the limits of all instances are computed by a [`fixpoint`] over the grammar, using
+//! invariants and rankings [learned](learn) from single instances.
 //!
-//! A system, a property and a fairness come in; a certificate goes out, or a limit that is left. No violation is
-//! looked for here. `docs/internals/engine.md` has the method.
+//! The input is a system, a property and a fairness assumption. The output is a certificate or an unrefuted
+//! limit. This module does not search for counterexamples. `docs/internals/engine.md` describes the method.
 
 mod cells;
 mod certify;
@@ -38,12 +39,12 @@ use query::Query;
 pub use super::refute::rank::{MAX_WEIGHT, ranking};
 pub use query::{Limit, LivenessOutcome};
 
-/// How many net transitions the interactions of one rule may stand for.
+/// The maximum number of net transitions that the interactions of one rule may expand to.
 const MAX_STEPS: usize = 4_096;
 
 impl Direct<'_> {
-    /// Tries to prove that every instance has a live property under `fairness`, with the help of `invariants`.
-    /// Each limit that is left is shown to `is_real`; if that finds a violation, nothing more is tried.
+    /// Tries to prove that every instance satisfies a liveness property under `fairness`, using `invariants`.
+    /// Each unrefuted limit is passed to `is_real`; if that confirms a violation, the attempt ends.
     pub fn decide_live(
         &self,
         live: &NamedLiveness,
@@ -57,12 +58,12 @@ impl Direct<'_> {
             Err(why) => return LivenessOutcome::Unsupported(why),
         };
         budget.progress.enter(Phase::Proving);
-        // Where something is no longer possible, a run that is fair to everything does without it.
+        // If the goal becomes unreachable, then some strongly fair run avoids it.
         let fairness = match live.form.is_possibility() {
             true => Fairness::default().throughout(Strength::Strong),
             false => fairness.clone(),
         };
-        // Patterns would keep variables in sight.
+        // Patterns would keep variables in the interfaces of symbols.
         let system = safety::with_patterns(self.system, &[], []);
         let outcome = Direct::within(&system, budget).and_then(|engine| {
             let engine = &engine.with_effort(self.max_effort);
@@ -76,7 +77,7 @@ impl Direct<'_> {
     }
 }
 
-/// The graphs of all types, or why limits of this system can't be followed.
+/// Returns the graphs of all component types, or the reason why the system is not supported.
 fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
     if system.has_quantified_interactions() {
         return Err(
@@ -84,13 +85,13 @@ fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
         );
     }
     for rule in system.rules.iter() {
-        let ways = |&(port, variable): &_| {
+        let transition_count = |&(port, variable): &_| {
             menu(system, rule.variables[variable].types.iter().copied(), port).len().max(1)
         };
         let steps = rule
             .interactions
             .iter()
-            .map(|one| one.participants.iter().map(ways).fold(1, usize::saturating_mul));
+            .map(|one| one.participants.iter().map(transition_count).fold(1, usize::saturating_mul));
         if steps.fold(0, usize::saturating_add) > MAX_STEPS {
             return Err(format!("rule {} expands to more than {MAX_STEPS} transitions", rule.label));
         }

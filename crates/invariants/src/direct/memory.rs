@@ -1,7 +1,7 @@
-//! What the engine remembers from one error to the next: small instances, their invariants, tables of pairs.
+//! Caches shared across properties: small instances, their invariants, and tables of exclusive views.
 //!
-//! All of it depends on the system alone, and gives what would be computed without it. So answers and
-//! certificates do not depend on which questions came before. Learned states are not kept, for they would.
+//! The cached data depends only on the system and equals what would be recomputed. Results and certificates
+//! therefore do not depend on earlier queries. Learned states would break this, so they are not cached.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -16,33 +16,34 @@ use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
-use super::refute::catalogue::{Catalogue, Refuting};
+use super::refute::catalogue::{Catalog, Refuting};
 use super::refute::{self, Joins};
 use crate::kind::InvariantKind;
 use crate::pairs::{self, Precision, view::View};
 
-/// How many instances are kept, and how many places and transitions each may have.
+/// The maximum number of cached instances, and of places and transitions in each.
 const MAX_INSTANCES: usize = 64;
 const MAX_NET: usize = 10_000;
 
-/// After so many searches for one kind in one instance, a catalogue is tried. It costs about as much as they did.
-const SEARCHES_BEFORE_CATALOGUE: usize = 16;
+/// The number of searches for one kind in one instance after which a catalog is built. It costs about as much
+/// as these searches.
+const SEARCHES_BEFORE_CATALOG: usize = 16;
 
 /// Exclusive views; `None` if the effort was not enough.
 type Table = Option<Rc<[View]>>;
 
-/// What is remembered of one system.
+/// The caches for one system.
 #[derive(Default)]
 pub(super) struct Memory {
     instances: RefCell<FxHashMap<RewritingTree, Rc<Instance>>>,
     tables: RefCell<FxHashMap<(Precision, u64), Table>>,
 }
 
-/// An instance in which sets are looked for.
+/// An instance that is searched for invariants.
 pub(super) struct Instance {
     pub(super) net: Net,
     /// Per kind the number of searches so far, and all its sets.
-    searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalogue>)>>,
+    searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalog>)>>,
 }
 
 impl Memory {
@@ -100,8 +101,8 @@ impl Instance {
         if dead.all().is_empty() {
             let mut searched = self.searched.borrow_mut();
             let (searches, catalogue) = searched.entry(kind).or_default();
-            if *searches == SEARCHES_BEFORE_CATALOGUE {
-                *catalogue = Catalogue::new(&self.net, kind, budget)?;
+            if *searches == SEARCHES_BEFORE_CATALOG {
+                *catalogue = Catalog::new(&self.net, kind, budget)?;
             }
             *searches += 1;
             match catalogue.as_ref().map(|all| all.refuting(&self.net, marking)) {

@@ -1,4 +1,4 @@
-//! Places: (component type, state) pairs numbered through, and what they can do.
+//! Places: consecutively numbered pairs of a component type and a state, with the ports that they offer.
 
 use paramcheck_model::component::{PortId, StateId, TypeId};
 use paramcheck_model::system::System;
@@ -36,7 +36,7 @@ impl Places {
         places
     }
 
-    /// All of them, type by type.
+    /// Returns all places, grouped by type.
     pub(crate) fn all(&self) -> impl Iterator<Item = PlaceId> {
         self.list.indices()
     }
@@ -51,7 +51,7 @@ impl Places {
         self.list[place]
     }
 
-    /// Whether a component there can take part by `port`.
+    /// Whether `place` has an outgoing transition on `port`.
     pub(crate) fn offers(&self, place: PlaceId, port: PortId) -> bool {
         self.offers[place].binary_search(&port).is_ok()
     }

@@ -1,6 +1,6 @@
-//! A bucket queue: the least size first, and within a size in the order of arrival.
+//! A bucket queue: smallest size first, and FIFO within a size.
 //!
-//! A fixpoint has millions of configurations but few sizes, so a heap would sort what is in order already.
+//! A fixpoint has millions of configurations but few sizes, so a heap would do needless sorting.
 
 use std::collections::{BTreeMap, VecDeque};
 

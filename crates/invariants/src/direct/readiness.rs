@@ -1,7 +1,9 @@
-//! What a marking of a subtree shows of collectives: who is ready, and which of them are enabled so far.
+//! Tracks quantified interactions in the marking of a subtree: which components are ready, and which choices
+//! are enabled so far.
 //!
-//! Only the choices that the question needs are followed: all, if it speaks of deadlock; those of its suspect;
-//! those that are dropped. Fewer ready steps are nearer to a deadlock, which orders configurations.
+//! Only the choices that the query needs are tracked: those of its suspect, the dropped ones, and all choices
+//! if it mentions deadlock. A configuration with fewer ready steps is closer to a deadlock, which gives the
+//! subsumption order.
 
 use rustc_hash::FxHashMap;
 
@@ -17,11 +19,11 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// The summaries of the markings of one question.
+/// The summaries of the markings of one query.
 pub(crate) struct Readiness<'a> {
     engine: &'a Direct<'a>,
     pub(crate) summaries: Summaries<'a>,
-    /// Per symbol why each of its sets of values is followed.
+    /// For each symbol, the purpose of each of its sets of values.
     purposes: IndexVec<SymbolId, Vec<Purpose>>,
     /// Whether a step can make the error true: `!deadlock`.
     wants_step: bool,
@@ -30,10 +32,10 @@ pub(crate) struct Readiness<'a> {
 }
 
 impl<'a> Readiness<'a> {
-    /// `None` if no collective matters to the question.
+    /// Returns `None` if no quantified interaction is relevant to the query.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn new(
         engine: &'a Direct<'a>,
         error: &ErrorAutomaton,
@@ -63,9 +65,9 @@ impl<'a> Readiness<'a> {
     }
 }
 
-/// Records that the marking enables a choice; `false` if it is not reachable then.
+/// Records that the marking enables a choice. Returns `false` if this makes the marking unreachable.
 fn enable(error: &mut ErrorSoFar<'_>, purpose: Purpose) -> bool {
-    // A suspect is the only pattern of its question.
+    // A suspect is the only pattern of its query.
     error.state =
         error.automaton.mark(error.state, purpose == Purpose::Step, u64::from(purpose == Purpose::Suspect));
     purpose != Purpose::Dropped

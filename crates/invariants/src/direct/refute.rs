@@ -1,9 +1,9 @@
-//! One set that refutes one marking of one instance, found by a SAT solver.
+//! Uses a SAT solver to find an invariant that refutes one marking of one instance.
 //!
-//! One variable per place is true if the place is in θ; the conditions of the kind's table become
-//! clauses over counters that stop just above the bound. The set found is made minimal: small sets
-//! show nothing at most nodes of the tree, so what is learned from them fits many instances. Sets with
-//! weights have clauses of their own, in [`weighted`], and so have collectives, in [`quantified_interaction`].
+//! Each place has a variable that is true if the place is in θ. The conditions of the invariant kind become
+//! clauses over counters that saturate just above the bound. The result is minimized: a small set is empty at
+//! most nodes of the tree, so the states learned from it generalize to many instances. The clauses for
+//! weighted sets are in [`weighted`], and those for quantified interactions in [`quantified_interaction`].
 
 pub(super) mod catalogue;
 mod quantified_interaction;
@@ -24,7 +24,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
 
-/// Ends the solver when the budget does.
+/// Stops the solver when the budget is exhausted.
 struct Watch<'a>(&'a Budget);
 
 impl Callbacks for Watch<'_> {
@@ -37,24 +37,24 @@ impl Callbacks for Watch<'_> {
 struct Encoder<'a> {
     solver: Solver<Watch<'a>>,
     budget: &'a Budget,
-    /// Clauses and variables so far: the budget is looked at now and then.
+    /// The number of clauses and variables so far, for periodic budget checks.
     made: u32,
-    /// Why the run must end, if it must: nothing is added any more.
+    /// The reason to stop, if any. Once it is set, nothing more is added.
     stopped: Option<Stop>,
-    /// Literals of which as few as possible are to be true: what makes places be in θ.
+    /// The literals to minimize, which encode membership in θ.
     members: Vec<Lit>,
     scratch: Vec<Lit>,
 }
 
-/// How many clauses and variables are made between two looks at the budget.
+/// The number of clauses and variables created between two budget checks.
 const MADE_PER_CHECK: u32 = 256;
 
-/// An instance in its parts, each after what it is a part of: the component that a part creates, and the
-/// parts that it joins.
+/// The parts of an instance, parents first: for each part, the component that it creates and the parts that
+/// it joins.
 pub(crate) type Joins<'a> = Vec<(Option<ComponentId>, &'a [usize])>;
 
-/// A set of places of `net`, put together by `joins`, that is an invariant of `kind` and refutes `marking`:
-/// per place, its weight in the set. `None`: there is none.
+/// Finds an invariant of `kind` that refutes `marking` in `net`, whose structure is `joins`. Returns the
+/// weight of each place, or `None` if there is no such invariant.
 pub(crate) fn find(
     net: &Net,
     joins: &Joins<'_>,
@@ -69,12 +69,12 @@ pub(crate) fn find(
     Encoder::of_transitions(net, dead, kind, budget)?.refuting(net, kind, marking)
 }
 
-/// The components of which a *uniform* set contains the same states.
+/// The groups of components on which a *uniform* set contains the same states.
 #[derive(Clone, Copy)]
 pub(super) enum Uniform {
-    /// Those of one type.
+    /// Components of the same type.
     ByType,
-    /// Those that one instance atom of one rule creates.
+    /// Components created by the same instance atom of the same rule.
     ByAtom,
 }
 
@@ -128,7 +128,7 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// The sets without weights that all transitions keep.
+    /// Encodes the unweighted sets that all transitions preserve.
     fn of_transitions(
         net: &Net,
         dead: &DeadInteractions,
@@ -145,7 +145,7 @@ impl<'a> Encoder<'a> {
             let mut post: SmallVec<[Lit; 4]> =
                 transition.moves.iter().map(|m| place(m.component, m.to)).collect();
             encoder.check()?;
-            // What gives back just what it takes forbids nothing, whatever the kind.
+            // A transition whose preset equals its postset imposes no constraint, for any kind.
             pre.sort_unstable();
             post.sort_unstable();
             if pre != post && seen.insert((pre.clone(), post.clone())) {
@@ -181,14 +181,14 @@ impl<'a> Encoder<'a> {
         marking.enumerate().map(|(id, &state)| self.members[net.place(id, state).index()]).collect()
     }
 
-    /// Why the run must end, if it must.
+    /// Returns the reason to stop, if any.
     fn check(&self) -> Result<(), Stop> {
         self.stopped.map_or(Ok(()), Err)
     }
 
-    /// Counts one more clause or variable; whether it may be made. Where the run must end, what follows is
-    /// quick, until somebody looks ([`Encoder::check`]).
-    fn may_go_on(&mut self) -> bool {
+    /// Counts one more clause or variable, and returns whether to create it. After a stop, encoding does
+    /// nothing until the caller notices ([`Encoder::check`]).
+    fn may_continue(&mut self) -> bool {
         if self.made.is_multiple_of(MADE_PER_CHECK) && self.stopped.is_none() {
             self.stopped = self.budget.check().err();
         }
@@ -196,18 +196,18 @@ impl<'a> Encoder<'a> {
         self.stopped.is_none()
     }
 
-    /// A variable that is better false.
+    /// Creates a variable with the preferred value false.
     fn member(&mut self) -> Lit {
         self.variable(lbool::FALSE)
     }
 
-    /// A new variable; none where the run must end.
+    /// Creates a variable, or returns an undefined literal after a stop.
     fn variable(&mut self, better: lbool) -> Lit {
-        if self.may_go_on() { Lit::new(self.solver.new_var(better, true), true) } else { Lit::UNDEF }
+        if self.may_continue() { Lit::new(self.solver.new_var(better, true), true) } else { Lit::UNDEF }
     }
 
     fn clause(&mut self, literals: impl IntoIterator<Item = Lit>) {
-        if !self.may_go_on() {
+        if !self.may_continue() {
             return;
         }
         self.scratch.clear();
@@ -345,7 +345,7 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    /// A solution no proper subset of which is one: which of the members are true.
+    /// Returns the values of the members in a subset-minimal solution.
     fn minimal(mut self) -> Result<Option<Vec<bool>>, Stop> {
         let mut best: Option<Vec<bool>> = None;
         let mut assumptions: Vec<Lit> = Vec::new();
@@ -355,7 +355,7 @@ impl<'a> Encoder<'a> {
             let result = self.solver.solve_limited(&assumptions);
             if result == lbool::UNDEF {
                 self.budget.check()?;
-                // The solver gave up by itself: what was found so far is still right.
+                // The solver gave up. The best solution so far is still valid.
                 return Ok(best);
             }
             if result == lbool::FALSE {
@@ -363,7 +363,7 @@ impl<'a> Encoder<'a> {
             }
             let members: Vec<bool> =
                 self.members.iter().map(|&place| self.solver.value_lit(place) == lbool::TRUE).collect();
-            // Next time: nothing new, and one of these gone.
+            // Require the next solution to be a proper subset of this one.
             let smaller = self.fresh();
             let inside = self.members.iter().zip(&members).filter(|(_, member)| **member);
             let clause: Vec<Lit> = inside.map(|(&place, _)| !place).chain([!smaller]).collect();

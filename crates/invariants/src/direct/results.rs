@@ -1,7 +1,8 @@
-//! Which cell two cells have made by a production: the memory of a [frame](super::frame).
+//! The cache of join results in a [frame](super::frame).
 //!
-//! Most joins add one component that shares no variable. There a cell meets every cell of the leaf, production
-//! after production, so its results stand in one row and are read in order. Other joins are hashed.
+//! Most joins add one component that shares no variable. A cell is then joined with every cell of the leaf,
+//! one production after another, so its results are stored in one row and read sequentially. Other joins use
+//! a hash table.
 
 use rustc_hash::FxHashMap;
 
@@ -15,13 +16,13 @@ define_index! {
     pub(crate) struct CellId;
 }
 
-/// In place of a cell: the join was not tried.
+/// A sentinel: the join has not been computed.
 pub(super) const UNTRIED: CellId = CellId(u32::MAX);
-/// In place of a cell: the join makes none.
+/// A sentinel: the join has no result.
 pub(super) const BLOCKED: CellId = CellId(u32::MAX - 1);
 
 enum Table {
-    /// The left symbol, and where in its rows the production begins.
+    /// The left symbol, and the production's offset in its rows.
     Columns(SymbolId, usize),
     Hashed(FxHashMap<(CellId, CellId), CellId>),
 }
@@ -29,7 +30,7 @@ enum Table {
 #[derive(Default)]
 struct Rows {
     width: usize,
-    /// Per cell where its row begins, once it was joined.
+    /// The start of each cell's row, once the cell has been joined.
     begin: Vec<Option<usize>>,
     results: Vec<CellId>,
 }
@@ -42,7 +43,7 @@ pub(super) struct Results {
 }
 
 impl Results {
-    /// Nothing tried yet. `cells` says how many a leaf has.
+    /// Creates an empty cache. `cells` returns the number of cells of a leaf.
     pub(super) fn new(grammar: &Grammar, cells: impl Fn(SymbolId) -> usize) -> Self {
         let mut rows: IndexVec<SymbolId, Rows> = grammar.symbols.iter().map(|_| Rows::default()).collect();
         let tables = grammar.productions.iter().map(|production| {
@@ -57,7 +58,7 @@ impl Results {
         Results { tables: tables.collect(), rows }
     }
 
-    /// Where the result of a join is kept.
+    /// Returns the cache entry for a join.
     pub(super) fn at(&mut self, production: ProductionId, left: CellId, right: CellId) -> &mut CellId {
         let (Rows { width, begin, results }, column) = match &mut self.tables[production] {
             Table::Hashed(results) => return results.entry((left, right)).or_insert(UNTRIED),

@@ -1,4 +1,4 @@
-//! How large a grammar is, and what the engine does differently for large ones.
+//! Engine parameters that depend on the size of the grammar.
 
 use itertools::Itertools;
 
@@ -6,25 +6,26 @@ use paramcheck_model::system::System;
 
 use super::grammar::{Grammar, Production};
 
-/// With fewer markings of the variables of any join, per choice of their types, little is gained by merging states,
-/// and a certificate that names them is easier to read.
+/// The number of markings of a join's variables, per choice of their types, from which states are merged.
+/// Below it, merging gains little and makes certificates harder to read.
 const MIN_MARKINGS: usize = 64;
 
-/// The efforts of the strategy are meant for up to so many pairs of a production and a type.
+/// The number of pairs of a production and a type for which the strategy's effort limits are tuned.
 const USUAL_BREADTH: usize = 1_000;
 
-/// How many failing configurations of one size are learned from at once: at least, and per type of a variable.
+/// The number of failing configurations of one size to learn from at once: the minimum, and the number per
+/// type of a variable.
 const MIN_BATCH: usize = 64;
 const BATCH_PER_TYPE: usize = 8;
 
-/// What depends on the size of a grammar.
+/// The parameters for one grammar.
 #[derive(Clone, Copy)]
 pub(crate) struct Scale {
-    /// Whether cells show [unobserved](super::unobserved) states as one.
+    /// Whether cells merge [unobserved](super::unobserved) states.
     pub(crate) merges_states: bool,
-    /// What efforts are multiplied by, so that they suffice for a fixpoint at all.
+    /// The factor applied to effort limits, so that they suffice for at least one fixpoint.
     pub(crate) effort: u64,
-    /// How many failing configurations of one size are collected. Each type needs sets of its own.
+    /// The number of failing configurations to collect per size. Each type needs its own sets.
     pub(crate) batch: usize,
 }
 

@@ -1,18 +1,17 @@
-//! Sets of places across all instances: a tree automaton that grows only as far as it is needed.
+//! Sets of places in all instances, represented by a tree automaton that grows on demand.
 //!
-//! A set θ of places of an instance, cut at a node of the rewriting tree, shows its context the part
-//! of θ at each slot and the number of θ's places that are initially marked below: a [`SetState`].
-//! The states that may occur number 2^(states × parameters), so they are never enumerated. Whoever
-//! found a useful θ in one instance [`Sets::learn`]s its states; every combination of learned states
-//! that the transition conditions allow then counts as a set, in every instance. Any choice of
-//! learned states is sound: fewer sets refute less.
+//! At a node of the rewriting tree, the interface of a set θ of places is a [`SetState`]: the restriction of
+//! θ to each slot, and the number of initially marked places of θ in the subtree. There are 2^(states ×
+//! parameters) possible states, so they are never enumerated. Instead, [`Sets::learn`] adds the states of a
+//! useful θ found in one instance. Every combination of learned states that satisfies the transition
+//! conditions then defines a set, in every instance. Any choice of learned states is sound: fewer sets just
+//! refute fewer markings.
 //!
-//! With collectives a state has a summary too. A combination then counts as every learned state whose summary has
-//! at least its values: fewer values are easier to complete.
+//! With quantified interactions, a state also has a summary. A combination then matches every learned state
+//! whose summary includes its values, because fewer values are easier to complete to an invariant.
 //!
-//! Rejected: building the whole automaton, trimming and minimizing it, which needs the enumeration
-//! first; decision diagrams over places, whose products cost more than the few states that proofs
-//! use.
+//! Two alternatives were rejected. Building, trimming and minimizing the whole automaton requires the
+//! enumeration. Products of decision diagrams over places cost more than the few states that proofs use.
 
 mod quantified_interaction;
 
@@ -39,7 +38,7 @@ use super::summaries::{NOTHING, Summaries, SummaryId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PartId(u32);
 
-/// Which states of one component are in a set, and with which weights.
+/// The restriction of a set to one component: its states in the set, with their weights.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Part {
     /// The component's type.
@@ -66,17 +65,17 @@ impl Part {
     }
 }
 
-/// What a set shows at a symbol.
+/// The automaton state of a set at a symbol.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct SetState {
-    /// The kind of invariant it is to be.
+    /// The kind of invariant.
     pub(crate) kind: InvariantKind,
     /// Its part at each slot.
     pub(crate) parts: SmallVec<[PartId; 6]>,
-    /// How many of its places are initially marked by the components created below; saturated; 0 for
-    /// relative kinds, which count them with the marked ones.
+    /// The saturated number of its places that are initially marked by components of the subtree. It is 0 for
+    /// relative kinds, whose level includes the initial weight.
     pub(crate) initial: u8,
-    /// What the choices of collectives do to it.
+    /// The effect of quantified interactions on the set.
     pub(crate) summary: SummaryId,
 }
 
@@ -114,7 +113,7 @@ impl Parts {
     }
 }
 
-/// Adds the element at this level of a set whose first element is given, with what it implies.
+/// Adds the element at `level`, and those that it implies, for the set whose elements start at `first`.
 fn set_level(bits: &mut [u64], first: usize, kind: InvariantKind, level: usize) {
     if level::is_bound(kind) {
         for lower in 0..level {
@@ -133,12 +132,12 @@ pub(crate) struct SymbolSets {
     pub(crate) first_element: Vec<usize>,
     /// Per element, the position of its state.
     state_of: Vec<u32>,
-    /// The positions of the states, by all but their summaries.
+    /// The positions of the states, keyed by all fields except the summary.
     ids: FxHashMap<SetState, Vec<usize>>,
 }
 
 impl SymbolSets {
-    /// How many words a bit set of elements takes.
+    /// Returns the number of words in a bit set of elements.
     pub(crate) fn words(&self) -> usize {
         self.state_of.len().div_ceil(64)
     }
@@ -181,12 +180,12 @@ struct Pending {
     summary: SummaryId,
 }
 
-/// How states of the parts of a production combine.
+/// The automaton transitions for one production.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ProductionSets {
-    /// Per state of the left, the states of right and result that go with it.
+    /// For each state of the left part, the matching states of the right part and the result.
     pub(crate) by_left: Vec<SmallVec<[Target; 2]>>,
-    /// Combinations for which a result may yet be learned, by all of it but the summary.
+    /// Combinations whose result may be learned later, keyed by the result without its summary.
     waiting: FxHashMap<SetState, Vec<Pending>>,
     /// Per side and state its factors.
     lifted: FxHashMap<(usize, usize), SummaryId>,
@@ -197,7 +196,7 @@ pub(crate) struct Sets<'a> {
     system: &'a System,
     grammar: &'a Grammar,
     dead: DeadInteractions,
-    /// The summaries in use, if there are collectives.
+    /// The summaries in use, if there are quantified interactions.
     pub(crate) summaries: Option<Summaries<'a>>,
     /// The parts in use.
     pub(crate) parts: Parts,
@@ -207,7 +206,7 @@ pub(crate) struct Sets<'a> {
     pub(crate) productions: IndexVec<ProductionId, ProductionSets>,
 }
 
-/// What the numbers in states stand for.
+/// The interned parts and summaries that states refer to.
 #[derive(Default)]
 pub(crate) struct Interned<'a> {
     parts: Parts,
@@ -215,7 +214,7 @@ pub(crate) struct Interned<'a> {
 }
 
 impl<'a> Sets<'a> {
-    /// Nothing learned; what earlier runs have interned is kept.
+    /// Creates an empty automaton that reuses previously interned values.
     pub(crate) fn new(
         system: &'a System,
         grammar: &'a Grammar,
@@ -248,7 +247,8 @@ impl<'a> Sets<'a> {
         self.symbols.iter().all(|symbol| symbol.states.is_empty())
     }
 
-    /// Adds a state at a symbol with all combinations it makes possible. `false` if it was known.
+    /// Adds a state at a symbol, with all combinations that it enables. Returns `false` if it was already
+    /// known.
     pub(crate) fn learn(&mut self, symbol: SymbolId, state: SetState) -> bool {
         let here = &mut self.symbols[symbol];
         let shape = SetState { summary: NOTHING, ..state.clone() };
@@ -289,7 +289,7 @@ impl<'a> Sets<'a> {
         for &production in &grammar.symbols[symbol].as_right {
             let left = grammar.productions[production].left;
             for other in 0..self.symbols[left].states.len() {
-                // A symbol joined with itself: the pair (id, id) was made above.
+                // For a symbol joined with itself, the pair (id, id) was handled above.
                 if left == symbol && other == id {
                     continue;
                 }
@@ -355,7 +355,7 @@ impl<'a> Sets<'a> {
         self.productions[id].waiting.entry(result).or_default().push(Pending { left, right, summary });
     }
 
-    /// Whether all net transitions that an interaction stands for meet the kind's condition.
+    /// Whether all net transitions of an interaction satisfy the kind's condition.
     fn admits(
         &self,
         kind: InvariantKind,
@@ -366,7 +366,7 @@ impl<'a> Sets<'a> {
         if let Some(dead) = self.dead.of(rule, interaction.id) {
             return self.admits_but(kind, interaction, parts, dead);
         }
-        // Only the sums matter: which (pre, post) can the combinations have?
+        // Only the sums matter, so compute the possible pairs (pre, post).
         let mut sums: SmallVec<[(i64, i64); 4]> = smallvec![(0, 0)];
         for &SlotParticipant { port, slot } in &interaction.participants {
             let mut next: SmallVec<[_; 4]> = SmallVec::new();
@@ -380,7 +380,7 @@ impl<'a> Sets<'a> {
         sums.iter().all(|&(pre, post)| kind.admits_transition(pre, post))
     }
 
-    /// As `admits`, combination by combination, the dead ones left out.
+    /// Like `admits`, but enumerates the combinations and skips the dead ones.
     fn admits_but(
         &self,
         kind: InvariantKind,
@@ -408,8 +408,8 @@ impl<'a> Sets<'a> {
         true
     }
 
-    /// The elements that a single component shows at leaf `symbol`: it is in `state`, and started in
-    /// `start` (a borrowed one: nowhere, it is counted where it is owned).
+    /// Returns the elements of a single component at the leaf `symbol`, given its current `state` and its
+    /// initial state `start`. A borrowed component has no `start`, because it is counted where it is owned.
     pub(crate) fn leaf_elements(
         &self,
         symbol: SymbolId,
@@ -438,8 +438,8 @@ impl<'a> Sets<'a> {
         bits
     }
 
-    /// The elements of a production's result, given those of its parts, into `bits`. Returns how many
-    /// combinations were looked at.
+    /// Computes the elements of a production's result from those of its parts, and stores them in `bits`.
+    /// Returns the number of combinations examined.
     pub(crate) fn join_elements(
         &self,
         id: ProductionId,
@@ -482,7 +482,7 @@ impl<'a> Sets<'a> {
         work
     }
 
-    /// Whether among the elements of a whole instance is a set that refutes its marking.
+    /// Whether the elements of a complete instance include a set that refutes its marking.
     pub(crate) fn refutes(&self, bits: &[u64]) -> bool {
         let root = &self.symbols[self.grammar.root];
         root.elements_in(bits).any(|(set, level)| {
@@ -491,7 +491,7 @@ impl<'a> Sets<'a> {
         })
     }
 
-    /// Gives back what is interned, for another run.
+    /// Returns the interned values for reuse.
     pub(crate) fn into_interned(self) -> Interned<'a> {
         Interned { parts: self.parts, summaries: self.summaries }
     }

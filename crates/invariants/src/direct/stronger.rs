@@ -1,10 +1,10 @@
-//! Whether stronger kinds of invariants than those tried would exclude a marking of one instance.
+//! Checks whether stronger kinds of invariants would exclude a marking of one instance.
 //!
-//! What no set of an instance excludes, no proof for every size excludes. So before stronger invariants are
-//! advised, the candidate is looked at again, with every bound that can matter in its instance: of counts up to
-//! the number of components, of linear sums twice that. Of moduli the prime powers are looked at, for the
-//! residue modulo a product is one modulo each of its factors. [`excluded`] decides these by linear algebra,
-//! all else as the engine does.
+//! If no invariant of an instance excludes a marking, no proof for all sizes does. So before stronger
+//! invariants are suggested, the potential counterexample is checked with every bound that can matter in its
+//! instance: the number of components for counts, and twice that for linear sums. Only prime powers are used
+//! as moduli, because a residue modulo a product is determined by the residues modulo its coprime factors.
+//! [`excluded`] decides modular invariants by linear algebra, and all others as the engine does.
 
 use super::dead::DeadInteractions;
 use super::refute::{Joins, find, is_dead};
@@ -16,32 +16,34 @@ use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Instances with more components are not looked at.
+/// The maximum number of components in an instance that is checked.
 const MAX_SIZE: usize = 64;
-/// With more components only bounds up to this are looked at.
+/// The largest bound tried for counts.
 const MAX_COUNT: usize = 12;
-/// The greatest bound of linear sums that is looked at.
+/// The largest bound tried for linear sums.
 const MAX_DIFFERENCE: usize = 40;
-/// Linear algebra needs every choice of a collective: with as many it is not tried.
+/// The number of choices of quantified interactions at which linear algebra is skipped, because it must
+/// enumerate them.
 const MAX_CHOICES: usize = 5_000;
-/// The prime powers among the moduli that there are, 2 being parity.
+/// The supported moduli that are prime powers. Modulus 2 is parity.
 const MODULI: [i64; 10] = [2, 3, 4, 5, 7, 8, 9, 11, 13, 16];
 
-/// What excludes a marking.
+/// The result of the search for an invariant that excludes a marking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Excluded {
-    /// A set of this kind, the cheapest of those that were not tried.
+    /// An invariant of this kind excludes it. This is the cheapest such kind that was not tried.
     By(InvariantKind),
-    /// No set of any kind, whatever the bound.
+    /// No invariant of any kind or bound excludes it.
     ByNone,
-    /// No set that was looked at.
+    /// None was found, but the search was incomplete.
     NotFound,
 }
 
-/// What excludes `marking` of `net` beside `tried`, which do not. Interactions that are `dropped` never fire.
+/// Searches for a kind of invariant that excludes `marking` in `net`, given that the kinds in `tried` do not.
+/// The `dropped` interactions never fire.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn excluded(
     net: &Net,
     marking: &Marking,
@@ -93,7 +95,7 @@ pub fn excluded(
     Ok(if is_all { Excluded::ByNone } else { Excluded::NotFound })
 }
 
-/// Whether what `kind` excludes in some instance, `tried` does.
+/// Whether `tried` excludes every marking that `kind` excludes.
 fn includes(tried: InvariantKind, kind: InvariantKind) -> bool {
     match (tried, kind) {
         (InvariantKind::Linear(tried), InvariantKind::Linear(bound)) => bound <= tried,
@@ -101,8 +103,7 @@ fn includes(tried: InvariantKind, kind: InvariantKind) -> bool {
     }
 }
 
-/// The instance as parts: the root joins the first component and the rest, and so does the rest. `pairs[i]` are
-/// the two parts of the i-th join.
+/// Builds a right-leaning join tree over the components. `pairs[i]` are the two parts of the i-th join.
 fn joins<'a>(net: &Net, pairs: &'a [[usize; 2]]) -> Joins<'a> {
     let mut joins = Joins::new();
     for (position, id) in net.components().indices().enumerate() {
@@ -112,9 +113,9 @@ fn joins<'a>(net: &Net, pairs: &'a [[usize; 2]]) -> Joins<'a> {
     joins
 }
 
-/// Whether the difference between `marking` and the initial one is a sum of what transitions do, modulo
-/// `modulus`, a prime power. If so, no sum of weights modulo it that every transition keeps tells the two
-/// markings apart; if not, one does.
+/// Whether the difference between `marking` and the initial marking is a linear combination of transition
+/// effects modulo `modulus`, a prime power. This holds if and only if no invariant for this modulus
+/// distinguishes the two markings.
 fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i64) -> bool {
     let mut rows: Vec<Vec<i64>> = Vec::new();
     for moves in steps {
@@ -141,8 +142,8 @@ fn is_combination(net: &Net, steps: &[Vec<Move>], marking: &Marking, modulus: i6
     reduces_to_nothing(rows, rest, modulus)
 }
 
-/// Gaussian elimination modulo a prime power: whether `rest` is a combination of `rows`. As pivot comes first
-/// what most numbers are multiples of: it divides every other entry that is left.
+/// Decides by Gaussian elimination modulo a prime power whether `rest` is a combination of `rows`. The pivot
+/// is an entry whose gcd with the modulus is smallest, so it divides all remaining entries.
 fn reduces_to_nothing(mut rows: Vec<Vec<i64>>, mut rest: Vec<i64>, modulus: i64) -> bool {
     loop {
         let entries = rows.iter().enumerate().flat_map(|(row, entries)| {
@@ -166,7 +167,7 @@ fn reduces_to_nothing(mut rows: Vec<Vec<i64>>, mut rest: Vec<i64>, modulus: i64)
         }
         clear(&mut rest);
         rows.iter_mut().for_each(clear);
-        // Times what makes its pivot vanish, the row is a combination as well.
+        // The multiple of the row in which the pivot vanishes is also a combination.
         let vanishing: Vec<i64> = pivot.iter().map(|entry| entry * (modulus / divisor) % modulus).collect();
         rows.push(vanishing);
         rows.retain(|row| row.iter().any(|&entry| entry != 0));
@@ -177,7 +178,7 @@ fn gcd(one: i64, other: i64) -> i64 {
     if other == 0 { one.abs() } else { gcd(other, one % other) }
 }
 
-/// The number that `unit` times is 1; the modulus is small.
+/// Finds the multiplicative inverse of `unit` by search; the modulus is small.
 fn inverse(unit: i64, modulus: i64) -> i64 {
     (1..modulus)
         .find(|candidate| (candidate * unit).rem_euclid(modulus) == 1)

@@ -1,10 +1,10 @@
-//! What a marking of a subtree shows of the structural formulas of an error: one term for each.
+//! Tracks the structural formulas of an error: the marking of a subtree has one term for each formula.
 //!
-//! The terms and their order are the model's ([`Terms`]). Here they follow the productions of the grammar, get
-//! numbers for the [`frame`](super::frame), and are written for a certificate.
+//! The model defines the terms and their order ([`Terms`]). This module computes them along the productions
+//! of the grammar, interns them for the [`frame`](super::frame), and writes them to certificates.
 //!
-//! Beyond a limit nothing is made any more. A fixpoint then ends early and proves nothing: who runs one must ask
-//! [`Structure::failure`].
+//! Once a limit is reached, no more terms are created. A fixpoint then ends early without proving anything,
+//! so the caller must check [`Structure::failure`].
 
 use std::sync::Arc;
 
@@ -28,13 +28,13 @@ use super::place::Places;
 use crate::intern::Numbered;
 use crate::summary::Site;
 
-/// The most terms that the markings of one question may have.
+/// The maximum number of terms in one query.
 const MAX_TERMS: usize = 20_000;
 
 /// The number of the terms of a marking, one for each formula. Always 0 for an error without such formulas.
 pub(crate) type TermsId = u32;
 
-/// Why no more terms are made.
+/// The reason why no more terms are created.
 #[derive(Clone, Copy, Debug, thiserror::Error)]
 pub(crate) enum Failure {
     #[error("its formula needs more than {MAX_TERMS} terms")]
@@ -44,13 +44,13 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
-    /// Why the budget ended, if that is the reason.
+    /// Returns the stop reason if the budget is exhausted.
     pub(crate) fn stop(self) -> Option<Stop> {
         if let Failure::Term(NoTerm::Stopped(stop)) = self { Some(stop) } else { None }
     }
 }
 
-/// The automata of the structural formulas of one question.
+/// The automata of the structural formulas of one query.
 pub(crate) struct Structure<'a> {
     system: &'a System,
     places: &'a Places,
@@ -63,7 +63,7 @@ pub(crate) struct Structure<'a> {
 }
 
 impl<'a> Structure<'a> {
-    /// `None` if there is no formula: other errors pay nothing.
+    /// Returns `None` if there is no formula, so that other errors have no overhead.
     pub(crate) fn new(
         Direct { system, places, grammar, .. }: &'a Direct<'a>,
         formulas: &[Arc<StructuralFormula>],

@@ -1,7 +1,8 @@
-//! Summaries of collectives along the binary grammar: the one way in which two parts' summaries are joined.
+//! Joins the summaries of quantified interactions along the binary grammar.
 //!
-//! Sets of places ([`sets`](super::sets)) and markings ([`readiness`](super::readiness)) both come here. A summary
-//! is a number; that of a leaf, and of everything without collectives, is [`NOTHING`].
+//! Both sets of places ([`sets`](super::sets)) and markings ([`readiness`](super::readiness)) use this
+//! module. Summaries are interned. The summary of a leaf, and of any subtree in a system without quantified
+//! interactions, is [`NOTHING`].
 
 use super::grammar::{Grammar, ProductionId, SymbolKind};
 use crate::intern::Numbered;
@@ -15,7 +16,7 @@ pub(crate) type SummaryId = u32;
 /// The summary without any set of values.
 pub(crate) const NOTHING: SummaryId = 0;
 
-/// The summaries met under one plan.
+/// The summaries interned for one plan.
 pub(crate) struct Summaries<'a> {
     grammar: &'a Grammar,
     pub(crate) plan: Plan<'a>,
@@ -37,7 +38,8 @@ impl<'a> Summaries<'a> {
         self.list.get(id)
     }
 
-    /// The factors of one side (0: left, 1: right) of a production, which shows `summary` and `members`.
+    /// Returns the factors of one side (0: left, 1: right) of a production, given its `summary` and
+    /// `members`.
     pub(crate) fn lift(
         &mut self,
         measure: Measure,
@@ -53,7 +55,7 @@ impl<'a> Summaries<'a> {
         self.list.number(factors)
     }
 
-    /// What a production makes of the factors of its parts. For `found` see [`Plan::close`].
+    /// Applies a production to the factors of its parts. For `found`, see [`Plan::close`].
     pub(crate) fn join(
         &mut self,
         measure: Measure,

@@ -2,7 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
-use super::refute::catalogue::{Catalogue, Refuting};
+use super::refute::catalogue::{Catalog, Refuting};
 use crate::kind::InvariantKind;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
@@ -78,10 +78,10 @@ fn all_sets(net: &Net, kind: InvariantKind) -> Vec<Vec<i8>> {
     sets
 }
 
-/// An instance as the components one after the other.
+/// Joins the components of an instance one after another.
 fn joins(net: &Net) -> Vec<(Option<paramcheck_nets::instance::net::ComponentId>, Vec<usize>)> {
     let count = net.components().len();
-    // Parts after what they are parts of: sums of the first n components, then the components.
+    // Parents first: the sums of the first n components, then the components.
     let sums = (0..count - 1).map(|i| (None, vec![i + 1, 2 * count - 2 - i]));
     let last = net.components().indices().map(|id| (Some(id), vec![]));
     sums.chain(last).collect()
@@ -120,12 +120,12 @@ fn refuting_sets_are_found_exactly_where_there_are_some_and_are_minimal() {
         for size in 1..=4 {
             for net in trees(&system, size).map(|tree| unfold(&system, &tree)) {
                 for kind in kinds() {
-                    // Enough places to be something, few enough to try all sets.
+                    // Skip nets that are too large to enumerate all sets.
                     if kind.weights().count().pow(net.place_count() as u32) > 1 << 12 {
                         continue;
                     }
                     let sets = all_sets(&net, kind);
-                    let catalogue = Catalogue::new(&net, kind, &Budget::unlimited()).unwrap();
+                    let catalogue = Catalog::new(&net, kind, &Budget::unlimited()).unwrap();
                     for marking in markings(&net) {
                         let set = find(&net, kind, &marking);
                         match catalogue.as_ref().map(|all| all.refuting(&net, &marking)) {
@@ -184,9 +184,9 @@ fn grammar(system: &System) -> Grammar {
     grammar
 }
 
-/// A rule with many components that meet in pairs is cut so that few variables are in sight at once.
+/// A rule with many components that interact in pairs is split into symbols with narrow interfaces.
 #[test]
-fn long_rules_are_cut_narrow() {
+fn long_rules_get_narrow_interfaces() {
     let variables: Vec<String> = (0..20).map(|i| format!("x{i}")).collect();
     let pairs: Vec<String> =
         variables.windows(2).map(|pair| format!("p({}) q({})", pair[0], pair[1])).collect();
@@ -204,9 +204,9 @@ fn long_rules_are_cut_narrow() {
     assert_eq!(widest.max(), Some(1));
 }
 
-/// Rules with thousands of variables are cut without a look at all of them for each.
+/// Splitting a rule with thousands of variables does not scan all variables for each join.
 #[test]
-fn wide_rules_are_cut_soon() {
+fn wide_rules_are_split_efficiently() {
     let wide = |count: usize, interactions: &dyn Fn(&[String]) -> String| {
         let variables: Vec<String> = (0..count).map(|i| format!("x{i}")).collect();
         let atoms: Vec<String> = variables.iter().map(|x| format!("A({x})")).collect();
@@ -224,9 +224,9 @@ fn wide_rules_are_cut_soon() {
     assert_eq!(grammar.productions.iter().map(|production| production.interactions.len()).sum::<usize>(), 1);
 }
 
-/// What is called hopeless stays false whatever is added.
+/// A hopeless state stays false in every context.
 #[test]
-fn hopeless_errors_never_come_true() {
+fn hopeless_errors_never_become_true() {
     let system =
         system("component A { states s, t; init s; s -p-> t; final t; } S() <- new x . <p(x)> (A(x));");
     let component = paramcheck_model::component::TypeId::new(0);
@@ -272,7 +272,7 @@ fn hopeless_errors_never_come_true() {
     }
 }
 
-/// A linear sum is followed no further than its bound: what a part lacks beyond it can't be made good.
+/// A linear sum is tracked only up to its bound: a larger deficit in one part cannot be compensated.
 #[test]
 fn linear_sums_are_followed_up_to_their_bound() {
     let system = system(
@@ -295,7 +295,7 @@ fn linear_sums_are_followed_up_to_their_bound() {
            (T(t), T(u), C(c), C(d), C(e));",
     );
     let net = trees(&system, 5).next().map(|tree| unfold(&system, &tree)).unwrap();
-    // Two tickets, three cars: summed up one by one the tickets first lack two.
+    // Two tickets and three cars. Summed in order, the tickets first contribute a deficit of two.
     let marking: Marking = [t, t, t, t, t].into_iter().collect();
     assert_eq!(find(&net, InvariantKind::Linear(1), &marking), None);
     assert!(find(&net, InvariantKind::Linear(2), &marking).is_some());

@@ -1,8 +1,9 @@
-//! States that no production tells apart: cells show one of them for all.
+//! Merges the states that no production distinguishes, so that cells contain one representative.
 //!
-//! What a state adds to the error and to sets is added at the leaf of its component. Above it, the place at a slot
-//! only says which transitions are enabled, and which patterns and bound views occur. Where patterns alone matter,
-//! the states that none of them names are *unobserved*. For an error that only counts, a slot shows just its type.
+//! A state's contribution to the error and to sets is added at the leaf of its component. Above the leaf, the
+//! place in a slot only determines which transitions are enabled, and which patterns and bound views occur.
+//! If only patterns matter, the states that no pattern names are *unobserved*. For an error that only counts
+//! states, a slot records just its type.
 
 use paramcheck_text::index::IndexVec;
 
@@ -10,12 +11,12 @@ use super::error::Group;
 use super::grammar::Grammar;
 use super::place::{PlaceId, Places};
 
-/// Which place stands for which; by default each for itself.
+/// The representative of each place. By default, each place represents itself.
 #[derive(Default)]
 pub(crate) struct Unobserved(IndexVec<PlaceId, Option<PlaceId>>);
 
 impl Unobserved {
-    /// For a question in which nothing looks at slots but the patterns of these groups.
+    /// Computes the representatives for a query in which only the patterns of `groups` read slots.
     pub(crate) fn new(places: &Places, grammar: &Grammar, groups: &[Group]) -> Self {
         let mut is_observed: IndexVec<PlaceId, bool> = places.all().map(|_| false).collect();
         let patterns = grammar.productions.iter().flat_map(|production| &production.patterns);
@@ -35,7 +36,7 @@ impl Unobserved {
         Unobserved(first)
     }
 
-    /// The place that stands for this one and others, if there is one.
+    /// Returns the representative of `place`, if it is merged with other places.
     pub(crate) fn representative(&self, place: PlaceId) -> Option<PlaceId> {
         self.0.get(place).copied().flatten()
     }

@@ -1,10 +1,10 @@
-//! Excerpts: how a few components stand to each other and to one interaction, over all trees.
+//! Excerpts: the possible relations among a few components and one interaction, over all trees.
 //!
-//! An excerpt of a subtree keeps some of its components, the *members*: those of the parameters, those that
-//! the interaction names (if its node is in the subtree), and a bounded number of *extras*, who will be picked
-//! or look on. A rule writes the excerpts of its atoms side by side, and forgets the components of its own
-//! variables, but for the named and new extras. There are finitely many, found from the leaves up. Those of
-//! the root go out. No states are here.
+//! An excerpt of a subtree keeps some of its components, the *members*: those bound to parameters, those that
+//! the interaction names (if its node is in the subtree), and a bounded number of *extras*, which are picked
+//! by `some` or only observe. A rule concatenates the excerpts of its atoms and forgets the components of its
+//! local variables, except for named participants and new extras. There are finitely many excerpts. They are
+//! computed bottom-up, and those of the root are the result. Excerpts contain no states.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -21,10 +21,10 @@ use super::view::Class;
 use super::{Meter, Precision};
 use crate::outcome::Halt;
 
-/// How many quantified participants, and how many predicates of clusters, a mask tells apart.
+/// The maximum number of quantified participants, and of cluster predicates, in a mask.
 const MAX_BITS: usize = u64::BITS as usize;
-/// The effort of making an excerpt, beside that for its size.
-const MAKING: usize = 40;
+/// The fixed cost of creating an excerpt, in addition to the cost for its size.
+const CREATION_COST: usize = 40;
 
 /// Interactions of one rule that differ in their ports only: they have the same excerpts.
 pub(super) type Site<'a> = Vec<&'a Interaction>;
@@ -43,36 +43,36 @@ pub(super) fn sites(system: &System) -> Sites<'_> {
     system.rules.iter().map(of_rule).collect()
 }
 
-/// A component: the number of a variable that is bound to it, or else the number of variables plus its position
-/// among the members. The root has no variables, so there it is the position.
-type Who = usize;
+/// A component: the number of a variable that is bound to it, or else the number of variables plus its
+/// position among the members. The root has no variables, so there it is just the position.
+type MemberRef = usize;
 
 /// A component that is kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Member {
-    who: Who,
+    member_ref: MemberRef,
     pub class: Class,
-    /// The quantified participants in whose regions it is.
+    /// The quantified participants whose regions contain it.
     pub regions: u64,
-    /// The predicates of clusters that have a node above it.
+    /// The cluster predicates that have a node above it.
     enclosed: u64,
 }
 
-/// A component that is forgotten: all that is known is that there is one.
+/// A forgotten component, of which only the existence is recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Bystander {
-    /// How many members are left of it.
+    /// The number of members to its left.
     pub gap: usize,
     pub class: Class,
     pub regions: u64,
 }
 
-/// What relates two components beside their order.
+/// A relation between two components, other than their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Tie {
-    /// The same nearest node of this predicate; the left one comes first.
+    /// Both have the same nearest node of this predicate. The left component comes first.
     Within(PredicateId),
-    /// These variables of one node, ascending.
+    /// They are bound to these variables of one node, in ascending order.
     Bound(RuleId, [VariableId; 2]),
 }
 
@@ -81,8 +81,8 @@ pub(super) enum Tie {
 pub(super) struct Event {
     pub rule: RuleId,
     pub site: usize,
-    pub named: Vec<Who>,
-    /// Per quantified participant how its region goes on.
+    pub named: Vec<MemberRef>,
+    /// For each quantified participant, the continuation of its region outside the subtree.
     beyond: Vec<Option<Beyond>>,
 }
 
@@ -92,16 +92,16 @@ pub(super) struct Core {
     /// In document order.
     pub members: Vec<Member>,
     /// Ascending.
-    pub ties: Vec<(Tie, [Who; 2])>,
+    pub ties: Vec<(Tie, [MemberRef; 2])>,
     pub event: Option<Event>,
     extras: usize,
 }
 
-/// See the module's text.
+/// An excerpt; see the module documentation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Excerpt {
     pub core: Core,
-    /// Ascending; none unless the precision asks for them.
+    /// In ascending order. Empty unless the precision requires bystanders.
     pub bystanders: Vec<Bystander>,
 }
 
@@ -147,8 +147,8 @@ pub(super) fn all(
     Ok(std::mem::take(&mut done[system.root]))
 }
 
-/// How many extras an interaction needs: the picked, and a view. Without `all` a view changes only if it has a
-/// participant.
+/// Returns the number of extras that an interaction needs: the picked participants plus one view. Without
+/// `all`, a view changes only if it contains a participant.
 fn extras(interaction: &Interaction, precision: Precision) -> usize {
     let has_all = interaction.quantified.iter().any(|term| term.quantifier == Quantifier::All);
     interaction.picked().count() + precision.width() - usize::from(!has_all)
@@ -169,7 +169,7 @@ fn clusters(system: &System) -> Vec<PredicateId> {
     named.chain(plain).unique().take(MAX_BITS).collect()
 }
 
-/// Per predicate the excerpts that rules were applied to.
+/// For each predicate, the excerpts that have been processed.
 type Done = IndexVec<PredicateId, Vec<Rc<Excerpt>>>;
 
 struct Search<'a, 'm> {
@@ -178,7 +178,7 @@ struct Search<'a, 'm> {
     precision: Precision,
     clusters: Vec<PredicateId>,
     most_extras: usize,
-    /// With which bystanders each core was found. More of them allow no more steps.
+    /// The sets of bystanders with which each core was found. A superset enables no additional steps.
     known: FxHashMap<(PredicateId, Core), Vec<Vec<Bystander>>>,
     waiting: VecDeque<(PredicateId, Rc<Excerpt>)>,
     meter: &'a mut Meter<'m>,
@@ -189,8 +189,8 @@ impl Search<'_, '_> {
         event.map_or(self.most_extras, |event| extras(self.sites[event.rule][event.site][0], self.precision))
     }
 
-    /// Excerpts for all predicate atoms of a rule, `new` for the one `at`: with one event at most, and
-    /// not too many extras.
+    /// Returns the combinations of excerpts for all predicate atoms of a rule that use `new` at position
+    /// `at`, have at most one event, and respect the limit on extras.
     fn families<'d>(
         &mut self,
         rule: RuleId,
@@ -213,7 +213,7 @@ impl Search<'_, '_> {
                 {
                     let (event, extras) = (event.or(next.core.event.as_ref()), extras + next.core.extras);
                     if extras <= self.allowed_extras(event) {
-                        self.meter.spend(MAKING + position)?;
+                        self.meter.spend(CREATION_COST + position)?;
                         families.push(([begun.as_slice(), &[&**next]].concat(), event, extras));
                     }
                 }
@@ -222,7 +222,8 @@ impl Search<'_, '_> {
         Ok(families.into_iter().map(|family| family.0).collect())
     }
 
-    /// Adds what a rule makes of its children: with their event or none, and with each site of its own.
+    /// Applies a rule to its children, and adds the results: with the children's event if they have one, and
+    /// otherwise with no event and with each site of the rule.
     fn apply(&mut self, id: RuleId, children: &[&Excerpt]) -> Result<(), Halt> {
         let rule = &self.system.rules[id];
         let calls = rule.atoms.iter().positions(|atom| matches!(atom, Atom::Predicate(_)));
@@ -231,9 +232,9 @@ impl Search<'_, '_> {
         {
             let regions =
                 |atom| mask(event.beyond.iter().map(|on| on.is_some_and(|on| on.covers(atom, from))));
-            return self.forget(id, &side_by_side(id, rule, children, regions));
+            return self.forget(id, &concatenate(id, rule, children, regions));
         }
-        let idle = side_by_side(id, rule, children, |_| 0);
+        let idle = concatenate(id, rule, children, |_| 0);
         self.forget(id, &idle)?;
         for (site, interactions) in self.sites[id].iter().enumerate() {
             let Interaction { participants, quantified } = interactions[0];
@@ -241,7 +242,7 @@ impl Search<'_, '_> {
                 continue;
             }
             let regions = |atom| mask(quantified.iter().map(|term| term.region.covers(atom)));
-            let mut whole = side_by_side(id, rule, children, regions);
+            let mut whole = concatenate(id, rule, children, regions);
             let named = participants.iter().map(|(_, variable)| variable.index()).collect();
             let beyond = quantified.iter().map(|term| term.region.beyond(rule.head)).collect();
             whole.core.event = Some(Event { rule: id, site, named, beyond });
@@ -250,22 +251,29 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Adds what is left of an excerpt over all variables of a rule, for each choice of new extras.
+    /// Projects away the local variables of a rule, and adds the result for each choice of new extras.
     fn forget(&mut self, id: RuleId, whole: &Excerpt) -> Result<(), Halt> {
         let rule = &self.system.rules[id];
         let Core { members, ties, event, extras } = &whole.core;
         let local = rule.parameter_count..rule.variables.len();
-        let mut needed = (0..local.end + members.len()).map(|who| !local.contains(&who)).collect_vec();
-        for &who in event.iter().flat_map(|event| &event.named) {
-            needed[who] = true;
+        let mut needed =
+            (0..local.end + members.len()).map(|member_ref| !local.contains(&member_ref)).collect_vec();
+        for &member_ref in event.iter().flat_map(|event| &event.named) {
+            needed[member_ref] = true;
         }
         let room = self.allowed_extras(event.as_ref()) - extras;
-        for chosen in local.filter(|&who| !needed[who]).powerset().take_while(|chosen| chosen.len() <= room) {
-            let mut part = whole.keeping(|who| needed[who] || chosen.contains(&who), self.precision);
+        for chosen in local
+            .filter(|&member_ref| !needed[member_ref])
+            .powerset()
+            .take_while(|chosen| chosen.len() <= room)
+        {
+            let mut part = whole
+                .keeping(|member_ref| needed[member_ref] || chosen.contains(&member_ref), self.precision);
             part.core.extras += chosen.len();
             let kept = part.core.members.len() + rule.parameter_count;
-            self.meter
-                .spend(MAKING + needed.len() + kept * kept + 4 * (ties.len() + part.bystanders.len()))?;
+            self.meter.spend(
+                CREATION_COST + needed.len() + kept * kept + 4 * (ties.len() + part.bystanders.len()),
+            )?;
             if self.precision != Precision::Order {
                 part.core.tie(id, rule, self.clusters.iter().position(|&cluster| cluster == rule.head));
             }
@@ -285,15 +293,16 @@ fn mask(bits: impl Iterator<Item = bool>) -> u64 {
     bits.enumerate().map(|(bit, is_set)| u64::from(is_set) << bit).sum()
 }
 
-/// The atoms of a rule one after the other, over all its variables. Each atom is in the `regions` given for it.
-fn side_by_side(id: RuleId, rule: &Rule, children: &[&Excerpt], regions: impl Fn(usize) -> u64) -> Excerpt {
+/// Concatenates the atoms of a rule, over all its variables. `regions` returns the regions that contain each
+/// atom.
+fn concatenate(id: RuleId, rule: &Rule, children: &[&Excerpt], regions: impl Fn(usize) -> u64) -> Excerpt {
     let mut whole = Excerpt::default();
     let mut called = 0;
     for (at, atom) in rule.atoms.iter().enumerate() {
         match atom {
             Atom::Instance(atom) => {
-                let (who, class) = (atom.variable.index(), Class::of(id, atom));
-                whole.core.members.push(Member { who, class, regions: regions(at), enclosed: 0 });
+                let (member_ref, class) = (atom.variable.index(), Class::of(id, atom));
+                whole.core.members.push(Member { member_ref, class, regions: regions(at), enclosed: 0 });
             }
             Atom::Predicate(call) => {
                 whole.append(rule, call, children[called], regions(at));
@@ -307,11 +316,15 @@ fn side_by_side(id: RuleId, rule: &Rule, children: &[&Excerpt], regions: impl Fn
 impl Excerpt {
     fn append(&mut self, rule: &Rule, call: &PredicateAtom, child: &Excerpt, regions: u64) {
         let before = self.core.members.len();
-        let here = |who: Who| match call.arguments.get(who) {
+        let here = |member_ref: MemberRef| match call.arguments.get(member_ref) {
             Some(variable) => variable.index(),
-            None => rule.variables.len() + before + who - call.arguments.len(),
+            None => rule.variables.len() + before + member_ref - call.arguments.len(),
         };
-        let member = |one: &Member| Member { who: here(one.who), regions: one.regions | regions, ..*one };
+        let member = |one: &Member| Member {
+            member_ref: here(one.member_ref),
+            regions: one.regions | regions,
+            ..*one
+        };
         let bystander =
             |one: &Bystander| Bystander { gap: before + one.gap, regions: one.regions | regions, ..*one };
         self.core.members.extend(child.core.members.iter().map(member));
@@ -319,23 +332,27 @@ impl Excerpt {
         self.core.ties.extend(child.core.ties.iter().map(|&(tie, ends)| (tie, ends.map(here))));
         self.core.extras += child.core.extras;
         if let Some(event) = &child.core.event {
-            let named = event.named.iter().map(|&who| here(who)).collect();
+            let named = event.named.iter().map(|&member_ref| here(member_ref)).collect();
             let beyond = event.beyond.iter().map(|on| on.and_then(|on| on.above(rule.head))).collect();
             self.core.event = Some(Event { named, beyond, ..*event });
         }
     }
 
-    /// With fewer members.
-    fn keeping(&self, is_kept: impl Fn(Who) -> bool, precision: Precision) -> Excerpt {
+    /// Restricts the excerpt to the members for which `is_kept` holds.
+    fn keeping(&self, is_kept: impl Fn(MemberRef) -> bool, precision: Precision) -> Excerpt {
         let mut core = self.core.clone();
-        core.members.retain(|member| is_kept(member.who));
-        core.ties.retain(|(_, ends)| ends.iter().all(|&who| is_kept(who)));
+        core.members.retain(|member| is_kept(member.member_ref));
+        core.ties.retain(|(_, ends)| ends.iter().all(|&member_ref| is_kept(member_ref)));
         let mut bystanders = Vec::new();
         if precision == Precision::Bystanders {
             let mut gaps = vec![0];
-            for (at, &Member { who, class, regions, .. }) in self.core.members.iter().enumerate() {
-                bystanders.extend((!is_kept(who)).then_some(Bystander { gap: gaps[at], class, regions }));
-                gaps.push(gaps[at] + usize::from(is_kept(who)));
+            for (at, &Member { member_ref, class, regions, .. }) in self.core.members.iter().enumerate() {
+                bystanders.extend((!is_kept(member_ref)).then_some(Bystander {
+                    gap: gaps[at],
+                    class,
+                    regions,
+                }));
+                gaps.push(gaps[at] + usize::from(is_kept(member_ref)));
             }
             bystanders.extend(self.bystanders.iter().map(|one| Bystander { gap: gaps[one.gap], ..*one }));
             bystanders.sort_unstable();
@@ -346,32 +363,40 @@ impl Excerpt {
 }
 
 impl Core {
-    /// Adds the ties that a node with this rule makes; `cluster` is the bit of its predicate, if that has one.
+    /// Adds the ties created by a node with this rule. `cluster` is the bit of its predicate, if it has one.
     fn tie(&mut self, id: RuleId, rule: &Rule, cluster: Option<usize>) {
-        let created = self.members.iter().map(|member| member.who).filter(|&who| who < rule.variables.len());
+        let created = self
+            .members
+            .iter()
+            .map(|member| member.member_ref)
+            .filter(|&member_ref| member_ref < rule.variables.len());
         let bound = created.chain(0..rule.parameter_count).sorted_unstable().dedup();
         self.ties
             .extend(bound.array_combinations().map(|ends| (Tie::Bound(id, ends.map(VariableId::new)), ends)));
         let Some(bit) = cluster else { return };
-        let inside =
-            self.members.iter().filter(|member| member.enclosed >> bit & 1 == 0).map(|member| member.who);
+        let inside = self
+            .members
+            .iter()
+            .filter(|member| member.enclosed >> bit & 1 == 0)
+            .map(|member| member.member_ref);
         self.ties.extend(inside.array_combinations().map(|ends| (Tie::Within(rule.head), ends)));
         for member in &mut self.members {
             member.enclosed |= 1 << bit;
         }
     }
 
-    /// Numbers the components, now all below `count`, for a context that knows the parameters only.
+    /// Renumbers the components, which are all below `count`, for a context that knows only the parameters.
     fn renumber(&mut self, parameters: usize, count: usize) {
         let mut numbers = (0..count).collect_vec();
-        for (at, member) in self.members.iter_mut().enumerate().filter(|(_, member)| member.who >= parameters)
+        for (at, member) in
+            self.members.iter_mut().enumerate().filter(|(_, member)| member.member_ref >= parameters)
         {
-            numbers[member.who] = parameters + at;
-            member.who = parameters + at;
+            numbers[member.member_ref] = parameters + at;
+            member.member_ref = parameters + at;
         }
         let named = self.event.iter_mut().flat_map(|event| &mut event.named);
-        for who in named.chain(self.ties.iter_mut().flat_map(|(_, ends)| ends)) {
-            *who = numbers[*who];
+        for member_ref in named.chain(self.ties.iter_mut().flat_map(|(_, ends)| ends)) {
+            *member_ref = numbers[*member_ref];
         }
         self.ties.sort_unstable();
         self.ties.dedup();

@@ -1,7 +1,8 @@
-//! The table of views, saturated over the excerpts of whole instances.
+//! The table of views, saturated over the excerpts of complete instances.
 //!
-//! An excerpt becomes a [`Scene`]: which of its members form views, and what each member may do in a step.
-//! Scenes are played until the table grows no more. What it lacks then goes out. No trees are here.
+//! Each excerpt becomes a [`Scene`], which lists the views that its members form and the moves of each member
+//! in a step. Scenes are applied until the table stops growing. The result is the views that are missing from
+//! the table. This module does not deal with trees.
 
 use std::rc::Rc;
 
@@ -20,8 +21,8 @@ use super::view::{Class, Relation, View};
 use crate::firing::InteractionFiring;
 use crate::outcome::Halt;
 
-/// The effort of making a window, a menu, or a view.
-const MAKING: usize = 16;
+/// The cost of creating a window, a menu or a view.
+const CREATION_COST: usize = 16;
 
 /// The views that no reachable marking has; see [`super::exclusive`].
 pub(super) fn exclusive(
@@ -54,7 +55,7 @@ pub(super) fn exclusive(
 
 /// The views of one relation and one list of classes.
 struct Sheet {
-    /// Per list of states, the last one counting fastest, whether the table has it.
+    /// For each tuple of states, whether it is in the table. The last state varies fastest.
     has: Vec<bool>,
     /// The clock when it last grew.
     grown: u64,
@@ -68,7 +69,7 @@ struct Digit {
     count: usize,
 }
 
-/// Components of a scene that form a view: its sheet, and their positions with their numbers of states.
+/// Components of a scene that form a view: its sheet, and their positions and numbers of states.
 struct Window {
     sheet: usize,
     members: Vec<Digit>,
@@ -80,34 +81,35 @@ impl Window {
     }
 }
 
-/// What a component may do in a step: from where to where.
+/// The possible moves of a component in a step, as source and target states.
 type Menu = Vec<(StateId, StateId)>;
 
-/// An excerpt, ready for states. Its components are the members, then the bystanders.
+/// An excerpt, prepared for saturation. Its components are the members, followed by the bystanders.
 struct Scene {
     members: usize,
-    /// Per component its views with members before it.
+    /// For each component, the views that it forms with earlier members.
     windows: Vec<Vec<Window>>,
     /// Per step and component.
     steps: Vec<Vec<Menu>>,
-    /// The clock when it was last played.
+    /// The clock when it was last applied.
     played: u64,
 }
 
 struct Table<'a, 'm> {
     system: &'a System,
-    /// What never fires.
+    /// The firings that never occur.
     gone: &'a [InteractionFiring],
     width: usize,
     ids: FxHashMap<(Relation, Vec<Class>), usize>,
     sheets: Vec<Sheet>,
-    /// Goes on with every view that is added.
+    /// Incremented whenever a view is added.
     clock: u64,
     meter: &'a mut Meter<'m>,
 }
 
 impl Table<'_, '_> {
-    /// The scene of an excerpt. One without an event stands for internal transitions, and for the start.
+    /// Builds the scene of an excerpt. An excerpt without an event represents internal transitions and the
+    /// initial states.
     fn scene(&mut self, sites: &Sites<'_>, excerpt: &Excerpt) -> Result<Scene, Halt> {
         let (system, Excerpt { core, bystanders }) = (self.system, excerpt);
         let members = core.members.len();
@@ -125,8 +127,9 @@ impl Table<'_, '_> {
                 };
                 let gone = self.gone.iter().filter(is_meant).collect_vec();
                 for picked in extras.iter().copied().permutations(interaction.picked().count()) {
-                    self.meter.spend(MAKING * cast.len())?;
-                    // A scene with a whole view of onlookers is there for that view; smaller ones have all others.
+                    self.meter.spend(CREATION_COST * cast.len())?;
+                    // A scene with a full view of observers matters only for that view; smaller scenes cover
+                    // all other views.
                     let onlookers = extras.iter().filter(|at| !picked.contains(at)).collect_vec();
                     let matters = |menus: &Vec<Menu>| {
                         onlookers.len() < self.width
@@ -136,7 +139,7 @@ impl Table<'_, '_> {
                         step(system, interaction, &cast, &event.named, &picked).filter(matters),
                     );
                     for firing in &gone {
-                        self.meter.spend(MAKING * steps.len())?;
+                        self.meter.spend(CREATION_COST * steps.len())?;
                         let single = [&event.named[..], &picked].concat();
                         steps = steps
                             .into_iter()
@@ -202,7 +205,7 @@ impl Table<'_, '_> {
     }
 
     fn window(&mut self, relation: Relation, seats: &[(usize, Class)]) -> Result<Window, Halt> {
-        self.meter.spend(MAKING)?;
+        self.meter.spend(CREATION_COST)?;
         let members = seats
             .iter()
             .map(|&(at, class)| Digit { at, count: self.system.types[class.component].states.len() });
@@ -211,13 +214,13 @@ impl Table<'_, '_> {
         let sheet = *self.ids.entry((relation, classes)).or_insert(self.sheets.len());
         if sheet == self.sheets.len() {
             let size = members.iter().map(|digit| digit.count).fold(1, usize::saturating_mul);
-            self.meter.spend(size.saturating_mul(MAKING))?;
+            self.meter.spend(size.saturating_mul(CREATION_COST))?;
             self.sheets.push(Sheet { has: vec![false; size], grown: 0 });
         }
         Ok(Window { sheet, members })
     }
 
-    /// Takes all steps of a scene, unless nothing that it looks at has changed.
+    /// Takes all steps of a scene, unless its sheets are unchanged.
     fn play(&mut self, scene: &mut Scene) -> Result<(), Halt> {
         self.meter.spend(scene.windows.len())?;
         if scene.windows.iter().flatten().all(|window| self.sheets[window.sheet].grown <= scene.played) {
@@ -227,7 +230,7 @@ impl Table<'_, '_> {
         scene.steps.iter().try_for_each(|menus| self.take(scene, menus))
     }
 
-    /// Adds what a step leads to from all states whose views the table has, by backtracking.
+    /// Adds the results of a step from all tuples of states whose views are in the table, by backtracking.
     fn take(&mut self, scene: &Scene, menus: &[Menu]) -> Result<(), Halt> {
         let mut before = vec![StateId::new(0); menus.len()];
         let mut after = before.clone();
@@ -293,7 +296,7 @@ impl Table<'_, '_> {
         let mut lacking = FxHashSet::default();
         for ((relation, classes), &sheet) in &self.ids {
             let has = &self.sheets[sheet].has;
-            self.meter.spend(has.len() * MAKING)?;
+            self.meter.spend(has.len() * CREATION_COST)?;
             let places = |&class: &Class| {
                 self.system.types[class.component].states.indices().map(|state| (class, state)).collect_vec()
             };
@@ -312,8 +315,8 @@ impl Table<'_, '_> {
     }
 }
 
-/// What each component of `cast` (class and regions) may do in an interaction; `None` if somebody is picked
-/// outside of the region.
+/// Returns the menu of each component of `cast` (class and regions) in an interaction, or `None` if a picked
+/// component is outside its region.
 fn step(
     system: &System,
     interaction: &Interaction,
@@ -339,7 +342,8 @@ fn step(
     Some(menus)
 }
 
-/// The steps that are left of one without a firing of its interaction. `single` are the named and the picked.
+/// Removes a firing from a step, and returns the remaining steps. `single` lists the named and the picked
+/// participants.
 fn without(
     system: &System,
     firing: &InteractionFiring,
@@ -362,7 +366,7 @@ fn without(
     let moves = single.iter().zip(&firing.combination);
     let moves = moves.map(|(&at, &one)| done_by(at, one).filter(|one| menus[at].contains(one)));
     let Some(moves) = moves.collect::<Option<Vec<_>>>() else { return vec![menus] };
-    // By the first participant who does something else.
+    // Split by the first participant that takes a different transition.
     let mut steps = Vec::new();
     for (&at, gone) in single.iter().zip(moves) {
         menus[at].retain(|one| *one != gone);

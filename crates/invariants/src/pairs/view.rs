@@ -1,7 +1,7 @@
-//! Views: a few components with their states, and how they stand to each other.
+//! Views: a few components with their states and their relation.
 //!
-//! Here is what a view means in one instance ([`Layout::occurrences`]), and how a certificate names it. Which
-//! views are exclusive is not.
+//! This module defines the meaning of a view in one instance ([`Layout::occurrences`]) and its name in a
+//! certificate. It does not decide which views are exclusive.
 
 use itertools::Itertools;
 
@@ -31,12 +31,12 @@ impl Class {
     }
 }
 
-/// How the components of a view stand to each other.
+/// The relation between the components of a view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Relation {
     /// Each is left of the next, at any distance.
     Ordered,
-    /// The same, and all have the same nearest node with a rule of this predicate.
+    /// Like `Ordered`, and all have the same nearest node with a rule of this predicate.
     Within(PredicateId),
     /// Two variables of one node are bound to them.
     Bound,
@@ -45,14 +45,14 @@ pub enum Relation {
 /// One to three different components, each in a state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct View {
-    /// How they stand to each other.
+    /// The relation between the components.
     pub relation: Relation,
     /// Their classes and states.
     pub places: Vec<(Class, StateId)>,
 }
 
 impl View {
-    /// As a certificate lists it, not marked as used by the proof of the error.
+    /// Converts the view to a certificate entry, with `used` set to false.
     pub fn named(&self, system: &System) -> data::View {
         let place = |&(class, state): &(Class, StateId)| {
             let (rule, component) = (&system.rules[class.rule], &system.types[class.component]);
@@ -100,7 +100,7 @@ pub struct Owner {
     pub atom: usize,
 }
 
-/// Where the components of one instance stand.
+/// The positions of the components of one instance.
 pub struct Layout<'a> {
     system: &'a System,
     tree: &'a RewritingTree,
@@ -111,7 +111,7 @@ pub struct Layout<'a> {
     parents: Vec<Option<usize>>,
 }
 
-/// A node, and a variable of its rule that is no parameter.
+/// A node, and a local variable of its rule.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Binder {
     node: usize,
@@ -119,7 +119,7 @@ struct Binder {
 }
 
 impl<'a> Layout<'a> {
-    /// Writes out all rules of `tree`.
+    /// Expands all rules of `tree`.
     pub fn new(system: &'a System, tree: &'a RewritingTree) -> Self {
         let rule_at = |node: usize| &system.rules[tree.nodes[node].rule];
         let own =
@@ -148,7 +148,7 @@ impl<'a> Layout<'a> {
         Layout { system, tree, line, binders, parents }
     }
 
-    /// The components that stand as `view` says, of those that `may_be` in its states.
+    /// Returns the tuples of components that are related as in `view` and that `may_be` in its states.
     pub fn occurrences<'s>(
         &'s self,
         view: &'s View,

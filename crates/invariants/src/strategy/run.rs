@@ -1,7 +1,7 @@
-//! The loop over the table of attempts, the same for every engine.
+//! Executes the table of attempts, for any engine.
 //!
-//! An engine ([`Prover`]) answers one question at a time; [`run`] decides which one is next, calls the
-//! [`BoundedExplorer`] in between, and keeps what was found.
+//! An engine ([`Prover`]) decides one query at a time. [`run`] selects the next query, calls the
+//! [`BoundedExplorer`] between queries, and collects the findings.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -14,38 +14,38 @@ use crate::kind::InvariantKind;
 use crate::outcome::{BoundedExplorer, Outcome, Unfinished};
 use crate::pairs::Precision;
 
-/// Which markings a question is about.
+/// The markings that a query is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// Those of the error.
+    /// The markings that satisfy the error condition.
     Error,
-    /// Those that enable an interaction.
+    /// The markings that enable an interaction.
     Enabled(InteractionFiring),
 }
 
-/// The answer to one question.
+/// The result of one query.
 #[derive(Debug)]
 pub enum CheckResult<P> {
-    /// No instance has such a marking; the proof.
+    /// A proof that no instance has such a marking.
     Proved(P),
     /// An instance with such a marking.
-    Candidate(RewritingTree, TreeMarking),
-    /// The effort was not enough.
+    PotentialCounterexample(RewritingTree, TreeMarking),
+    /// The effort limit was reached.
     Exhausted,
 }
 
-/// An engine, as the strategy sees it.
+/// The interface between the strategy and an engine.
 pub trait Prover {
-    /// What a proof consists of.
+    /// The engine's proof object.
     type Proof;
-    /// What ends a run: a limit, or a question that can't be answered.
+    /// A fatal failure: a limit was reached, or a query cannot be decided.
     type Failure;
 
-    /// Whether some instance has a marking of `subject` that is in every invariant of these kinds and enables
-    /// no dropped interaction. `effort` bounds the work, if the engine can bound it.
+    /// Decides whether some instance has a marking of `subject` that satisfies every invariant of these kinds
+    /// and enables no dropped interaction. `effort` bounds the work, if the engine supports this.
     ///
     /// # Errors
-    /// The run can't go on.
+    /// The engine cannot continue.
     fn ask(
         &mut self,
         subject: &Subject,
@@ -53,15 +53,16 @@ pub trait Prover {
         effort: u64,
     ) -> Result<CheckResult<Self::Proof>, Self::Failure>;
 
-    /// Drops an interaction that was proved never to fire, from every later question.
+    /// Drops an interaction that was proved never to fire, for all later queries.
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
 
-    /// As [`Prover::ask`] about the error, for markings without an exclusive view. `known` is a candidate that
-    /// these kinds leave. An engine that knows no pairs is exhausted at once.
+    /// Like [`Prover::ask`] for the error, but only for markings without an exclusive view. `known` is a
+    /// potential counterexample that these kinds do not exclude. An engine that does not support pairs
+    /// returns `Exhausted`.
     ///
     /// # Errors
-    /// The run can't go on.
-    fn ask_with_pairs(
+    /// The engine cannot continue.
+    fn check_with_pairs(
         &mut self,
         _precision: Precision,
         _kinds: &[InvariantKind],
@@ -71,12 +72,12 @@ pub trait Prover {
         Ok(CheckResult::Exhausted)
     }
 
-    /// Drops those of `suspects` that pairs and sets exclude, round after round, and asks about the error with
-    /// what is left. Exhausted also where nothing changes, or the engine knows no pairs.
+    /// Repeatedly drops the `suspects` that pairs and sets exclude, and checks the error in the remaining
+    /// system. Also returns `Exhausted` if nothing changes or the engine does not support pairs.
     ///
     /// # Errors
-    /// The run can't go on.
-    fn ask_in_rounds(
+    /// The engine cannot continue.
+    fn check_in_rounds(
         &mut self,
         _suspects: Vec<InteractionFiring>,
         _kinds: &[InvariantKind],
@@ -86,37 +87,37 @@ pub trait Prover {
     }
 }
 
-/// What was found on the way.
+/// The intermediate results of the attempts.
 #[derive(Debug, Default)]
 pub struct Findings {
-    /// The last candidate.
+    /// The last potential counterexample.
     candidate: Option<(RewritingTree, TreeMarking)>,
-    /// The sets of kinds that left a candidate. (Neither can a part of one prove.)
+    /// The sets of kinds that left a potential counterexample. Their subsets cannot yield a proof either.
     failed: Vec<Vec<InvariantKind>>,
-    /// Whether the candidate has no states that exclude each other.
+    /// Whether the potential counterexample is known to contain no exclusive view.
     exclusive: bool,
 }
 
 impl Findings {
-    /// The outcome of a run that ended without a proof. `dropped` are the interactions dropped.
+    /// Returns the outcome when all attempts ended without a proof. `dropped` lists the dropped interactions.
     pub fn without_proof<E>(self, dropped: Vec<InteractionFiring>) -> Outcome<E> {
         let kinds = self.tried();
         match self.candidate {
             Some((tree, marking)) => {
-                Outcome::Candidate { tree, marking, kinds, exclusive: self.exclusive, dropped }
+                Outcome::PotentialCounterexample { tree, marking, kinds, exclusive: self.exclusive, dropped }
             }
             // An error was found before any stage ended, or there is no stage at all.
             None => Outcome::Unsettled { dropped },
         }
     }
 
-    /// The outcome of a run that was ended.
+    /// Returns the outcome when the engine was stopped.
     pub fn unfinished<E>(self, reason: Unfinished, dropped: Vec<InteractionFiring>) -> Outcome<E> {
         let tried = self.tried();
         Outcome::Stopped { reason, candidate: self.candidate, tried, dropped }
     }
 
-    /// A candidate that was found without pairs.
+    /// Records a potential counterexample that was found without pairs.
     fn note(&mut self, tree: RewritingTree, marking: TreeMarking) {
         (self.candidate, self.exclusive) = (Some((tree, marking)), false);
     }
@@ -125,17 +126,17 @@ impl Findings {
         InvariantKind::sorted(self.failed.iter().flatten().copied())
     }
 
-    /// Whether these kinds, or more, left a candidate.
+    /// Whether these kinds, or a superset, left a potential counterexample.
     fn have_failed(&self, kinds: &[InvariantKind]) -> bool {
         self.failed.iter().any(|failed| kinds.iter().all(|kind| failed.contains(kind)))
     }
 }
 
-/// The kinds of the question that was answered by a proof, and the proof.
+/// The kinds of the successful query, and its proof.
 pub(crate) type Proved<P> = (Vec<InvariantKind>, <P as Prover>::Proof);
 
-/// Goes through the attempts until one of them proves that no instance has a marking of the error, or `scout`
-/// finds one that reaches it.
+/// Executes the attempts until one proves the error unreachable or `bounded_exploration` finds an instance
+/// that reaches it.
 pub fn run<P: Prover>(
     prover: &mut P,
     system: &System,
@@ -165,13 +166,13 @@ struct Run<'r, P> {
     system: &'r System,
     bounded_exploration: &'r mut dyn BoundedExplorer,
     findings: Findings,
-    /// How many states of small instances could be visited so far.
+    /// The largest state limit used so far for exploring small instances.
     explored: usize,
-    /// The interactions that may never fire; `None` while they are not looked for.
+    /// The interactions that may be dead; `None` outside dead-interaction analysis.
     suspects: Option<Vec<InteractionFiring>>,
-    /// Whether the effort was not enough for a question of the last [`Attempt::DropDead`].
+    /// Whether a query of the last [`Attempt::DropDead`] reached its effort limit.
     is_exhausted: bool,
-    /// Whether the effort was not enough for the kinds of the last resort.
+    /// Whether the last-resort kinds reached their effort limit.
     is_beyond_sets: bool,
 }
 
@@ -234,14 +235,14 @@ impl<P: Prover> Run<'_, P> {
     fn no_invariant(&mut self) -> Step<P> {
         Ok(match self.prover.ask(&Subject::Error, &[], u64::MAX)? {
             CheckResult::Proved(proof) => Break(Some((Vec::new(), proof))),
-            CheckResult::Candidate(..) | CheckResult::Exhausted => Continue(()),
+            CheckResult::PotentialCounterexample(..) | CheckResult::Exhausted => Continue(()),
         })
     }
 
     fn prove(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         Ok(match self.prover.ask(&Subject::Error, kinds, effort)? {
             CheckResult::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
-            CheckResult::Candidate(tree, marking) => {
+            CheckResult::PotentialCounterexample(tree, marking) => {
                 let is_reached = self.bounded_exploration.confirms(&tree, &marking, QUICK_STATES);
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
@@ -251,7 +252,7 @@ impl<P: Prover> Run<'_, P> {
         })
     }
 
-    /// Drops those of `suspects` that never fire, and puts the question again, until nothing changes.
+    /// Drops the `suspects` that never fire and repeats the query, until nothing changes.
     fn drop_dead(
         &mut self,
         mut suspects: Vec<InteractionFiring>,
@@ -265,7 +266,7 @@ impl<P: Prover> Run<'_, P> {
             for suspect in suspects {
                 match self.prover.ask(&Subject::Enabled(suspect.clone()), kinds, effort)? {
                     CheckResult::Proved(proof) => self.prover.drop_dead(suspect, proof),
-                    CheckResult::Candidate(..) => open.push(suspect),
+                    CheckResult::PotentialCounterexample(..) => open.push(suspect),
                     CheckResult::Exhausted => {
                         self.is_exhausted = true;
                         open.push(suspect);
@@ -279,7 +280,7 @@ impl<P: Prover> Run<'_, P> {
             suspects = open;
             match self.prover.ask(&Subject::Error, kinds, effort)? {
                 CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-                CheckResult::Candidate(tree, marking) => self.findings.note(tree, marking),
+                CheckResult::PotentialCounterexample(tree, marking) => self.findings.note(tree, marking),
                 CheckResult::Exhausted => self.is_exhausted = true,
             }
         }
@@ -288,7 +289,7 @@ impl<P: Prover> Run<'_, P> {
     fn last_resort(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         match self.prover.ask(&Subject::Error, kinds, effort)? {
             CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
-            CheckResult::Candidate(tree, marking) => {
+            CheckResult::PotentialCounterexample(tree, marking) => {
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
             }
@@ -305,24 +306,25 @@ impl<P: Prover> Run<'_, P> {
 
     fn rounds(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         let used = if self.is_beyond_sets { &[] } else { kinds };
-        Ok(match self.prover.ask_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
+        Ok(match self.prover.check_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
             CheckResult::Proved(proof) => Break(Some((used.to_vec(), proof))),
-            CheckResult::Candidate(tree, marking) if used == kinds => {
+            CheckResult::PotentialCounterexample(tree, marking) if used == kinds => {
                 (self.findings.candidate, self.findings.exclusive) = (Some((tree, marking)), true);
                 Continue(())
             }
-            CheckResult::Candidate(..) | CheckResult::Exhausted => Continue(()),
+            CheckResult::PotentialCounterexample(..) | CheckResult::Exhausted => Continue(()),
         })
     }
 
     fn pairs(&mut self, precision: Precision, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         let used = if self.is_beyond_sets { &[] } else { kinds };
         let known = self.findings.candidate.as_ref().filter(|_| self.findings.have_failed(used));
-        match self.prover.ask_with_pairs(precision, used, effort, known)? {
+        match self.prover.check_with_pairs(precision, used, effort, known)? {
             CheckResult::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
-            CheckResult::Candidate(tree, marking) => {
+            CheckResult::PotentialCounterexample(tree, marking) => {
                 let found = (tree, marking);
-                // The candidate that is reported is in all kinds that were tried.
+                // The reported potential counterexample must satisfy the invariants of all kinds that were
+                // tried.
                 if used == kinds || known == Some(&found) {
                     let is_reached = known != Some(&found)
                         && self.bounded_exploration.confirms(&found.0, &found.1, QUICK_STATES);

@@ -167,7 +167,8 @@ fn the_tables_for_formulas() {
     assert!(InvariantChoice { stages: vec![], ..only }.attempts_by_formulas().is_empty());
 }
 
-/// A prover that answers every question alike, and a scout that sees nothing; both write down what they do.
+/// A prover that returns the same result for every query and logs its calls. `Listener` is the matching
+/// explorer, which finds nothing.
 struct Script {
     expected: fn() -> CheckResult<()>,
     log: Rc<RefCell<Vec<String>>>,
@@ -184,7 +185,7 @@ impl Prover for Script {
         Ok((self.expected)())
     }
 
-    fn ask_in_rounds(
+    fn check_in_rounds(
         &mut self,
         _: Vec<InteractionFiring>,
         kinds: &[InvariantKind],
@@ -196,7 +197,7 @@ impl Prover for Script {
 
     fn drop_dead(&mut self, _: InteractionFiring, (): ()) {}
 
-    fn ask_with_pairs(
+    fn check_with_pairs(
         &mut self,
         precision: Precision,
         kinds: &[InvariantKind],
@@ -220,7 +221,7 @@ impl BoundedExplorer for Listener {
     }
 }
 
-/// What is done about a system where every question has this answer.
+/// Returns the log of the strategy's calls when every query has the result `expected`.
 fn log(expected: fn() -> CheckResult<()>) -> String {
     let text = "component A { states s; init s; s -p-> s; } S() <- new x . <p(x)> (A(x));";
     let system = load(text).system.expect("a system");
@@ -241,10 +242,10 @@ fn the_first_proof_ends_the_run() {
 }
 
 #[test]
-fn each_set_of_kinds_leaves_one_candidate_and_nothing_small_is_explored() {
+fn potential_counterexamples_skip_retries_and_small_instances() {
     let candidate = || {
         let tree = RewritingTree { nodes: vec![] };
-        CheckResult::Candidate(tree, TreeMarking::default())
+        CheckResult::PotentialCounterexample(tree, TreeMarking::default())
     };
     assert_snapshot!(log(candidate), @r"
     trap; 60000 joins

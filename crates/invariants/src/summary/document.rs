@@ -1,4 +1,5 @@
-//! Summaries as a certificate has them: keys by name, values as numbers (`docs/internals/certificates.md`).
+//! Converts summaries to and from certificates, which list keys by name and values as numbers
+//! (`docs/internals/certificates.md`).
 
 use super::Summary;
 use super::plan::{Key, Plan};
@@ -57,7 +58,7 @@ impl Plan<'_> {
         summary.collect()
     }
 
-    /// The list of a key, and its entry there without values.
+    /// Returns the index of the list that a key belongs to, and its entry without values.
     fn heading(&self, purpose: Purpose, key: &Key) -> (usize, Values) {
         let of = match purpose {
             Purpose::Step => None,

@@ -1,11 +1,12 @@
-//! Which keys each predicate shows, and which products each rule computes.
+//! Computes the keys of each predicate and the products of each rule.
 //!
-//! Selections of choices come in. A collective asks the predicate atoms in its regions for their interior, which
-//! makes their rules ask theirs; if a region goes on outside, the collective is pending, which makes a product
-//! in every rule that calls the predicate. Both end, for keys are finitely many.
+//! The input is a list of selections of choices. A quantified interaction requests the interior of each
+//! predicate atom in its regions, and the rules of these predicates do the same recursively. If a region
+//! extends outside the rule, the interaction is pending, which adds a product to every rule that calls the
+//! predicate. Both processes terminate because there are finitely many keys.
 //!
-//! Invariant: a collective meets a component once, in the rule where their paths part: there the component is in
-//! the interior of an atom, or at an argument which that atom owns.
+//! Invariant: a quantified interaction counts each component once, in the rule where their paths from the
+//! root diverge. There the component is in the interior of an atom, or is an argument that the atom owns.
 
 use super::selection::{Menu, Purpose, Selection, Term};
 use crate::firing::InteractionFiring;
@@ -16,23 +17,24 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// What one set of values of a predicate is about.
+/// The meaning of one set of values of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Key {
     /// The components that no parameter is bound to, covered by these terms.
     Interior(Vec<Term>),
-    /// The collectives below of which these terms go on, and which name these borrowed parameters.
+    /// The quantified interactions in the subtree for which these terms extend outside it, and which name
+    /// these borrowed parameters.
     Pending { terms: Vec<(Term, Beyond)>, named: Vec<usize> },
 }
 
-/// How a component takes part.
+/// The way in which a component participates.
 #[derive(Clone, Debug)]
 pub(super) enum Role {
     Named(Menu),
     Covered(Vec<Term>),
 }
 
-/// What one site gives to a product.
+/// The contribution of one site to a product.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Factor {
     /// A key of its predicate.
@@ -47,13 +49,13 @@ pub(super) struct Product {
     pub purpose: Purpose,
     /// Per atom, then per parameter.
     pub factors: Vec<Factor>,
-    /// The `some` whose regions end here.
+    /// The `some` terms whose regions end here.
     pub ends: u16,
-    /// The key of the head that it is a part of; `None`: the collective is finished.
+    /// The key of the head to which the product contributes; `None` if the interaction is complete.
     pub key: Option<usize>,
 }
 
-/// How summaries of a system are computed. See the [module](super).
+/// The plan for computing the summaries of a system. See the [module](super).
 #[derive(Clone, Debug)]
 pub struct Plan<'a> {
     pub(super) system: &'a System,
@@ -62,10 +64,11 @@ pub struct Plan<'a> {
 }
 
 impl<'a> Plan<'a> {
-    /// The plan for sets of places: every choice that is not `dropped`. `None` where there is none.
+    /// Builds the plan for sets of places, which covers every choice that is not `dropped`. Returns `None` if
+    /// there is no such choice.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub fn of_steps(
         system: &'a System,
         dropped: &[InteractionFiring],
@@ -97,12 +100,12 @@ impl<'a> Plan<'a> {
         Ok(Some(planner.plan))
     }
 
-    /// Why each set of values of a predicate is followed.
+    /// Returns the purpose of each set of values of a predicate.
     pub(crate) fn purposes_of_keys(&self, predicate: PredicateId) -> Vec<Purpose> {
         self.keys[predicate].values().iter().map(|(purpose, _)| *purpose).collect()
     }
 
-    /// The same for some atoms of a rule.
+    /// Returns the purpose of each product of a rule.
     pub(crate) fn purposes_of_products(&self, rule: RuleId) -> Vec<Purpose> {
         self.products[rule].iter().map(|product| product.purpose).collect()
     }
@@ -110,7 +113,7 @@ impl<'a> Plan<'a> {
 
 struct Planner<'a> {
     plan: Plan<'a>,
-    /// Keys whose products are still to be made.
+    /// Keys whose products have not been computed yet.
     open: Vec<(PredicateId, usize)>,
 }
 
@@ -122,7 +125,7 @@ impl Planner<'_> {
         number
     }
 
-    /// The product of a collective in its own rule.
+    /// Adds the product of a quantified interaction in its own rule.
     fn begin(&mut self, selection: Selection<'_>) {
         let Selection { purpose, rule: id, named, terms, .. } = selection;
         let rule = &self.plan.system.rules[id];
@@ -140,7 +143,7 @@ impl Planner<'_> {
         self.pass_on(id, purpose, factors, &variables, terms);
     }
 
-    /// The products that make an interior key, or that take a pending one further.
+    /// Adds the products that compute an interior key or propagate a pending key.
     fn follow(&mut self, predicate: PredicateId, key: usize) {
         let system = self.plan.system;
         match self.plan.keys[predicate].values()[key].clone() {
@@ -169,7 +172,8 @@ impl Planner<'_> {
         }
     }
 
-    /// Per site what it creates, but the components of `except`, as covered by the terms of its atom.
+    /// Returns a factor for each site: the components that it creates, other than `except`, covered by the
+    /// terms of its atom.
     fn factors(
         &mut self,
         rule: &Rule,
@@ -197,7 +201,7 @@ impl Planner<'_> {
         factors
     }
 
-    /// Adds a product that is pending with the terms that go on, or finished.
+    /// Adds a product. It is pending if some terms extend outside the rule, and complete otherwise.
     fn pass_on(
         &mut self,
         rule: RuleId,

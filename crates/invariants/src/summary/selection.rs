@@ -1,6 +1,7 @@
-//! Which choices of a collective a question is about: all, those of one firing, or those that are not dropped.
+//! The choices of a quantified interaction that a query is about: all choices, those of one firing, or those
+//! that are not dropped.
 //!
-//! A [`Selection`] gives each participant a menu of transitions, and has every choice from these menus.
+//! A [`Selection`] gives each participant a menu of transitions, and contains every choice from these menus.
 
 use crate::firing::{Choice, InteractionFiring, firings, menu};
 use paramcheck_model::component::{PortId, TransitionId, TypeId};
@@ -8,12 +9,12 @@ use paramcheck_model::quantified_interaction::{Quantifier, Region};
 use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 
-/// Why choices are followed.
+/// The reason for tracking choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Purpose {
-    /// They are steps: a set must survive them, and a marking that enables one is no deadlock.
+    /// They are steps: a set must be preserved by them, and a marking that enables one is not a deadlock.
     Step,
-    /// They are suspected of never firing: a marking that enables one is looked for.
+    /// They may be dead: the query searches for a marking that enables one.
     Suspect,
     /// They never fire: a marking that enables one is not reachable.
     Dropped,
@@ -31,7 +32,7 @@ pub(super) struct Term {
     pub menu: Menu,
 }
 
-/// Some choices of one collective.
+/// A subset of the choices of one quantified interaction.
 #[derive(Clone, Debug)]
 pub(crate) struct Selection<'a> {
     pub(super) purpose: Purpose,
@@ -42,7 +43,7 @@ pub(crate) struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    /// Every collective of every reachable rule, whole.
+    /// Returns all choices of every quantified interaction in a reachable rule.
     pub(crate) fn all(system: &'a System) -> impl Iterator<Item = Self> {
         let reachable =
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
@@ -51,11 +52,11 @@ impl<'a> Selection<'a> {
         })
     }
 
-    /// The choices of `firing`; `None` if it is no collective.
+    /// Returns the choices of `firing`, or `None` if its interaction is not quantified.
     pub(crate) fn of(system: &'a System, purpose: Purpose, firing: &InteractionFiring) -> Option<Self> {
         let mut selection = Self::whole(system, purpose, firing.rule, firing.interaction)?.only(firing);
         if let Some(Choice { quantified, component, transition }) = firing.choice {
-            // "Somebody of them does this" is one more `some`.
+            // "One of these components takes this transition" is an additional `some`.
             let pick = 1 << system.rules[firing.rule].interactions[firing.interaction].picked().count();
             let (Term { port, .. }, region) = selection.terms[quantified];
             selection.terms.push((Term { pick, port, menu: vec![(component, transition)] }, region));
@@ -63,7 +64,7 @@ impl<'a> Selection<'a> {
         Some(selection)
     }
 
-    /// Its choices that are in none of `dropped`.
+    /// Returns the choices that belong to none of the `dropped` firings.
     pub(super) fn without(mut self, system: &System, dropped: &[InteractionFiring]) -> Vec<Self> {
         let (rule, interaction) = (self.rule, self.interaction);
         let own = || dropped.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
@@ -93,7 +94,7 @@ impl<'a> Selection<'a> {
         Some(Selection { purpose, rule, interaction, named, terms: terms.collect() })
     }
 
-    /// With the named and the picked doing what the combination of `firing` says.
+    /// Restricts the named and the picked participants to the combination of `firing`.
     fn only(mut self, firing: &InteractionFiring) -> Self {
         let picked = self.terms.iter_mut().filter(|(term, _)| term.pick != 0).map(|(term, _)| &mut term.menu);
         let menus = self.named.iter_mut().map(|(_, menu)| menu).chain(picked);

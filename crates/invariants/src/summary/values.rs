@@ -1,8 +1,8 @@
-//! Values of choices, and sets of them with their product.
+//! Values of choices, sets of values, and their product.
 //!
-//! A *witness* is a whole choice of the sort that is looked for: one that breaks a set of places, or one that a
-//! marking enables. Sets of values keep only what can matter for that: no value that is never a witness whatever
-//! is added, and none beside another that becomes one whenever it does.
+//! A *witness* is a complete choice that violates an invariant or, for readiness, that a marking enables. A
+//! set of values keeps only the values that matter for finding a witness. It omits values that can never
+//! become witnesses, and values that are dominated by another.
 
 use rustc_hash::FxHashMap;
 
@@ -11,36 +11,38 @@ use crate::intern::Numbered;
 use crate::kind::InvariantKind;
 use paramcheck_certificate::data::UNBOUNDED;
 
-/// What is added up over the participants of a choice.
+/// The quantity that is summed over the participants of a choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Measure {
-    /// What they take from a set of this kind, and give to it.
+    /// The tokens that they consume from and produce in a set of this kind.
     Set(InvariantKind),
-    /// Whether there is one at all, each being ready in a marking.
+    /// Whether there is any participant, given that each must be ready in a marking.
     Ready,
 }
 
-/// What some participants of a choice contribute.
+/// The contribution of some participants of a choice.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Value {
     /// One bit for each `some` that is picked among them.
     pub picked: u16,
-    /// The places that they take, capped; 0 for relative kinds. For readiness: 1 if there is a participant.
+    /// The capped number of tokens consumed; 0 for relative kinds. For readiness, 1 if there is a
+    /// participant.
     pub pre: i16,
-    /// The places that they give, capped; for relative kinds the change.
+    /// The capped number of tokens produced; for relative kinds, the change in weight.
     pub post: i16,
 }
 
-/// Linear sums are followed at least this far: two participants can make that much.
+/// The minimum range for linear sums. Two participants can change the weight by this much.
 const MIN_CUT_OFF: i16 = 4;
 
 impl Measure {
-    /// The value of one transition between places of these weights. `None`: it is in no witness.
+    /// Returns the value of a transition between places with these weights, or `None` if it cannot be part of
+    /// a witness.
     pub(crate) fn of_move(self, picked: u16, from: i8, to: i8) -> Option<Value> {
         self.value(picked, from.into(), to.into())
     }
 
-    /// The value of two disjoint groups together. `None`: they are in no witness.
+    /// Returns the value of the union of two disjoint groups, or `None` if it cannot be part of a witness.
     pub(crate) fn sum(self, one: Value, other: Value) -> Option<Value> {
         let sum = self.value(one.picked | other.picked, one.pre + other.pre, one.post + other.post);
         sum.filter(|_| one.picked & other.picked == 0)
@@ -55,7 +57,7 @@ impl Measure {
                 (pre < cap).then_some((pre, post.min(cap)))?
             }
             InvariantKind::Parity | InvariantKind::Modulo(_) => (0, change.rem_euclid(cap + 1)),
-            // Both cuts round up, so they only lose sets.
+            // Both truncations round up, so they can only lose invariants, which is sound.
             InvariantKind::Linear(_) if change > cap.max(MIN_CUT_OFF) => (0, UNBOUNDED),
             InvariantKind::Linear(_) => (0, change.max(-cap.max(MIN_CUT_OFF))),
         };
@@ -70,7 +72,7 @@ impl Measure {
         }
     }
 
-    /// Whether all that completes `other` to a witness does so for `one`.
+    /// Whether every context that completes `other` to a witness also completes `one`.
     fn dominates(self, one: Value, other: Value) -> bool {
         one.picked == other.picked
             && match self {
@@ -89,7 +91,7 @@ impl Measure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ValuesId(u32);
 
-/// The sets of values met so far. They are few, so every operation is remembered.
+/// The interned sets of values. There are few, so every operation is memoized.
 #[derive(Clone, Debug, Default)]
 pub struct Algebra {
     sets: Numbered<(Measure, Vec<Value>)>,
@@ -127,7 +129,8 @@ impl Algebra {
         product
     }
 
-    /// `known`, and those of `more` in which the `some` of `ends` are picked; these are then forgotten.
+    /// Returns the union of `known` and the values of `more` in which all `some` terms of `ends` are picked.
+    /// Those bits are cleared.
     pub(super) fn unite(&mut self, known: ValuesId, more: ValuesId, ends: u16) -> ValuesId {
         if let Some(&union) = self.unions.get(&(known, more, ends)) {
             return union;
@@ -140,13 +143,14 @@ impl Algebra {
         union
     }
 
-    /// Whether a value in which just `picks` are picked is a witness.
+    /// Whether the set has a witness in which exactly `picks` are picked.
     pub(super) fn has_witness(&self, id: ValuesId, picks: u16) -> bool {
         let (measure, values) = self.get(id);
         values.iter().any(|&value| value.picked == picks && measure.is_witness(value))
     }
 
-    /// Whether every context that makes a witness of a value of `small` makes one of a value of `large`.
+    /// Whether every context that completes a value of `small` to a witness also completes a value of
+    /// `large`.
     pub(crate) fn includes(&self, large: ValuesId, small: ValuesId) -> bool {
         large == small || {
             let ((measure, large), (_, small)) = (self.get(large), self.get(small));
@@ -154,12 +158,13 @@ impl Algebra {
         }
     }
 
-    /// Whether a set of places that shows `small` is an invariant wherever one that shows `large` is.
+    /// Whether a set of places with the summary `small` is an invariant in every context in which a set with
+    /// the summary `large` is.
     pub fn covers(&self, large: &[ValuesId], small: &[ValuesId]) -> bool {
         large.iter().zip(small).all(|(&large, &small)| self.includes(large, small))
     }
 
-    /// The factors of two disjoint groups of sites of one rule together.
+    /// Multiplies the factors of two disjoint groups of sites of one rule.
     pub fn join(&mut self, left: &[ValuesId], right: &[ValuesId]) -> Summary {
         left.iter().zip(right).map(|(&left, &right)| self.product(left, right)).collect()
     }

@@ -154,22 +154,17 @@ fn verdicts_agree_with_the_definition() {
 /// A counter that steps up to `top` or back to 0. Atom `i` holds where it is `i`.
 fn ladder(top: usize) -> Kripke {
     let mut kripke = Kripke::new(Alphabet::new(&vec![Kind::State; top + 1]), 1, Vec::new());
-    for fairness_level in 0..=top {
-        let steps = [0, top.min(fairness_level + 1)].map(|target| Step {
-            target,
-            letter: vec![0],
-            units: Vec::new(),
-        });
-        kripke.add_state(vec![1 << fairness_level], steps, Extent::Complete);
+    for level in 0..=top {
+        let steps = [0, top.min(level + 1)].map(|target| Step { target, letter: vec![0], units: Vec::new() });
+        kripke.add_state(vec![1 << level], steps, Extent::Complete);
     }
     kripke
 }
 
 #[test]
 fn fairness_assumptions_take_little_work() {
-    let holds = |fairness_levels: std::ops::Range<u32>| {
-        let assumptions = fairness_levels
-            .map(|fairness_level| implies(recurs(atom(fairness_level)), recurs(atom(fairness_level + 1))));
+    let holds = |levels: std::ops::Range<u32>| {
+        let assumptions = levels.map(|level| implies(recurs(atom(level)), recurs(atom(level + 1))));
         let formula = implies(Formula::And(assumptions.collect()), atom(30).finally());
         let report = lasso(&ladder(30), &formula, &Budget::unlimited().with_work(100));
         report.unwrap().counterexample.is_none()
@@ -179,7 +174,7 @@ fn fairness_assumptions_take_little_work() {
 
 #[test]
 fn the_work_limit_ends_an_exponential_tableau() {
-    let formula = Formula::Or((0..30).map(|fairness_level| atom(fairness_level).next().globally()).collect());
+    let formula = Formula::Or((0..30).map(|level| atom(level).next().globally()).collect());
     let report = lasso(&ladder(30), &formula, &Budget::unlimited().with_work(100));
     assert_eq!(report, Err(Incomplete::Stopped(Stop::Work)));
 }

@@ -1,15 +1,15 @@
-//! Sets and pairs relative to each other: what either proves excludes transitions for both.
+//! Mutual strengthening of sets and views: a transition that either proves dead is removed for both.
 //!
-//! A *round* computes the exclusive views of the system without the transitions that are excluded so far. With
-//! these views and with sets it excludes more, and puts the question again. Rounds go on until one excludes
-//! nothing. Dead interactions are the same without views.
+//! A *round* computes the exclusive views of the system without the transitions excluded so far. It uses
+//! these views and the sets to exclude more transitions, and repeats the query. The rounds end when nothing
+//! more is excluded. Dead-interaction analysis is the special case without views.
 
 use std::rc::Rc;
 
 use paramcheck_certificate::data::{Proof, pairs::Pairs};
 use paramcheck_text::limits::Stop;
 
-use super::{MAX_ALONE, Selection, looks};
+use super::{MAX_ALONE, Selection, lookups};
 use crate::direct::Session;
 use crate::direct::certify::Support;
 use crate::direct::error::ErrorAutomaton;
@@ -19,7 +19,7 @@ use crate::pairs::{self, Precision, view::View};
 use crate::strategy::{CheckResult, Prover};
 
 impl Session<'_, '_> {
-    /// See [`Prover::ask_in_rounds`]. The suspects of all rounds share `effort`.
+    /// See [`Prover::check_in_rounds`]. The suspects of all rounds share `effort`.
     pub(in crate::direct) fn in_rounds(
         &mut self,
         mut suspects: Vec<InteractionFiring>,
@@ -30,13 +30,13 @@ impl Session<'_, '_> {
         let effort = effort.min(self.learner.engine.max_effort);
         let (mut left, mut result) = (effort, CheckResult::Exhausted);
         for precision in [Precision::Relations, Precision::Triples] {
-            // The question was put with the table of the whole system before.
+            // The query has already been tried with the table of the full system.
             let Some(mut views) = self.table(precision, effort)? else { break };
             loop {
                 let (before, mut has_changed) = (self.dropped.len(), false);
                 if before > 0 {
                     let gone = self.learner.known.dead.all();
-                    let found = pairs::exclusive_without(system, gone, precision, looks(effort), budget)?;
+                    let found = pairs::exclusive_without(system, gone, precision, lookups(effort), budget)?;
                     if let Some(found) = found.filter(|found| *found != *views) {
                         (views, has_changed) = (found.into(), true);
                     }
@@ -58,7 +58,7 @@ impl Session<'_, '_> {
         Ok(result)
     }
 
-    /// Drops the suspects that no marking without these views enables, and returns the others.
+    /// Drops the suspects that the views and sets prove never to be enabled, and returns the others.
     fn exclude(
         &mut self,
         suspects: Vec<InteractionFiring>,
@@ -89,7 +89,8 @@ impl Session<'_, '_> {
         Ok(open)
     }
 
-    /// A proof that nothing enables `suspect`, and the positions of the views that it uses.
+    /// Tries to prove that `suspect` is never enabled. Returns the proof and the positions of the views that
+    /// it uses.
     fn never_enabled(
         &mut self,
         suspect: &InteractionFiring,

@@ -1,7 +1,7 @@
-//! The outlines that parts of limits have, numbered, and what productions make of them.
+//! The interned outlines of partial limits, and their joins.
 //!
-//! None of this depends on what has been learned. So the fixpoints of one attempt share it, as those about an error
-//! share a [frame](crate::direct::frame).
+//! These do not depend on the learned sets, so all fixpoints of one attempt share them, just as the fixpoints
+//! for an error share a [frame](crate::direct::frame).
 
 use std::ops::Range;
 
@@ -21,7 +21,7 @@ use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
-/// What a junction may make.
+/// One possible result of a junction.
 #[derive(Clone, Copy)]
 pub(super) struct Choice {
     /// The number of its outline.
@@ -33,10 +33,10 @@ pub(super) struct Choice {
     pub(super) effects: u32,
 }
 
-/// A component alone.
+/// A single component.
 pub(super) struct Leaf {
     pub(super) symbol: SymbolId,
-    /// What was guessed.
+    /// The guessed behavior of the component.
     pub(super) slot: Slot,
     /// Positions in [`Cells::choices`].
     pub(super) choices: Range<usize>,
@@ -57,7 +57,7 @@ pub(super) struct Cells<'q> {
 }
 
 impl<'q> Cells<'q> {
-    /// Those of the leaves.
+    /// Creates the cells of the leaves.
     pub(super) fn new(query: &'q Query<'q>, setting: &Setting, effort: &mut Meter<'_>) -> Result<Self, Halt> {
         let (system, grammar) = (query.engine.system, &query.engine.grammar);
         let productions = grammar.productions.iter().map(|production| {
@@ -88,7 +88,7 @@ impl<'q> Cells<'q> {
                 Junction::of_leaf(query, setting, symbol, rule, variable, atom.map(|it| it.component));
             let domains = if let Some(atom) = atom {
                 let domain = query.domain(&setting.never, rule, atom);
-                vec![(atom.component, domain.waiting, true), (atom.component, domain.anybody, false)]
+                vec![(atom.component, domain.waiting, true), (atom.component, domain.any_component, false)]
             } else {
                 let types = system.rules[rule].variables[variable].types.iter();
                 types.map(|&component| (component, query.graphs[component].states, false)).collect()
@@ -106,7 +106,7 @@ impl<'q> Cells<'q> {
         Ok(cells)
     }
 
-    /// What a component may do that keeps to `states`.
+    /// Returns the possible behaviors of a component that stays within `states`.
     fn guesses(&self, component: TypeId, states: States, precision: Precision) -> Vec<Slot> {
         let avoided = self.query.graphs[component].states & !states;
         let marked =
@@ -116,7 +116,7 @@ impl<'q> Cells<'q> {
         members(states).map(|state| Slot::new(component, Motion::Stays(state))).chain(moving).collect()
     }
 
-    /// What a production makes of cells that agree in their guesses, as positions in [`Cells::choices`].
+    /// Applies a production to cells whose guesses agree. Returns positions in [`Cells::choices`].
     pub(super) fn join(
         &mut self,
         id: ProductionId,
@@ -150,7 +150,7 @@ impl<'q> Cells<'q> {
 
     fn add(&mut self, found: Vec<(Outline, Fired, Fired)>) -> Range<usize> {
         let (first, mut known) = (self.choices.len(), FxHashSet::default());
-        // Those that fire most come first: they tend to cover the others.
+        // Choices that fire the most steps come first, because they tend to cover the others.
         for (outline, effects, fired) in found.into_iter().rev() {
             let (cell, effects) = (self.outlines.number(outline), self.steps.number(effects));
             if cell as usize == self.kin_of.len() {

@@ -1,4 +1,4 @@
-//! A fixpoint without a limit, written as a certificate: everything by name.
+//! Converts a fixpoint without limits to a certificate, which refers to everything by name.
 
 use itertools::Itertools;
 
@@ -130,7 +130,7 @@ fn symbols(Direct { system, grammar, .. }: &Direct<'_>) -> IndexVec<SymbolId, Sy
     named
 }
 
-/// The sets of a symbol, then its rankings but the one without weights.
+/// Returns the sets of a symbol, followed by its nonzero rankings.
 fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at: &Symbol) -> Vec<data::Set> {
     let system = cells.query.engine.system;
     let invariants = sets.symbols[id].states.iter().map(|state| data::Set {

@@ -1,7 +1,7 @@
-//! What the context of a symbol can still do to the components in its slots.
+//! The possible effects of a symbol's context on the components in its slots.
 //!
-//! A component that moves forever goes round in circles. A part of a limit is given up as soon as no context
-//! can close them, and a ranking is complete as soon as no context can raise it.
+//! A component that moves forever follows a cycle. A partial limit is discarded as soon as no context can
+//! close that cycle, and a ranking is complete as soon as no context can increase it.
 
 use std::collections::BTreeSet;
 
@@ -14,12 +14,12 @@ use super::graph::{Edges, Graph};
 use crate::direct::Direct;
 use crate::direct::grammar::{SharedSlot, SlotParticipant, SymbolId, SymbolKind};
 
-/// What any context can do to one slot.
+/// The possible effects of all contexts on one slot.
 #[derive(Clone, Default)]
 pub(super) struct Open {
-    /// The ports by which it names the component.
+    /// The ports through which the context interacts with the component.
     ports: BTreeSet<PortId>,
-    /// Whether another part has the component too: then any port.
+    /// Whether another part shares the component, in which case any port may be used.
     is_shared: bool,
     /// Whether the component is created in the context, which then has its internal transitions.
     pub(super) is_borrowed: bool,
@@ -84,7 +84,7 @@ pub(super) fn contexts(
     Ok(all)
 }
 
-/// All slots, of which nothing is known but whether they are borrowed.
+/// Returns the initial contexts, which record only whether each slot is borrowed.
 fn borrowing(Direct { system, grammar, .. }: &Direct<'_>) -> Contexts {
     let slot = |is_borrowed| Open { is_borrowed, ..Open::default() };
     let mut all = Contexts::new();
@@ -97,7 +97,7 @@ fn borrowing(Direct { system, grammar, .. }: &Direct<'_>) -> Contexts {
                 .collect(),
             SymbolKind::Instance { .. } => vec![slot(false)],
             SymbolKind::Borrowed { .. } => vec![slot(true)],
-            // One production makes it, of earlier symbols.
+            // A prefix has a single production, whose parts are earlier symbols.
             SymbolKind::Prefix => {
                 let production = &grammar.productions[symbol.made_by[0]];
                 let parts = [production.left].into_iter().chain(production.right).flat_map(|part| &all[part]);

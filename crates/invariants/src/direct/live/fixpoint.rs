@@ -1,7 +1,7 @@
-//! Configurations of limits, from the leaves up, small ones first, as an antichain.
+//! The bottom-up antichain fixpoint over configurations of limits, smallest first.
 //!
-//! A configuration is a [cell](super::cells) with the learned sets and rankings that could still refute it. What
-//! goes out are configurations of the root that nothing refutes; none: there is no limit.
+//! A configuration is a [cell](super::cells) with the learned sets and rankings that could still refute it.
+//! The result is the unrefuted configurations of the root. If there are none, there is no limit.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -22,13 +22,13 @@ use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
-/// How many failing configurations are collected before learning from them.
+/// The number of failing configurations to collect before learning from them.
 const BATCH: usize = 16;
 
-/// How many comparisons of configurations, or combinations of sets, are about as much work as a join.
-const LOOKS_PER_JOIN: usize = 16;
+/// The number of configuration comparisons or set combinations that cost about as much as one join.
+const LOOKUPS_PER_JOIN: usize = 16;
 
-/// What a part of a limit shows, and how it was made.
+/// The abstraction of a partial limit, with its origin.
 #[derive(Clone, Copy)]
 pub(super) struct Configuration {
     pub(super) symbol: SymbolId,
@@ -39,11 +39,11 @@ pub(super) struct Configuration {
     pub(super) origin: Origin,
     /// Whether another one covers it.
     pub(super) is_dropped: bool,
-    /// How many components it was made of.
+    /// The number of components in its derivation.
     pub(super) size: u32,
 }
 
-/// What the two parts of a production must agree in.
+/// The guesses on which the two parts of a production must agree.
 type Guesses = SmallVec<[(TypeId, Motion); 2]>;
 
 /// A configuration in the queue. The order is by size first.
@@ -53,12 +53,12 @@ struct Queued {
     id: u32,
 }
 
-/// One computation, with what has been learned so far.
+/// One fixpoint computation, with the sets and rankings learned so far.
 pub(super) struct Fixpoint<'f, 'q> {
     pub(super) cells: &'f mut Cells<'q>,
     pub(super) sets: &'f Sets<'q>,
     pub(super) ranks: &'f Ranks,
-    /// Of all symbols.
+    /// The configurations of all symbols.
     pub(super) configurations: Vec<Configuration>,
     pub(super) elements: Numbered<Vec<u64>>,
     pub(super) trends: Numbered<Vec<Trend>>,
@@ -131,7 +131,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         let starts = atom.map_or(vec![None], |atom| atom.initial.iter().copied().map(Some).collect());
         let combinations = self.ranks.of_leaf(self.cells, symbol);
         for (initial, start) in (0..).zip(starts) {
-            // Sets are learned only where markings are followed.
+            // Sets are learned only if markings are tracked.
             let state = slot.motion.state();
             let bits = state.map(|state| self.sets.leaf_elements(symbol, slot.component, start, state));
             let elements = self.elements.number(bits.unwrap_or_default());
@@ -188,11 +188,11 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         if choices.is_empty() {
             return Ok(());
         }
-        let (symbol, mut looks) = (self.sets.grammar().productions[id].result, 0);
+        let (symbol, mut lookups) = (self.sets.grammar().productions[id].result, 0);
         let key = (id, [x.elements, y.map_or(0, |y| y.elements)]);
         let elements = *self.joined_elements.entry(key).or_insert_with(|| {
             let (mut bits, other) = (Vec::new(), y.map(|y| &self.elements.get(y.elements)[..]));
-            looks += self.sets.join_elements(id, self.elements.get(x.elements), other, &mut bits);
+            lookups += self.sets.join_elements(id, self.elements.get(x.elements), other, &mut bits);
             self.elements.number(bits)
         });
         let origin = Origin::Joined { production: id, left, right: right.unwrap_or(0) };
@@ -201,7 +201,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
             let choice = self.cells.choices[at];
             let key = (id, [x.trends, y.map_or(0, |y| y.trends), choice.effects]);
             let trends = *self.joined_trends.entry(key).or_insert_with(|| {
-                looks += self.combinations[id].len();
+                lookups += self.combinations[id].len();
                 let parts: Vec<_> =
                     [x].into_iter().chain(y).map(|part| &self.trends.get(part.trends)[..]).collect();
                 let trends = self.ranks.join(
@@ -219,13 +219,13 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
                 )?;
             }
         }
-        effort.spend(looks / LOOKS_PER_JOIN)
+        effort.spend(lookups / LOOKUPS_PER_JOIN)
     }
 
     /// Adds a configuration unless another one covers it, and drops those that it covers.
     fn insert(&mut self, new: Configuration, effort: &mut Meter<'_>) -> Result<(), Halt> {
         if self.failing.len() < BATCH && self.fails(&new) {
-            // Collected before others cover it: each may teach something else.
+            // Record it before it is covered, because each failure may yield a different refutation.
             self.failing.push(self.configurations.len() as u32);
             self.configurations.push(new);
         }
@@ -239,7 +239,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
                 && (one.trends == other.trends || ranks.all(|(one, other)| one <= other))
         };
         let antichain = antichains.entry((new.symbol, new.choice.kin)).or_default();
-        effort.spend(1 + antichain.len() / LOOKS_PER_JOIN)?;
+        effort.spend(1 + antichain.len() / LOOKUPS_PER_JOIN)?;
         if antichain.iter().any(|&known| covers(&configurations[known as usize], &new)) {
             return Ok(());
         }
@@ -255,7 +255,7 @@ impl<'f, 'q> Fixpoint<'f, 'q> {
         Ok(())
     }
 
-    /// Whether it is a whole limit that no set refutes. Rankings have done their work before.
+    /// Whether this is a complete limit that no set refutes. Rankings have already been applied.
     fn fails(&self, one: &Configuration) -> bool {
         let outline = self.cells.outlines.get(one.choice.cell);
         one.symbol == self.sets.grammar().root

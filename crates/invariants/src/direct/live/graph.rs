@@ -1,4 +1,4 @@
-//! The own graph of a component type: its states, and which lead to which others. Sets of both are bits.
+//! The local state graph of a component type. Sets of states and of edges are bit sets.
 
 use itertools::Itertools;
 
@@ -50,7 +50,7 @@ impl Graph {
         })
     }
 
-    /// The edge of a transition; none if it only reads.
+    /// Returns the edge of a transition, or the empty set for a self-loop.
     pub(super) fn edge(&self, transition: &Transition) -> Edges {
         self.list.binary_search(&(transition.from, transition.to)).map_or(0, |edge| 1 << edge)
     }
@@ -61,12 +61,12 @@ impl Graph {
         ones(low).chain(ones(high).map(|edge| edge + 64)).map(|edge| self.list[edge])
     }
 
-    /// What is reached from `start` without being in `avoided`.
+    /// Returns the states reachable from `start` without visiting `avoided`.
     pub(super) fn reach(&self, start: States, avoided: States) -> States {
         self.around(start & !avoided, self.edges, avoided).0
     }
 
-    /// What `start` reaches, and what reaches it.
+    /// Returns the states reachable from `start`, and the states that can reach it.
     fn around(&self, start: States, edges: Edges, avoided: States) -> (States, States) {
         let mut found = (start, start);
         loop {
@@ -81,11 +81,11 @@ impl Graph {
         }
     }
 
-    /// Whether `edges` have a closed walk, of one edge or more, through all that is `visited` and nothing `avoided`.
+    /// Whether `edges` contain a nonempty closed walk through all `visited` states and no `avoided` state.
     pub(super) fn has_tour(&self, visited: States, edges: Edges, avoided: States) -> bool {
         let is_on_tour = |state| {
-            let (ahead, behind) = self.around(bit(state), edges, avoided);
-            ahead & behind != bit(state) && visited & !(ahead & behind) == 0
+            let (forward, backward) = self.around(bit(state), edges, avoided);
+            forward & backward != bit(state) && visited & !(forward & backward) == 0
         };
         match members(visited).next() {
             Some(state) => visited & avoided == 0 && is_on_tour(state),

@@ -1,7 +1,9 @@
-//! Junctions: where it is chosen which transitions go on firing. A production chooses among those of its
-//! interactions, the leaf of an instance atom among the internal ones.
+//! Junctions: the points at which the engine chooses which transitions fire infinitely often. A production
+//! chooses among the transitions of its interactions, and the leaf of an instance atom among its internal
+//! transitions.
 //!
-//! An [`Outline`] of the parts comes in; what the result can show goes out, with the steps that fire.
+//! The input is an [`Outline`] of the parts. The output is the possible outlines of the result, each with the
+//! steps that fire.
 
 use itertools::Itertools;
 use rustc_hash::FxHashSet;
@@ -19,13 +21,13 @@ use crate::firing::firings;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
-/// So many steps after the marking of a limit are looked at, for what stays possible.
+/// The number of steps explored beyond the marking of a limit, for possibility properties.
 const LOOK_AHEAD: usize = 2;
 
-/// Among fewer choices than that, it does not pay to look for equal ones.
+/// The minimum number of choices for which merging duplicates pays off.
 const MIN_TO_MERGE: usize = 16;
 
-/// What one participant does.
+/// The transition of one participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Move {
     pub(super) slot: usize,
@@ -39,11 +41,11 @@ pub(super) struct Move {
 pub(super) struct Step {
     pub(super) moves: Vec<Move>,
     pub(super) strength: Strength,
-    /// Whether it takes or gives places that are never together.
+    /// Whether its preset or postset contains mutually exclusive places.
     pub(super) is_excluded: bool,
-    /// The marking of a limit is one at which a step fires that has the highest; at least 1.
+    /// At least 1. The marking of a limit enables a firing step of the highest priority.
     pub(super) priority: u32,
-    /// The first step of the junction that changes the same; none if it only reads.
+    /// The first step of the junction that has the same effect; `None` if the step changes no state.
     effect: Option<u32>,
 }
 
@@ -70,7 +72,7 @@ struct Scope<'a> {
 /// The steps of a production or a leaf.
 pub(super) struct Junction {
     pub(super) steps: Vec<Step>,
-    /// The internal transitions of their participants, if it is to look ahead.
+    /// The internal transitions of the participants, if lookahead is needed.
     internal: Vec<Step>,
     /// Places that are never together.
     never: Vec<Vec<(usize, TypeId, StateId)>>,
@@ -79,7 +81,7 @@ pub(super) struct Junction {
 }
 
 impl Junction {
-    /// That of a production.
+    /// Creates the junction of a production.
     pub(super) fn of_production(query: &Query<'_>, setting: &Setting, production: &Production) -> Self {
         let (system, at) =
             (query.engine.system, Scope { rule: production.rule, variables: &production.variables });
@@ -102,7 +104,7 @@ impl Junction {
         junction
     }
 
-    /// That of a leaf, which `creates` a component of some type, or borrows one.
+    /// Creates the junction of a leaf, which either `creates` a component of some type or borrows one.
     pub(super) fn of_leaf(
         query: &Query<'_>,
         setting: &Setting,
@@ -121,7 +123,7 @@ impl Junction {
         junction
     }
 
-    /// Without steps, but with what is never together in one of these lists of slots.
+    /// Creates a junction without steps, with the mutually exclusive places that lie within one of `parties`.
     fn empty(
         setting: &Setting,
         Scope { rule, variables }: Scope<'_>,
@@ -141,7 +143,7 @@ impl Junction {
         Junction { steps: Vec::new(), internal: Vec::new(), never: never.collect(), result, output }
     }
 
-    /// The step that would come next.
+    /// Builds the next step of the junction.
     fn step(
         &self,
         query: &Query<'_>,
@@ -174,7 +176,8 @@ impl Junction {
         }
     }
 
-    /// All that the result can show, each with steps that fire for it: once per set of their effects at least.
+    /// Returns all possible outlines of the result, each with the steps that fire. Every set of effects
+    /// occurs at least once.
     pub(super) fn choices(
         &self,
         query: &Query<'_>,
@@ -189,8 +192,8 @@ impl Junction {
         let open = (0..).zip(&self.steps).filter(|(_, step)| step.moves.iter().all(may_be));
         let (allowed, others): (SmallVec<[_; 8]>, SmallVec<[_; 8]>) =
             open.partition(|(_, step)| outline.allows(step));
-        // Whether a component can still go round, by the context and by the steps from the `next` on.
-        let goes_round = |outline: &Outline, at: usize, next: usize| {
+        // Whether a component can still complete a cycle, using the context and the steps from `next` on.
+        let can_cycle = |outline: &Outline, at: usize, next: usize| {
             let slot = &outline.slots[at];
             let later = allowed[next..].iter().flat_map(|(_, step)| &step.moves).filter(|one| one.slot == at);
             !slot.moves() || {
@@ -199,14 +202,14 @@ impl Junction {
             }
         };
         if others.iter().any(|(_, step)| outline.neglect(step).is_none())
-            || !(0..outline.slots.len()).all(|at| goes_round(&outline, at, 0))
+            || !(0..outline.slots.len()).all(|at| can_cycle(&outline, at, 0))
         {
             return Ok(Vec::new());
         }
         let mut choices = vec![(outline, Fired::new())];
         for (position, &(id, step)) in allowed.iter().enumerate() {
             let is_left =
-                |outline: &Outline| step.moves.iter().all(|one| goes_round(outline, one.slot, position + 1));
+                |outline: &Outline| step.moves.iter().all(|one| can_cycle(outline, one.slot, position + 1));
             for (mut without, fired) in std::mem::take(&mut choices) {
                 effort.spend(1)?;
                 let mut with = without.clone();
@@ -229,7 +232,8 @@ impl Junction {
             .collect())
     }
 
-    /// Steps that are to rankings what these are; ascending.
+    /// Returns one representative step for each effect of `fired`, in ascending order. Rankings depend only
+    /// on effects.
     pub(super) fn effects(&self, fired: &Fired) -> Fired {
         fired.iter().filter_map(|&id| self.steps[id as usize].effect).sorted_unstable().dedup().collect()
     }
@@ -252,8 +256,9 @@ impl Junction {
         Some(())
     }
 
-    /// The steps that must fire because the marking enables them soon. What stays possible is judged in a part of
-    /// the state space that no step leaves, and all steps of which fire.
+    /// Returns the steps that must fire because they become enabled shortly after the marking. Possibility
+    /// properties are evaluated in a bottom strongly connected component of the state space, in which all
+    /// steps fire.
     fn look_ahead(&self, query: &Query<'_>, outline: &mut Outline) -> Option<Fired> {
         let mut forced = Fired::new();
         if !query.live.form.is_possibility() {

@@ -1,4 +1,4 @@
-//! The loop about limits: a fixpoint, the limits that it leaves, and what refutes them in their instances.
+//! The refinement loop for limits: computes a fixpoint, and refutes the remaining limits in their instances.
 
 use itertools::Itertools;
 
@@ -20,17 +20,18 @@ use crate::direct::sets::{Interned, Part, Sets};
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
-/// How many joins are done between two looks at the budget.
+/// The number of joins between two budget checks.
 const JOINS_PER_CHECK: u64 = 1_024;
 
-/// A limit that a fixpoint has left.
+/// A limit that a fixpoint did not refute.
 struct Failure {
     derivation: Derivation,
     net: Net,
     limit: Limit,
 }
 
-/// Learns until no limit is left, or one that nothing refutes. The certificate lacks its proofs of safety.
+/// Learns until all limits are refuted or one cannot be refuted. The certificate does not yet include the
+/// safety proofs.
 pub(super) fn settle(
     query: &Query<'_>,
     setting: &Setting,
@@ -55,7 +56,8 @@ pub(super) fn settle(
             if is_new.is_none() && setting.precision > Precision::Moves {
                 is_new = failure.learn_set(query, &mut sets)?;
             }
-            // The first has something to teach. Were that ever wrong, an open question is better than no end.
+            // The first failure should yield something new. If not, an unknown result is better than an
+            // infinite loop.
             debug_assert!(position > 0 || is_new != Some(false));
             if is_new.is_none_or(|is_new| !is_new && position == 0) {
                 return Ok(Err(failure.limit));
@@ -97,7 +99,7 @@ impl Failure {
             }
         }
         limit.recurring = limit.recurring.into_iter().sorted().dedup().collect();
-        // Where no marking is followed, any state that is visited stands for it.
+        // If markings are not tracked, use any visited state.
         for (id, visited) in limit.visited(&net).enumerate() {
             if !visited.contains(&limit.marking[id]) {
                 limit.marking[id] = visited[0];
@@ -106,7 +108,8 @@ impl Failure {
         Ok(Failure { derivation, net, limit })
     }
 
-    /// Whether a ranking that refutes the limit is new; `None` if there is none.
+    /// Learns a ranking that refutes the limit. Returns whether it is new, or `None` if there is no such
+    /// ranking.
     fn learn_ranking(&self, query: &Query<'_>, ranks: &mut Ranks) -> Result<Option<bool>, Stop> {
         let Failure { derivation, net, limit } = self;
         let Some(weights) = ranking(net, &limit.recurring, query.budget)? else { return Ok(None) };
@@ -118,7 +121,7 @@ impl Failure {
         Ok(Some(is_new))
     }
 
-    /// The same for a set that refutes its marking.
+    /// Like `learn_ranking`, for a set that refutes the limit's marking.
     fn learn_set(&self, query: &Query<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
         let (Failure { derivation, net, limit }, system, budget) = (self, query.engine.system, query.budget);
         if derivation.is_refuted(system, sets, budget)? {

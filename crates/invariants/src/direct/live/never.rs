@@ -1,9 +1,10 @@
-//! Places that are never marked together: of one component, of two that an interaction names, or all that a
-//! transition takes.
+//! Mutually exclusive places: those of one component, of two participants of an interaction, or the preset of
+//! a transition.
 //!
-//! Nothing else refutes "this philosopher eats forever, and the fork is free now and then". Whatever exploration
-//! does not meet is asked as one error. What a candidate has is given up, and the rest is asked again (Flanagan and
-//! Leino, *Houdini*, 2001).
+//! These lemmas are the only way to refute a limit such as "this philosopher eats forever, and the fork is
+//! free infinitely often". All combinations that exploration does not reach are checked as one error
+//! condition. The combinations in a potential counterexample are removed, and the rest are checked again
+//! (Flanagan and Leino, *Houdini*, 2001).
 
 use std::collections::BTreeSet;
 
@@ -26,15 +27,16 @@ use crate::firing::firings;
 use crate::outcome::Halt;
 use crate::strategy::InvariantChoice;
 
-/// How often the question is put.
+/// The maximum number of safety queries.
 const MAX_ROUNDS: usize = 40;
-/// How many markings of one instance are looked at.
+/// The maximum number of markings explored per instance.
 const MAX_MARKINGS: usize = 500;
-/// How many lists of places may be suspected.
+/// The maximum number of conjectured combinations of places.
 const MAX_SUSPECTS: usize = 20_000;
 
 impl Query<'_> {
-    /// What these invariants prove never to be together, with the proof; `None` if that is nothing.
+    /// Returns the combinations of places that these invariants prove mutually exclusive, with the proof, or
+    /// `None` if there are none.
     pub(super) fn never_together(
         &self,
         invariants: &InvariantChoice,
@@ -42,7 +44,7 @@ impl Query<'_> {
     ) -> Result<Option<(Vec<Together>, Certificate)>, Halt> {
         let (system, group) = (self.engine.system, PatternGroupId::new(0));
         let mut suspects = self.suspects()?;
-        // In `probe` a pattern per list of variables tells which components these are.
+        // `probe` has one pattern per list of variables, which identifies the components bound to them.
         let scopes =
             suspects.iter().map(|one| (one.rule, one.places.iter().map(|place| place.0).collect_vec()));
         let scopes = scopes.unique().collect_vec();
@@ -57,15 +59,16 @@ impl Query<'_> {
             if never.is_empty() {
                 break;
             }
-            let asked = with_patterns(system, &["never"], never.iter().map(|one| one.pattern(group)));
-            let (tree, candidate) =
-                match self.ask(&asked, "never", ErrorFormula::Pattern(group), invariants, joins)? {
+            let instrumented = with_patterns(system, &["never"], never.iter().map(|one| one.pattern(group)));
+            let (tree, potential_counterexample) =
+                match self.ask(&instrumented, "never", ErrorFormula::Pattern(group), invariants, joins)? {
                     Safety::Proved(proof) => return Ok(Some((never, *proof))),
-                    Safety::Candidate(tree, marking) => (tree, marking),
+                    Safety::PotentialCounterexample(tree, marking) => (tree, marking),
                 };
             let net = self.unfold(&probe, &tree)?;
             let reached = if explored.insert(tree) { self.some_markings(&net)? } else { Vec::new() };
-            let markings = reached.into_iter().chain(marking::from_tree(&net, &candidate)).collect_vec();
+            let markings =
+                reached.into_iter().chain(marking::from_tree(&net, &potential_counterexample)).collect_vec();
             for occurrence in net.patterns() {
                 self.budget.check()?;
                 let (rule, variables) = &scopes[occurrence.group.index()];
@@ -80,7 +83,7 @@ impl Query<'_> {
         Ok(None)
     }
 
-    /// The reachable markings nearest to the start.
+    /// Returns the reachable markings closest to the initial one.
     fn some_markings(&self, net: &Net) -> Result<Vec<Marking>, Halt> {
         let mut markings = Vec::new();
         reachable(net, MAX_MARKINGS, self.budget, |marking| markings.push(marking.clone()));
@@ -111,13 +114,13 @@ impl Query<'_> {
         Ok(suspects)
     }
 
-    /// The pre-places of those transitions of a limit that were not seen enabled among the states that it visits.
-    /// A marking at which one of these fires is the likeliest to be refuted.
+    /// Returns the presets of the transitions of a limit that were never seen enabled within the states that
+    /// it visits. A marking that enables one of them is the most likely to be refuted.
     pub(super) fn unlikely(&self, limit: &Limit) -> Result<Vec<Together>, Halt> {
         let system = self.engine.system;
         let net = self.unfold(system, &limit.tree)?;
         let visited = limit.visited(&net);
-        // A look ahead refutes reachable markings too.
+        // Lookahead can also refute reachable markings.
         let mut markings =
             if self.live.form.is_possibility() { Vec::new() } else { self.some_markings(&net)? };
         markings
@@ -141,7 +144,7 @@ impl Query<'_> {
     }
 }
 
-/// Where the component of a variable may be.
+/// Returns the possible places of the component bound to a variable.
 fn places(system: &System, rule: &Rule, variable: VariableId) -> Vec<(TypeId, StateId)> {
     let types = rule.variables[variable].types.iter();
     types
@@ -149,7 +152,7 @@ fn places(system: &System, rule: &Rule, variable: VariableId) -> Vec<(TypeId, St
         .collect()
 }
 
-/// Those that do not follow from a shorter one.
+/// Returns the combinations that do not follow from a shorter one.
 fn minimal(all: &BTreeSet<Together>) -> Vec<Together> {
     let follows = |one: &Together| {
         let mut parts =

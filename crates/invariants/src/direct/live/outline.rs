@@ -1,9 +1,9 @@
-//! What a part of a limit shows its context, whatever has been learned; and what it means for that part that a
-//! transition goes on firing, or does not.
+//! Outlines: the interface of a partial limit, independent of the learned sets, and its updates when a
+//! transition does or does not fire infinitely often.
 //!
-//! Of a component it is only guessed whether it stays or moves. The states that it visits are those of the
-//! transitions that fire. Fairness and places that are never together say the same thing: that some states are
-//! not marked at once from some point on. They are *owed*, and must not be *seen*.
+//! The engine guesses only whether a component stays or moves. The states that it visits follow from the
+//! transitions that fire. Fairness and mutually exclusive places impose the same kind of constraint: from
+//! some point on, certain states are never marked at once. Such tuples are *owed*, and must not be *seen*.
 
 use smallvec::SmallVec;
 
@@ -14,14 +14,14 @@ use super::graph::{Edges, States, bit};
 use super::junction::Step;
 use crate::direct::grammar::SharedSlot;
 
-/// What is guessed of a component.
+/// The guessed behavior of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Motion {
-    /// It stays there forever.
+    /// The component stays in this state forever.
     Stays(StateId),
-    /// It moves forever; its state in the marking that recurs, if that is followed.
+    /// The component moves forever. The value is its state in the recurring marking, if that is tracked.
     Moves(Option<StateId>),
-    /// No context has anything to do with it.
+    /// No context interacts with the component.
     Closed,
 }
 
@@ -36,19 +36,19 @@ impl Motion {
     }
 }
 
-/// A component in sight. The sets are empty unless it moves.
+/// A component in the interface. The sets are empty unless it moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Slot {
     pub(super) component: TypeId,
     pub(super) motion: Motion,
-    /// States that it is in again and again.
+    /// The states that it visits infinitely often.
     pub(super) visited: States,
-    /// States that it is not.
+    /// The states that it eventually avoids.
     pub(super) avoided: States,
-    /// Edges that it takes again and again.
+    /// The edges that it takes infinitely often.
     pub(super) touched: Edges,
-    /// For what stays possible: states to which steps lead it from the marking, which leave all others in sight
-    /// where they were.
+    /// For possibility properties: the states that it can reach from the marking while the other components
+    /// in the interface keep their states.
     pub(super) ahead: States,
 }
 
@@ -62,7 +62,7 @@ impl Slot {
         matches!(self.motion, Motion::Moves(_))
     }
 
-    /// Whether it may be in this place late in the run.
+    /// Whether the component may be in this place arbitrarily late in the run.
     pub(super) fn may_be(&self, component: TypeId, state: StateId) -> bool {
         self.component == component && (self.moves() || self.motion == Motion::Stays(state))
     }
@@ -102,7 +102,7 @@ fn insert(all: &mut Vec<Tuple>, tuple: Tuple) {
     }
 }
 
-/// Methods that give `None` have found that no run has such a limit.
+/// A method returns `None` if no run has such a limit.
 impl Outline {
     fn moving(&self, places: impl Iterator<Item = (usize, StateId)>) -> Tuple {
         let mut tuple: Tuple = places.filter(|&(slot, _)| self.slots[slot].moves()).collect();
@@ -110,7 +110,8 @@ impl Outline {
         tuple
     }
 
-    /// These places are marked together again and again. Who stays must be where they say.
+    /// Records that these places are marked together infinitely often. Stationary components must be in the
+    /// given states.
     pub(super) fn see(&mut self, places: impl Iterator<Item = (usize, StateId)>) -> Option<()> {
         let tuple = self.moving(places);
         for &(slot, state) in &tuple {
@@ -123,7 +124,8 @@ impl Outline {
         Some(())
     }
 
-    /// These places are not marked together from some point on. Who stays must be where they say.
+    /// Records that these places are eventually never marked together. Stationary components must be in the
+    /// given states.
     pub(super) fn owe(
         &mut self,
         places: impl Iterator<Item = (usize, StateId)>,
@@ -146,12 +148,12 @@ impl Outline {
         Some(())
     }
 
-    /// Whether `step`, whose participants may be where it needs them, can fire late in the run.
+    /// Whether `step` can fire infinitely often, given that its participants may be in its source states.
     pub(super) fn allows(&self, step: &Step) -> bool {
         !step.is_excluded && step.moves.iter().all(|one| one.from == one.to || self.slots[one.slot].moves())
     }
 
-    /// A step that is allowed fires again and again.
+    /// Records that an allowed step fires infinitely often.
     pub(super) fn fire(&mut self, step: &Step) -> Option<()> {
         self.see(step.before())?;
         self.see(step.after())?;
@@ -164,7 +166,7 @@ impl Outline {
         Some(())
     }
 
-    /// A step, whose participants may be where it needs them, does not fire from some point on.
+    /// Records that a step fires only finitely often, although its participants may be in its source states.
     pub(super) fn neglect(&mut self, step: &Step) -> Option<()> {
         match step.strength {
             Strength::Unfair | Strength::Progress => Some(()),
@@ -173,7 +175,7 @@ impl Outline {
         }
     }
 
-    /// With the slots of `other` behind its own. Of those that are `shared` its own stand for both.
+    /// Appends the slots of `other`. Each pair of `shared` slots is merged into the slot of `self`.
     pub(super) fn beside(&self, other: &Outline, shared: &[SharedSlot]) -> Option<Outline> {
         let mut both = Outline {
             slots: [&self.slots[..], &other.slots].concat(),
@@ -205,7 +207,7 @@ impl Outline {
         Some(both)
     }
 
-    /// What is left of it in these slots, of which some are closed from now on.
+    /// Projects the outline onto the slots in `output`, and closes those for which `is_closed` holds.
     pub(super) fn keeping(&self, output: &[usize], is_closed: impl Fn(usize) -> bool) -> Outline {
         let slot = |(at, &from): (usize, &usize)| match is_closed(at) {
             true => Slot::new(self.slots[from].component, Motion::Closed),
@@ -231,13 +233,14 @@ impl Outline {
         kept
     }
 
-    /// What outlines must agree in to be compared.
+    /// Returns the part on which two outlines must agree to be comparable.
     pub(super) fn kin(&self) -> Outline {
         let slots = self.slots.iter().map(|&slot| Slot { avoided: 0, touched: 0, ahead: 0, ..slot });
         Outline { slots: slots.collect(), activity: self.activity, ..Outline::default() }
     }
 
-    /// Of two of one kin: whether every context that completes `other` to a limit completes this one.
+    /// For two outlines of the same kin, whether every context that completes `other` to a limit also
+    /// completes this one.
     pub(super) fn covers(&self, other: &Outline) -> bool {
         let mut slots = self.slots.iter().zip(&other.slots);
         (self.waits || !other.waits)

@@ -23,37 +23,37 @@ use crate::strategy::InvariantChoice;
 /// The size of the largest instance that is learned from.
 pub(super) const MAX_INSTANCE: usize = 100_000;
 
-/// What the engine found about a live property.
+/// The engine's result for a liveness property.
 #[derive(Clone, Debug)]
 pub enum LivenessOutcome {
-    /// Every instance has it.
+    /// Every instance satisfies the property.
     Proved(Box<LivenessCertificate>),
     /// There is no proof.
     Open {
-        /// The last limit that nothing refuted; none if there were too many to find one.
+        /// The last unrefuted limit; `None` if there were too many configurations to find one.
         limit: Option<Limit>,
-        /// What ended the run, if anything did.
+        /// The reason why the attempt was stopped, if it was.
         stopped: Option<Stop>,
     },
-    /// The engine proves nothing of this system; why.
+    /// The engine does not support this system, for the given reason.
     Unsupported(String),
 }
 
-/// What a run that violates the property might look like in the end. Numbers are those of the tree's net.
+/// The eventual behavior of a potential counterexample. Indices refer to the net of `tree`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limit {
     /// The instance.
     pub tree: RewritingTree,
-    /// A marking that recurs, or the last one.
+    /// A recurring marking, or the last marking of a finite run.
     pub marking: Marking,
-    /// The transitions that fire again and again, ascending; none if the run ends.
+    /// The transitions that fire infinitely often, in ascending order; empty if the run is finite.
     pub recurring: Vec<NetTransitionId>,
-    /// Who waits in vain, if the property is about each component by itself.
+    /// The starving component, if the property is about individual components.
     pub waiting: Option<ComponentId>,
 }
 
 impl Limit {
-    /// Per component the states that it is in again and again: ascending, and at least one.
+    /// Returns, for each component, the nonempty ascending list of states that it visits infinitely often.
     pub fn visited(&self, net: &Net) -> IndexVec<ComponentId, Vec<StateId>> {
         let mut visited: IndexVec<_, States> = self.marking.iter().map(|_| 0).collect();
         for one in self.recurring.iter().flat_map(|&id| &net.transitions()[id].moves) {
@@ -65,7 +65,7 @@ impl Limit {
     }
 }
 
-/// What all attempts at one property have in common.
+/// The data shared by all attempts to prove one property.
 pub(super) struct Query<'a> {
     pub(super) engine: &'a Direct<'a>,
     pub(super) live: &'a NamedLiveness,
@@ -77,7 +77,7 @@ pub(super) struct Query<'a> {
 }
 
 impl Query<'_> {
-    /// Whether a violation has a component that waits in vain.
+    /// Whether a violation involves a starving component.
     pub(super) fn is_about_each(&self) -> bool {
         matches!(self.live.form, Liveness::Response { .. } | Liveness::PossibleEach(_))
     }
@@ -96,7 +96,7 @@ impl Query<'_> {
     }
 }
 
-/// What one attempt knows of limits; see [`LivenessCertificate`].
+/// The precision and lemmas of one attempt; see [`LivenessCertificate`].
 pub(super) struct Setting {
     pub(super) precision: Precision,
     pub(super) never: Vec<Together>,
@@ -112,7 +112,7 @@ pub(super) struct Together {
 }
 
 impl Together {
-    /// The places that a firing takes.
+    /// Returns the preset of a firing.
     pub(super) fn before(system: &System, firing: &InteractionFiring) -> Self {
         let participants = &system.rules[firing.rule].interactions[firing.interaction].participants;
         let places =

@@ -1,8 +1,10 @@
-//! Rankings across all instances: weights of places that nothing in a limit raises, and something lowers.
+//! Ranking functions for all instances: weights on places that no transition of a limit increases and some
+//! transition decreases.
 //!
-//! As with [sets](crate::direct::sets), what a ranking of one instance shows at each symbol is learned, and every
-//! combination of what was learned counts. It shows the weights of those slots whose weight the context can
-//! change. One that shows none, and has fallen, refutes the limit in every context.
+//! As with [sets](crate::direct::sets), the engine learns the interface of a ranking of one instance at each
+//! symbol, and uses every combination of learned interfaces. An interface has the weights of the slots whose
+//! weight the context can change. A ranking with an empty interface that has decreased refutes the limit in
+//! every context.
 
 use itertools::Itertools;
 
@@ -17,30 +19,32 @@ use crate::intern::Numbered;
 use crate::meter::Meter;
 use crate::outcome::Halt;
 
-/// Per slot the number of its weights, if it shows any. They count only if the component has their type.
+/// For each slot, the index of its weights, if they are in the interface. They apply only to a component of
+/// their type.
 pub(super) type Shown = Vec<Option<u32>>;
 
-/// What is known of a ranking in a part of a limit; the least first.
+/// The behavior of a ranking in a partial limit, from least to most useful.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Trend {
-    /// Something may raise it.
+    /// Some step may increase it.
     Lost,
-    /// Nothing raises it.
+    /// No step increases it.
     Level,
-    /// Nothing raises it, and something lowers it.
+    /// No step increases it, and some step decreases it.
     Falls,
 }
 
-/// What has been learned.
+/// The learned rankings.
 pub(super) struct Ranks {
     pub(super) parts: Numbered<Part>,
-    /// Per symbol; the first shows nothing.
+    /// The interfaces of each symbol. The first is empty.
     pub(super) shown: IndexVec<SymbolId, Numbered<Shown>>,
-    /// Per leaf the weights of its component, shown or not; the first are none.
+    /// For each leaf, the weights of its component, whether or not they are in the interface. The first entry
+    /// has none.
     pub(super) at_leaves: IndexVec<SymbolId, Numbered<Option<u32>>>,
 }
 
-/// Rankings of the parts of a junction that go together.
+/// Compatible rankings of the parts of a junction.
 pub(super) struct Combination {
     parts: [usize; 2],
     result: usize,
@@ -74,7 +78,7 @@ impl Ranks {
         count(self) > before
     }
 
-    /// Without the weights that no port changes which the context may use.
+    /// Removes the weights that the context cannot change through any port.
     fn showing(
         &self,
         query: &Query<'_>,
@@ -118,7 +122,7 @@ impl Ranks {
         Ok(fitting.filter_map(combine).collect())
     }
 
-    /// Those of a leaf, which has no parts.
+    /// The combinations of a leaf, which has no parts.
     pub(super) fn of_leaf(&self, cells: &Cells<'_>, leaf: SymbolId) -> Vec<Combination> {
         let combine = |&part: &Option<u32>| {
             let result = self.shown[leaf].values().get_index_of(&self.showing(
@@ -148,7 +152,8 @@ impl Ranks {
         trends.collect()
     }
 
-    /// The trends at `symbol`, given those of the parts that there are and what fires. `None`: the limit is refuted.
+    /// Returns the trends at `symbol`, given the trends of the parts and the steps that fire, or `None` if
+    /// the limit is refuted.
     pub(super) fn join(
         &self,
         symbol: SymbolId,

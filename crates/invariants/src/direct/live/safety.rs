@@ -1,8 +1,8 @@
-//! What a live property asks of safety: where components may be late in a run that violates it, and that no such
-//! run ends.
+//! The safety obligations of a liveness proof: the states that components may eventually be in during a
+//! violating run, and the absence of finite violating runs.
 //!
-//! A run ends in one marking. So that is an error of the same system with other patterns, and all that proves
-//! errors is at hand.
+//! A finite run ends in a single marking. That marking is an error of the same system with different
+//! patterns, so the safety engine applies.
 
 use paramcheck_certificate::data::Certificate;
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -22,15 +22,15 @@ use crate::strategy::InvariantChoice;
 
 /// The states that the component of an instance atom may be in, late in a run that violates the property.
 pub(super) struct Domain {
-    pub(super) anybody: States,
-    /// If it is the one that waits in vain.
+    pub(super) any_component: States,
+    /// The states of the starving component.
     pub(super) waiting: States,
 }
 
-/// The answer about an error.
+/// The result of a safety query.
 pub(super) enum Safety {
     Proved(Box<Certificate>),
-    Candidate(RewritingTree, TreeMarking),
+    PotentialCounterexample(RewritingTree, TreeMarking),
 }
 
 /// `system` with these groups of patterns in place of its own, and without errors.
@@ -64,17 +64,18 @@ impl Query<'_> {
         }));
         let start = set_of(atom.initial.iter().copied());
         let reached = graph.reach(start, never);
-        let (anybody, waiting) = match &self.live.form {
+        let (any_component, waiting) = match &self.live.form {
             Liveness::Terminates => (reached, 0),
             Liveness::Response { from, to } => (reached, graph.reach(reached & own(from), never | own(to))),
             Liveness::Recurs(goal) | Liveness::PossibleSome(goal) => (reached & !own(goal), 0),
             Liveness::Eventually(goal) => (graph.reach(start, never | own(goal)), 0),
             Liveness::PossibleEach(goal) => (reached, if own(goal) == 0 { 0 } else { reached & !own(goal) }),
         };
-        Domain { anybody, waiting }
+        Domain { any_component, waiting }
     }
 
-    /// The proof that no run ends in violation, or an end that these invariants leave.
+    /// Returns a proof that no finite run violates the property, or a final marking that these invariants do
+    /// not exclude.
     pub(super) fn ending(
         &self,
         never: &[Together],
@@ -95,8 +96,8 @@ impl Query<'_> {
                 let internal = system.types[component].internal_transitions();
                 let owed =
                     internal.filter(|(one, _)| self.fairness.of([(component, *one)]) != Strength::Unfair);
-                let no_end =
-                    set_of(owed.map(|(_, one)| one.from)) | (self.graphs[component].states & !domain.anybody);
+                let no_end = set_of(owed.map(|(_, one)| one.from))
+                    | (self.graphs[component].states & !domain.any_component);
                 for (group, states) in
                     [(excused, no_end), (waits, domain.waiting)].into_iter().filter(|it| it.1 != 0)
                 {
@@ -109,12 +110,12 @@ impl Query<'_> {
         if self.is_about_each() {
             formula = ErrorFormula::And(vec![formula, ErrorFormula::Pattern(waits)]);
         }
-        let asked = with_patterns(system, &["excused", "waits"], patterns);
-        let (tree, marking) = match self.ask(&asked, "ending", formula, invariants, joins)? {
+        let instrumented = with_patterns(system, &["excused", "waits"], patterns);
+        let (tree, marking) = match self.ask(&instrumented, "ending", formula, invariants, joins)? {
             Safety::Proved(proof) => return Ok(Ok(*proof)),
-            Safety::Candidate(tree, marking) => (tree, marking),
+            Safety::PotentialCounterexample(tree, marking) => (tree, marking),
         };
-        let net = self.unfold(&asked, &tree)?;
+        let net = self.unfold(&instrumented, &tree)?;
         let marking = marking::from_tree(&net, &marking).ok_or(Halt::Effort)?;
         let mut waiting =
             net.patterns().iter().filter(|one| one.group == waits).flat_map(|one| &one.conditions);
@@ -138,7 +139,9 @@ impl Query<'_> {
             self.budget,
         ) {
             Outcome::Proved { evidence, .. } => Ok(Safety::Proved(evidence)),
-            Outcome::Candidate { tree, marking, .. } => Ok(Safety::Candidate(tree, marking)),
+            Outcome::PotentialCounterexample { tree, marking, .. } => {
+                Ok(Safety::PotentialCounterexample(tree, marking))
+            }
             Outcome::Stopped { reason: Unfinished::Stopped(stop), .. } => Err(stop.into()),
             Outcome::Stopped { .. } | Outcome::Unsettled { .. } | Outcome::Unsupported(_) => {
                 Err(Halt::Effort)

@@ -1,4 +1,4 @@
-//! In which order a live property is tried: coarse limits first, and finer ones where a limit is left.
+//! The order of attempts for a liveness property: coarse limits first, then finer ones while a limit remains.
 
 use paramcheck_certificate::data::Certificate;
 use paramcheck_certificate::data::live::{LivenessCertificate, Precision};
@@ -11,16 +11,16 @@ use crate::kind::InvariantKind;
 use crate::meter::within_effort;
 use crate::strategy::InvariantChoice;
 
-/// How many joins limits may take before it is asked which places are never together; these leave fewer.
+/// The maximum number of joins before computing mutually exclusive places, which reduce the number of limits.
 const MAX_FIRST: u64 = 20_000;
-/// How many they may take afterwards, in each precision.
+/// The maximum number of joins afterward, for each precision.
 const MAX_JOINS: u64 = 10_000_000;
-/// How many joins a question of safety may take.
+/// The maximum number of joins for a safety query.
 const MAX_SAFETY: u64 = 2_000_000;
-/// How many transitions may be preferred.
+/// The maximum number of preferred transitions.
 const MAX_PREFERRED: usize = 6;
 
-/// A question in progress.
+/// The state of a query in progress.
 struct Attempts<'q> {
     query: &'q Query<'q>,
     is_real: &'q mut dyn FnMut(&Limit) -> bool,
@@ -66,7 +66,7 @@ impl Attempts<'_> {
                 _ if round > 0 => break,
                 _ => {}
             }
-            let mut proof = self.finer_and_finer()?;
+            let mut proof = self.refine_limits()?;
             if self.complete(&mut proof, &with_pairs)? || self.complete(&mut proof, chosen)? {
                 return Ok(proof);
             }
@@ -74,7 +74,7 @@ impl Attempts<'_> {
         Ok(None)
     }
 
-    fn finer_and_finer(&mut self) -> Result<Option<LivenessCertificate>, Stop> {
+    fn refine_limits(&mut self) -> Result<Option<LivenessCertificate>, Stop> {
         let fairness = &self.query.fairness;
         let has_strong =
             fairness.named.values().chain([&fairness.otherwise]).any(|one| *one == Strength::Strong);
@@ -100,13 +100,14 @@ impl Attempts<'_> {
         Ok(None)
     }
 
-    /// The proof that no infinite run violates the property, if there is one; `None` if the joins are too few.
+    /// Returns the proof that no infinite run violates the property, if there is one. The outer `None` means
+    /// that `joins` was not enough.
     fn limits(&mut self, joins: u64) -> Result<Option<Option<LivenessCertificate>>, Stop> {
         let settled = within_effort(learn::settle(self.query, &self.setting, joins))?;
         Ok(settled.map(|settled| settled.map_err(|limit| self.note(limit)).ok()))
     }
 
-    /// Adds the proofs of safety to one about infinite runs; whether it is whole then.
+    /// Adds the safety proofs to a proof about infinite runs. Returns whether the proof is then complete.
     fn complete(
         &mut self,
         proof: &mut Option<LivenessCertificate>,

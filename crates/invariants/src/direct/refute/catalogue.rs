@@ -1,7 +1,9 @@
-//! All invariants of one kind in one instance, where they are few: what many questions can look up.
+//! A catalog of all invariants of one kind in one instance, shared by many queries. It is built only if there
+//! are few.
 //!
-//! [`find`](super::find) returns some minimal set that refutes a marking. If there is no such set, or a least one,
-//! its answer is determined. Only then does a catalogue answer, so no proof depends on whether there is one.
+//! [`find`](super::find) returns some minimal set that refutes a marking. Its result is unique if there is no
+//! such set or a least one. The catalog is used only in these cases, so proofs do not depend on whether it
+//! exists.
 
 use batsat::{SolverInterface, lbool};
 
@@ -14,30 +16,31 @@ use super::Encoder;
 use crate::direct::dead::DeadInteractions;
 use crate::kind::InvariantKind;
 
-/// The most sets that are listed.
+/// The maximum number of sets in a catalog.
 const MAX_SETS: usize = 64;
 
 /// The invariants of a kind, the smallest first: per place 1 or 0.
-pub(crate) struct Catalogue {
+pub(crate) struct Catalog {
     kind: InvariantKind,
     sets: Vec<Vec<i8>>,
 }
 
-/// What a catalogue says about the sets that refute a marking.
+/// The result of looking up the sets that refute a marking.
 pub(crate) enum Refuting<'a> {
     /// There is none.
     None,
-    /// This one is part of all.
+    /// This set is contained in all others.
     Least(&'a [i8]),
     /// Several are minimal.
     Several,
 }
 
-impl Catalogue {
-    /// `None` if there are too many, or the kind has no condition on the initial marking to keep them few.
+impl Catalog {
+    /// Returns `None` if there are too many sets, or if the kind has no condition on the initial marking to
+    /// limit their number.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn new(net: &Net, kind: InvariantKind, budget: &Budget) -> Result<Option<Self>, Stop> {
         let (least, most) = match kind {
             InvariantKind::AtLeast(c) => (c, None),
@@ -60,7 +63,7 @@ impl Catalogue {
             if result != lbool::TRUE {
                 budget.check()?;
                 sets.sort_by_cached_key(|set| set.iter().filter(|&&weight| weight != 0).count());
-                return Ok((result == lbool::FALSE).then_some(Catalogue { kind, sets }));
+                return Ok((result == lbool::FALSE).then_some(Catalog { kind, sets }));
             }
             let set: Vec<i8> =
                 members.iter().map(|&one| (encoder.solver.value_lit(one) == lbool::TRUE).into()).collect();
@@ -71,7 +74,7 @@ impl Catalogue {
         Ok(None)
     }
 
-    /// The sets that refute a marking of the net that the catalogue was made of.
+    /// Looks up the sets that refute a marking. `net` must be the net from which the catalog was built.
     pub(crate) fn refuting(&self, net: &Net, marking: &Marking) -> Refuting<'_> {
         let weight = |set: &[i8], marking: &Marking| {
             marking.enumerate().map(|(id, &state)| i64::from(set[net.place(id, state).index()])).sum()

@@ -1,8 +1,10 @@
-//! Clauses that say: no choice of a collective breaks the set. Choices are not listed.
+//! Clauses stating that every choice of a quantified interaction preserves the set, without enumerating the
+//! choices.
 //!
-//! Components are multiplied up one by one, with a variable per value that says "some choice of these components
-//! has it". Clauses go one way only: what the parts can have makes their sum, and a witness at the end is
-//! forbidden. Collectives that begin with the same components share these variables.
+//! The product is built one component at a time, with a variable for each value that means "some choice of
+//! these components has this value". The clauses are implications in one direction: values of the parts imply
+//! their sum, and a witness in the full product is forbidden. Interactions with a common prefix of components
+//! share these variables.
 
 use std::collections::BTreeMap;
 
@@ -18,12 +20,12 @@ use paramcheck_nets::instance::quantified_interaction::{Menu, QuantifiedInteract
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 
-/// What one component can do in a collective.
+/// The options of one component in a quantified interaction.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 struct Options {
-    /// The bit of the `some` that it is picked by, or 0; the place left; the place entered.
+    /// For each move: the bit of the `some` that picks it (or 0), the source place and the target place.
     moves: Vec<(u16, usize, usize)>,
-    /// Whether it must do one of them.
+    /// Whether the component must take one of the moves.
     must: bool,
 }
 
@@ -38,8 +40,8 @@ impl Options {
 /// Per value a literal that is true if some choice has it.
 type Achievable = BTreeMap<Value, Lit>;
 
-/// Adds the clauses of `collectives`. `lacks(place, weight)` are literals of which none is true just where the place
-/// has that weight.
+/// Adds the clauses for `quantified_interactions`. The literals `lacks(place, weight)` are all false if and
+/// only if the place has that weight.
 pub(super) fn keep(
     encoder: &mut Encoder<'_>,
     net: &Net,
@@ -76,7 +78,8 @@ pub(super) fn keep(
     Ok(())
 }
 
-/// The options of everybody who may take part, the named last; and the bits of all `some`.
+/// Returns the options of every possible participant, named participants last, and the bits of all `some`
+/// terms.
 fn options(
     net: &Net,
     quantified_interaction: &QuantifiedInteraction,

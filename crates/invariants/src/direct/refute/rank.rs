@@ -14,25 +14,26 @@ use super::Encoder;
 /// The largest weight of a place in a ranking.
 pub const MAX_WEIGHT: usize = 3;
 
-/// The work of the solver, in looks at the budget: to show that there is no ranking may take it very long.
-const MAX_LOOKS_PER_TRANSITION: u64 = 500;
+/// The solver's work limit per transition, in budget checks. Proving that no ranking exists can take very
+/// long.
+const MAX_CHECKS_PER_TRANSITION: u64 = 500;
 
-/// Weights of the places of `net`, by [`Net::place`], that none of `transitions` raises and one lowers: so they
-/// can't all fire forever, if no others do. The weights are minimal, from 0 to [`MAX_WEIGHT`]. `None`: none
-/// were found.
+/// Finds weights for the places of `net`, indexed by [`Net::place`], that none of `transitions` increases and
+/// at least one decreases. These transitions then cannot be exactly the ones that fire infinitely often. The
+/// weights are minimal and range from 0 to [`MAX_WEIGHT`]. Returns `None` if none were found.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub fn ranking(net: &Net, transitions: &[NetTransitionId], budget: &Budget) -> Result<Option<Vec<i8>>, Stop> {
-    // Most often one firing of each leads back to where it began, which a solver is slow to see.
+    // Usually, firing each transition once restores the marking. The solver is slow to detect this.
     let moves = transitions.iter().flat_map(|&id| &net.transitions()[id].moves);
     let taken = moves.clone().map(|one| (one.component, one.from)).sorted();
     if taken.eq(moves.map(|one| (one.component, one.to)).sorted()) {
         return Ok(None);
     }
     for bound in [1, MAX_WEIGHT] {
-        let looks = MAX_LOOKS_PER_TRANSITION * transitions.len() as u64;
-        match up_to(bound, net, transitions, &budget.with_work(looks)) {
+        let checks = MAX_CHECKS_PER_TRANSITION * transitions.len() as u64;
+        match up_to(bound, net, transitions, &budget.with_work(checks)) {
             Ok(Some(weights)) => return Ok(Some(weights)),
             Ok(None) | Err(_) => budget.check()?,
         }

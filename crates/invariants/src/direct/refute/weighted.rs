@@ -1,9 +1,9 @@
-//! Clauses for sets whose places have weights.
+//! Clauses for weighted sets.
 //!
-//! A place has one variable per weight other than 0, of which at most one is true. A sum modulo m is m
-//! literals, of which the right one is implied to be true. A linear sum of a marking is followed as the
-//! fixpoint follows it, part by part, as a lower bound between −B and B: so what is found is just what the
-//! fixpoint can use.
+//! A place has one variable per nonzero weight, and at most one of them is true. A sum modulo m is encoded by
+//! m literals, and the clauses imply the correct one. The linear sum of a marking is computed as in the
+//! fixpoint: part by part, as a lower bound between −B and B. The solver therefore finds exactly the
+//! invariants that the fixpoint can use.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ pub(super) fn find(
     let mut seen = BTreeSet::new();
     for transition in net.transitions().iter().filter(|transition| !is_dead(net, dead, transition)) {
         clauses.encoder.check()?;
-        // A component that stays where it is takes nothing and gives nothing.
+        // A self-loop does not change the weight.
         let moves = || transition.moves.iter().filter(|m| m.from != m.to);
         let mut pre: Vec<usize> = moves().map(|m| net.place(m.component, m.from).index()).collect();
         let mut post: Vec<usize> = moves().map(|m| net.place(m.component, m.to).index()).collect();
@@ -73,7 +73,7 @@ pub(super) fn find(
     }))
 }
 
-/// A clause's literals that say that a place with these `choices` does not have `weight`.
+/// Returns a clause stating that a place with these `choices` does not have `weight`.
 fn lacks(choices: &[(i8, Lit)], weight: i8) -> Vec<Lit> {
     if weight == 0 {
         return choices.iter().map(|&(_, literal)| literal).collect();
@@ -83,7 +83,7 @@ fn lacks(choices: &[(i8, Lit)], weight: i8) -> Vec<Lit> {
 
 struct Weighted<'a> {
     encoder: Encoder<'a>,
-    /// Per place the weights it may have beside 0.
+    /// The possible nonzero weights of each place.
     weights: Vec<Vec<(i8, Lit)>>,
 }
 
@@ -108,12 +108,12 @@ impl<'a> Weighted<'a> {
         Weighted { encoder, weights }
     }
 
-    /// The literals of `place` having `weight` (other than 0, and one it may have).
+    /// Returns the literals stating that `place` has `weight`, which must be possible and nonzero.
     fn has(&self, place: usize, weight: i8) -> impl Iterator<Item = Lit> {
         lacks(&self.weights[place], weight).into_iter().map(|literal| !literal)
     }
 
-    /// A transition with these places before and after it does not make the weight grow.
+    /// Requires that a transition with this preset and postset does not increase the weight.
     fn never_grows(&mut self, pre: &[usize], post: &[usize]) {
         let of = |more: &[usize], less: &[usize]| -> Vec<Lit> {
             let plus = more.iter().flat_map(|&place| self.has(place, 1));
@@ -127,21 +127,22 @@ impl<'a> Weighted<'a> {
         }
     }
 
-    /// A transition with these places before and after it changes the weight by a multiple of `modulus`.
+    /// Requires that a transition with this preset and postset changes the weight by a multiple of `modulus`.
     fn keeps_residue(&mut self, modulus: usize, pre: &[usize], post: &[usize]) {
         for residue in self.residues(modulus, pre, post).into_iter().skip(1) {
             self.encoder.clause([!residue]);
         }
     }
 
-    /// The places marked weigh, modulo `modulus`, something else than the places initially marked.
+    /// Requires that the current and the initial weight differ modulo `modulus`.
     fn changes_residue(&mut self, modulus: usize, initial: &[usize], marked: &[usize]) {
         if let Some(&same) = self.residues(modulus, initial, marked).first() {
             self.encoder.clause([!same]);
         }
     }
 
-    /// Per residue a literal that is true if what `post` weighs more than `pre` has it.
+    /// Returns a literal for each residue, which is true if the weight of `post` minus that of `pre` has this
+    /// residue.
     fn residues(&mut self, modulus: usize, pre: &[usize], post: &[usize]) -> Vec<Lit> {
         let mut sums: Vec<Lit> = (0..modulus).map(|_| self.encoder.fresh()).collect();
         self.encoder.clause([sums[0]]);
@@ -160,12 +161,12 @@ impl<'a> Weighted<'a> {
         sums
     }
 
-    /// The whole weighs more than initially, as far as `bound` lets its parts' lower bounds show it.
-    /// `change` gives a component's place initially and now.
+    /// Requires that the lower bounds of the parts, limited by `bound`, prove that the total weight has
+    /// increased. `change` returns a component's initial and current place.
     fn grows(&mut self, bound: i64, joins: &Joins<'_>, change: impl Fn(ComponentId) -> (usize, usize)) {
         let always = self.encoder.fresh();
         self.encoder.clause([always]);
-        // Per part, for b from 1 − bound to bound: a literal that implies that it weighs b more, or more.
+        // For each part and each b from 1 − bound to bound: a literal that implies an increase of at least b.
         let mut parts: Vec<Bounds> = vec![Bounds { first: 1 - bound, literals: vec![] }; joins.len()];
         for (here, &(created, children)) in joins.iter().enumerate().rev() {
             let literals = match (created, children) {

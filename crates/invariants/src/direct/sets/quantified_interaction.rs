@@ -1,4 +1,4 @@
-//! The summaries of sets of places: what two states make by a production, and whether a choice breaks the set.
+//! The summaries of sets of places: joins them, and checks that every choice preserves the set.
 
 use super::{Parts, SetState, Sets};
 use crate::direct::grammar::{ProductionId, SymbolId};
@@ -7,7 +7,8 @@ use crate::kind::InvariantKind;
 use crate::summary::{Measure, Member};
 
 impl Sets<'_> {
-    /// The summary that a production makes of two states; `None` if a collective that ends there breaks the set.
+    /// Returns the summary of the join of two states, or `None` if a quantified interaction that is completed
+    /// here violates the invariant.
     pub(crate) fn summary(
         &mut self,
         id: ProductionId,
@@ -20,7 +21,7 @@ impl Sets<'_> {
         join(summaries, left.kind, id, first, second)
     }
 
-    /// The same of learned states, whose factors are remembered.
+    /// Like `summary`, for learned states, whose factors are cached.
     pub(super) fn summary_of_learned(
         &mut self,
         id: ProductionId,
@@ -40,12 +41,12 @@ impl Sets<'_> {
         join(summaries, self.symbols[production.left].states[left].kind, id, first, second)
     }
 
-    /// Whether a set that shows `made` may be taken for one that shows `learned`.
+    /// Whether a set with the summary `made` can be treated as one with the summary `learned`.
     pub(super) fn covers(&self, learned: SummaryId, made: SummaryId) -> bool {
         self.summaries.as_ref().is_none_or(|all| all.algebra.covers(all.get(learned), all.get(made)))
     }
 
-    /// Whether no collective that is pending at the root breaks a set with this summary.
+    /// Whether all quantified interactions that are pending at the root preserve a set with this summary.
     pub(crate) fn is_whole(&self, summary: SummaryId) -> bool {
         self.summaries.as_ref().is_none_or(|all| all.at_root(summary).next().is_none())
     }

@@ -2,7 +2,7 @@ use super::*;
 use paramcheck_nets::instance::enumerate::smallest_tree;
 use paramcheck_nets::instance::unfold::unfold;
 
-/// What excludes the marking of the smallest instance in which every component is in its state of this name.
+/// Calls `excluded` on the smallest instance, with its components in the named states.
 fn of(text: &str, states: &[&str], tried: &[InvariantKind]) -> Excluded {
     let system = paramcheck_model::lower::load(text).system.unwrap();
     let net = unfold(&system, &smallest_tree(&system).unwrap());
@@ -14,7 +14,7 @@ fn of(text: &str, states: &[&str], tried: &[InvariantKind]) -> Excluded {
     excluded(&net, &marking, &[], tried, &Budget::unlimited()).unwrap()
 }
 
-/// Two wheels that turn against each other: their sum modulo three stays.
+/// Two wheels that turn in opposite directions. The sum of their positions is invariant modulo three.
 const WHEELS: &str = "component A { states s0, s1, s2; init s0; s0 -up-> s1; s1 -up-> s2; s2 -up-> s0; }
      component B { states t0, t1, t2; init t0; t0 -down-> t2; t2 -down-> t1; t1 -down-> t0; }
      S() <- new x, y . <up(x) down(y)> (A(x), B(y));
@@ -23,7 +23,7 @@ const WHEELS: &str = "component A { states s0, s1, s2; init s0; s0 -up-> s1; s1 
 #[test]
 fn the_cheapest_kind_that_was_not_tried_is_found() {
     assert_eq!(of(WHEELS, &["s1", "t0"], &[]), Excluded::By(InvariantKind::Modulo(3)));
-    // It does not help where it was tried; nothing helps against what is reached.
+    // A kind that was already tried is not suggested, and nothing excludes a reachable marking.
     assert_eq!(
         of(WHEELS, &["s1", "t0"], &[InvariantKind::Modulo(3)]),
         Excluded::By(InvariantKind::Modulo(9))
@@ -31,7 +31,7 @@ fn the_cheapest_kind_that_was_not_tried_is_found() {
     assert_eq!(of(WHEELS, &["s1", "t2"], &[]), Excluded::ByNone);
 }
 
-/// A door that is used once, by one of three.
+/// A door that one of three components can use once.
 const DOOR: &str = "component D { states free, used; init free; free -take-> used; }
      component C { states out, inside; init out; out -enter-> inside; }
      S() <- new d, x, y, z . <take(d) enter(x) + take(d) enter(y) + take(d) enter(z)> (D(d), C(x), C(y), C(z));
@@ -41,7 +41,7 @@ const DOOR: &str = "component D { states free, used; init free; free -take-> use
 fn counts_and_sums_are_looked_at_with_every_bound() {
     let two = ["used", "inside", "inside", "out"];
     assert_eq!(of(DOOR, &two, &[]), Excluded::By(InvariantKind::MUTEX));
-    // Without sets that count, the sum does it.
+    // Without counting invariants, a linear invariant excludes the marking.
     let counts = InvariantKind::all_up_to(4);
     assert_eq!(of(DOOR, &two, &counts), Excluded::By(InvariantKind::Linear(4)));
     let mut tried = counts;
@@ -53,12 +53,12 @@ fn counts_and_sums_are_looked_at_with_every_bound() {
 #[test]
 fn remainders_are_decided_by_elimination() {
     let rows = |rows: &[&[i64]]| rows.iter().map(|row| row.to_vec()).collect::<Vec<_>>();
-    // 2 and 3 make 1; 2 and 4 do not, modulo 8.
+    // Modulo 8, 1 is a combination of 2 and 3, but not of 2 and 4.
     assert!(reduces_to_nothing(rows(&[&[2], &[3]]), vec![1], 8));
     assert!(!reduces_to_nothing(rows(&[&[2], &[4]]), vec![1], 8));
     assert!(reduces_to_nothing(rows(&[&[2, 1], &[0, 4]]), vec![4, 6], 8));
     assert!(!reduces_to_nothing(rows(&[&[2, 1], &[0, 4]]), vec![4, 1], 8));
-    // The multiple of a row in which its pivot vanishes is one as well.
+    // The multiple of a row in which its pivot vanishes is also a combination.
     assert!(reduces_to_nothing(rows(&[&[2, 1]]), vec![0, 4], 8));
     assert!(!reduces_to_nothing(rows(&[&[2, 1]]), vec![0, 2], 8));
 }
