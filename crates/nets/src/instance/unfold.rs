@@ -30,16 +30,16 @@ pub const MAX_TRANSITIONS: usize = 10_000_000;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum TreeError {
     /// There is no root.
-    #[error("the tree has no node")]
+    #[error("the tree has no nodes")]
     Empty,
     /// The rule does not exist, or rewrites another predicate than the atom it stands for.
-    #[error("node {0} applies a rule that does not fit there")]
+    #[error("node {0} applies a rule that is not applicable at that position")]
     Rule(usize),
     /// There are more or fewer initial states than instance atoms, or one is not allowed.
-    #[error("node {0} starts a component where it may not start")]
+    #[error("node {0} gives its components invalid initial states")]
     Initial(usize),
     /// There are more or fewer children than predicate atoms, or one does not come after its parent.
-    #[error("node {0} has not the children that its rule asks for")]
+    #[error("node {0} does not have the children that its rule requires")]
     Children(usize),
     /// A node is the child of no node or of several.
     #[error("node {0} is not the child of exactly one node")]

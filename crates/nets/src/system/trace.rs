@@ -36,7 +36,7 @@ pub enum ReplayError {
         step: usize,
     },
     /// The trace has another marking.
-    #[error("step {step}: the trace claims another marking than the one reached")]
+    #[error("step {step}: the recorded state differs from the state reached")]
     OtherMarking {
         /// Which step.
         step: usize,

@@ -75,10 +75,10 @@ impl<'a> Parser<'a> {
                 open.pop();
             }
             if open.is_empty() {
-                let message = || format!("the tree is complete before {}", self.found());
+                let message = || format!("unexpected {} after the end of the tree", self.found());
                 return match self.input.is_at_end() {
                     true => Ok(RewritingTree { nodes: self.nodes }),
-                    false => Err(problem(message(), self.here(), "expected the end")),
+                    false => Err(problem(message(), self.here(), "expected the end of the term")),
                 };
             }
         }
@@ -93,7 +93,7 @@ impl<'a> Parser<'a> {
         self.components = self.components.saturating_add(initial.len().saturating_mul(repetitions));
         if self.nodes.len().saturating_add(repetitions).max(self.components) > MAX_TERM_SIZE {
             let message = format!("the tree has more than {MAX_TERM_SIZE} nodes or components");
-            return Err(problem(message, self.input.span_from(span), "it becomes too large here"));
+            return Err(problem(message, self.input.span_from(span), "the limit is exceeded here"));
         }
         let mut above = parent.map(|parent| parent.node);
         for position in self.nodes.len()..self.nodes.len() + repetitions {
@@ -118,7 +118,7 @@ impl<'a> Parser<'a> {
         let Some(named) = named else {
             let message = format!("the system has no predicate `{word}`");
             let help = nearest(system, name).map_or_else(rules, |near| format!("did you mean `{near}`?"));
-            return Err(problem(message, span, "no predicate of this name").help(help));
+            return Err(problem(message, span, "unknown predicate").help(help));
         };
         let mut number = None;
         if self.take(Symbol::Dot).is_some() {
@@ -130,22 +130,22 @@ impl<'a> Parser<'a> {
         if named.name != wanted.name {
             let label = format!("expected {expected}");
             let Some(parent) = parent else {
-                return wrong(format!("the tree begins with {expected}, not of `{word}`"), &label);
+                return wrong(format!("the tree must begin with {expected}, not a rule of `{word}`"), &label);
             };
             let above = shortened(&parent.rule.label);
-            let message = format!("here `{above}` goes on with {expected}, not of `{word}`");
-            return wrong(message, &label).map_err(|found| found.label(parent.span, "below this"));
+            let message = format!("this child of `{above}` must be {expected}, not a rule of `{word}`");
+            return wrong(message, &label).map_err(|found| found.label(parent.span, "parent rule"));
         }
         let Some(digits) = number else {
             return match wanted.rules[..] {
                 [rule] => Ok((rule, span)),
-                _ => wrong(format!("the rule of `{word}` is missing"), "it has several rules"),
+                _ => wrong(format!("missing rule number after `{word}`"), "this predicate has several rules"),
             };
         };
         let label = format!("{name}.{}", digits.trim_start_matches('0'));
         match wanted.rules.iter().find(|&&rule| system.rules[rule].label == label) {
             Some(&rule) => Ok((rule, span)),
-            None => wrong(format!("`{word}` has no rule {}", shortened(digits)), "no rule of this number"),
+            None => wrong(format!("`{word}` has no rule {}", shortened(digits)), "unknown rule number"),
         }
     }
 
@@ -176,7 +176,7 @@ impl<'a> Parser<'a> {
         };
         let there_are = format!("there {there_are} to choose at `{label}`");
         if choices.is_empty() {
-            return Err(problem(there_are, bracket, "leave out the brackets"));
+            return Err(problem(there_are, bracket, "remove the brackets"));
         }
         for (read, &(position, atom)) in choices.iter().enumerate() {
             if read > 0 && self.take(Symbol::Comma).is_none() {
@@ -188,7 +188,7 @@ impl<'a> Parser<'a> {
             let Some(state) = known.filter(|state| atom.initial.contains(state)) else {
                 let (name, word) = (shortened(&system.types[atom.component].name), shortened(word));
                 let message = match known {
-                    Some(_) => format!("`{name}` may not start in `{word}` here"),
+                    Some(_) => format!("`{name}` cannot start in `{word}` here"),
                     None => format!("`{name}` has no state `{word}`"),
                 };
                 return Err(problem(message, span, "not an initial state").help(states_of(system, atom)));
@@ -214,13 +214,13 @@ impl<'a> Parser<'a> {
             matches!((atoms.next(), atoms.next()), (Some(atom), None) if atom.predicate == rule.head);
         // What does not fit is too large in any case.
         match digits.parse().unwrap_or(usize::MAX) {
-            0 => Err(problem(format!("`{label}` is repeated no time at all"), span, "at least 1")),
+            0 => Err(problem(format!("`{label}` cannot be repeated 0 times"), span, "must be at least 1")),
             count if count > 1 && !repeats => {
-                let message = format!("`{label}` can't be repeated");
+                let message = format!("`{label}` cannot be repeated");
                 let predicate = shortened(&self.system.predicates[rule.head].name);
-                Err(problem(message, rule_span.to(span), "not below itself alone").help(format!(
-                    "only a rule with one predicate atom, which is of its own predicate \
-                     (here `{predicate}`), can be"
+                Err(problem(message, rule_span.to(span), "not a linearly recursive rule").help(format!(
+                    "a rule can be repeated only if its only predicate atom calls its own predicate \
+                     (here `{predicate}`)"
                 )))
             }
             count => Ok(count),
@@ -233,9 +233,9 @@ impl<'a> Parser<'a> {
             return Ok(());
         }
         let label = shortened(&rule.label);
-        let message = format!("nothing goes on below `{label}`: it has no predicate atom");
+        let message = format!("`{label}` takes no children, because it has no predicate atom");
         let place = self.input.peek().span;
-        Err(problem(message, place, "nothing is expected here").label(span, "below this"))
+        Err(problem(message, place, "unexpected child").label(span, "parent rule"))
     }
 
     /// The parenthesis before the children of a node.
@@ -250,7 +250,7 @@ impl<'a> Parser<'a> {
             [first, _, ..] if names.iter().all_equal() => format!("{} rules of `{first}`", names.len()),
             _ => list(names.iter().map(|name| format!("a rule of `{name}`"))),
         };
-        let message = format!("`{}` goes on with {below}, in parentheses", shortened(&rule.label));
+        let message = format!("`{}` must be followed by {below}, in parentheses", shortened(&rule.label));
         let found = problem(message, self.input.gap(), "expected `(`").label(span, "this rule");
         let help = predicates().next().map_or_else(String::new, |first| rules_of(system, first));
         Err(helped(found, help))
@@ -262,19 +262,19 @@ impl<'a> Parser<'a> {
         let label = shortened(&parent.rule.label);
         let read = self.children(parent);
         let wrong = |message, place, expected| {
-            Err(problem(message, place, expected).label(parent.span, "below this"))
+            Err(problem(message, place, expected).label(parent.span, "parent rule"))
         };
         if let Some(next) = parent.rule.predicate_atoms().nth(read) {
             if self.take(Symbol::Comma).is_some() {
                 return Ok(true);
             }
             let next = shortened(&self.system.predicates[next.predicate].name);
-            let message = format!("`{label}` goes on with {wanted} rules, {}", only(read));
+            let message = format!("`{label}` takes {wanted} children, {}", only(read));
             return wrong(message, self.here(), format!("expected `,` and a rule of `{next}`"));
         }
         if self.input.at(Symbol::Comma) {
-            let plural = if wanted == 1 { "" } else { "s" };
-            let message = format!("`{label}` goes on with {wanted} rule{plural}, not with more");
+            let plural = if wanted == 1 { "" } else { "ren" };
+            let message = format!("`{label}` takes only {wanted} child{plural}");
             return wrong(message, self.here(), "expected `)`".to_owned());
         }
         self.close(parent.parenthesis, Symbol::RightParen)?;
@@ -344,7 +344,7 @@ fn helped(found: Diagnostic, help: String) -> Diagnostic {
 }
 
 fn only(read: usize) -> String {
-    if read == 1 { "only 1 is given".to_owned() } else { format!("only {read} are given") }
+    if read == 1 { "but only 1 is given".to_owned() } else { format!("but only {read} are given") }
 }
 
 /// `the rules of Chain are Chain.1 and Chain.2`

@@ -23,34 +23,34 @@ pub enum Rejection {
     #[error(transparent)]
     Steps(#[from] ReplayError),
     /// Its loop is none.
-    #[error("the loop has no step, or does not lead back to the marking in which it begins")]
+    #[error("the cycle is empty or does not return to its first state")]
     OpenLoop,
     /// It has no loop, and the property is `terminates`.
-    #[error("the run ends, as the property demands")]
+    #[error("the run terminates, so it satisfies the property")]
     Ends,
     /// It has no loop, but must go on.
-    #[error("the run can't end there: `{0}` is enabled, and not unfair")]
+    #[error("the run cannot end here: `{0}` is enabled and is not declared unfair")]
     GoesOn(String),
     /// The loop is not weakly fair.
-    #[error("the loop is not fair: `{0}` is weakly fair and enabled all the time, but never fires")]
+    #[error("the cycle is not fair: `{0}` is weakly fair and continuously enabled, but is never taken")]
     Weak(String),
     /// The loop is not strongly fair.
-    #[error("the loop is not fair: `{0}` is strongly fair and enabled before step {1}, but never fires")]
+    #[error("the cycle is not fair: `{0}` is strongly fair and enabled before step {1}, but is never taken")]
     Strong(String, usize),
     /// A component is named where none belongs, or none that the property speaks of.
-    #[error("the component that is said to wait does not fit the property")]
+    #[error("the starving component does not match the property")]
     Component,
     /// The waiting does not begin where it is said to.
-    #[error("the waiting does not begin after step {0}")]
+    #[error("the wait does not begin after step {0}")]
     NotWaiting(usize),
     /// What is waited for happens.
-    #[error("what is waited for is there after step {0}")]
+    #[error("the goal is reached after step {0}")]
     Served(usize),
     /// The goal of `possible` is not lost.
-    #[error("what is to stay possible can still be reached from the end")]
+    #[error("the goal is still reachable from the last state")]
     StillPossible,
     /// Not decided: too many markings behind the end, or too many steps in one.
-    #[error("there are too many markings or steps to look at")]
+    #[error("there are too many states or steps to check")]
     StateLimit,
     /// Not decided: the budget ended.
     #[error("{0}")]
