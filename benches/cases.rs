@@ -24,7 +24,7 @@ pub fn queries(folder: &str) {
     }
     times.sort();
     let (middle, last) = (times[times.len() / 2], times[times.len() - 1]);
-    println!("{} questions: median {middle:.1?}, slowest {last:.1?}", times.len());
+    println!("{} properties: median {middle:.1?}, slowest {last:.1?}", times.len());
 }
 
 /// Prints the time of `error` in `family` at each size, until it is not proved within `seconds` and 8 GiB.

@@ -8,7 +8,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
@@ -38,7 +38,7 @@ fn emulation(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("scheduler");
     group.sample_size(10);
     for cells in [8, 10, 12] {
-        let system = load(&scheduler(cells), Language::Ccs).system.expect("the model has a meaning");
+        let system = load(&scheduler(cells), Language::Ccs).system.expect("the model is valid");
         let process = ProcessChecks { name: "scheduler", system: &system, checks: &system.checks };
         let budget = Budget::unlimited();
         let decide = |checker: &ProcessChecker<'_>, by_rules: bool| {

@@ -4,7 +4,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use criterion::{Criterion, criterion_group, criterion_main};
@@ -26,7 +26,7 @@ fn engine(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("decide");
     group.sample_size(20);
     for (name, text, error) in models {
-        let system = load(text).system.expect("the model has a meaning");
+        let system = load(text).system.expect("the model is valid");
         let error = system.error_named(error).expect("the model has the error");
         group.bench_function(name, |bencher| {
             bencher.iter(|| decide(&system, &error, &Tuning::default()).expect("no bug"));

@@ -13,7 +13,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use std::fmt::Write;
@@ -56,7 +56,7 @@ fn main() {
         "| instance | bits | states | transitions | ours: ms | states/s | bytes/state | Spin: ms | stateright: ms |"
     );
     for (name, text, size) in philosophers.chain(star_rings).chain(two_phase) {
-        let system = load(text).system.expect("the model has a meaning");
+        let system = load(text).system.expect("the model is valid");
         let tree = trees(&system, size).next().expect("there is an instance");
         let net = unfold(&system, &tree);
         row(&format!("{name}, {size} components"), &system, &net);
@@ -276,7 +276,7 @@ fn promela(net: &Net, packs: bool) -> String {
 
 /// The most philosophers whose states fit in 8 GiB.
 fn largest() {
-    let system = load(PHILOSOPHERS).system.expect("the model has a meaning");
+    let system = load(PHILOSOPHERS).system.expect("the model is valid");
     for count in 21.. {
         let tree = trees(&system, 2 * count).next().expect("there is an instance");
         let net = unfold(&system, &tree);

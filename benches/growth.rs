@@ -6,7 +6,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 /// Name, text at a size, error, first size, next size.
@@ -15,7 +15,7 @@ type Family = (&'static str, fn(usize) -> String, &'static str, usize, fn(usize)
 use paramcheck_bench::{cases, families, measure};
 
 fn main() {
-    println!("ways to hold a lock, all questions:");
+    println!("ways to hold a lock, all properties:");
     for ways in [30, 60, 100] {
         let run = measure::run(&["-", "--quiet"], &families::lock_with_ways(ways));
         println!("  {ways:>5}  {:>10.2?}  {:>6} MiB  exit {}", run.time, run.peak_kib / 1024, run.code);

@@ -6,7 +6,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use std::path::{Path, PathBuf};
@@ -30,7 +30,7 @@ fn main() {
 /// The rows of the papers' tables.
 fn rows(wanted: &str) {
     let folder = measure::root().join("tests/cases/labs");
-    println!("| model and parameters | question | published, best | exit | s | MiB |");
+    println!("| model and parameters | property | published, best | exit | s | MiB |");
     println!("| --- | --- | ---: | ---: | ---: | ---: |");
     for case in measure::cases(&folder) {
         let (name, settings) = (case.file.trim_start_matches("examples/"), &case.configuration.settings);
@@ -57,7 +57,7 @@ fn rows(wanted: &str) {
 }
 
 fn path(path: &Path) -> String {
-    path.to_str().expect("it is in UTF-8").to_owned()
+    path.to_str().expect("the path is UTF-8").to_owned()
 }
 
 /// The best of the times that another tool is said to have taken to an answer.

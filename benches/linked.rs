@@ -5,7 +5,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use std::fs;
@@ -25,8 +25,9 @@ fn main() {
     let expected = measure::expected(&cases);
     println!("| model | error | direct ms | MONA ms | ratio |\n| --- | --- | ---: | ---: | ---: |");
     for (model, errors) in &expected {
-        let system =
-            load(&fs::read_to_string(cases.join(model)).expect("a model")).system.expect("a meaning");
+        let system = load(&fs::read_to_string(cases.join(model)).expect("a model"))
+            .system
+            .expect("the model is valid");
         for name in errors {
             let error = system.error_named(name).expect("the model has the error");
             let [direct, mona] = engines.clone().map(|engine| {

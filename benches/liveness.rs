@@ -2,7 +2,7 @@
 //!
 //! Every property of the cases as a whole process, and growth in the states of a component.
 
-#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a program of its own")]
+#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a standalone program")]
 
 use paramcheck_bench::{cases, measure};
 

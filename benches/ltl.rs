@@ -8,7 +8,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use std::fs;

@@ -33,13 +33,13 @@ pub struct Limits {
 
 /// The top folder of the project.
 pub fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the benches lie in the project")
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the benchmarks are inside the project")
 }
 
 /// The program that is measured, built as the benchmarks are: it lies beside their folder `deps`.
 pub fn program() -> PathBuf {
     let own = std::env::current_exe().expect("a benchmark has a path");
-    let folder = own.parent().and_then(Path::parent).expect("it lies in target/release/deps");
+    let folder = own.parent().and_then(Path::parent).expect("the benchmark is in target/release/deps");
     let program = folder.join(format!("paramcheck{}", std::env::consts::EXE_SUFFIX));
     assert!(program.is_file(), "{} is missing: run `cargo build --release` first", program.display());
     program

@@ -9,7 +9,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use paramcheck_bench::{families, measure};
@@ -49,7 +49,7 @@ fn main() {
 fn table1(folder: &Path) {
     let cases = measure::root().join("tests/cases/table1");
     let expected = measure::expected(&cases);
-    println!("| model | error | answer | direct ms | trap + mutex ms | ratio | same kinds ms | ratio |");
+    println!("| model | error | verdict | direct ms | trap + mutex ms | ratio | same kinds ms | ratio |");
     println!("| --- | --- | --- | ---: | ---: | ---: | ---: | ---: |");
     let mut all = Vec::new();
     for (model, errors) in &expected {
@@ -84,7 +84,7 @@ fn summary(name: &str, all: &[Measured], number: usize) {
     let slow = sorted(times.iter().filter(|time| time.0 > 0.2).map(|time| time.1).collect());
     let (Some(least), Some(most)) = (ratios.first(), ratios.last()) else { return };
     println!(
-        "\nBy {name}: {} of {} answered; ratio in the median {:.1}, least {least:.1}, most {most:.1}; \
+        "\nBy {name}: {} of {} decided; ratio: median {:.1}, min {least:.1}, max {most:.1}; \
          MONA's slowest {:.3} s",
         times.len(),
         all.len(),
@@ -93,7 +93,7 @@ fn summary(name: &str, all: &[Measured], number: usize) {
     );
     if let (Some(least), Some(most)) = (slow.first(), slow.last()) {
         println!(
-            "  where MONA takes more than 0.2 s ({} questions): {least:.1} to {most:.1}, in the median {:.1}",
+            "  where MONA takes more than 0.2 s ({} properties): {least:.1} to {most:.1}, median {:.1}",
             slow.len(),
             slow[slow.len() / 2]
         );
@@ -144,7 +144,7 @@ fn columns(measured: &Measured) -> String {
 
 /// Puts the same question to all of them.
 fn ask(folder: &Path, text: &str, error: &str) -> Measured {
-    let system = load(text).system.expect("the model has a meaning");
+    let system = load(text).system.expect("the model is valid");
     let named = system.error_named(error).expect("the model has the error");
     let verdict = decide(&system, &named, &Tuning::default()).expect("no bug");
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
@@ -205,6 +205,6 @@ fn run_mona(folder: &Path, file: &Path) -> Result<(Duration, bool), String> {
         _ if run.time > LIMITS.time => Err("over 60 s".to_owned()),
         _ if run.peak_kib > LIMITS.memory_kib => Err("over 4 GiB".to_owned()),
         // Its own limit: 2^24 nodes in a diagram.
-        _ => Err(format!("gives out after {:.1} s", run.time.as_secs_f64())),
+        _ => Err(format!("fails after {:.1} s", run.time.as_secs_f64())),
     }
 }

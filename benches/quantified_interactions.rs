@@ -3,7 +3,7 @@
 //! Every question of their cases as a whole process; those of Table 1, which have none, for comparison; and growth
 //! in states, terms and participants.
 
-#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a program of its own")]
+#![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a standalone program")]
 
 use paramcheck_bench::cases;
 

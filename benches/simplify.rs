@@ -8,7 +8,7 @@
     clippy::expect_used,
     clippy::print_stdout,
     missing_docs,
-    reason = "a benchmark is a program of its own"
+    reason = "a benchmark is a standalone program"
 )]
 
 use paramcheck_bench::{families, measure};
@@ -64,7 +64,7 @@ fn cases(folder: &str) -> PathBuf {
 }
 
 fn system(text: &str) -> System {
-    load(text).system.expect("the model has a meaning")
+    load(text).system.expect("the model is valid")
 }
 
 fn task(name: String, system: &System, error: &str, kinds: &[InvariantKind]) -> Task {
@@ -180,7 +180,7 @@ fn measure(task: &Task, efforts: &[Option<Effort>], runs: usize) -> Vec<Measured
             let simplification = begin.elapsed();
             let begin = Instant::now();
             let query = Query { store: &store, formula, successors: task.kappa };
-            let decision = decide(&query, &means).expect("an answer");
+            let decision = decide(&query, &means).expect("a result");
             let mona = begin.elapsed();
             let built = &decision.built;
             let before = best.unwrap_or(Measured {
@@ -210,7 +210,7 @@ fn ratios(name: &str, pairs: impl Iterator<Item = (f64, f64)>) {
     ratios.sort_by(f64::total_cmp);
     if let (Some(least), Some(most)) = (ratios.first(), ratios.last()) {
         let median = ratios[ratios.len() / 2];
-        println!("  {name}: median {median:.2}, least {least:.2}, most {most:.2}");
+        println!("  {name}: median {median:.2}, min {least:.2}, max {most:.2}");
     }
 }
 

@@ -5,7 +5,7 @@
 //! recurrence under both kinds of fairness, and one that is violated; then the automaton of a long formula
 //! alone.
 
-#![allow(clippy::expect_used, missing_docs, reason = "a benchmark is a program of its own")]
+#![allow(clippy::expect_used, missing_docs, reason = "a benchmark is a standalone program")]
 
 use std::ops::ControlFlow;
 

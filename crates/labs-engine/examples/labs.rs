@@ -17,7 +17,7 @@ use paramcheck_text::limits::Budget;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut arguments = std::env::args().skip(1);
-    let mut text = std::fs::read_to_string(arguments.next().ok_or("which file?")?)?;
+    let mut text = std::fs::read_to_string(arguments.next().ok_or("missing argument FILE")?)?;
     let budget = Budget::unlimited();
     let (mut rules, mut limits, mut reductions) =
         (Rules::default(), Limits::new(&budget), Reductions::default());
@@ -59,10 +59,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     for property in system.properties.iter().filter(|one| names.contains(&one.name)) {
         let what = match engine.decide(property, reductions, &limits)? {
             Outcome::Holds(states) => format!("holds, {states} states"),
-            Outcome::Within(states) => format!("not within the bound, {states} states"),
+            Outcome::Within(states) => format!("not violated within the bound, {states} states"),
             Outcome::Violated(evidence) => {
                 let (steps, cycle, searched) = (evidence.len(), evidence.cycle, evidence.searched);
-                format!("violated, {steps} steps, cycle from {cycle:?}, {searched:?} searched behind")
+                format!(
+                    "violated, {steps} steps, cycle from {cycle:?}, {searched:?} states searched from its end"
+                )
             }
             Outcome::Fault(fault, evidence) => format!("{fault}, after {} steps", evidence.len()),
             Outcome::Unknown(reason) => format!("unknown: {reason:?}"),

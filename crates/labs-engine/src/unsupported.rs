@@ -14,45 +14,47 @@ pub enum Unsupported {
     #[error("the program would be too large")]
     TooLarge,
     /// The formula is too large once its quantifiers are expanded.
-    #[error(
-        "the formula of the property has too many parts: its quantifiers stand for each combination of agents"
-    )]
+    #[error("the property is too large once its quantifiers are expanded over all combinations of agents")]
     Formula,
     /// A function of a C program would be called.
     #[error("the system calls functions of a C program")]
     Foreign,
     /// The assumptions are unsatisfiable.
-    #[error("no initial state fulfils the assumptions")]
+    #[error("no initial state satisfies the assumptions")]
     NoInitialState,
     /// An assumption causes a runtime error.
-    #[error("an assumption has no value: {0}")]
+    #[error("an assumption causes a runtime error: {0}")]
     Assumption(Fault),
     /// This many random samples all violate an assumption.
-    #[error("of {0} initial values none fulfil the assumptions")]
+    #[error("none of {0} random initial states satisfies the assumptions")]
     NotFound(usize),
     /// The property has no meaning for bounded runs.
-    #[error("what can still be reached says nothing of bounded runs")]
+    #[error("this kind of property is not defined for bounded runs")]
     Unbounded,
     /// A limit was reached.
     #[error("{0}")]
     Stopped(Stop),
     /// A value is outside of the set that the value analysis computed, which is a bug.
-    #[error("internal error: a value is outside of what was computed for it")]
+    #[error("internal error: a value is outside the range that the value analysis computed")]
     NoRoom,
     /// A program would assign a variable that the agent does not have.
     #[error("an action assigns a variable that agents of its kind do not have")]
     NoVariable,
     /// A program would have too many triples for the choices.
-    #[error("there would be more than {MAX_CHOICES} ways to choose: give `[lo..hi]` and `pick` fewer values")]
+    #[error(
+        "there would be more than {MAX_CHOICES} combinations of choices: give `[lo..hi]` and `pick` fewer values"
+    )]
     Choices,
     /// A program cannot express that a scope stays open forever.
-    #[error("a scope that may stay open is translated only with --max-steps")]
+    #[error("a scope that may stay open can only be translated with --max-steps")]
     StaysOpen,
     /// Programs have no temporal formulas.
-    #[error("`ltl` properties are not translated for other verifiers")]
+    #[error("`ltl` properties cannot be translated for other verifiers")]
     Temporal,
     /// Scopes have no formula in MCL.
-    #[error("properties of scopes are not written in MCL: use `always`, `finally`, `fairly` or `fairly_inf`")]
+    #[error(
+        "scoped properties cannot be translated to MCL: use `always`, `finally`, `fairly` or `fairly_inf`"
+    )]
     Scope,
 }
 

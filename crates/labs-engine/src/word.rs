@@ -47,13 +47,14 @@ pub(crate) fn is_true(word: i64) -> bool {
 /// A word that is a location, a rank or the number of an agent.
 #[inline]
 pub(crate) fn index(word: i64) -> usize {
-    usize::try_from(word).unwrap_or_else(|_| unreachable!("such a word is never negative"))
+    usize::try_from(word)
+        .unwrap_or_else(|_| unreachable!("locations, ranks and agent ids are never negative"))
 }
 
 /// A count or an index as a word.
 #[inline]
 pub(crate) fn number(of: usize) -> i64 {
-    i64::try_from(of).unwrap_or_else(|_| unreachable!("it counts what is in memory"))
+    i64::try_from(of).unwrap_or_else(|_| unreachable!("a count of objects in memory fits in an i64"))
 }
 
 /// The fault that a word is.

@@ -61,19 +61,19 @@ impl Goal {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotProgrammed {
     /// A local may have infinitely many values.
-    #[error("`{0}` is an `int` that is computed: give it a range, such as `0..9`")]
+    #[error("`{0}` is an unbounded `int`: give it a range, such as `0..9`")]
     Unbounded(String),
     /// It has too many parts.
     #[error("the program would be too large")]
     TooLarge,
     /// A number is too large.
-    #[error("an expression may leave the integers of 64 bits")]
+    #[error("an expression may overflow 64-bit integers")]
     Overflow,
     /// The automaton of the property is too large.
     #[error("the automaton of the formula is too large")]
     Formula,
     /// The property divides by what may be 0, or observes a property variable that may leave its range.
-    #[error("a condition or an observation of the property may have no value")]
+    #[error("a condition or an observation of the property may cause a runtime error")]
     NoValue,
     /// A limit of the run was reached.
     #[error("{0}")]

@@ -38,16 +38,16 @@ use terms::{Terms, all, any};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotWritten {
     /// A variable may have infinitely many values.
-    #[error("`{0}` has no range, and NuSMV wants one")]
+    #[error("`{0}` has no range, but NuSMV requires one")]
     Unbounded(String),
     /// Something divides by what is no constant, or by 0.
-    #[error("a division by what may be 0 can't be written for NuSMV")]
+    #[error("division can only be translated for NuSMV if the divisor is a nonzero constant")]
     Division,
     /// A number is too large.
-    #[error("NuSMV computes with numbers up to {MAX_NUMBER} only")]
+    #[error("the translation for NuSMV only supports numbers up to {MAX_NUMBER}")]
     Number,
     /// An observation of property variables has too many cases.
-    #[error("an observation is about more than {MAX_CASES} values of property variables")]
+    #[error("an observation ranges over more than {MAX_CASES} values of property variables")]
     Cases,
 }
 

@@ -15,9 +15,9 @@ use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, St
 /// How steps are made of the triples.
 const STEPS: &str = "
 steps
-  a triple that sends (!) is joined with one that receives (?) of each instance that is connected, addressed and ready
-  on a channel other than *, any other connected instance blocks it
-  a triple that supplies is joined with one that gets, of another instance
+  a send (!) synchronizes with one receive (?) of each instance that is connected, addressed and ready
+  on a channel other than *, any other connected instance blocks the send
+  a supply synchronizes with a get of another instance
 ";
 
 /// The triples of all instances as a table; `text` is what the system was read from.

@@ -82,7 +82,7 @@ pub(super) fn counters(
                 offered.dedup();
                 let name = match (is_final, location.joined) {
                     (true, _) => "ended".to_owned(),
-                    (_, Some(_)) => format!("{}: while operands run", at.index()),
+                    (_, Some(_)) => format!("{}: waiting for its operands", at.index()),
                     _ => {
                         let what = location.offers.iter().map(|one| title(*kind, *one));
                         let what: String = itertools::join(what, " ++ ").chars().take(80).collect();

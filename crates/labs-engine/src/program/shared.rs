@@ -201,17 +201,17 @@ pub(super) fn words(system: &System, rules: &Rules) -> String {
     let order = match rules.schedule {
         Schedule::Free => "agents act in any order",
         Schedule::RoundRobin => "agents take turns (round-robin)",
-        Schedule::StrictTurns => "agents take turns, and a turn never passes",
+        Schedule::StrictTurns => "agents take strict turns (no turn is skipped)",
     };
     let messages = match rules.semantics {
-        Semantics::Paper => "messages by the rules of the papers",
-        Semantics::Sliver => "messages by the rules of SLiVER",
+        Semantics::Paper => "message semantics of the papers",
+        Semantics::Sliver => "message semantics of SLiVER",
     };
-    let sync = if rules.is_sync { ", all sent within the step" } else { "" };
-    let wraps = if rules.width.wraps() { ", wrapping around" } else { "" };
+    let sync = if rules.is_sync { ", with synchronous delivery" } else { "" };
+    let wraps = if rules.width.wraps() { " with wraparound" } else { "" };
     let parameters: Vec<String> =
         system.parameters.iter().map(|(name, value)| format!("{name}={value}")).collect();
     let parameters =
         if parameters.is_empty() { String::new() } else { format!("; {}", parameters.join(" ")) };
-    format!("{order}; {messages}{sync}; numbers of {} bits{wraps}{parameters}", rules.width.bits())
+    format!("{order}; {messages}{sync}; {}-bit integers{wraps}{parameters}", rules.width.bits())
 }

@@ -23,8 +23,8 @@ use paramcheck_emulation::triple::counter_name;
 
 /// What the conditions of all triples have in common is said once, above them.
 const KEY: &str = "\
-a list is a set of ids, all offered, none chosen yet; an entry k asks that k is offered; 0: ended, -: stuck,
-w: waits until its operands are at 0, which is no step
+a list is the set of ids on offer, before one is chosen; entry condition k requires that k is offered; 0: ended, -: stuck,
+w: waits until its operands are at 0 (the join is not a step)
 ";
 
 /// What is printed besides the triples themselves.
@@ -83,8 +83,8 @@ pub fn dot(
 ) -> Result<String, Stop> {
     let mut pace = budget.pace();
     let heading = format!(
-        "A box is a triple: what its counters must offer, the guard, what is done, what they offer then.\n\
-         An edge leads to a triple that may be enabled by this one.\nWhen that is so: {}.\n",
+        "Each box is a triple: entry condition, guard, action and exit condition.\n\
+         An edge leads from a triple to a triple that it may enable.\nRule: {}.\n",
         enabled(texts.rules)
     );
     let mut drawing = Drawing::new(name, &heading);
@@ -108,7 +108,7 @@ pub fn dot(
         drawing.graph.end_cluster();
     }
     if !texts.system.tuples.is_empty() {
-        let mut lines = vec!["messages, without a program counter, of".to_owned()];
+        let mut lines = vec!["messages (no program counter) for the tuples".to_owned()];
         lines.extend(
             texts.system.tuples.indices().map(|tuple| format!("  {}", texts.system.tuple_names(tuple))),
         );
@@ -138,8 +138,8 @@ fn linked(structure: &Structure, triple: &Triple) -> BTreeSet<TripleId> {
 fn enabled(rules: Rules) -> String {
     let turn = match rules.schedule {
         Schedule::Free => "",
-        Schedule::RoundRobin => ", and it is its turn, which passes agents that can't act",
-        Schedule::StrictTurns => ", and it is its turn",
+        Schedule::RoundRobin => " and has the turn (agents that cannot act are skipped)",
+        Schedule::StrictTurns => " and has the turn",
     };
     let at_once = if rules.is_sync { "; all messages are sent within the step that causes them" } else { "" };
     format!("a triple is enabled if its guard is true and its agent has no message to send{turn}{at_once}")
@@ -247,14 +247,16 @@ impl Texts<'_> {
 fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
     let results = match rules.semantics {
         Semantics::Paper => {
-            "the same; and each linked agent whose values are as new or newer is to propagate them"
+            "like propagate; also, each linked agent whose values are at least as new must propagate them"
         }
-        Semantics::Sliver => "the same; and each linked agent whose values are newer is to propagate them",
+        Semantics::Sliver => {
+            "like propagate; also, each linked agent whose values are newer must propagate them"
+        }
     };
     [
         (
             "propagate",
-            "each linked agent with older values takes these and their age, is to propagate them, and need not \
+            "each linked agent with older values adopts the sent values and their age, must propagate them, and need not \
              confirm its own",
         ),
         ("confirm", results),
@@ -268,7 +270,7 @@ fn messages(texts: Texts<'_>) -> String {
     if system.tuples.is_empty() {
         return out;
     }
-    out.push_str("\nmessages, without a program counter: enabled for an agent that is to send one\n");
+    out.push_str("\nmessages (no program counter): enabled while the agent has the message pending\n");
     let tuples: Vec<String> = system.tuples.indices().map(|tuple| texts.system.tuple_names(tuple)).collect();
     let width = columns::width(tuples.iter().map(String::as_str), columns::NAMES);
     for (tuple, variables) in system.tuples.indices().zip(&tuples) {

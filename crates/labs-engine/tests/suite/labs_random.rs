@@ -61,7 +61,7 @@ fn engine_and_rules_agree_on_random_systems() {
         let loaded = load(&text, &Parameters::new());
         let errors: Vec<&Diagnostic> = loaded.diagnostics.iter().filter(|one| one.is_error()).collect();
         assert!(errors.is_empty(), "{what}{errors:?}");
-        let system = loaded.system.expect("it has a meaning");
+        let system = loaded.system.expect("the model is valid");
         let rules = rules(seed);
         let space = match explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false) {
             Ok(space) => space,
@@ -134,7 +134,7 @@ fn engine_and_rules_agree_on_random_systems() {
     assert_enough!(compared * 3 > seeds.end - seeds.start, "{compared} compared");
     assert_enough!(faults > 0 && violated > compared && held > compared, "{faults} {violated} {held}");
     assert_enough!(symmetric * 10 > compared, "{symmetric} of {compared}");
-    assert_enough!(nearby * 4 > compared, "{nearby} ways into closed sets");
+    assert_enough!(nearby * 4 > compared, "{nearby} paths into closed sets");
 }
 
 /// How far it is to a state from which the formula can't be reached: everywhere, or through states without it.
@@ -199,7 +199,7 @@ fn replay<'a>(
         let last = all.last().expect("states");
         let leaves =
             last.iter().any(|state| stepper.successors(state).contains(&(label.clone(), Err(*fault))));
-        assert!(leaves, "{what}: it does not leave by {label:?}, {fault}");
+        assert!(leaves, "{what}: no runtime error at {label:?}, {fault}");
     }
     (stepper, all)
 }
@@ -245,7 +245,10 @@ fn assert_replays(
     match &property.modality {
         Modality::Always => assert!(!holds(&last[0]), "{what}: the formula holds"),
         Modality::Eventually { .. } => {
-            assert!(runs.iter().all(|states| !holds(&states[0])), "{what}: the formula holds on the way");
+            assert!(
+                runs.iter().all(|states| !holds(&states[0])),
+                "{what}: the formula holds along the trace"
+            );
             assert_goes_on(what, stepper, evidence, last);
         }
         Modality::Fairly | Modality::FairlyInfinite => {
@@ -265,7 +268,7 @@ fn assert_goes_on(what: &str, mut stepper: Stepper<'_>, evidence: &Evidence, las
     for _ in 0..4 {
         for step in &evidence.steps[from + 1..] {
             states = follow(&mut stepper, &states, step);
-            assert!(!states.is_empty(), "{what}: it does not come back");
+            assert!(!states.is_empty(), "{what}: the cycle does not close");
         }
     }
 }

@@ -63,7 +63,7 @@ fn values_are_inductive_and_wrong_ones_are_rejected() {
     for seed in seeds(100, 1_000) {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
-        let system = load(&text, &Parameters::new()).system.expect("it has a meaning");
+        let system = load(&text, &Parameters::new()).system.expect("the model is valid");
         let rules = rules(seed);
         let Ok(engine) = Engine::new(&system, rules, &Budget::unlimited()) else { continue };
         let sets = sets(&engine);
@@ -77,7 +77,7 @@ fn values_are_inductive_and_wrong_ones_are_rejected() {
         }
         let found = explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false);
         let Ok(space) = found else { continue };
-        assert!(space.fault.is_none(), "{what}a run leaves the language");
+        assert!(space.fault.is_none(), "{what}a run causes a runtime error");
         for state in &space.states {
             let outside = state.store.cells.iter().zip(&sets).position(|(value, set)| !set.has(*value));
             assert_eq!(outside, None, "{what}{state:?}");
@@ -89,5 +89,5 @@ fn values_are_inductive_and_wrong_ones_are_rejected() {
         );
         rejected += assert_rejected_without_values(&what, &system, rules, &sets, &space);
     }
-    assert_enough!(accepted > 10 && rejected > 20, "{accepted} accepted, {rejected} refused");
+    assert_enough!(accepted > 10 && rejected > 20, "{accepted} accepted, {rejected} rejected");
 }
