@@ -11,9 +11,9 @@ mod words;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use paramcheck_explanation::{Explained, Set, ShownPair, ShownSet, explain};
+use paramcheck_explanation::{Explained, Set, ShownSet, explain};
 use paramcheck_invariants::kind::InvariantKind;
-use paramcheck_invariants::pairs::view::{Layout, Owner};
+use paramcheck_invariants::pairs::view::{Layout, Owner, View};
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
@@ -77,10 +77,6 @@ fn insufficient_invariants_are_reported() {
     };
     let (large, small) = (reason(20), reason(2));
     assert_eq!(large.is_sufficient, Some(false), "{large:?}");
-    assert!(
-        large.contradiction.iter().any(|sentence| sentence.contains("not enough in Main.1")),
-        "{large:?}"
-    );
     assert!(small.is_sufficient.is_none() && small.open > 0, "{small:?}");
 }
 
@@ -92,10 +88,10 @@ fn sums_over_trees_are_stated_as_inequalities() {
     let error = support::errors(&system).into_iter().find(|error| error.name == "deadlock").expect("always");
     let found = explained_if_small(&system, &error).expect("it is proved");
     let sets = &found.explanation.reason.sets;
-    let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
-    for (holds, count) in [(": left ≤ right, always", 2), (": the sum is never more than 2", 2), ("", 4)] {
+    let summaries: Vec<&str> = sets.iter().map(|set| set.statement.as_str()).collect();
+    for (holds, count) in [(" ≤ #(", 2), (" ≤ 2, ", 2), ("", 4)] {
         assert_eq!(
-            summaries.iter().filter(|summary| summary.ends_with(holds)).count(),
+            summaries.iter().filter(|summary| summary.contains(holds)).count(),
             count,
             "{summaries:#?}"
         );
@@ -226,22 +222,17 @@ fn assert_true(system: &System, explained: &Explained, what: &str) -> usize {
                 assert!(!fires, "{what}: {} {} fires", never.rule, never.text);
             }
             for pair in &explained.explanation.reason.exclusive {
-                assert!(!has_view(system, (&tree, &net), marking, pair), "{what}: {}", pair.says);
+                assert!(!has_view(system, (&tree, &net), marking, pair), "{what}: {pair:?}");
             }
         });
     }
     evaluated
 }
 
-fn has_view(
-    system: &System,
-    (tree, net): (&RewritingTree, &Net),
-    marking: &Marking,
-    shown: &ShownPair,
-) -> bool {
+fn has_view(system: &System, (tree, net): (&RewritingTree, &Net), marking: &Marking, view: &View) -> bool {
     let is_in =
         |Owner { node, atom }, state| net.component_at(node, atom).is_some_and(|id| marking[id] == state);
-    Layout::new(system, tree).occurrences(&shown.view, is_in).next().is_some()
+    Layout::new(system, tree).occurrences(view, is_in).next().is_some()
 }
 
 fn is_never(
@@ -266,7 +257,8 @@ fn is_never(
     rule.label == never.rule && text.collect::<Vec<_>>().join(", ") == never.text
 }
 
-/// Whether `marking` of the instance contradicts one of `sets`, a dead interaction or a lemma of the main reason.
+/// Whether `marking` of the instance contradicts one of `sets`, a dead interaction or a lemma of the main
+/// reason.
 fn contradicts(system: &System, explained: &Explained, sets: &[Member], marking: &Marking) -> bool {
     let (net, reason) = (&explained.net, &explained.explanation.reason);
     let by_set = sets.iter().any(|set| set.excludes(marking));
@@ -329,8 +321,8 @@ fn assert_excludes(system: &System, error: &NamedError, explained: &Explained, w
     }
     for_each_marking(net, visit);
     assert_eq!(reason.open, 0, "{what}");
-    for sentence in reason.contradiction.iter().filter(|sentence| sentence.contains(" that are errors")) {
-        assert!(sentence.contains(&format!("of the {errors} markings")), "{what}: {errors} in {sentence}");
+    if explanation.no_error_up_to.is_none() && !explanation.is_trivial {
+        assert_eq!(reason.error_count, Some(errors), "{what}");
     }
     errors
 }
@@ -427,7 +419,7 @@ fn dead_transitions_and_lemmas_have_their_own_reasons() {
     // ghost.
     assert!(!found.explanation.never_fires.is_empty(), "{found:?}");
     assert!(
-        found.explanation.reason.sets.iter().all(|set| set.because.contains("never happen")),
+        found.explanation.reason.sets.iter().all(|set| set.because.contains("never enabled")),
         "{found:?}"
     );
 

@@ -32,9 +32,10 @@ const CLAIM_INDENT: usize = 12;
 /// breaks do not vary from run to run.
 const TIME_WIDTH: usize = 7;
 
-/// The number of invariants, and of lines for each invariant or remark, that an explanation shows by default.
+/// The number of invariants, and of lines for each paragraph of the argument, that an explanation shows by
+/// default.
 const MAX_INVARIANTS: usize = 8;
-const MAX_LINES: usize = 24;
+const MAX_LINES: usize = 10;
 
 /// The verbosity and appearance of the output.
 #[derive(Clone, Copy, Debug)]
@@ -204,33 +205,45 @@ pub fn state_space(space: &StateSpace, style: &Style) -> String {
     format!("  {line}\n{}", if style.quiet { String::new() } else { details(&space.details, style) })
 }
 
-/// The explanation of a result. Unless [`Style::full`] is set, long lists are cut.
+/// Formats the explanation of a result: first the invariants, then the argument. Unless [`Style::full`] is
+/// set, long lists are cut, and similar invariants and examples are omitted.
 pub fn explanation(explanation: &Explanation, style: &Style) -> String {
-    let labeled = |label: &str, text: &str| labeled(label, text, style);
     let limit = |most| if style.full { usize::MAX } else { most };
     let omitted = |count, noun| format!("{} omitted; --full shows all", plural(count, noun));
-    let paragraph = |label: &str, text: &str| {
+    let abridged = |text: &str| {
         let mut lines = text.lines();
         let shown = lines.by_ref().take(limit(MAX_LINES)).join("\n");
         match lines.count() {
-            0 => labeled(label, &shown),
-            count => labeled(label, &format!("{shown}\n({})", omitted(count, "line"))),
+            0 => paragraph(&shown, style),
+            count => paragraph(&format!("{shown}\n({})", omitted(count, "line")), style),
         }
     };
+    let invariants = || (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants);
     let mut text = String::new();
-    if let (Some(instance), false) = (&explanation.instance, explanation.invariants.is_empty()) {
-        text += &labeled("instance", &format!("{instance}; [c s] is 1 if the component c is in the state s"));
-    }
-    for (number, invariant) in (1..=limit(MAX_INVARIANTS)).zip(&explanation.invariants) {
-        let mut lines = vec![invariant.summary.clone(), format!("because {}", invariant.because)];
-        lines.extend(invariant.members.iter().map(|member| format!("here: {}", member.formula)));
-        lines.extend(invariant.similar.iter().map(|alike| format!("likewise, {alike}")));
-        text += &paragraph(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"));
+    for (number, invariant) in invariants() {
+        let mut lines = vec![invariant.summary.clone()];
+        if style.full {
+            lines.extend(invariant.similar.iter().map(|similar| format!("likewise, {similar}")));
+            lines.extend(invariant.members.iter().map(|member| format!("example: {}", member.formula)));
+        } else if !invariant.similar.is_empty() {
+            lines.push(format!("({})", omitted(invariant.similar.len(), "similar invariant")));
+        }
+        text += &labeled(&format!("invariant {number} ({})", invariant.kind), &lines.join("\n"), style);
     }
     if let count @ 1.. = explanation.invariants.len().saturating_sub(limit(MAX_INVARIANTS)) {
-        text += &labeled("note", &omitted(count, "invariant"));
+        text += &labeled("note", &omitted(count, "invariant"), style);
     }
-    text + &explanation.remarks.iter().map(|remark| paragraph("why", remark)).join("")
+    if let Some(instance) = explanation.instance.as_ref().filter(|_| style.full && !text.is_empty()) {
+        let legend = format!("the instance is {instance}, and [c s] is 1 if component c is in state s");
+        text += &labeled("examples", &legend, style);
+    }
+    for because in invariants().map(|(_, invariant)| &invariant.because).unique() {
+        let numbers = invariants().filter(|(_, invariant)| invariant.because == *because);
+        let numbers = numbers.map(|(number, _)| number).collect_vec();
+        let noun = if numbers.len() == 1 { "invariant" } else { "invariants" };
+        text += &abridged(&format!("proof of {noun} {}: {because}", numbers.iter().join(", ")));
+    }
+    text + &explanation.remarks.iter().map(|remark| abridged(remark)).join("")
 }
 
 /// Formats the details that are shown at this verbosity.
@@ -241,9 +254,14 @@ pub fn details(details: &[Detail], style: &Style) -> String {
 
 /// Formats a labeled paragraph below a verdict. Long lines are wrapped, with a hanging indent.
 pub fn labeled(label: &str, text: &str, style: &Style) -> String {
+    paragraph(&format!("{label}: {text}"), style)
+}
+
+/// Formats a paragraph below a verdict. Lines after the first are indented further.
+fn paragraph(text: &str, style: &Style) -> String {
     let margins = Margins { indent: INDENT, width: style.width };
     let mut lines = text.trim_end().split('\n');
-    let first = format!("{label}: {}", lines.next().unwrap_or_default());
+    let first = lines.next().unwrap_or_default();
     let further = lines.map(|line| margins.indented(2).wrap(line));
     margins.wrap(first.trim_end()) + &further.collect::<String>()
 }

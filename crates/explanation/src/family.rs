@@ -39,7 +39,8 @@ pub fn weight(set: &Set, marking: &Marking) -> i64 {
     set.iter().zip(marking).map(|(weights, state)| weights[state.index()]).sum()
 }
 
-/// Whether the weight `now` contradicts an invariant with the initial weight `start`. An exact sum never changes.
+/// Whether the weight `now` contradicts an invariant with the initial weight `start`. An exact sum never
+/// changes.
 pub(crate) fn breaks(kind: InvariantKind, is_exact: bool, start: i64, now: i64) -> bool {
     kind.refutes(start, now) || is_exact && now != start
 }

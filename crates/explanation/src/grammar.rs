@@ -199,13 +199,13 @@ pub(crate) fn movers(
     let rule = &system.rules[rule];
     let interaction = rule.interactions.get(interaction)?;
     if let Some(all) = all {
-        return Some(vec![(interaction.quantified.get(all)?.port, "one of all")]);
+        return Some(vec![(interaction.quantified.get(all)?.port, "any participant")]);
     }
     let named = interaction
         .participants
         .iter()
         .map(|&(port, variable)| (port, rule.variables[variable].name.as_str()));
-    Some(named.chain(interaction.picked().map(|picked| (picked.port, "somebody"))).collect())
+    Some(named.chain(interaction.picked().map(|picked| (picked.port, "some component"))).collect())
 }
 
 /// Whether a kind compares a marking with the initial one.

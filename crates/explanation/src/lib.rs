@@ -1,6 +1,9 @@
 //! Explanations of proofs for all sizes, in terms of the model.
 //!
-//! [`explain`] takes a system, an error condition and a certificate, and returns an [`Explanation`]: the invariants and lemmas that the proof rests on, the dead transitions that it assumes, and a conclusion for one example instance. Each invariant comes as a sentence or formula, and as data ([`pattern`]). [`live`] explains liveness proofs.
+//! [`explain`] takes a system, an error condition and a certificate, and returns an [`Explanation`]. That has
+//! the invariants and lemmas that the proof rests on, the dead transitions that it assumes, and an example
+//! instance. Each invariant comes as a sentence or formula, and as data ([`pattern`]). [`live`] explains
+//! liveness proofs.
 //!
 //! A certificate describes its invariants by shapes, and lists more than it needs. This crate converts it to
 //! a tree grammar (`grammar`), builds small instances (`instances`, `representative`), and selects a few
@@ -42,8 +45,8 @@ use paramcheck_nets::instance::term::print_term;
 use paramcheck_text::limits::{Budget, Stop};
 
 pub use family::{Set, weight};
-pub use sentence::term;
-pub use shown::{Explanation, NeverFires, Reason, ShownPair, ShownSet};
+pub use sentence::{Claim, Term};
+pub use shown::{Explanation, NeverFires, Reason, ShownSet};
 
 use goal::Goal;
 use grammar::Dropped;
@@ -66,7 +69,7 @@ impl std::fmt::Display for NotExplained {
         match self {
             NotExplained::Foreign => f.write_str("the certificate is about another system"),
             NotExplained::TooLarge => {
-                f.write_str("the proof has too many sets, or every instance too many markings")
+                f.write_str("the proof has too many invariants, or every instance has too many states")
             }
             NotExplained::Stopped(stop) => write!(f, "{stop}"),
         }
@@ -189,30 +192,24 @@ fn explained(
             Goal::Anything
         }
     };
-    let tables =
-        certificate.pairs.iter().chain(certificate.cases.iter().filter_map(|case| case.pairs.as_ref()));
     let mut writer = Writer {
         system,
         large,
         dropped: dropped.collect::<Option<_>>().ok_or(NotExplained::Foreign)?,
         pairs: used_views(system, certificate).ok_or(NotExplained::Foreign)?,
-        all_pairs: tables.map(|all| all.exclusive.len()).sum(),
         instances,
         checked,
         budget,
     };
-    let everything = certificate.dropped.len();
+    let dead_count = certificate.dropped.len();
     let proofs: Vec<_> = certificate.error_proofs().collect();
-    let found = writer.choice(goal, &proofs, everything)?;
+    let found = writer.choice(goal, &proofs, dead_count)?;
     let covered = found.covered.iter().filter_map(|at| Some(writer.checked.get(*at)?.0.clone()));
     let covered: Vec<RewritingTree> = covered.filter(|_| has_error).collect();
     writer.instances.extend(found.added.iter().filter_map(|at| writer.checked.get(*at).cloned()));
-    let mut main = writer.reason(goal, found, everything)?;
+    let main = writer.reason(goal, found, dead_count)?;
     let has_sets = proofs.iter().any(|(proof, _)| !proof.sets.is_empty());
-    let is_trivial = !has_error && !has_sets && everything == 0 && writer.pairs.is_empty();
-    if is_trivial {
-        main.contradiction = vec![sentence::nowhere_an_error()];
-    }
+    let is_trivial = !has_error && !has_sets && dead_count == 0 && writer.pairs.is_empty();
     // The proof that a transition is dead may rely on the dead transitions that precede it.
     let mut needed: BTreeSet<usize> = main.needs();
     let mut open: Vec<usize> = needed.iter().copied().collect();
@@ -226,11 +223,10 @@ fn explained(
         let table = table.map_or(&[][..], |table| &table.exclusive);
         let views = claim.views.iter().map(|&at| View::resolve(system, table.get(at)?));
         writer.pairs = views.collect::<Option<_>>().ok_or(NotExplained::Foreign)?;
-        writer.all_pairs = table.len();
         let goal = Goal::Fires(suspect);
         let found = writer.choice(goal, &[(&claim.proof, position)], position)?;
         let reason = writer.reason(goal, found, position)?;
-        open.extend(reason.needs().into_iter().filter(|needs| needed.insert(*needs)));
+        open.extend(reason.needs().into_iter().filter(|position| needed.insert(*position)));
         let (rule, text) = (claim.rule.clone(), sentence::interaction(system, suspect));
         never_fires.insert(position, NeverFires { rule, text, reason });
     }
@@ -242,17 +238,22 @@ fn explained(
     let all = if missing.is_empty() { None } else { representative::smallest_with_all(system, budget)? };
     let (tree, net) =
         writer.large.or_else(|| writer.instances.into_iter().next()).ok_or(NotExplained::TooLarge)?;
-    let views = certificate.tables().last().into_iter().flat_map(|pairs| &pairs.exclusive);
+    let reasons = never_fires.values().map(|never| &never.reason).chain([&main]);
+    let used: BTreeSet<View> = reasons.flat_map(|reason| reason.exclusive.iter().cloned()).collect();
+    let views = certificate.tables().filter(|_| !used.is_empty()).flat_map(|pairs| &pairs.exclusive);
+    let proved: BTreeSet<View> = views.filter_map(|view| View::resolve(system, view)).collect();
+    let lemmas = sentence::lemmas(system, &used, &proved);
+    let mut supporting_lemmas = sentence::lemmas(system, &proved, &proved);
+    supporting_lemmas.retain(|lemma| !lemmas.contains(lemma));
     let explanation = Explanation {
         missing_rules: missing.iter().map(|rule| system.rules[*rule].label.clone()).collect(),
         no_error_up_to: (!has_error && !is_trivial).then_some(representative::MAX_SEARCH_SIZE),
         smallest_with_all: all.map(|tree| print_term(system, &tree)),
         reason: main,
         never_fires: never_fires.into_values().collect(),
-        facts: sentence::facts(
-            system,
-            &views.filter_map(|view| View::resolve(system, view)).collect::<Vec<_>>(),
-        ),
+        is_trivial,
+        lemmas,
+        supporting_lemmas,
         instead: None,
     };
     Ok(Explained { explanation, tree, net })

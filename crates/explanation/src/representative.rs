@@ -155,8 +155,8 @@ impl Rank {
     }
 }
 
-/// The smallest instance of the highest rank that has an error marking and at most `largest` components. Instances
-/// without a rank are skipped.
+/// The smallest instance of the highest rank that has an error marking and at most `largest` components.
+/// Instances without a rank are skipped.
 fn best_with_error(
     system: &System,
     error: &ErrorFormula,

@@ -1,18 +1,16 @@
-//! Sentences about sets: what holds, why, of which places, and what an error would do to them.
+//! The statements of invariants and lemmas, and the reasons why they are inductive.
 //!
-//! Everything is made from the data: bounds from the kind, "exactly one" or "stays 3" from what is marked
-//! at the start, "2 of them" from the error markings of the instance.
+//! An invariant is stated as a sentence if it has a simple form, and otherwise as a formula. In a formula,
+//! `#(Node in {a, b})` is the number of `Node` components that are in state `a` or `b`. A statement must
+//! never claim more than its family or its views prove.
 
-mod contradiction;
-mod facts;
+mod lemmas;
 mod nodes;
 mod places;
-mod subject;
 mod sums;
 mod symmetric_group;
-mod view;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Display;
 
 use itertools::Itertools;
@@ -20,119 +18,148 @@ use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
 
 use crate::grammar::{Dropped, movers};
-use crate::pattern::Pattern;
-pub(crate) use view::view;
+use crate::pattern::Weighted;
 
-pub(crate) use contradiction::{contradiction, in_large, nowhere_an_error};
-pub(crate) use facts::facts;
-pub(crate) use places::{Words, length, words};
-pub use sums::term;
+pub(crate) use lemmas::{in_rule, lemmas};
+pub(crate) use places::{length, words};
 pub(crate) use sums::{Sides, Steps};
-pub(crate) use symmetric_group::as_symmetric_group;
+pub(crate) use symmetric_group::of_symmetric_group;
 
-/// In which instances a family has a set, and how it starts.
-pub(crate) struct Scope {
-    /// Whether every instance has exactly one of its sets.
-    pub is_everywhere: bool,
-    /// What is marked of it at the start, if that is the same in all instances.
+/// A term of a sum: its factor, and the quantity that it counts.
+pub type Term = (i64, String);
+
+/// The claim of an invariant about the sum of its terms.
+#[derive(Clone, Copy, Debug)]
+pub struct Claim {
+    /// The kind of invariant.
+    pub kind: InvariantKind,
+    /// For a linear invariant, whether the sum is constant and not merely non-increasing.
+    pub is_exact: bool,
+    /// The initial value of the sum, if it is the same in all instances.
     pub start: Option<i64>,
 }
 
-/// What always holds, of "these places".
-pub(crate) fn says(kind: InvariantKind, scope: &Scope, is_constant: bool, sides: Sides) -> String {
-    let head =
-        if scope.is_everywhere { "in every instance" } else { "in every instance that has such nodes" };
-    format!("{head}, {}", holds(kind, scope, (is_constant, sides), "these places"))
+/// The description of a family. The fields are those of [`ShownSet`](crate::ShownSet).
+pub(crate) struct Words {
+    pub statement: String,
+    pub terms: Vec<Term>,
+    pub nodes: Vec<String>,
 }
 
-/// More states are not listed in a summary.
-const MAX_SUMMARY_STATES: usize = 6;
-
-/// What always holds, in a sentence that says of what.
-pub(crate) fn summary(
-    pattern: &Pattern,
-    (kind, scope, is_constant): (InvariantKind, &Scope, bool),
-    words: &Words,
-) -> String {
-    let sides = Sides::of(pattern);
-    let Some(subject) = &words.subject else {
-        return format!("{}: {}", says(kind, scope, is_constant, sides), words.places.join("; "));
-    };
-    let places = pattern.variants().flat_map(|variant| &variant.places);
-    let states =
-        places.clone().flat_map(|places| &places.states).map(|one| &one.state).unique().collect_vec();
-    let mut of_types: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
-    for places in places {
-        let own = places.states.iter().map(|state| state.state.as_str());
-        of_types.entry(&places.component).or_default().insert(own.collect());
-    }
-    // Together they might be all states of a type, which would say nothing.
-    let differ = of_types.values().any(|own| own.len() > 1);
-    let of = match states.len() {
-        count if differ || count > MAX_SUMMARY_STATES => "the places below".to_owned(),
-        0 => "no places".to_owned(),
-        _ => enumeration(states.iter().map(|state| format!("`{state}`")), "and"),
-    };
-    let holds = holds(kind, scope, (is_constant, sides), &of);
-    // One state is not one of several.
-    let holds = if states.len() == 1 { holds.replacen(" one of `", " one `", 1) } else { holds };
-    format!("{subject}: {holds}")
-}
-
-fn holds(kind: InvariantKind, scope: &Scope, (is_constant, sides): (bool, Sides), of: &str) -> String {
-    match kind {
-        InvariantKind::AtLeast(1) => format!("at least one of {of} is always marked"),
-        InvariantKind::AtLeast(c) => format!("at least {c} of {of} are always marked"),
-        InvariantKind::Exactly(1) => format!("exactly one of {of} is always marked"),
-        InvariantKind::Exactly(c) => format!("exactly {c} of {of} are always marked"),
-        InvariantKind::AtMost(0) => format!("none of {of} is ever marked"),
-        InvariantKind::AtMost(1) => format!("never more than one of {of} is marked"),
-        InvariantKind::AtMost(c) => format!("never more than {c} of {of} are marked"),
-        InvariantKind::Parity => match scope.start.map(|start| start.rem_euclid(2)) {
-            Some(0) => format!("the number of {of} that are marked is always even"),
-            Some(_) => format!("the number of {of} that are marked is always odd"),
-            None => format!("the number of {of} that are marked stays even, or stays odd"),
-        },
-        InvariantKind::Linear(_) => sides.compare(scope.start, is_constant),
-        InvariantKind::Modulo(m) => {
-            let sum = format!("divided by {m}, the sum always leaves");
-            match scope.start {
-                Some(start) => format!("{sum} {}", start.rem_euclid(i64::from(m))),
-                None => format!("{sum} what it leaves at the start"),
+impl Claim {
+    /// Returns the claim as an equation, inequality or congruence. Terms with a negative factor move to the
+    /// right-hand side.
+    pub fn formula(self, terms: &[Term]) -> String {
+        let modulus = match self.kind {
+            InvariantKind::Parity => Some(2),
+            InvariantKind::Modulo(modulus) => Some(i64::from(modulus)),
+            _ => None,
+        };
+        let (relation, bound) = match (self.kind, modulus) {
+            (_, Some(modulus)) => ('≡', self.start.map(|start| start.rem_euclid(modulus))),
+            (InvariantKind::AtLeast(bound), _) => ('≥', Some(i64::from(bound))),
+            (InvariantKind::Exactly(bound) | InvariantKind::AtMost(bound @ 0), _) => {
+                ('=', Some(i64::from(bound)))
             }
+            (InvariantKind::AtMost(bound), _) => ('≤', Some(i64::from(bound))),
+            _ => (if self.is_exact { '=' } else { '≤' }, self.start),
+        };
+        let modulus = modulus.map_or(String::new(), |modulus| format!(" (mod {modulus})"));
+        let [left, right] = [1, -1].map(|sign| side(terms, sign, -sign * bound.unwrap_or(0)));
+        match (bound, terms.iter().any(|(factor, _)| *factor < 0)) {
+            (Some(_), _) => format!("{left} {relation} {right}{modulus}"),
+            (None, true) => format!("{left} − ({right}) {relation} its initial value{modulus}"),
+            (None, false) => format!("{left} {relation} its initial value{modulus}"),
         }
+    }
+
+    /// Describes an invariant that needs no named nodes. Each group has a noun for some components, and their
+    /// states.
+    fn about(self, groups: &[(String, Vec<Weighted>)]) -> Words {
+        let quantifier = match self.kind {
+            InvariantKind::AtLeast(1) => Some("at least one"),
+            InvariantKind::Exactly(1) => Some("exactly one"),
+            InvariantKind::AtMost(1) => Some("at most one"),
+            InvariantKind::AtMost(0) => Some("no"),
+            _ => None,
+        };
+        let terms = groups.iter().flat_map(|(noun, states)| terms(noun, states)).collect_vec();
+        let statement = match (quantifier, groups) {
+            (Some(quantifier), [(noun, states)]) => {
+                format!("{quantifier} {noun} is in {}", either(states.iter().map(|weighted| &weighted.state)))
+            }
+            _ => self.formula(&terms),
+        };
+        Words { statement, terms, nodes: Vec::new() }
     }
 }
 
-/// Why it always holds.
+/// The sum of the terms whose factor has this `sign`, plus `constant` if that is positive.
+fn side(terms: &[Term], sign: i64, constant: i64) -> String {
+    let terms = terms.iter().filter(|(factor, _)| factor.signum() == sign).map(|(factor, quantity)| {
+        if factor.abs() == 1 { quantity.clone() } else { format!("{}·{quantity}", factor.abs()) }
+    });
+    let sum = terms.chain((constant > 0).then(|| constant.to_string())).join(" + ");
+    if sum.is_empty() { "0".to_owned() } else { sum }
+}
+
+/// The states of each weight, as in `busy` or `{wait, busy}`.
+fn by_weight(states: &[Weighted]) -> Vec<(i64, String)> {
+    let mut groups: BTreeMap<i64, Vec<&str>> = BTreeMap::new();
+    for Weighted { state, weight } in states {
+        groups.entry(*weight).or_default().push(state);
+    }
+    let groups = groups.into_iter().map(|(weight, states)| match states[..] {
+        [state] => (weight, state.to_owned()),
+        _ => (weight, format!("{{{}}}", states.join(", "))),
+    });
+    groups.collect()
+}
+
+/// The terms that count the components called `noun` in `states`, one for each weight.
+fn terms(noun: &str, states: &[Weighted]) -> Vec<Term> {
+    by_weight(states).into_iter().map(|(weight, states)| (weight, format!("#({noun} in {states})"))).collect()
+}
+
+/// States that distinct components are never in the given states at the same time. Each part has a noun and
+/// its states. If `is_ordered`, the claim covers only components that appear in this order from left to
+/// right.
+fn exclusion(parts: &[(String, String)], is_ordered: bool) -> String {
+    let mut clauses = parts.iter().enumerate().map(|(at, (noun, states))| match (at, is_ordered) {
+        (1, true) => format!("{noun} to its right is in {states}"),
+        (2.., true) => format!("{noun} further right is in {states}"),
+        _ if parts[..at].iter().any(|(earlier, _)| earlier == noun) => format!("other {noun} is in {states}"),
+        _ => format!("{noun} is in {states}"),
+    });
+    let last = clauses.next_back().unwrap_or_default();
+    match parts.len() {
+        1 => format!("no {last}"),
+        _ => format!("while some {}, no {last}", clauses.join(" and some ")),
+    }
+}
+
+/// The reason why an invariant is inductive. `is_constant` is whether no step changes its sum, and `needs` is
+/// the number of dead transitions that it relies on.
 pub(crate) fn because(kind: InvariantKind, is_constant: bool, sides: Sides, needs: usize) -> String {
-    let start = |text: &str| format!("it is so at the start, and {text}");
-    let what = match kind {
-        InvariantKind::AtLeast(1) => start("every step that unmarks one of them marks one"),
-        InvariantKind::AtLeast(c) => start(&format!("no step leaves fewer than {c} of them marked")),
-        InvariantKind::Exactly(_) if is_constant => start("every step marks as many of them as it unmarks"),
-        InvariantKind::Exactly(1) => start(
-            "every step marks as many of them as it unmarks, but for steps that need two marked at once",
-        ),
-        InvariantKind::Exactly(c) => start(&format!(
-            "every step marks as many of them as it unmarks, but for steps that need more than {c} marked"
-        )),
-        InvariantKind::AtMost(0) => start("every step that marks one of them needs one of them marked"),
-        InvariantKind::AtMost(c) => {
-            start(&format!("no step adds to them, but for steps that need more than {c} of them marked"))
-        }
-        InvariantKind::Parity => "every step changes their number by an even number".to_owned(),
+    let step = match kind {
+        InvariantKind::AtLeast(_) | InvariantKind::AtMost(0) => "preserved by every step".to_owned(),
+        InvariantKind::Exactly(_) if is_constant => "no step changes the count".to_owned(),
+        InvariantKind::Exactly(bound) => format!("no step changes the count while it is {bound}"),
+        InvariantKind::AtMost(bound) => format!("no step increases the count while it is at most {bound}"),
+        InvariantKind::Parity => "every step changes the count by an even number".to_owned(),
         InvariantKind::Linear(_) => sides.because(is_constant).to_owned(),
-        InvariantKind::Modulo(m) => format!("every step changes the sum by a multiple of {m}"),
+        InvariantKind::Modulo(modulus) => format!("every step changes the sum by a multiple of {modulus}"),
     };
-    match needs {
-        0 => what,
-        1 => format!("{what} (but for a step that never happens)"),
-        _ => format!("{what} (but for {needs} kinds of steps that never happen)"),
-    }
+    let exception = if needs > 0 { " (except for dead steps, which are never enabled)" } else { "" };
+    format!("true initially, and {step}{exception}")
 }
 
-/// The moves of an interaction: `out(x) Node busy -> idle, in(y) Node idle -> busy`.
+/// Lists alternative states, as in `` `a`, `b` or `c` ``.
+pub(crate) fn either(states: impl Iterator<Item = impl Display>) -> String {
+    enumeration(states.map(|state| format!("`{state}`")), "or")
+}
+
+/// The moves of a dead transition, as in `out(x) Node busy -> idle, in(y) Node idle -> busy`.
 pub(crate) fn interaction(system: &System, dropped: &Dropped) -> String {
     let all = dropped.quantified_interaction.as_ref().and_then(|firing| Some(firing.choice?.quantified));
     let movers = movers(system, dropped.rule, dropped.interaction, all).unwrap_or_default();
@@ -144,7 +171,7 @@ pub(crate) fn interaction(system: &System, dropped: &Dropped) -> String {
     moves.join(", ")
 }
 
-/// `a`, `a or b`, `a, b or c`, with `word` before the last item.
+/// Joins `items` with commas, and with `word` before the last, as in `a, b or c`.
 fn enumeration(items: impl Iterator<Item = impl Display>, word: &str) -> String {
     match items.collect_vec().split_last() {
         Some((last, others @ [_, ..])) => format!("{} {word} {last}", others.iter().join(", ")),

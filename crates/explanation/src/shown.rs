@@ -16,6 +16,7 @@ use crate::choose::Chosen;
 use crate::family::{Set, weight};
 use crate::grammar::{Grammar, is_nothing};
 use crate::pattern::Pattern;
+use crate::sentence::Term;
 
 /// The maximum number of matches of a pattern with a tree.
 const MAX_MATCHES: u64 = 20_000;
@@ -35,8 +36,14 @@ pub struct Explanation {
     pub reason: Reason,
     /// The dead transitions that `reason` relies on, each with its own reason.
     pub never_fires: Vec<NeverFires>,
-    /// Of a proof by pairs: all that is proved together, in sentences.
-    pub facts: Vec<String>,
+    /// Whether no marking of any instance satisfies the error condition, so that the proof needs no
+    /// invariant.
+    pub is_trivial: bool,
+    /// The statements of the lemmas that the reasons use.
+    pub lemmas: Vec<String>,
+    /// The statements of the other lemmas, which are proved in the same induction. It is empty if `lemmas`
+    /// is.
+    pub supporting_lemmas: Vec<String>,
     /// The kinds of invariants, if this explains a simpler proof than the one that was found first.
     pub instead: Option<String>,
 }
@@ -46,8 +53,8 @@ pub struct Explanation {
 pub struct Reason {
     /// The families of invariants.
     pub sets: Vec<ShownSet>,
-    /// Pairs of states that exclude each other.
-    pub exclusive: Vec<ShownPair>,
+    /// The lemmas, as views that no reachable marking has.
+    pub exclusive: Vec<View>,
     /// The dead transitions that some markings of the goal would enable, as indices into the certificate's
     /// list.
     pub enabled: Vec<usize>,
@@ -57,8 +64,9 @@ pub struct Reason {
     /// The number of examined markings of the goal that remain unexcluded. It is 0 unless a size limit was
     /// reached.
     pub open: usize,
-    /// Why they are not, in a sentence.
-    pub contradiction: Vec<String>,
+    /// The number of markings of the example instance that satisfy the goal, unless it is too large to
+    /// enumerate.
+    pub error_count: Option<usize>,
 }
 
 /// A family of invariants, with its description.
@@ -66,22 +74,20 @@ pub struct Reason {
 pub struct ShownSet {
     /// The kind of invariant.
     pub kind: InvariantKind,
-    /// What always holds, and of what, in a sentence that one can say to someone who knows the model.
-    pub summary: String,
     /// Whether the invariant is a linear sum that never changes. If so, a sum below the initial one is
     /// excluded too.
     pub is_exact: bool,
-    /// What always holds, in a sentence that ends before the places.
-    pub says: String,
+    /// The invariant as one sentence or formula. It may refer to `nodes`.
+    pub statement: String,
     /// The reason why the invariant is inductive.
     pub because: String,
     /// For a weighted sum, the steps that change its terms, one per line.
     pub steps: Vec<String>,
-    /// The places by rule and variable, a line each.
-    pub places: Vec<String>,
-    /// How nodes that differ are called in `places`, a line each; empty where no node differs.
+    /// The terms of the invariant's sum.
+    pub terms: Vec<Term>,
+    /// The definitions of the nodes and symbols that `statement` refers to, one per line.
     pub nodes: Vec<String>,
-    /// The places by rule and variable, as data.
+    /// The places of the invariant, by rule and variable.
     pub pattern: Pattern,
     /// The term of an instance that needs the family, if the example instance does not.
     pub elsewhere: Option<String>,
@@ -91,17 +97,6 @@ pub struct ShownSet {
     pub(crate) needs: BTreeSet<usize>,
     pub(crate) grammar: Rc<Grammar>,
     pub(crate) chosen: Chosen,
-}
-
-/// An exclusive view: mostly two states that exclude each other, sometimes three, or one that is never reached.
-#[derive(Clone, Debug)]
-pub struct ShownPair {
-    /// The states, and the relation between their components.
-    pub view: View,
-    /// In a sentence.
-    pub says: String,
-    /// Why it is so.
-    pub because: String,
 }
 
 /// A dead transition: an interaction that never fires with one combination of moves.
@@ -116,6 +111,14 @@ pub struct NeverFires {
 }
 
 impl ShownSet {
+    /// Returns the statement and its definitions on one line.
+    pub fn summary(&self) -> String {
+        match &self.nodes[..] {
+            [] => self.statement.clone(),
+            nodes => format!("{}. {}", self.statement, nodes.join(". ")),
+        }
+    }
+
     /// This family, followed by those of [`ShownSet::alike`].
     pub fn with_alike(&self) -> impl Iterator<Item = &ShownSet> {
         std::iter::once(self).chain(&self.alike)

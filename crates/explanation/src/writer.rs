@@ -20,7 +20,7 @@ use crate::grammar::{Dropped, Grammar};
 use crate::instances::Instance;
 use crate::large::{self, LargeInstance};
 use crate::pattern::Weighted;
-use crate::sentence::{Sides, Steps};
+use crate::sentence::{Claim, Sides, Steps, Words};
 use crate::{NotExplained, Reason, ShownSet, sentence, starts};
 
 /// The selection for a goal, and the instances on which it was made.
@@ -57,7 +57,6 @@ pub(crate) struct Writer<'a> {
     pub(crate) dropped: Vec<Dropped>,
     /// The exclusive views (lemmas) that the current proof uses.
     pub(crate) pairs: Vec<View>,
-    pub(crate) all_pairs: usize,
     pub(crate) instances: Vec<Instance>,
     /// Further instances, against which the selection is checked.
     pub(crate) checked: Vec<Instance>,
@@ -235,27 +234,17 @@ impl Writer<'_> {
         for reason in choice.reasons {
             match reason.checked_sub(dropped.len()) {
                 None => enabled.push(reason),
-                Some(pair) => exclusive
-                    .extend(pairs.get(pair).map(|pair| sentence::view(self.system, pair, self.all_pairs))),
+                Some(pair) => exclusive.extend(pairs.get(pair).cloned()),
             }
         }
-        let mut reason = Reason {
+        Ok(Reason {
             sets,
             exclusive,
             enabled,
             is_sufficient,
             open: if matches!(goal, Goal::Anything) { 0 } else { choice.open },
-            contradiction: Vec::new(),
-        };
-        let term = print_term(self.system, &first.tree);
-        reason.contradiction = match self.large {
-            Some(_) => {
-                let sizes = self.instances.iter().map(|(tree, _)| tree.size()).max();
-                vec![sentence::in_large(&term, goal, is_sufficient, sizes)]
-            }
-            None => sentence::contradiction(&reason, (&term, first), goal),
-        };
-        Ok(reason)
+            error_count: self.large.is_none().then_some(first.errors.len()),
+        })
     }
 
     /// Describes the families. Similar families are grouped under the one that has the most sets in the first
@@ -298,40 +287,37 @@ impl Writer<'_> {
         let needs: BTreeSet<usize> =
             productions.flat_map(|production| production.needs.iter().copied()).collect();
         let starts = starts::starts(grammar, family);
-        let scope = sentence::Scope {
-            is_everywhere: !chosen.is_part
-                && starts::is_everywhere(system, grammar, family)
-                && pattern.is_single(),
-            start: starts.filter(|all| all.len() == 1).and_then(|all| all.into_iter().next()),
-        };
+        let start = starts.filter(|all| all.len() == 1).and_then(|all| all.into_iter().next());
+        let claim = Claim { kind, is_exact: family.is_exact(grammar), start };
         let sides = Sides::of(&pattern);
         // A sum modulo a number may both increase and decrease.
-        let is_exact = family.is_exact(grammar) || matches!(kind, InvariantKind::Modulo(_));
-        let words = sentence::words(system, &pattern, scope.is_everywhere, kind.is_weighted());
-        let symmetric_group = grammar.symmetric_groups.iter().find(|(_, of)| of == family);
-        let set = ShownSet {
+        let is_exact = claim.is_exact || matches!(kind, InvariantKind::Modulo(_));
+        let Words { statement, terms, nodes } =
+            match grammar.symmetric_groups.iter().find(|(_, of)| of == family) {
+                Some((group, _)) => sentence::of_symmetric_group(system, group, claim),
+                None => {
+                    let is_everywhere = !chosen.is_part && starts::is_everywhere(system, grammar, family);
+                    sentence::words(system, &pattern, claim, is_everywhere && pattern.is_single())
+                }
+            };
+        ShownSet {
             kind,
-            summary: sentence::summary(&pattern, (kind, &scope, is_constant), &words),
-            is_exact: family.is_exact(grammar),
-            says: sentence::says(kind, &scope, is_constant, sides),
+            is_exact: claim.is_exact,
+            statement,
             because: sentence::because(kind, is_constant, sides, needs.len()),
             steps: if kind.is_weighted() {
                 self.steps(cases, &chosen, &needs, (sides, is_exact))
             } else {
                 Vec::new()
             },
-            places: words.places,
-            nodes: words.nodes,
+            terms,
+            nodes,
             pattern,
             elsewhere: None,
             alike: Vec::new(),
             needs,
             grammar: Rc::clone(grammar),
             chosen,
-        };
-        match symmetric_group {
-            Some((symmetric_group, _)) => sentence::as_symmetric_group(system, symmetric_group, &scope, set),
-            None => set,
         }
     }
 

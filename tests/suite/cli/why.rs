@@ -3,6 +3,123 @@
 
 use super::{run, run_with};
 
+/// A readers-writer lock with global guards.
+const RWLOCK: &str = "component Thread {
+        states idle, reading, writing; init idle;
+        idle -read-> reading; idle -write-> writing; reading, writing -leave-> idle;
+        guard noWriter: idle, reading; guard outside: idle;
+    }
+    link thread(t) = <read(t) all noWriter + write(t) all outside + leave(t)>;
+    Threads() <- new t . <thread(t)> (Thread(t), Threads()) | new t . <thread(t)> Thread(t);
+    error clash = #writing >= 2 | #writing >= 1 & #reading >= 1;";
+
+/// Two-phase commit over lossy channels. The members are symmetric, and the proof needs lemmas.
+const TWO_PHASE: &str = "component Coord {
+        states collecting, committed, aborted; init collecting; final committed, aborted;
+        collecting -decideCommit-> committed; collecting -> aborted; collecting -gotNo-> aborted;
+        guard saysCommit: committed; guard saysAbort: aborted;
+    }
+    component Slot { states open, yes; init open; final *; * -note-> yes; guard voted: yes; }
+    component Up {
+        states empty, yes, no; init empty; final *;
+        empty -putYes-> yes; empty -putNo-> no; yes -getYes-> empty; no -getNo-> empty; yes, no -> empty;
+    }
+    component Down {
+        states empty, commit, abort; init empty; final *;
+        empty -putCommit-> commit; empty -putAbort-> abort;
+        commit -getCommit-> empty; abort -getAbort-> empty; commit, abort -> empty;
+    }
+    component RM {
+        states working, prepared, committed, aborted, refused; init working;
+        final committed, aborted, refused;
+        working -voteYes-> prepared; working -voteNo-> refused; working -> refused;
+        prepared, committed -commit-> committed;
+        prepared, aborted -abort-> aborted; working, refused -abort-> refused;
+    }
+    link member(c, s, u, d, r) = <
+        voteYes(r) putYes(u) + voteNo(r) putNo(u) + getYes(u) note(s) + getNo(u) gotNo(c)
+      + saysCommit(c) putCommit(d) + saysAbort(c) putAbort(d) + getCommit(d) commit(r) + getAbort(d) abort(r)>;
+    TwoPhase() <- new c . <decideCommit(c) all voted> (Coord(c), Members(c));
+    Members(c) <- (Member(c), Members(c)) | Member(c);
+    Member(c) <- new s, u, d, r . <member(c, s, u, d, r)> (Slot(s), Up(u), Down(d), RM(r));
+    error split = #RM.committed >= 1 & #RM.aborted + #refused >= 1;";
+
+/// A tree of locks. The proof of `served` has dozens of lemmas.
+const LOCK_TREE: &str = "component Root {
+        states free, asked, granted; init free;
+        free -reqIn-> asked; asked -grantOut-> granted; granted -relIn-> free;
+    }
+    component Inner {
+        states free, asked, waiting, holding, granted, released; init free;
+        free -reqIn-> asked; asked -reqOut-> waiting; waiting -grantIn-> holding;
+        holding -grantOut-> granted; granted -relIn-> released; released -relOut-> free;
+    }
+    component Thread {
+        states idle, waiting, cs; init idle;
+        idle -reqOut-> waiting; waiting -grantIn-> cs; cs -relOut-> idle;
+    }
+    link edge(p, c) = <reqOut(c) reqIn(p) + grantOut(p) grantIn(c) + relOut(c) relIn(p)>;
+    Main() <- new r, x . <edge(r, x)> (Root(r), Tree(x));
+    Tree(x) <- new l, r . <edge(x, l) + edge(x, r)> (Inner(x), Tree(l), Tree(r)) | Thread(x);
+    error clash = #cs >= 2;
+    fair strong *;
+    live served = Thread.waiting ~> Thread.cs;";
+
+/// The output of `--why` for a proved property, without line wrapping, and its number of lines. Asserts that
+/// it uses no Petri net terms.
+fn why(model: &str, options: &[&str]) -> (String, usize) {
+    let output = run_with(&[&["-", "--why", "-p"], options].concat(), model).output_of(0);
+    for word in ["why:", "place", "marking", "marked"] {
+        assert!(!output.contains(word), "{word} in {output}");
+    }
+    (output.split_whitespace().collect::<Vec<_>>().join(" "), output.lines().count())
+}
+
+#[test]
+fn an_explanation_has_the_invariant_then_its_proof_then_the_conclusion() {
+    let ring = std::fs::read_to_string("examples/ring.rs").unwrap();
+    let (text, _) = why(&ring, &["two_tokens"]);
+    let expected = "invariant 1 (mutex): exactly one Node is in `busy` \
+        proof of invariant 1: true initially, and no step changes the count \
+        conclusion: each of the 4 error states of an instance with 3 Node violates invariant 1; \
+        the certificate excludes the error for all sizes";
+    assert!(text.ends_with(expected) && !text.contains("Ring.1("), "{text}");
+    let (full, _) = why(&ring, &["two_tokens", "--full"]);
+    assert!(full.contains("example: [Node#1 busy] + [Node#2 busy] + [Node#3 busy] = 1"), "{full}");
+}
+
+#[test]
+fn a_trap_over_any_two_components_is_stated_as_an_exclusion() {
+    let (text, _) = why(RWLOCK, &["clash"]);
+    let expected = "while some Thread is in `reading` or `writing`, no other Thread is in `writing`";
+    assert!(text.contains(&format!("invariant 1 (trap): {expected}")), "{text}");
+}
+
+#[test]
+fn an_invariant_of_a_tree_is_one_formula_over_named_nodes() {
+    let (text, _) = why(LOCK_TREE, &["clash"]);
+    let expected = "#(Inner at B in {holding, released}) + #(Thread at B in cs) = 1, \
+        wherever the rewriting tree has these nodes: - A: the child of the root, with rule Tree.1";
+    assert!(text.contains(expected) && text.contains("with 1 Root, 2 Inner and 3 Thread"), "{text}");
+}
+
+#[test]
+fn lemmas_of_a_symmetric_system_mention_no_order() {
+    let (text, lines) = why(TWO_PHASE, &["split"]);
+    assert!(text.contains("while some RM is in `committed`, no other RM is in `aborted`"), "{text}");
+    assert!(text.contains("within one Member, while some Slot is in `yes`, no RM is in `refused`"), "{text}");
+    assert!(lines <= 24 && text.contains("--full shows all"), "{lines}: {text}");
+    let (full, _) = why(TWO_PHASE, &["split", "--full"]);
+    assert!(["left", "right", "omitted"].iter().all(|word| !full.contains(word)), "{full}");
+}
+
+#[test]
+fn the_lemmas_of_a_liveness_proof_are_grouped_and_abridged() {
+    let (text, lines) = why(LOCK_TREE, &["served"]);
+    assert!(text.contains("while Root `r` is in `free`, Thread `x` is not in `waiting` or `cs`"), "{text}");
+    assert!(lines <= 36 && text.contains("--full shows all"), "{lines}: {text}");
+}
+
 /// A ring in which an error needs three nodes. Each node has clocks, so every instance with an error state is
 /// too large to enumerate.
 fn clocks() -> String {
@@ -30,13 +147,12 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
     };
     for call in [&["crowd"][..], &["two = #busy >= 2 & #s7 >= 4"]] {
         let output = of(call);
-        assert!(output.contains("`busy` of every Node"), "{output}");
-        assert!(output.contains("a search through all its markings finds none"), "{output}");
-        assert!(output.contains("here: "), "{output}");
+        assert!(output.contains("Node is in `busy`"), "{output}");
+        assert!(output.contains("a SAT search shows that each error state"), "{output}");
     }
     // A formula over components has no SAT encoding, so the explanation must claim nothing about it.
     let open = of(&["here"]);
-    assert!(open.contains("no marking that is an error was found") && !open.contains("finds none"), "{open}");
+    assert!(open.contains("no error state, reachable or not, was found") && !open.contains("SAT"), "{open}");
     let folder = super::folder("why-large");
     let model = super::file(&folder, "clocks.rs", clocks());
     let picture = folder.join("set.svg");
@@ -51,7 +167,7 @@ fn invariants_are_shown_even_if_every_instance_with_an_error_is_large() {
 #[test]
 fn an_invariant_is_drawn() {
     let drawn = run(&["draw", "examples/ring.rs", "--what", "proof", "--error", "two_tokens"]).output_of(0);
-    assert!(drawn.contains("exactly one of these places is always marked"), "{drawn}");
+    assert!(drawn.contains("exactly one Node is in"), "{drawn}");
     let document = roxmltree::Document::parse(&drawn).unwrap();
     let places = document.descendants().filter(|node| node.attribute("class") == Some("place"));
     let places: Vec<_> = places

@@ -35,7 +35,9 @@ fn the_first_invariant_applies_to_every_tree_or_states_its_restrictions() {
             let Some(explained) = explained_if_small(&system, &error) else { continue };
             let reason = &explained.explanation.reason;
             let Some(first) = reason.sets.first() else { continue };
-            let is_partial = ["only", "each", "any ", "some"].iter().any(|word| first.summary.contains(word));
+            let is_partial = ["these nodes", "for any ", "while some "]
+                .iter()
+                .any(|words| first.statement.contains(words));
             let smallest = usize::try_from(smallest_size(&system)).expect("small");
             for tree in
                 (smallest..=explained.tree.size().max(smallest + 4)).flat_map(|size| trees(&system, size))
@@ -43,7 +45,7 @@ fn the_first_invariant_applies_to_every_tree_or_states_its_restrictions() {
                 let net = unfold(&system, &tree);
                 let sets = first.pattern.sets_in(&system, &tree, &net);
                 let has_places = sets.iter().flatten().flatten().any(|weight| *weight != 0);
-                assert!(has_places || is_partial, "{what}: {}", first.summary);
+                assert!(has_places || is_partial, "{what}: {}", first.summary());
             }
             checked += 1;
         }
@@ -56,7 +58,7 @@ fn an_election_in_trees_is_explained_by_one_invariant() {
     let system = system_of(&Path::new(env!("CARGO_MANIFEST_DIR")).join(ELECTION));
     for error in support::errors(&system).iter().filter(|error| error.name != "deadlock") {
         let sets = explained_if_small(&system, error).expect("it is proved").explanation.reason.sets;
-        let summaries: Vec<&str> = sets.iter().map(|set| set.summary.as_str()).collect();
-        assert!(matches!(summaries[..], [only] if only.starts_with("the Root, ")), "{summaries:#?}");
+        let summaries: Vec<String> = sets.iter().map(|set| set.summary()).collect();
+        assert!(matches!(&summaries[..], [only] if only.contains("A: the root")), "{summaries:#?}");
     }
 }

@@ -107,8 +107,7 @@ fn an_error_without_markings_is_reported() {
     let system = support::system(&format!("{}\nerror never = #writing >= 1 & #writing == 0;", lock(1, 1, 2)));
     let error = system.error_named("never").expect("it is defined");
     let found = explained(&system, &error, &InvariantChoice::default()).expect("it is proved");
-    let explanation = found.explanation.reason.contradiction.join(" ");
-    assert!(explanation.contains("whatever the instance"), "{explanation}");
+    assert!(found.explanation.is_trivial, "{found:?}");
     assert!(found.explanation.missing_rules.is_empty() && found.explanation.no_error_up_to.is_none());
 }
 

@@ -17,49 +17,20 @@ const MEDIAN_LINES: usize = 6;
 pub(super) fn assert_readable(system: &System, explained: &Explained, what: &str, lines: &mut Vec<usize>) {
     let never = explained.explanation.never_fires.iter().map(|never| &never.reason);
     let reasons = [&explained.explanation.reason].into_iter().chain(never);
-    for reason in reasons.clone() {
-        // What leaves markings to other reasons does not say that sets exclude each.
-        let says = |begin: &str, end: &str| {
-            reason.contradiction.iter().any(|sentence| sentence.starts_with(begin) && sentence.contains(end))
-        };
-        assert!(
-            !(says("each of", "contradicts") && says("", "others ")),
-            "{what}: {:?}",
-            reason.contradiction
-        );
-    }
     for set in reasons.flat_map(|reason| &reason.sets) {
         assert_defined_in_order(set, what);
         assert_each_matters(set, what);
         assert_nothing_twice(set, what);
         assert_none_is_free(system, &set.pattern, what);
-        // A symmetric group names its components directly, whichever nodes create them.
-        if !set.says.starts_with("for any ") {
+        // A symmetric group names no nodes, so its variants do not matter.
+        if !set.nodes.is_empty() {
             assert_one_list(set, what);
         }
         assert_conditions_are_unambiguous(set, what);
-        assert_alternatives_are_told_apart(set, what);
-        let count = set.nodes.len() + set.places.len();
+        let count = set.nodes.len() + set.terms.len();
         assert!(count <= MAX_LINES, "{what}: {count} lines\n{set:#?}");
-        assert!(set.summary.contains(": "), "{what}: {}", set.summary);
+        assert!(!set.terms.is_empty() && !set.statement.contains('\n'), "{what}: {}", set.statement);
         lines.push(count);
-    }
-}
-
-/// What a node has under one condition is said once, or as a choice.
-fn assert_alternatives_are_told_apart(set: &ShownSet, what: &str) {
-    if !set.places.iter().any(|line| line.starts_with("either ")) {
-        return;
-    }
-    let condition = |line: &str| {
-        let condition = line.rsplit_once(" (")?.1.trim_end_matches(')').split(';').next()?;
-        condition.contains(" by ").then(|| condition.to_owned())
-    };
-    let mut known = BTreeSet::new();
-    for line in &set.places {
-        let Some(condition) = condition(line) else { continue };
-        let is_new = known.insert(condition);
-        assert_eq!(is_new, !line.starts_with("or "), "{what}: {line}\n{:#?}", set.places);
     }
 }
 
@@ -67,7 +38,7 @@ fn assert_alternatives_are_told_apart(set: &ShownSet, what: &str) {
 pub(super) fn assert_short(mut lines: Vec<usize>) {
     lines.sort_unstable();
     let median = lines[lines.len() / 2];
-    assert!(median <= MEDIAN_LINES, "the median set has {median} lines");
+    assert!(median <= MEDIAN_LINES, "the median invariant has {median} lines");
 }
 
 /// Splits the definition of a node into its letter and its text.
@@ -101,25 +72,20 @@ fn assert_defined_in_order(set: &ShownSet, what: &str) {
 fn assert_each_matters(set: &ShownSet, what: &str) {
     for (position, line) in set.nodes.iter().enumerate() {
         let Some((letter, text)) = node(line) else { continue };
-        let has_places = set.places.iter().any(|line| letters(line).contains(letter));
+        let has_places = set
+            .terms
+            .iter()
+            .any(|(_, term)| letters(term).contains(letter) || term.ends_with(&format!("({letter})")));
         let later = set.nodes[position + 1..].iter().filter_map(|line| node(line));
         let leads = later.into_iter().any(|(_, text)| letters(text).contains(letter));
-        let is_restricted = text.contains("by ");
+        let is_restricted = text.contains("rule ");
         assert!(has_places || leads || is_restricted, "{what}: {letter} does not matter\n{set:#?}");
     }
 }
 
-/// No variable stands twice in a list.
+/// Asserts that no term occurs twice in a formula.
 fn assert_nothing_twice(set: &ShownSet, what: &str) {
-    for line in &set.places {
-        for list in line.split('(').skip(1).filter_map(|rest| rest.split_once(')')).map(|(list, _)| list) {
-            let words: Vec<&str> = list.split(", ").collect();
-            let different: BTreeSet<&&str> = words.iter().collect();
-            assert_eq!(words.len(), different.len(), "{what}: {line}");
-        }
-    }
-    let different: BTreeSet<&String> = set.places.iter().collect();
-    assert_eq!(set.places.len(), different.len(), "{what}: {:#?}", set.places);
+    assert_eq!(set.terms.len(), BTreeSet::from_iter(&set.terms).len(), "{what}: {}", set.statement);
 }
 
 /// Asserts that a formula describes one family: the variants of a non-recursive role for one rule differ only
@@ -149,7 +115,7 @@ fn assert_one_list(set: &ShownSet, what: &str) {
                 let is_alike = first.places == other.places && below(first) == below(other);
                 let is_by_one = (&first.rule, &first.starts) == (&other.rule, &other.starts);
                 // Variants that the children do not distinguish must be presented as alternatives.
-                let is_alike = is_alike || set.places.iter().any(|line| line.starts_with("either "));
+                let is_alike = is_alike || set.nodes.iter().any(|line| line.contains("each choice gives"));
                 assert!(!is_by_one || is_alike, "{what}: role {number} has two lists\n{set:#?}");
             }
         }
@@ -159,11 +125,9 @@ fn assert_one_list(set: &ShownSet, what: &str) {
 /// Asserts that the rules of a node cannot be confused with a condition on another node.
 fn assert_conditions_are_unambiguous(set: &ShownSet, what: &str) {
     for (_, text) in set.nodes.iter().filter_map(|line| node(line)) {
-        let after = text.split_once("(where ").map_or("", |(_, after)| after);
-        assert!(!after.contains(", by "), "{what}: {text}");
-        assert!(!text.contains("in some of these"), "{what}: {text}");
+        let after = text.split_once("(if ").map_or("", |(_, after)| after);
+        assert!(!after.contains(", with rule "), "{what}: {text}");
     }
-    assert!(!set.places.iter().any(|line| line.contains("in some of these")), "{what}: {:#?}", set.places);
 }
 
 /// Asserts that roles that accept every subtree and have no places are omitted.

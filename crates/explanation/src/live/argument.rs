@@ -26,7 +26,10 @@ pub(super) fn refute(
     budget: &Budget,
 ) -> Result<(Vec<Sentence>, bool), Stop> {
     if assumptions.is_empty() {
-        return Ok((vec![Sentence { depth: 0, text: "nobody ever has to wait here".to_owned() }], true));
+        return Ok((
+            vec![Sentence { depth: 0, text: "no component ever has to wait in this instance".to_owned() }],
+            true,
+        ));
     }
     let (mut sentences, mut is_whole) = (Vec::new(), true);
     let mut open = assumptions
@@ -89,18 +92,18 @@ impl<'a> Case<'a> {
     fn contradiction(&self) -> Option<String> {
         let (instance, markings) = (self.instance, self.markings());
         if let Some(&id) = self.suffix.recurring.iter().find(|id| !self.suffix.left.contains(id)) {
-            return Some(format!("but {} was to go on", instance.step(id)));
+            return Some(format!("but {} was assumed to keep firing", instance.step(id)));
         }
         if self.suffix.left.is_empty() {
-            return Some("no step is left, so the run ends".to_owned());
+            return Some("no step remains, so the run cannot be infinite".to_owned());
         }
         if markings.is_empty() {
-            return Some("but no reachable marking is like that".to_owned());
+            return Some("but no reachable state satisfies these conditions".to_owned());
         }
         let mut fair = self.stopped(Strength::Weak).into_iter();
         let id = fair.find(|&id| markings.iter().all(|marking| instance.net.is_enabled(id, marking)))?;
         Some(format!(
-            "but then {} is enabled all the time and never fires, which is not fair",
+            "but then {} is always enabled and never fires, which violates fairness",
             instance.step(id)
         ))
     }
@@ -113,9 +116,9 @@ impl<'a> Case<'a> {
         let names = stopped.iter().take(MAX_NAMED).map(|&id| self.instance.step(id)).join("; ");
         match stopped.len() {
             0 => None,
-            1 => Some(format!("this step stops: {names}")),
-            2..=MAX_NAMED => Some(format!("these steps stop: {names}")),
-            count => Some(format!("these steps stop: {names}; and {} more", count - MAX_NAMED)),
+            1 => Some(format!("this step stops firing: {names}")),
+            2..=MAX_NAMED => Some(format!("these steps stop firing: {names}")),
+            count => Some(format!("these steps stop firing: {names}; and {} more", count - MAX_NAMED)),
         }
     }
 
@@ -151,7 +154,7 @@ impl<'a> Case<'a> {
         let (name, state) =
             (self.instance.name(step.component), self.instance.either(step.component, [&step.from]));
         Some(format!(
-            "{name} keeps out of {state}, or strong fairness would make {} fire",
+            "{name} eventually avoids {state}, or else strong fairness would make {} fire",
             self.instance.step(id)
         ))
     }
@@ -174,7 +177,7 @@ impl<'a> Case<'a> {
         let terms = terms.format(", plus ").to_string();
         let change = |step: &Move| weight(step.component, step.to) - weight(step.component, step.from);
         let stops = self.stop(|case, id| case.moves(id).iter().map(change).sum::<i64>() < 0);
-        Ok(stops.map(|stops| format!("this weight can only fall: {terms}. So {stops}")))
+        Ok(stops.map(|stops| format!("this ranking never increases: {terms}. So {stops}")))
     }
 
     /// Reasons about the reachable markings. The proof for all sizes uses invariants instead.
@@ -182,16 +185,14 @@ impl<'a> Case<'a> {
         let (net, markings) = (self.instance.net, self.markings());
         let enabling = |id| markings.iter().filter(move |marking| net.is_enabled(id, marking));
         if let Some(stops) = self.stop(|_, id| enabling(id).next().is_none()) {
-            return Some(format!(
-                "few reachable markings are left, and they do not enable everything. So {stops}"
-            ));
+            return Some(format!("some steps are disabled in all remaining reachable states. So {stops}"));
         }
         let strong = self.stopped(Strength::Strong);
         let is_unfair = |marking: &Marking| strong.iter().any(|&id| net.is_enabled(id, marking));
         let stops = self.stop(|_, id| {
             enabling(id).all(|it| is_unfair(it) || is_unfair(&net.transitions()[id].after(it)))
         })?;
-        Some(format!("strong fairness rules out the markings that enable a stopped step. So {stops}"))
+        Some(format!("strong fairness rules out the states that enable a stopped step. So {stops}"))
     }
 
     /// Splits by the strongly connected states in which a component ends up, or else by whether a step keeps
@@ -216,6 +217,6 @@ impl<'a> Case<'a> {
         let (mut stops, mut continues, name) = (suffix.clone(), suffix.clone(), instance.step(id));
         stops.left.retain(|&other| other != id);
         continues.recurring.push(id);
-        vec![(format!("{name} stops"), stops), (format!("{name} goes on"), continues)]
+        vec![(format!("{name} stops firing"), stops), (format!("{name} keeps firing"), continues)]
     }
 }

@@ -1,14 +1,19 @@
 //! The claims of a liveness certificate about all sizes, by rule and variable.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 
 use paramcheck_certificate::data::Certificate;
-use paramcheck_certificate::data::live::{Configuration, LivenessCertificate, Motion, RANK, Symbol};
+use paramcheck_certificate::data::live::{
+    BoundPlace, Configuration, LivenessCertificate, Motion, RANK, Symbol,
+};
 use paramcheck_model::live::Liveness;
 use paramcheck_model::rule::Predicate;
 use paramcheck_model::system::System;
 
 use super::LivenessExplanation;
+use crate::sentence::{either, in_rule};
 
 /// Builds the part of the explanation that needs no instance.
 pub(super) fn explanation(
@@ -17,7 +22,7 @@ pub(super) fn explanation(
     certificate: &LivenessCertificate,
 ) -> LivenessExplanation {
     let is_about_each = matches!(form, Liveness::Response { .. } | Liveness::PossibleEach(_));
-    let condition = if is_about_each { "while somebody waits" } else { "without it" };
+    let condition = if is_about_each { "while a component waits" } else { "in violation of the property" };
     // The root comes last, because it concludes the argument.
     let predicates = system.predicates.enumerate().sorted_by_key(|(id, _)| *id == system.root);
     let subtrees = predicates.filter(|(_, predicate)| predicate.is_reachable).map(|(id, predicate)| {
@@ -27,17 +32,20 @@ pub(super) fn explanation(
             .filter(|configuration| configuration.predicate == predicate.name);
         let own = own.filter(|configuration| configuration.waits || !is_about_each).collect_vec();
         let (head, parameters) = head(system, predicate);
-        let which = if is_about_each { " where somebody waits" } else { "" };
+        let which = if is_about_each { " with a waiting component" } else { "" };
         let behavior = match own.iter().any(|configuration| configuration.activity > 0) {
-            _ if own.is_empty() => "there is no such run".to_owned(),
-            false => "all steps stop".to_owned(),
-            true if id == system.root => "steps could go on only in markings that are excluded".to_owned(),
+            _ if own.is_empty() => "no behavior is possible".to_owned(),
+            false => "all steps eventually stop".to_owned(),
+            true if id == system.root => "steps could continue only in states that are excluded".to_owned(),
             true => moving_parameters(&own, &parameters),
         };
-        format!("in each {head}{which}, {behavior}")
+        format!("in each subtree {head}{which}, {behavior}")
     });
     LivenessExplanation {
-        ending: certificate.ending.as_ref().map(|proof| format!("no run ends {condition}: {}", by(proof))),
+        ending: certificate
+            .ending
+            .as_ref()
+            .map(|proof| format!("no run ends {condition}, because {}", by(proof))),
         never: never(certificate),
         rankings: rankings(certificate),
         subtrees: subtrees.collect(),
@@ -70,35 +78,39 @@ fn moving_parameters(configurations: &[&Configuration], parameters: &[&str]) -> 
     };
     let least = moving.iter().filter(is_least).map(|names| match names[..] {
         [] => None,
-        [name] => Some(format!("{name} moves")),
-        _ => Some(format!("{} move", names.join(" and "))),
+        [name] => Some(format!("`{name}` moves")),
+        _ => Some(format!("`{}` move", names.join("` and `"))),
     });
     let least: Option<Vec<_>> = least.collect();
-    least.map_or("steps may go on".to_owned(), |least| {
-        format!("steps go on only as long as {}", least.join(", or "))
+    least.map_or("steps may continue".to_owned(), |least| {
+        format!("steps continue only as long as {}", least.join(", or "))
     })
 }
 
+/// The reason why no run ends in a violation, according to `proof`.
 fn by(proof: &Certificate) -> String {
     let kinds = proof.proofs().flat_map(|proof| &proof.sets).map(|set| set.kind.as_str()).unique();
-    match kinds.chain(proof.tables().next().map(|_| "pairs")).join(" + ").as_str() {
-        "" => "in every such marking something can still happen".to_owned(),
-        kinds => format!("every such marking in which nothing need happen is excluded, by {kinds}"),
+    match kinds.chain(proof.tables().next().map(|_| "clause")).join(" and ").as_str() {
+        "" => "every such state has an enabled step".to_owned(),
+        kinds => format!("{kinds} invariants exclude every such state in which no step has to occur"),
     }
 }
 
+/// The lemmas of the certificate. Those that differ only in the state of their last variable share a
+/// sentence.
 fn never(certificate: &LivenessCertificate) -> Vec<String> {
-    let by_rule = certificate.never.chunk_by(|lemma, other| lemma.rule == other.rule).map(|all| {
-        let mut sentences = all.iter().map(|lemma| {
-            lemma
-                .places
-                .iter()
-                .map(|it| format!("{} in {}.{}", it.variable, it.component, it.state))
-                .join(" with ")
-        });
-        format!("in {}: {}", all[0].rule, sentences.join("; "))
+    let mut groups: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+    for lemma in &certificate.never {
+        let Some((last, others)) = lemma.places.split_last() else { continue };
+        let noun = |place: &BoundPlace| format!("{} `{}`", place.component, place.variable);
+        let conditions = others.iter().map(|place| (noun(place), format!("`{}`", place.state)));
+        groups.entry((&lemma.rule, conditions.collect_vec(), noun(last))).or_default().push(&last.state);
+    }
+    let sentences = groups.into_iter().map(|((rule, mut parts, noun), states)| {
+        parts.push((noun, either(states.iter())));
+        in_rule(rule, &parts)
     });
-    by_rule.collect()
+    sentences.collect()
 }
 
 fn rankings(certificate: &LivenessCertificate) -> Vec<String> {
@@ -109,7 +121,7 @@ fn rankings(certificate: &LivenessCertificate) -> Vec<String> {
             .iter()
             .zip(part.weights.as_ref()?)
             .map(|(state, weight)| format!("{weight} in `{state}`"));
-        Some(format!("the {} {variable} of {rule} may weigh {}", part.component, weights.join(", ")))
+        Some(format!("{} `{variable}` of rule {rule} may have weight {}", part.component, weights.join(", ")))
     });
     sentences.collect()
 }

@@ -14,6 +14,7 @@ use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
 use crate::fixpoint::reachable;
+use crate::sentence;
 
 /// The maximum number of reachable markings of the example instance.
 const MAX_MARKINGS: usize = 20_000;
@@ -92,13 +93,13 @@ impl<'a> Instance<'a> {
                 let unserved = suffix.keeping(id, &suffix.states[id] - &own(id, to));
                 let states =
                     unserved.reach(net, id, from.map_or(suffix.states[id].clone(), |from| own(id, from)));
-                let words = format!("{} waits forever, in {}", self.name(id), self.either(id, &states));
+                let words = format!("{} waits forever in {}", self.name(id), self.either(id, &states));
                 (!states.is_empty()).then(|| (words, suffix.keeping(id, states)))
             });
             waiting.collect()
         };
         let goal = match form {
-            Liveness::Terminates => return vec![("a run goes on forever".to_owned(), suffix)],
+            Liveness::Terminates => return vec![("a run is infinite".to_owned(), suffix)],
             Liveness::Response { from, to } => return each(Some(from), to),
             Liveness::PossibleEach(to) => return each(None, to),
             Liveness::Recurs(goal) | Liveness::Eventually(goal) | Liveness::PossibleSome(goal) => goal,
@@ -110,9 +111,9 @@ impl<'a> Instance<'a> {
             }
         }
         let when = if matches!(form, Liveness::Eventually(_)) {
-            "nobody is ever"
+            "no component is ever"
         } else {
-            "from some point on nobody is"
+            "from some point on, no component is"
         };
         let goal =
             goal.iter().map(|&(component, state)| self.system.state_name(component, state)).join(" or ");
@@ -136,7 +137,7 @@ impl<'a> Instance<'a> {
         states: impl IntoIterator<Item = &'s StateId>,
     ) -> String {
         let all = &self.system.types[self.net.components()[id].component_type].states;
-        states.into_iter().map(|&state| format!("`{}`", all[state].name)).join(" or ")
+        sentence::either(states.into_iter().map(|&state| &all[state].name))
     }
 
     /// The variable and rule that create a component, as in `x of Chain.2`.

@@ -22,7 +22,7 @@ pub(super) struct Nodes<'a> {
 
 /// The position of a node relative to the root or to a named node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Reached {
+enum Reached {
     /// The root itself.
     Root,
     /// A child of the root, which has no places. The fields are the positions and number of children, as for
@@ -74,56 +74,6 @@ impl<'a> Nodes<'a> {
     fn targets(&self, role: usize) -> BTreeSet<usize> {
         let seen = reachable([role], |role| self.passes(role).flat_map(Variant::roles));
         seen.into_iter().filter(|role| self.named_variants(*role).next().is_some()).collect()
-    }
-
-    /// The named roles next below one that are there whichever of its ways a node has.
-    pub(super) fn needed_below(&self, role: usize) -> BTreeSet<usize> {
-        let variants = self.named_variants(role).map(|variant| -> BTreeSet<usize> {
-            let below = variant.below.iter().flatten().map(|below| self.targets(*below));
-            below.filter(|targets| targets.len() == 1).flatten().collect()
-        });
-        variants.reduce(|first, other| first.intersection(&other).copied().collect()).unwrap_or_default()
-    }
-
-    /// Whether some nodes that a role lies directly below have no child, so that it need not be there.
-    pub(super) fn may_lack(&self, role: usize) -> bool {
-        let (forward, _) = self.reached(role);
-        let is_direct = forward.iter().all(|reached| matches!(reached, Reached::Below(..)));
-        is_direct
-            && forward.iter().any(|reached| match reached {
-                Reached::Below(from, ..) => {
-                    self.named_variants(*from).any(|variant| variant.below.is_empty())
-                }
-                _ => false,
-            })
-    }
-
-    /// Whether a role's node may be by some rules only, where another node at its place would leave no set.
-    pub(super) fn is_the_only(&self, role: usize) -> bool {
-        let predicate = &self.pattern.roles[role].predicate;
-        let like = self.pattern.roles.iter().enumerate();
-        let beside: BTreeSet<&str> = (like.filter(|(_, other)| other.predicate == *predicate))
-            .filter(|(other, _)| self.is_beside(role, *other))
-            .flat_map(|(_, other)| other.variants.iter().map(|variant| variant.rule.as_str()))
-            .collect();
-        rules_of(self.system, predicate).iter().any(|rule| !beside.contains(rule.label.as_str()))
-    }
-
-    /// Whether what may have a role below it may have another there instead.
-    fn is_beside(&self, role: usize, other: usize) -> bool {
-        let mut variants =
-            self.pattern.roles.iter().flat_map(|owner| {
-                owner.variants.iter().map(move |variant| (owner.variants.as_slice(), variant))
-            });
-        role == other
-            || variants.any(|(all, variant)| {
-                let at = variant.below.iter().position(|below| *below == Some(role));
-                at.is_some_and(|at| {
-                    all.iter().any(|sibling| {
-                        sibling.rule == variant.rule && sibling.below.get(at) == Some(&Some(other))
-                    })
-                })
-            })
     }
 
     /// The nearest named roles below `role`, in reverse order.
@@ -191,7 +141,7 @@ impl<'a> Nodes<'a> {
 
     /// The positions of `role` relative to the root and earlier letters, and its positions relative to
     /// itself.
-    pub(super) fn reached(&self, role: usize) -> (BTreeSet<Reached>, BTreeSet<Reached>) {
+    fn reached(&self, role: usize) -> (BTreeSet<Reached>, BTreeSet<Reached>) {
         let mut forward = BTreeSet::new();
         if self.targets(0).contains(&role) {
             let is_short = self.named_variants(0).next().is_none()
@@ -266,7 +216,7 @@ impl<'a> Nodes<'a> {
         }
         let words = used.into_iter().map(|(rule, at, count)| match count {
             1 => rule.to_owned(),
-            _ => format!("{rule} ({} below)", ordinal(at)),
+            _ => format!("{rule} ({} child)", ordinal(at)),
         });
         (!is_free).then(|| words.collect::<Vec<_>>().join(" or "))
     }
@@ -277,8 +227,8 @@ impl<'a> Nodes<'a> {
             .map(|role| format!("{}: {}", self.letter(*role), self.where_is(*role)))
             .collect();
         if self.is_ambiguous() {
-            let together = "(all such nodes together make the set)";
-            let note = if self.is_one_set() { together } else { "(each choice of such nodes gives a set)" };
+            let together = "(all such nodes are counted together)";
+            let note = if self.is_one_set() { together } else { "(each choice of nodes gives an invariant)" };
             lines.push(note.to_owned());
         }
         lines
@@ -294,25 +244,25 @@ impl<'a> Nodes<'a> {
         let is_any = matches!(Vec::from_iter(&forward)[..], [Reached::Down(..)]);
         let places = forward.iter().map(|position| self.phrase(position)).join(" or ");
         let mut text = match by {
-            Some(by) if is_any => places.replacen("any node", &format!("any node by {by}"), 1),
+            Some(by) if is_any => places.replacen("any node", &format!("any node with rule {by}"), 1),
             // If other nodes have conditions, put this node's rules first, so that the two are not confused.
-            Some(by) if places.contains(" is by ") => format!("a node by {by}, namely {places}"),
-            Some(by) => format!("{places}, by {by}"),
+            Some(by) if places.contains(" has rule ") => format!("a node with rule {by}, namely {places}"),
+            Some(by) => format!("{places}, with rule {by}"),
             None => places,
         };
         let own: Vec<String> = own.iter().map(|position| self.below_it(position)).collect();
         if !own.is_empty() {
-            text = format!("{text}; then {}, and so on down", own.join(" or "));
+            text = format!("{text}; and recursively {}", own.join(" or "));
         }
         for (earlier, reached) in self.leads_back(role) {
             let reached: Vec<String> = reached.iter().map(|position| self.below_it(position)).collect();
-            text = format!("{text}; {} may be as {} again", reached.join(" or "), self.letter(earlier));
+            text = format!("{text}; {} may be {} again", reached.join(" or "), self.letter(earlier));
         }
         text
     }
 
     /// The rules of a named node, unless it may use any rule of its predicate.
-    pub(super) fn by(&self, role: usize) -> Option<String> {
+    fn by(&self, role: usize) -> Option<String> {
         let words: BTreeSet<String> = self.named_variants(role).map(with_starts).collect();
         let all = rules_of(self.system, &self.pattern.roles[role].predicate);
         let is_free = all.iter().all(|rule| words.contains(&rule.label));
@@ -320,7 +270,7 @@ impl<'a> Nodes<'a> {
     }
 
     /// The rules of a named node.
-    pub(super) fn rules(&self, role: usize) -> String {
+    fn rules(&self, role: usize) -> String {
         let words: BTreeSet<String> = self.named_variants(role).map(with_starts).collect();
         Vec::from_iter(words).join(" or ")
     }
@@ -328,18 +278,18 @@ impl<'a> Nodes<'a> {
     fn phrase(&self, reached: &Reached) -> String {
         match reached {
             Reached::Root => "the root".to_owned(),
-            Reached::BelowRoot(positions, count) => format!("{} below the root", which(positions, *count)),
+            Reached::BelowRoot(positions, count) => format!("{} of the root", which(positions, *count)),
             Reached::Below(from, positions, count, rules) => {
                 let name = self.letter(*from);
                 let condition = match rules.is_empty() {
                     true => String::new(),
-                    false => format!(" (where {name} is by {})", rules.join(" or ")),
+                    false => format!(" (if {name} has rule {})", rules.join(" or ")),
                 };
-                format!("{} below {name}{condition}", which(positions, *count))
+                format!("{} of {name}{condition}", which(positions, *count))
             }
             Reached::Down(at, only) => {
-                let at = at.as_ref().map(|at| format!(" from {} on down", self.phrase(at)));
-                let only = only.as_ref().map(|only| format!(" (on a way by {only})"));
+                let at = at.as_ref().map(|at| format!(" at or below {}", self.phrase(at)));
+                let only = only.as_ref().map(|only| format!(" (on a path through {only})"));
                 format!("any node{}{}", at.unwrap_or_default(), only.unwrap_or_default())
             }
         }
@@ -349,19 +299,16 @@ impl<'a> Nodes<'a> {
     fn below_it(&self, reached: &Reached) -> String {
         match reached {
             Reached::Root | Reached::BelowRoot(..) => "the root".to_owned(),
-            Reached::Below(_, positions, count, _) if positions.len() == *count => {
-                "each node below that".to_owned()
-            }
-            Reached::Below(_, positions, count, _) => format!("{} below that", which(positions, *count)),
+            Reached::Below(_, positions, count, _) => format!("{} of such a node", which(positions, *count)),
             Reached::Down(at, _) => {
-                let at = at.as_ref().map(|at| format!(" from {} on down", self.below_it(at)));
+                let at = at.as_ref().map(|at| format!(" at or below {}", self.below_it(at)));
                 format!("any node{}", at.unwrap_or_default())
             }
         }
     }
 
     /// Whether a tree has at most one set of the pattern, because no node matches two variants.
-    pub(super) fn is_one_set(&self) -> bool {
+    fn is_one_set(&self) -> bool {
         let excludes = |first: &Variant, other: &Variant| {
             let mut starts = first.starts.iter();
             starts.any(|start| {
@@ -377,13 +324,14 @@ impl<'a> Nodes<'a> {
         })
     }
 
-    /// Whether the pattern has choices other than the position of its first node.
+    /// Whether the definitions leave open if the matching nodes are counted together or one choice at a time.
     fn is_ambiguous(&self) -> bool {
         let reached = self.order.iter().flat_map(|role| {
             let (forward, own) = self.reached(*role);
             forward.into_iter().chain(own)
         });
-        let far = reached.filter(|position| matches!(position, Reached::Down(..))).count();
+        let far = reached.filter(|position| matches!(position, Reached::Down(..))).collect_vec();
+        let is_all_below = matches!(far[..], [Reached::Down(Some(_), _)]) && self.is_one_set();
         let chooses = |role: &usize| {
             let rules: BTreeSet<_> =
                 self.named_variants(*role).map(|variant| (&variant.rule, &variant.starts)).collect();
@@ -392,7 +340,7 @@ impl<'a> Nodes<'a> {
         let near = self.order.iter().flat_map(|role| self.reached(*role).0);
         let near: Vec<_> = near.filter(|position| matches!(position, Reached::BelowRoot(..))).collect();
         let is_one_of = matches!(&near[..], [Reached::BelowRoot(positions, 2..)] if positions.is_empty());
-        far > 1 || near.len() > 1 || is_one_of || self.order.iter().any(chooses)
+        far.len() > 1 || is_all_below || near.len() > 1 || is_one_of || self.order.iter().any(chooses)
     }
 }
 
@@ -431,21 +379,21 @@ pub(super) fn with_starts(variant: &Variant) -> String {
 }
 
 /// Describes child positions, as in `the first child` or `both children`.
-fn which(positions: &[usize], count: usize) -> String {
+pub(super) fn which(positions: &[usize], count: usize) -> String {
     match (positions, count) {
-        (_, 1) => "the node".to_owned(),
-        ([], _) => "one of the nodes".to_owned(),
-        ([position], _) => format!("the {} node", ordinal(*position)),
-        (all, 2) if all.len() == 2 => "both nodes".to_owned(),
-        (all, count) if all.len() == count => "all nodes".to_owned(),
+        (_, 1) => "the child".to_owned(),
+        ([], _) => "any one child".to_owned(),
+        ([position], _) => format!("the {} child", ordinal(*position)),
+        (all, 2) if all.len() == 2 => "both children".to_owned(),
+        (all, count) if all.len() == count => "all children".to_owned(),
         (all, _) => {
             let words: Vec<String> = all.iter().map(|position| ordinal(*position)).collect();
-            format!("the {} node", words.join(" and the "))
+            format!("the {} child", words.join(" and the "))
         }
     }
 }
 
-pub(super) fn ordinal(position: usize) -> String {
+fn ordinal(position: usize) -> String {
     match ["first", "second", "third", "fourth"].get(position) {
         Some(word) => (*word).to_owned(),
         None => format!("{}th", position + 1),

@@ -1,276 +1,231 @@
-//! The places of a pattern, by rule and variable, a line each.
+//! The terms of a pattern's formula, by rule and variable.
 //!
-//! Where every instance has the set, and a rule contributes the same wherever it is applied, nodes need no names.
-//! Else nodes have letters (`nodes`), and places are those of their components: the set is there only where a
-//! tree has such nodes.
+//! If every instance has the set, and each rule contributes the same places wherever it is applied, the terms
+//! refer only to types and rules. Otherwise they refer to nodes by letters (`nodes`), and the invariant
+//! applies wherever a tree has such nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use itertools::Itertools;
 use paramcheck_model::system::System;
 
-use super::enumeration;
-use super::nodes::{Nodes, ordinal, with_starts};
-use super::sums::Sides;
+use super::nodes::{Nodes, which, with_starts};
+use super::{Claim, Sides, Term, Words, by_weight, enumeration, side, terms};
 use crate::pattern::{Pattern, Places, Variant, Weighted};
 
-/// A rule and a variable for which it makes a component.
-type Made<'a> = (&'a str, &'a str);
+/// The label of a rule, and a variable for which the rule creates a component.
+type Origin<'a> = (&'a str, &'a str);
 
-/// A pattern in words.
-pub(crate) struct Words {
-    /// How nodes are called; empty where none needs a name.
-    pub nodes: Vec<String>,
-    /// The places.
-    pub places: Vec<String>,
-    /// The components that they are of, as the subject of a sentence; `None` where no node has a name.
-    pub subject: Option<String>,
-}
+/// A component type, and its states in a set.
+type Counted<'a> = (&'a str, &'a [Weighted]);
 
-/// How many letters it takes to say which nodes a pattern is about.
+/// The length of the node definitions of a pattern, in bytes.
 pub(crate) fn length(system: &System, pattern: &Pattern) -> usize {
     Nodes::of(system, pattern).lines().iter().map(String::len).sum()
 }
 
-/// The pattern in words.
-pub(crate) fn words(system: &System, pattern: &Pattern, is_everywhere: bool, is_weighted: bool) -> Words {
-    let sides = is_weighted.then(|| Sides::of(pattern));
+/// Describes a pattern. `is_everywhere` is whether every instance has exactly one of its sets.
+pub(crate) fn words(system: &System, pattern: &Pattern, claim: Claim, is_everywhere: bool) -> Words {
     if is_everywhere && let Some(by_rule) = pattern.uniform(system) {
-        return Words { nodes: Vec::new(), places: everywhere(system, &by_rule, sides), subject: None };
+        return claim.about(&uniform_groups(system, &by_rule));
     }
     let nodes = Nodes::of(system, pattern);
-    let mut places = Vec::new();
-    for role in &nodes.order {
-        let alternatives = alternatives(&nodes, *role, sides);
-        if !alternatives.is_empty() {
-            places.extend(alternatives);
-            continue;
+    let (mut terms, mut lines) = (Vec::new(), nodes.lines());
+    for &role in &nodes.order {
+        if has_alternatives(&nodes, role) {
+            let (symbols, definitions) = alternatives(&nodes, role);
+            terms.extend(symbols);
+            lines.extend(definitions);
+        } else {
+            terms.extend(terms_at(&nodes, role));
         }
-        let mut lines: BTreeMap<(&str, &[Weighted]), BTreeSet<BTreeSet<Made<'_>>>> = BTreeMap::new();
-        for variant in nodes.named_variants(*role) {
-            let mut own: BTreeMap<(&str, &[Weighted]), BTreeSet<Made<'_>>> = BTreeMap::new();
-            for Places { variable, component, states } in &variant.places {
-                own.entry((component, states)).or_default().insert((&variant.rule, variable));
-            }
-            for (key, made) in own {
-                lines.entry(key).or_default().insert(made);
-            }
-        }
-        // What ways by different rules make is said together, unless ways by one rule differ in it.
-        let lines = lines.into_iter().flat_map(|(key, made)| {
-            let rules: BTreeSet<&str> = made.iter().flatten().map(|(rule, _)| *rule).collect();
-            let is_one = rules.len() == made.len();
-            let together: BTreeSet<Made<'_>> = made.iter().flatten().copied().collect();
-            let made = if is_one { vec![together] } else { made.into_iter().collect() };
-            made.into_iter().map(move |made| (key, made))
-        });
-        // The same states of several types are one line: a node has only one of them.
-        let mut said: Vec<(String, Vec<String>, String)> = Vec::new();
-        for ((component, states), made) in lines {
-            let (what, of_which) = component_of(&nodes, *role, component, &made);
-            let after = format!("{of_which}{}", in_which(&nodes, *role, (component, states), &made));
-            for states in states_of(states, sides) {
-                match said.iter_mut().find(|(known, _, end)| (known, end) == (&states, &after)) {
-                    Some((_, components, _)) => components.push(what.clone()),
-                    None => said.push((states, vec![what.clone()], after.clone())),
-                }
-            }
-        }
-        places.extend(said.into_iter().map(|(states, mut components, after)| {
-            components.sort();
-            format!("{states} of {}{after}", one_of(&components))
-        }));
     }
-    if !places.iter().any(|line| line.starts_with("either ")) {
-        places.sort_by_key(|line| line.starts_with("right"));
-    }
-    Words { nodes: nodes.lines(), places, subject: Some(super::subject::subject(&nodes)) }
-}
-
-/// Where ways of a node by one rule can't be told by the nodes that come next: a line per way, with its
-/// condition; where that is the same for several, `either …`, `or …`.
-fn alternatives(nodes: &Nodes<'_>, role: usize, sides: Option<Sides>) -> Vec<String> {
-    let variants: Vec<&Variant> = nodes.named_variants(role).collect();
-    let key = |variant: &Variant| (variant.rule.clone(), letters_below(nodes, variant));
-    let is_told = |(at, one): (usize, &&Variant)| {
-        variants[..at].iter().all(|other| key(other) != key(one) || other.places == one.places)
+    let scope = match is_everywhere {
+        true => "over these nodes of the rewriting tree",
+        false => "wherever the rewriting tree has these nodes",
     };
-    if variants.iter().enumerate().all(is_told) {
-        return Vec::new();
-    }
-    // What a node has under a condition, in the order of the rules; where it may have several, each gives a set.
-    let mut by_condition: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for variant in &variants {
-        let own = variant.places.iter().flat_map(|Places { variable, component, states }| {
-            let states = states_of(states, sides).into_iter();
-            states.map(move |states| format!("{states} of the {component} {variable}"))
-        });
-        let own: Vec<String> = own.collect();
-        let own = if own.is_empty() { "nothing".to_owned() } else { own.join("; ") };
-        by_condition.entry(condition(nodes, role, variant, &variants)).or_default().insert(own);
-    }
-    let lines = by_condition.into_iter().flat_map(|(condition, all)| {
-        let count = all.len();
-        all.into_iter().enumerate().map(move |(at, own)| match (count, at) {
-            (1, _) => format!("{own} ({condition})"),
-            (_, 0) => format!("either {own} ({condition}; each of these {count} choices gives a set)"),
-            _ => format!("or {own} ({condition})"),
-        })
-    });
-    lines.collect()
+    Words { statement: format!("{}, {scope}", claim.formula(&terms)), terms, nodes: lines }
 }
 
-/// The positions at which a way continues, each with the letters of the nodes there.
+/// The terms for the components of a named node.
+fn terms_at(nodes: &Nodes<'_>, role: usize) -> Vec<Term> {
+    let mut groups: BTreeMap<Counted<'_>, BTreeSet<BTreeSet<Origin<'_>>>> = BTreeMap::new();
+    for variant in nodes.named_variants(role) {
+        let mut own: BTreeMap<Counted<'_>, BTreeSet<Origin<'_>>> = BTreeMap::new();
+        for Places { variable, component, states } in &variant.places {
+            own.entry((component, states)).or_default().insert((&variant.rule, variable));
+        }
+        for (key, origins) in own {
+            groups.entry(key).or_default().insert(origins);
+        }
+    }
+    // Variants for different rules share a term, unless two variants for one rule differ in it.
+    let groups = groups.into_iter().flat_map(|(key, origins)| {
+        let rules: BTreeSet<&str> = origins.iter().flatten().map(|(rule, _)| *rule).collect();
+        let all: BTreeSet<Origin<'_>> = origins.iter().flatten().copied().collect();
+        let origins = if rules.len() == origins.len() { vec![all] } else { origins.into_iter().collect() };
+        origins.into_iter().map(move |origins| (key, origins))
+    });
+    // Types with the same states share a term too.
+    let mut merged: Vec<((i64, String), Vec<String>)> = Vec::new();
+    for ((component, states), origins) in groups {
+        let (noun, location) = component_at(nodes, role, component, &origins);
+        let condition = condition_on_children(nodes, role, (component, states), &origins);
+        for (weight, states) in by_weight(states) {
+            let key = (weight, format!("{location} in {states}{condition}"));
+            match merged.iter_mut().find(|(known, _)| *known == key) {
+                Some((_, nouns)) => nouns.push(noun.clone()),
+                None => merged.push((key, vec![noun.clone()])),
+            }
+        }
+    }
+    let terms = merged.into_iter().map(|((weight, rest), nouns)| {
+        (weight, format!("#({} {rest})", enumeration(nouns.iter().sorted(), "or")))
+    });
+    terms.collect()
+}
+
+/// Whether a role has two variants that differ in their places, but not in their rule or the letters of their
+/// children.
+fn has_alternatives(nodes: &Nodes<'_>, role: usize) -> bool {
+    nodes.named_variants(role).combinations(2).any(|pair| {
+        pair[0].rule == pair[1].rule
+            && pair[0].places != pair[1].places
+            && letters_below(nodes, pair[0]) == letters_below(nodes, pair[1])
+    })
+}
+
+/// For a role with alternatives, returns a symbol for its share in each side of the formula, and lines that
+/// define the symbols case by case.
+fn alternatives(nodes: &Nodes<'_>, role: usize) -> (Vec<Term>, Vec<String>) {
+    let names = match Sides::of(nodes.pattern) {
+        Sides { left: true, right: true } => vec![(1, "left"), (-1, "right")],
+        Sides { right, .. } => vec![(if right { -1 } else { 1 }, "count")],
+    };
+    let symbols: Vec<Term> =
+        names.into_iter().map(|(sign, name)| (sign, format!("{name}({})", nodes.letter(role)))).collect();
+    let mut by_condition: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for variant in nodes.named_variants(role) {
+        let own = variant.places.iter().flat_map(|Places { variable, component, states }| {
+            terms(&format!("{component} {variable}"), states)
+        });
+        let own = own.collect_vec();
+        let mut values = symbols.iter().map(|(sign, symbol)| format!("{symbol} = {}", side(&own, *sign, 0)));
+        by_condition.entry(condition(nodes, role, variant)).or_default().insert(values.join(" and "));
+    }
+    let lines = by_condition.into_iter().map(|(condition, choices)| {
+        let note = if choices.len() > 1 { " (each choice gives an invariant)" } else { "" };
+        format!("if {condition}, then {}{note}", choices.iter().join(", or "))
+    });
+    (symbols, lines.collect())
+}
+
+/// The positions at which a variant continues, each with the letters of the child.
 fn letters_below(nodes: &Nodes<'_>, variant: &Variant) -> Vec<(usize, String)> {
     variant.below.iter().enumerate().filter_map(|(at, role)| Some((at, nodes.letters((*role)?)))).collect()
 }
 
-/// `C by Chain.1`, and where another way by this rule goes on elsewhere, where this one does.
-fn condition(nodes: &Nodes<'_>, role: usize, variant: &Variant, variants: &[&Variant]) -> String {
+/// The condition under which a variant applies, as in `C has rule Chain.1`. It mentions the children if
+/// another variant for this rule continues differently.
+fn condition(nodes: &Nodes<'_>, role: usize, variant: &Variant) -> String {
     let own = letters_below(nodes, variant);
-    let by = format!("{} by {}", nodes.letter(role), with_starts(variant));
-    if variants.iter().all(|other| other.rule != variant.rule || letters_below(nodes, other) == own) {
-        return by;
+    let rule = format!("{} has rule {}", nodes.letter(role), with_starts(variant));
+    let mut variants = nodes.named_variants(role);
+    if variants.all(|other| other.rule != variant.rule || letters_below(nodes, other) == own) {
+        return rule;
     }
-    format!("{by}, where {}", continues(variant.below.len(), &own))
+    format!("{rule} and {}", children(variant.below.len(), &own))
 }
 
-/// `the Inner`, `the Inner or Leaf`, `the End, Inner or Leaf x`.
-fn one_of(components: &[String]) -> String {
-    let names = components.iter().enumerate().map(|(position, name)| match position {
-        0 => name.as_str(),
-        _ => name.strip_prefix("the ").unwrap_or(name),
-    });
-    enumeration(names, "or")
-}
-
-/// Of several ways by one rule, some may have other places: those that have these, by the nodes that come next.
-fn in_which(
+/// A condition on the children that selects the variants with these places. It is empty if all variants for
+/// their rules have them.
+fn condition_on_children(
     nodes: &Nodes<'_>,
     role: usize,
-    (component, states): (&str, &[Weighted]),
-    made: &BTreeSet<Made<'_>>,
+    (component, states): Counted<'_>,
+    origins: &BTreeSet<Origin<'_>>,
 ) -> String {
     let variants =
-        nodes.named_variants(role).filter(|variant| made.iter().any(|(rule, _)| variant.rule == **rule));
-    let (mut with, mut without) = (BTreeSet::new(), BTreeSet::new());
-    for variant in variants {
-        let own = variant.places.iter().filter(|one| one.component == component && one.states == states);
-        let own: BTreeSet<Made<'_>> = own.map(|one| (variant.rule.as_str(), one.variable.as_str())).collect();
-        let has = own.is_subset(made) && !own.is_empty();
-        let on = letters_below(nodes, variant);
-        if has {
-            with.insert((variant.below.len(), on));
-        } else {
-            without.insert((variant.below.len(), on));
-        }
-    }
-    match without.is_empty() {
-        true => String::new(),
-        false => {
-            let words: Vec<String> = with.iter().map(|(count, on)| continues(*count, on)).collect();
-            format!(", where {}", words.join(", or "))
-        }
-    }
-}
-
-/// `the first node below is B`, of so many below.
-fn continues(count: usize, on: &[(usize, String)]) -> String {
-    if on.is_empty() {
-        return "the set ends there".to_owned();
-    }
-    let words = on.iter().map(|(at, letters)| match count {
-        1 => format!("the node below is {letters}"),
-        _ => format!("the {} node below is {letters}", ordinal(*at)),
+        nodes.named_variants(role).filter(|variant| origins.iter().any(|(rule, _)| variant.rule == **rule));
+    let (with, without): (Vec<&Variant>, Vec<&Variant>) = variants.partition(|variant| {
+        let own =
+            variant.places.iter().filter(|places| places.component == component && places.states == states);
+        let own: BTreeSet<Origin<'_>> =
+            own.map(|places| (variant.rule.as_str(), places.variable.as_str())).collect();
+        own.is_subset(origins) && !own.is_empty()
     });
-    words.collect::<Vec<_>>().join(" and ")
+    let conditions = with.iter().map(|variant| children(variant.below.len(), &letters_below(nodes, variant)));
+    if without.is_empty() { String::new() } else { format!(", if {}", conditions.unique().join(", or ")) }
 }
 
-/// `the Inner` ` of A`, `the Phil q` ` of A`, `the Phil` ` of A made by Chain.1 (q)`.
-fn component_of(
+/// Describes the named children of a node with `count` children, as in `the first child is B`.
+fn children(count: usize, letters: &[(usize, String)]) -> String {
+    if letters.is_empty() {
+        return "nothing is counted below it".to_owned();
+    }
+    letters.iter().map(|(at, letters)| format!("{} is {letters}", which(&[*at], count))).join(" and ")
+}
+
+/// A noun for some components of a named node, and their location: `Inner` and `at A`, `Phil q` and `at A`,
+/// or `Phil` and `at A created by Chain.1 (q)`.
+fn component_at(
     nodes: &Nodes<'_>,
     role: usize,
     component: &str,
-    made: &BTreeSet<Made<'_>>,
+    origins: &BTreeSet<Origin<'_>>,
 ) -> (String, String) {
     let system = nodes.system;
-    let of = format!(" of {}", nodes.letter(role));
-    let makes = |rule: &str| -> usize {
-        let rules = system.rules.iter().filter(|one| one.label == rule);
+    let location = format!("at {}", nodes.letter(role));
+    let count = |label: &str| -> usize {
+        let rules = system.rules.iter().filter(|rule| rule.label == label);
         let atoms = rules.flat_map(|rule| rule.instance_atoms());
         atoms.filter(|atom| system.types[atom.component].name == component).count()
     };
-    let rules: BTreeSet<&str> = nodes.named_variants(role).map(|variant| variant.rule.as_str()).collect();
-    let makers: BTreeSet<&str> = rules.into_iter().filter(|rule| makes(rule) > 0).collect();
-    let used: BTreeSet<&str> = made.iter().map(|(rule, _)| *rule).collect();
-    let per_rule = |rule: &str| -> Vec<&str> {
-        made.iter().filter(|(own, _)| *own == rule).map(|(_, variable)| *variable).collect()
+    let rules = nodes.named_variants(role).map(|variant| variant.rule.as_str());
+    let creators: BTreeSet<&str> = rules.filter(|rule| count(rule) > 0).collect();
+    let used: BTreeSet<&str> = origins.iter().map(|(rule, _)| *rule).collect();
+    let variables = |rule: &str| -> Vec<&str> {
+        origins.iter().filter(|(own, _)| *own == rule).map(|(_, variable)| *variable).collect()
     };
-    let all_of = used.iter().all(|rule| per_rule(rule).len() == makes(rule));
-    if makers == used && all_of {
-        let is_one = used.iter().all(|rule| makes(rule) == 1);
-        return (format!("{} {component}", if is_one { "the" } else { "every" }), of);
+    if creators == used && used.iter().all(|rule| variables(rule).len() == count(rule)) {
+        return (component.to_owned(), location);
     }
-    let variables: BTreeSet<Vec<&str>> = used.iter().map(|rule| per_rule(rule)).collect();
-    if makers == used && variables.len() == 1 {
-        let variables = variables.into_iter().flatten().collect::<Vec<_>>().join(" and ");
-        return (format!("the {component} {variables}"), of);
+    match used.iter().map(|rule| variables(rule)).all_equal_value() {
+        Ok(variables) if creators == used => (format!("{component} {}", variables.join(" or ")), location),
+        _ => {
+            let origins = origins.iter().copied().collect_vec();
+            (component.to_owned(), format!("{location} {}", created_by(&origins)))
+        }
     }
-    let made: Vec<Made<'_>> = made.iter().copied().collect();
-    (format!("the {component}"), format!("{of} made by {}", by_rules(&made)))
 }
 
-/// The places of a set in which a rule contributes the same wherever it is applied.
-fn everywhere(system: &System, by_rule: &BTreeMap<&str, &[Places]>, sides: Option<Sides>) -> Vec<String> {
-    let mut lines: BTreeMap<(&str, &[Weighted]), Vec<Made<'_>>> = BTreeMap::new();
-    // In the order of the rules in the text.
+/// The nouns and states of a set to which each rule contributes the same places wherever it is applied.
+fn uniform_groups(system: &System, by_rule: &BTreeMap<&str, &[Places]>) -> Vec<(String, Vec<Weighted>)> {
+    let mut groups: BTreeMap<Counted<'_>, Vec<Origin<'_>>> = BTreeMap::new();
+    // List the rules in the order of the model.
     for rule in system.rules.iter() {
         for Places { variable, component, states } in
             by_rule.get(rule.label.as_str()).copied().unwrap_or_default()
         {
-            lines.entry((component, states)).or_default().push((&rule.label, variable));
+            groups.entry((component, states)).or_default().push((&rule.label, variable));
         }
     }
-    let line = |((component, states), made): ((&str, &[Weighted]), Vec<Made<'_>>)| {
-        let makers = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
-        let atoms = makers.flat_map(|rule| rule.instance_atoms());
-        let all = atoms.filter(|atom| system.types[atom.component].name == component).count();
-        let is_once = made.iter().all(|(label, _)| is_once(system, label));
-        let which = match (made.len() == all, is_once && made.len() == 1) {
-            (true, true) => format!("the {component}"),
-            (true, false) => format!("every {component}"),
-            (false, true) => format!("the {component} made by {}", by_rules(&made)),
-            (false, false) => format!("every {component} made by {}", by_rules(&made)),
-        };
-        states_of(states, sides).into_iter().map(move |states| format!("{states} of {which}"))
-    };
-    let mut lines: Vec<String> = lines.into_iter().flat_map(line).collect();
-    lines.sort_by_key(|line| line.starts_with("right"));
-    lines
-}
-
-/// Whether a rule occurs once in a tree: it rewrites the root, and nothing leads back there.
-fn is_once(system: &System, label: &str) -> bool {
-    let is_root = system.rules.iter().any(|rule| rule.label == label && rule.head == system.root);
-    let mut calls = system.rules.iter().flat_map(|rule| rule.predicate_atoms());
-    is_root && calls.all(|call| call.predicate != system.root)
-}
-
-/// `Chain.1 (x, z) or Chain.2 (x)`.
-fn by_rules(made: &[(&str, &str)]) -> String {
-    let rules = made.chunk_by(|one, other| one.0 == other.0).map(|chunk| {
-        let variables: Vec<&str> = chunk.iter().map(|(_, variable)| *variable).collect();
-        format!("{} ({})", chunk.first().map_or("", |one| one.0), variables.join(", "))
+    let groups = groups.into_iter().map(|((component, states), origins)| {
+        let rules = system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable);
+        let atoms = rules.flat_map(|rule| rule.instance_atoms());
+        let is_all =
+            origins.len() == atoms.filter(|atom| system.types[atom.component].name == component).count();
+        let noun =
+            if is_all { component.to_owned() } else { format!("{component} {}", created_by(&origins)) };
+        (noun, states.to_vec())
     });
-    enumeration(rules, "or")
+    groups.collect()
 }
 
-/// `busy`, `waiting`; of a sum its terms, a text per side.
-pub(super) fn states_of(states: &[Weighted], sides: Option<Sides>) -> Vec<String> {
-    match sides {
-        Some(sides) => sides.terms(states),
-        None => {
-            let words: Vec<String> = states.iter().map(|one| format!("`{}`", one.state)).collect();
-            vec![words.join(", ")]
-        }
-    }
+/// Lists origins, as in `created by Chain.1 (x, z) or Chain.2 (x)`.
+fn created_by(origins: &[Origin<'_>]) -> String {
+    let rules = origins
+        .chunk_by(|first, second| first.0 == second.0)
+        .map(|chunk| format!("{} ({})", chunk[0].0, chunk.iter().map(|(_, variable)| variable).join(", ")));
+    format!("created by {}", enumeration(rules, "or"))
 }

@@ -1,56 +1,46 @@
-//! A crowd in words: for which components it holds, and its places, a line each.
+//! The statement of a symmetric group, which refers to component types and not to nodes.
 
+use itertools::Itertools;
+use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::system::System;
 
-use super::places::states_of;
-use super::{Scope, Sides, holds};
-use crate::ShownSet;
-use crate::grammar::{SymmetricGroup, Weights};
+use super::{Claim, Words, either, enumeration, exclusion};
+use crate::grammar::{SymmetricGroup, Weights, is_nothing};
 use crate::pattern::weighted_states;
 
-/// `set`, said as the crowd that it is.
-pub(crate) fn as_symmetric_group(
-    system: &System,
-    symmetric_group: &SymmetricGroup,
-    scope: &Scope,
-    set: ShownSet,
-) -> ShownSet {
-    let sides = Sides::of(&set.pattern);
-    let mut places = Vec::new();
-    let mut say = |component: TypeId, weights: &Weights, whose: String| {
-        let states = weighted_states(system, component, weights);
-        if !states.is_empty() {
-            let lines = states_of(&states, symmetric_group.kind.is_weighted().then_some(sides));
-            places.extend(lines.into_iter().map(|states| format!("{states} of {whose}")));
-        }
-    };
-    let mut chosen: Vec<String> = Vec::new();
-    for (at, ((component, weights), letter)) in symmetric_group.chosen.iter().zip('A'..).enumerate() {
-        say(*component, weights, letter.to_string());
-        let name = &system.types[*component].name;
-        chosen.push(if symmetric_group.is_ordered && at > 0 {
-            format!("any {name} {letter} to its right")
-        } else {
-            format!("any {}{name} {letter}", other(&symmetric_group.chosen[..at], *component))
+/// Describes the family of a symmetric group.
+pub(crate) fn of_symmetric_group(system: &System, group: &SymmetricGroup, claim: Claim) -> Words {
+    let SymmetricGroup { chosen, is_ordered, others, .. } = group;
+    let names = ["x", "y", "z"];
+    let named = chosen.iter().zip(names).map(|((id, weights), name)| (name.to_owned(), *id, weights));
+    let unnamed = others.enumerate().map(|(id, weights)| (noun(system, chosen, id), id, weights));
+    let groups = named.chain(unnamed).filter(|(_, _, weights)| !is_nothing(weights));
+    let groups = groups.map(|(noun, id, weights)| (noun, weighted_states(system, id, weights)));
+    let words = claim.about(&groups.collect_vec());
+    let statement = if chosen.is_empty() {
+        words.statement
+    } else if claim.kind == InvariantKind::TRAP && others.iter().all(is_nothing) {
+        // At least one chosen component is inside the trap, so they are never all outside it.
+        let outside = chosen.iter().map(|(id, weights)| {
+            let states = system.types[*id].states.iter().zip(weights).filter(|(_, weight)| **weight == 0);
+            (system.types[*id].name.clone(), either(states.map(|(state, _)| &state.name)))
         });
-    }
-    for (component, weights) in symmetric_group.others.enumerate() {
-        say(
-            component,
-            weights,
-            format!("every {}{}", other(&symmetric_group.chosen, component), system.types[component].name),
-        );
-    }
-    let head = if chosen.is_empty() {
-        "in every instance".to_owned()
+        exclusion(&outside.collect_vec(), *is_ordered)
     } else {
-        format!("for {}", chosen.join(" and "))
+        let variables = chosen.iter().zip(names).enumerate().map(|(at, ((id, _), name))| match at {
+            1.. if *is_ordered => {
+                format!("any {} {name} to the right of {}", system.types[*id].name, names[at - 1])
+            }
+            _ => format!("any {} {name}", noun(system, &chosen[..at], *id)),
+        });
+        format!("for {}, {}", enumeration(variables, "and"), claim.formula(&words.terms))
     };
-    let says = format!("{head}, {}", holds(symmetric_group.kind, scope, (false, sides), "these places"));
-    ShownSet { summary: format!("{says}: {}", places.join("; ")), says, places, nodes: Vec::new(), ..set }
+    Words { statement, ..words }
 }
 
-fn other(before: &[(TypeId, Weights)], component: TypeId) -> &'static str {
-    if before.iter().any(|(known, _)| *known == component) { "other " } else { "" }
+/// The name of a type, preceded by "other" if a component of that type is among `earlier`.
+fn noun(system: &System, earlier: &[(TypeId, Weights)], id: TypeId) -> String {
+    let other = if earlier.iter().any(|(known, _)| *known == id) { "other " } else { "" };
+    format!("{other}{}", system.types[id].name)
 }

@@ -21,7 +21,7 @@ pub(super) use invariants::{families, representative};
 
 use super::instance::Instance;
 use super::pictures::{self, Scene};
-use super::{Evidence, words};
+use super::{Evidence, sizes, words};
 
 /// Kinds of invariants that may give a simpler proof, in order of preference.
 const CLEAR: [&[InvariantKind]; 3] =
@@ -94,7 +94,7 @@ impl Explainer<'_> {
         match explained(self.system, verdict, self.budget) {
             Ok(explained) => self.invariants(&explained, chosen),
             Err(reason) => {
-                let remarks = vec![format!("the proof was not explained: {reason}")];
+                let remarks = vec![format!("no explanation: {reason}")];
                 Ok(Explanation { remarks, ..Explanation::default() })
             }
         }
@@ -104,7 +104,7 @@ impl Explainer<'_> {
         let Some(candidate) = &unresolved.candidate else { return Explanation::default() };
         let (system, tree, net) = (self.system, &candidate.tree, &candidate.net);
         let remark = format!(
-            "the state {} satisfies `{}`, and no invariant that was found excludes it",
+            "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
             words::marking(system, net, &candidate.marking),
             verdict.error.name,
         );
@@ -128,7 +128,7 @@ impl Explainer<'_> {
         let proved = match &verdict.status {
             Status::Proved(proved) => proved,
             Status::Unknown(LivenessUnknown { limit: Some(limit), .. }) => {
-                let remark = "no invariant or ranking that was found excludes the potential counterexample";
+                let remark = "no invariant or ranking found excludes the potential counterexample";
                 let draw = || pictures::limit(system, &verdict.live, limit, false);
                 let pictures = Vec::from_iter(self.picture("limit", "The potential counterexample", draw));
                 return Ok(Explanation { pictures, ..self.within(&limit.tree, vec![remark.to_owned()]) });
@@ -138,12 +138,18 @@ impl Explainer<'_> {
         let (claim, tree) =
             ((&verdict.live.form, &proved.fairness), chosen.as_ref().map(|instance| &instance.tree));
         let explained = live::explain(system, claim, &proved.certificate, tree, budget)?;
-        let remarks = liveness_argument(&explained);
-        let instance = match (chosen, explained.instance) {
+        let instance = match (chosen, &explained.instance) {
             (Some(instance), _) => instance,
-            (None, Some(term)) => Instance::select(system, &Selection::Tree(term), budget)?,
-            (None, None) => return Ok(Explanation { remarks, ..Explanation::default() }),
+            (None, Some(term)) => Instance::select(system, &Selection::Tree(term.clone()), budget)?,
+            (None, None) => {
+                return Ok(Explanation {
+                    remarks: liveness_argument(&explained, None),
+                    ..Explanation::default()
+                });
+            }
         };
+        let size = explained.instance.is_some().then(|| sizes::of_tree(system, &instance.tree));
+        let remarks = liveness_argument(&explained, size);
         let pictures = Vec::from_iter(self.initial_picture(&instance));
         Ok(Explanation { pictures, ..self.within(&instance.tree, remarks) })
     }
@@ -173,15 +179,15 @@ pub(super) fn explained(system: &System, verdict: &Verdict, budget: &Budget) -> 
         }
         let Ok(mut other) = explanation::explain(system, error, &other, budget) else { continue };
         if best.as_ref().map_or(true, |best| difficulty(&other) < difficulty(best)) {
-            other.explanation.instead = Some(kinds.iter().join(" + "));
+            other.explanation.instead = Some(kinds.iter().join(" and "));
             best = Ok(other);
         }
     }
     best
 }
 
-/// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts half, then
-/// the number of lines.
+/// A measure of how hard an explanation is to follow: first the number of invariants, where a mutex counts
+/// half, then the number of terms and definitions.
 fn difficulty(explained: &Explained) -> (usize, usize) {
     let reasons = || invariants::reasons(&explained.explanation);
     let weight = |set: &ShownSet| {
@@ -190,7 +196,7 @@ fn difficulty(explained: &Explained) -> (usize, usize) {
     };
     let sets = || reasons().flat_map(|reason| &reason.sets);
     let others: usize = reasons().map(|reason| 2 * (reason.exclusive.len() + reason.enabled.len())).sum();
-    (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.places.len()).sum())
+    (sets().map(weight).sum::<usize>() + others, sets().map(|set| set.nodes.len() + set.terms.len()).sum())
 }
 
 /// A sentence followed by a list, one item on each line.
@@ -200,28 +206,27 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
-fn liveness_argument(explained: &LivenessExplanation) -> Vec<String> {
-    let LivenessExplanation { ending, never, rankings, subtrees, instance, argument, is_whole } = explained;
-    let mut remarks = Vec::from_iter(ending.clone());
-    let lists = [
-        ("these states, or combinations of states, are unreachable in every instance", never),
-        ("some rankings are sums over several components", rankings),
-        ("no infinite fair run violates the property. In such a run, for every size", subtrees),
+/// The paragraphs of a liveness proof. `size` is that of the example instance, unless it was too large to
+/// examine.
+fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> Vec<String> {
+    let LivenessExplanation { ending, never, rankings, subtrees, argument, is_whole, .. } = explained;
+    let list = |head: &str, items: &[String]| (!items.is_empty()).then(|| with_list(head, items));
+    let paragraphs = [
+        list("lemmas", never),
+        list("rankings that are sums over several components", rankings),
+        ending.as_ref().map(|ending| format!("finite runs: {ending}")),
+        list("infinite runs: no fair run violates the property, because in such a run", subtrees),
     ];
-    remarks.extend(
-        lists.iter().filter(|(_, items)| !items.is_empty()).map(|(head, items)| with_list(head, *items)),
-    );
-    let Some(instance) = instance else {
-        remarks.push("the instance is too large to show the argument; select a smaller one".to_owned());
+    let mut remarks = paragraphs.into_iter().flatten().collect_vec();
+    let Some(size) = size else {
+        remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let mut sentences =
-        argument.iter().map(|sentence| format!("\n{}{}", "- ".repeat(sentence.depth + 1), sentence.text));
-    if !argument.is_empty() {
-        remarks.push(format!("for example, in {instance}:{}", sentences.join("")));
-    }
+    let sentences =
+        argument.iter().map(|sentence| "- ".repeat(sentence.depth) + &sentence.text).collect_vec();
+    remarks.extend(list(&format!("for example, in an instance with {size}"), &sentences));
     if !is_whole {
-        remarks.push("some cases are omitted here; the certificate covers them".to_owned());
+        remarks.push("note: some cases are omitted here; the certificate covers them".to_owned());
     }
     remarks
 }

@@ -2,14 +2,13 @@
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
-use paramcheck_explanation::{self as explanation, Explained, Reason, Set, ShownSet, term, weight};
+use paramcheck_explanation::{self as explanation, Claim, Explained, Reason, Set, ShownSet, weight};
 use paramcheck_interface::{Explanation, Failure, Invariant, InvariantMember, Selection};
-use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_text::limits::Budget;
 
-use super::{Explainer, Instance, with_list};
+use super::{Explainer, Instance, sizes, with_list};
 
 /// The maximum number of families that are drawn.
 const MAX_DRAWN: usize = 24;
@@ -22,7 +21,8 @@ pub(super) fn reasons(explanation: &explanation::Explanation) -> impl Iterator<I
     std::iter::once(&explanation.reason).chain(explanation.never_fires.iter().map(|never| &never.reason))
 }
 
-/// The families of invariants. Those of the main argument keep the positions by which its sentences refer to them.
+/// The families of invariants. Those of the main argument keep the positions by which its sentences refer to
+/// them.
 pub(in crate::rewriting) fn families(explanation: &explanation::Explanation) -> Vec<&ShownSet> {
     let mut all = explanation.reason.sets.iter().collect_vec();
     for set in reasons(explanation).skip(1).flat_map(|reason| &reason.sets) {
@@ -48,19 +48,12 @@ impl Explainer<'_> {
     ) -> Result<Explanation, Failure> {
         let families = families(&explained.explanation);
         let instance = chosen.unwrap_or_else(|| representative(self.system, explained, self.budget));
-        let mut result = self.within(&instance.tree, argument(&explained.explanation, &families));
-        let mut absent = Vec::new();
+        let mut result = self.within(&instance.tree, argument(self.system, explained, &families));
         for (set, number) in families.into_iter().zip(1..) {
             self.budget.check()?;
             let members = set.members(self.system, &instance.tree, &instance.net);
-            match (&members, &set.elsewhere) {
-                (None, _) => {
-                    result.remarks.push(format!("invariant {number} has too many members to list here"))
-                }
-                (Some(members), Some(other)) if members.is_empty() => {
-                    absent.push(format!("invariant {number} is needed in {other}"));
-                }
-                _ => {}
+            if members.is_none() {
+                result.remarks.push(format!("note: invariant {number} has too many members to list"));
             }
             let members = members.iter().flatten().zip(1..=MAX_MEMBERS).map(|(weights, nth)| {
                 let title = format!("Invariant {number}.{nth} ({})", set.kind);
@@ -71,20 +64,15 @@ impl Explainer<'_> {
                     ..member(self.system, &instance.net, set, weights)
                 }
             });
-            let head = if set.nodes.is_empty() { &set.says } else { &set.summary };
-            let alike =
-                set.alike.iter().map(|other| &other.summary).filter(|other| **other != set.summary).unique();
+            let similar = set.with_alike().map(ShownSet::summary).unique().skip(1);
             result.invariants.push(Invariant {
                 kind: set.kind.to_string(),
-                summary: with_list(head, set.nodes.iter().chain(&set.places)),
-                similar: alike.cloned().collect(),
+                summary: with_list(&set.statement, &set.nodes),
+                similar: similar.collect(),
                 because: with_list(&set.because, &set.steps),
                 members: members.collect(),
             });
         }
-        result
-            .remarks
-            .extend((!absent.is_empty()).then(|| with_list("some invariants have no member here", absent)));
         if result.invariants.is_empty() {
             result.pictures.extend(self.initial_picture(&instance));
         }
@@ -114,54 +102,89 @@ pub(in crate::rewriting) fn representative(
 }
 
 /// The lemmas and dead interactions that the proof uses, its conclusion, and the limits of the explanation.
-fn argument(explanation: &explanation::Explanation, families: &[&ShownSet]) -> Vec<String> {
-    let explanation::Explanation { reason, never_fires, facts, missing_rules, .. } = explanation;
+fn argument(system: &System, explained: &Explained, families: &[&ShownSet]) -> Vec<String> {
+    let explanation::Explanation {
+        reason,
+        never_fires,
+        lemmas,
+        supporting_lemmas,
+        missing_rules,
+        instead,
+        ..
+    } = &explained.explanation;
     let mut remarks = Vec::new();
-    let lemmas = reasons(explanation).flat_map(|reason| &reason.exclusive).collect_vec();
-    if let Some(first) = lemmas.first() {
-        remarks.push(with_list("the proof uses lemmas", lemmas.iter().map(|lemma| &lemma.says).unique()));
-        remarks.push(format!("each lemma holds because {}", first.because));
-        remarks.extend((facts.len() > 1).then(|| with_list("these lemmas are inductive together", facts)));
+    if !lemmas.is_empty() {
+        let together = match supporting_lemmas.len() {
+            0 => String::new(),
+            count => format!(", together with {}", plural(count, "supporting lemma")),
+        };
+        let proof = format!("proof of the lemmas: true initially, and preserved by every step{together}");
+        remarks.extend([with_list("lemmas", lemmas), with_list(&proof, supporting_lemmas)]);
     }
     let dead = never_fires.iter().map(|never| {
         let numbers = never.reason.sets.iter().filter_map(|set| number(families, set)).join(", ");
         let by = if numbers.is_empty() { numbers } else { format!(" (by invariant {numbers})") };
-        format!("in {}, {}{by}", never.rule, never.text)
+        format!("in rule {}, {}{by}", never.rule, never.text)
     });
-    remarks.extend((!never_fires.is_empty()).then(|| with_list("these steps are never enabled", dead)));
-    if let Some((head, cases)) = reason.contradiction.split_first() {
-        remarks.push(with_list(head, cases.iter().map(|case| case.trim_start_matches("- "))));
-    }
-    if reason.open > 0 {
-        remarks.push(format!(
-            "only the certificate excludes {} of the examined instances",
-            plural(reason.open, "error state")
-        ));
+    remarks.extend((!never_fires.is_empty()).then(|| with_list("dead steps, which are never enabled", dead)));
+    remarks.push(format!("conclusion: {}", conclusion(system, explained)));
+    let elsewhere = reason.sets.iter().positions(|set| set.elsewhere.is_some()).map(|at| at + 1).join(", ");
+    if !elsewhere.is_empty() {
+        remarks.push(format!("note: other instances need invariant {elsewhere}"));
     }
     if !missing_rules.is_empty() {
-        let example =
-            explanation.smallest_with_all.as_ref().map_or(String::new(), |term| format!(", such as {term},"));
-        remarks.push(format!(
-            "instances that use {}{example} may need further invariants",
-            missing_rules.join(" or ")
-        ));
-    }
-    if !families.is_empty() && explanation.no_error_up_to.is_none() {
-        remarks.push(
-            "these invariants were selected on small instances; the certificate covers all sizes".to_owned(),
-        );
+        let rules = missing_rules.join(" or ");
+        remarks.push(format!("note: instances that use rule {rules} may need further invariants"));
     }
     remarks.extend(
-        explanation.instead.iter().map(|kinds| {
-            format!("this proof, by {kinds}, is easier to follow than the one in the certificate")
-        }),
+        instead
+            .iter()
+            .map(|kinds| format!("note: this proof by {kinds} invariants is simpler than the certificate's")),
     );
     remarks
 }
 
-/// An invariant as a list of states and as a formula, in which `[c s]` is 1 if the component `c` is in the state `s`.
+/// The consequence of the invariants and lemmas for the error. It is known only for the example instance, so
+/// the claim about all sizes is attributed to the certificate.
+fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) -> String {
+    if explanation.is_trivial {
+        return "no instance has an error state, reachable or not, so no invariant is needed".to_owned();
+    }
+    let Reason { sets, exclusive, enabled, is_sufficient, open, error_count } = &explanation.reason;
+    let is_used = |set: &ShownSet| set.elsewhere.is_none() || error_count.is_none();
+    let numbers = sets.iter().positions(is_used).map(|at| at + 1).join(" or ");
+    let causes = [
+        (!numbers.is_empty()).then(|| format!("violates invariant {numbers}")),
+        (!exclusive.is_empty()).then(|| "violates a lemma".to_owned()),
+        (!enabled.is_empty()).then(|| "enables a dead step".to_owned()),
+    ];
+    let causes = causes.into_iter().flatten().join(", or ");
+    let instance = format!("an instance with {}", sizes::of_tree(system, tree));
+    let finding = match (explanation.no_error_up_to, error_count, is_sufficient) {
+        (Some(limit), ..) => {
+            format!(
+                "no error state, reachable or not, was found in a search of instances with up to {limit} components"
+            )
+        }
+        (_, Some(_), _) if *open > 0 => {
+            format!("this argument misses {} of the examined instances", plural(*open, "error state"))
+        }
+        (_, Some(0), _) => format!("{instance} has no error state, reachable or not"),
+        (_, Some(1), _) => format!("the only error state of {instance} {causes}"),
+        (_, Some(count), _) => {
+            format!("each of the {} of {instance} {causes}", plural(*count, "error state"))
+        }
+        (_, None, Some(true)) => format!("a SAT search shows that each error state of {instance} {causes}"),
+        (_, None, Some(false)) => format!("this argument misses some error states of {instance}"),
+        (_, None, None) => format!("{instance} is too large to check this argument against its error states"),
+    };
+    format!("{finding}; the certificate excludes the error for all sizes")
+}
+
+/// An invariant as a list of states and as a formula, in which `[c s]` is 1 if the component `c` is in the
+/// state `s`.
 fn member(system: &System, net: &Net, set: &ShownSet, weights: &Set) -> InvariantMember {
-    let (mut places, mut left, mut right) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut places, mut terms) = (Vec::new(), Vec::new());
     for (component, weights) in net.components().iter().zip(weights) {
         let states =
             system.types[component.component_type].states.iter().map(|state| &state.name).zip(weights);
@@ -170,25 +193,10 @@ fn member(system: &System, net: &Net, set: &ShownSet, weights: &Set) -> Invarian
         for &weight in states.clone().map(|(_, weight)| weight).unique() {
             let names =
                 states.clone().filter(|(_, other)| **other == weight).map(|(state, _)| state).join(" or ");
-            let side = if weight > 0 { &mut left } else { &mut right };
-            side.push(term(weight.abs(), &format!("{} {names}", component.name)));
+            terms.push((weight, format!("[{} {names}]", component.name)));
         }
     }
-    let start = weight(weights, &net.initial());
-    let (relation, bound, modulus) = match set.kind {
-        InvariantKind::AtLeast(bound) => ('≥', bound.into(), None),
-        InvariantKind::AtMost(0) => ('=', 0, None),
-        InvariantKind::AtMost(bound) => ('≤', bound.into(), None),
-        InvariantKind::Parity => ('≡', start.rem_euclid(2), Some(2)),
-        InvariantKind::Modulo(modulus) => ('≡', start.rem_euclid(modulus.into()), Some(modulus)),
-        InvariantKind::Linear(_) if !set.is_exact => ('≤', start, None),
-        _ => ('=', start, None),
-    };
-    let side = |mut terms: Vec<String>, constant: i64| {
-        terms.extend((constant > 0 || terms.is_empty()).then(|| constant.max(0).to_string()));
-        terms.join(" + ")
-    };
-    let modulus = modulus.map_or(String::new(), |modulus| format!(" (mod {modulus})"));
-    let formula = format!("{} {relation} {}{modulus}", side(left, -bound), side(right, bound));
-    InvariantMember { places, formula, picture: None }
+    let claim =
+        Claim { kind: set.kind, is_exact: set.is_exact, start: Some(weight(weights, &net.initial())) };
+    InvariantMember { places, formula: claim.formula(&terms), picture: None }
 }

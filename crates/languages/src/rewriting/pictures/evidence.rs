@@ -260,7 +260,7 @@ fn draw_members(
     for (color, Member { number, family, weights }) in members.iter().enumerate() {
         let mut entry = format!("invariant {number} of {total} ({})", family.kind);
         if members.len() > 1 {
-            entry += &format!(": {}", family.summary);
+            entry += &format!(": {}", family.summary());
         }
         for (component, state, weight) in weighted_places(scene, weights) {
             view.chips.insert(Chip { component, state, color });
@@ -274,7 +274,9 @@ fn draw_members(
     }
     view.caption = match members {
         [only] => {
-            vec![format!("{}:", only.family.says), "the framed states; initial states are bold".to_owned()]
+            let similar = if only.family.alike.is_empty() { "" } else { " (or a similar invariant)" };
+            let legend = "the invariant counts the framed states; initial states are bold";
+            vec![only.family.summary() + similar, legend.to_owned()]
         }
         _ => vec!["each frame color marks one invariant; initial states are bold".to_owned()],
     };
