@@ -162,9 +162,7 @@ fn conclusion(system: &System, Explained { explanation, tree, .. }: &Explained) 
     let instance = format!("an instance with {}", sizes::of_tree(system, tree));
     let finding = match (explanation.no_error_up_to, error_count, is_sufficient) {
         (Some(limit), ..) => {
-            format!(
-                "no error state, reachable or not, was found in a search of instances with up to {limit} components"
-            )
+            format!("no error state, reachable or not, was found in a search up to {limit} components")
         }
         (_, Some(_), _) if *open > 0 => {
             format!("this argument misses {} of the examined instances", plural(*open, "error state"))
