@@ -1,26 +1,25 @@
-//! The certificate checker: does this document prove that the system never reaches the error?
+//! The certificate checker: verifies that a certificate proves an error unreachable in every instance.
 //!
-//! It is written to be believed, not to be fast (though it is fast enough): no automata, no
-//! minimization, no search. It reads the document against the model ([`resolve`]), and then verifies
-//! what the document claims by going once over every rule ([`closure`]). `docs/internals/certificates.md` gives
-//! the argument why a document that passes is a proof.
+//! The checker is the trusted base, so it favors simplicity over speed: it uses no automata, minimization or search.
+//! It resolves the certificate against the model ([`resolve`]), and then verifies the claims in a single pass over the
+//! rules ([`closure`]). `docs/internals/certificates.md` explains why an accepted certificate is a proof.
 //!
-//! Invariant: nothing here is shared with the engine. The imports are the model, the limits and the
-//! document; the table of invariant kinds, the evaluation of errors and the meaning of interactions are
-//! written a second time on purpose.
+//! Invariant: no code is shared with the engine. The checker imports only the model, the limits and the certificate
+//! format. The table of invariant kinds, the evaluation of errors and the semantics of interactions are deliberately
+//! implemented a second time.
 //!
 //! # Reading order
 //!
 //! Each module uses only those before it. The paper's method, traps and mutexes without quantified interactions:
 //!
 //! 1. [`base`]: places, parts of sets, net transitions, names.
-//! 2. [`rejection`]: the ways in which a certificate fails.
+//! 2. [`rejection`]: the reasons for rejecting a certificate.
 //! 3. [`kind`]: when a set of places is an invariant, and which markings it refutes.
 //! 4. [`formula`]: errors and their states.
-//! 5. [`premises`]: what is required of the model.
+//! 5. [`premises`]: the assumptions about the model.
 //! 6. [`query`]: what the interactions of one rule do to a marking and to a set.
 //! 7. [`unobserved`]: states that need not be distinguished.
-//! 8. [`resolve`]: a proof, with ids for names.
+//! 8. [`resolve`]: the resolution of names to ids.
 //! 9. [`extension`]: the one trait through which the modules after `closure` take part.
 //! 10. [`table`]: the join of two groups of atoms.
 //! 11. [`closure`]: the induction over rules, and the check at the root.
@@ -29,7 +28,7 @@
 //!
 //! 12. [`quantified_interaction`]: interactions with `all` and `some`.
 //! 13. [`terms`]: structural formulas.
-//! 14. [`pairs`]: exclusive views.
+//! 14. [`pairs`]: lemmas (exclusive views).
 //! 15. [`cases`]: proofs by cases.
 //! 16. [`live`]: liveness properties. It also uses [`check`], the function in this file that puts the others together.
 
@@ -69,14 +68,14 @@ use paramcheck_text::limits::Budget;
 
 pub use self::rejection::Rejection;
 
-/// What the `format` of a certificate is.
+/// The value of a certificate's `format` field.
 pub const FORMAT: &str = "paramcheck-certificate";
 
 /// Checks that `certificate` proves that no instance of `system` reaches `error`.
 ///
 /// # Errors
-/// A [`Rejection`] that names what fails first. [`Rejection::Stopped`] means that the budget was used
-/// up, and implies nothing about the certificate.
+/// A [`Rejection`] that names the first failure. [`Rejection::Stopped`] means that the budget is exhausted,
+/// and implies nothing about the certificate.
 pub fn check(
     system: &System,
     error: &NamedError,
@@ -92,7 +91,7 @@ pub fn check(
     let checker = Checker { system, names, offers: query::offers(system), budget };
     let mut table = pairs::Table::default();
     for (index, (combination, claim)) in dropped.iter().zip(&certificate.dropped).enumerate() {
-        // Only what was shown never to fire before may be left out.
+        // Each proof may assume only the interactions that were dropped before it.
         let (before, _) = dropped.split_at(index);
         if claim.pairs.is_some() {
             table = pairs::check(system, &checker.names, claim.pairs.as_ref(), before, budget)?;
@@ -119,7 +118,7 @@ fn check_header(system: &System, error: &NamedError, certificate: &Certificate) 
     ])
 }
 
-/// Compares fields of a header: name, what it is, what it should be.
+/// Compares header fields, each given as name, actual value and expected value.
 fn compare(fields: [(&'static str, String, String); 5]) -> Result<(), Rejection> {
     for (field, found, expected) in fields {
         if found != expected {
@@ -204,7 +203,7 @@ fn resolve_move(
     Ok((component, from, to))
 }
 
-/// What all proofs of one certificate have in common.
+/// The data shared by all proofs of one certificate.
 struct Checker<'a> {
     system: &'a System,
     names: Names<'a>,
@@ -241,9 +240,9 @@ impl Checker<'_> {
         Ok(())
     }
 
-    /// Checks one proof: of the error `formula` or, where there is a `suspect`, that its pre-places are
-    /// never all marked; with the transitions of the dropped interactions gone, and for markings without the
-    /// exclusive views.
+    /// Checks one proof: that the error `formula` is unreachable or, given a `suspect`, that its pre-places
+    /// are never all marked. The proof may ignore the `dropped` transitions and all markings that contain an
+    /// `exclusive` view.
     fn check(
         &self,
         section: Section,
@@ -269,7 +268,7 @@ impl Checker<'_> {
             markings: Stack::new(resolved.configurations.len()),
             sets: Stack::new(resolved.sets.len()),
         };
-        // Collectives come first: they add to the error state, which terms read.
+        // Quantified interactions come first, because they add to the error state that terms read.
         quantified_interaction::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
         terms::extend(&mut extensions, &query, &resolved, proof, self.budget)?;
         exclusive.extend(&mut extensions, section, proof)?;

@@ -1,16 +1,18 @@
-//! The certificate document. All references are by name, so that a person can read it.
+//! The certificate format. All references are by name, so that a person can read a certificate.
 //!
-//! **Meaning.** A *set* θ of places of an instance is described from the leaves of the rewriting
-//! tree upwards: [`Part`]s say which states of each instantiated component may be in θ, a
-//! [`PredicateSet`] what of θ shows at the parameters of a predicate. A [`Configuration`] is what a
-//! marking of a subtree shows its context: the places of the parameters, the [`ErrorState`], and for
-//! some sets how many of their places the subtree marks. The claim: for every rewriting tree of a
-//! predicate and every marking of it whose error can still come true, some configuration of the
-//! predicate has its places and its error state, and each of its `refuting` entries is a set of that
-//! tree with that count (unless a dropped transition is enabled, which never happens). At the root, every
-//! configuration whose error is true has an entry that refutes: so no marking that is in all invariants is
-//! an error. Parts and sets claim nothing; configurations do. `docs/internals/certificates.md` has an example, what
-//! the checker verifies, and why that proves the claim.
+//! A *set* θ of places of an instance is described bottom-up along the rewriting tree. [`Part`]s list the
+//! states of each instantiated component that may be in θ, and a [`PredicateSet`] is the projection of θ to
+//! the parameters of a predicate. A [`Configuration`] summarizes a marking of a subtree for its context: the
+//! places of the parameters, the [`ErrorState`], and the number of marked places of some sets.
+//!
+//! Only configurations make claims. Take any rewriting tree of a predicate, and any marking of it in which
+//! the error can still become true and no dropped transition is enabled. The certificate claims that some
+//! configuration of the predicate has the same places and error state, and that each of its `refuting`
+//! entries is a set of that tree with that count.
+//!
+//! At the root, every configuration that satisfies the error has an entry that refutes it. Hence no marking
+//! that satisfies all invariants is an error. `docs/internals/certificates.md` gives an example, the checked
+//! conditions and the soundness argument.
 
 pub mod live;
 pub mod pairs;
@@ -39,16 +41,16 @@ pub struct Certificate {
     pub system: String,
     /// The error's name.
     pub error: String,
-    /// Its definition, printed, with the names of other errors replaced by what they mean
-    /// (`deadlock`, `#Node.busy >= 2`, `pattern forbidden`).
+    /// The error's printed definition, with references to other errors expanded (`deadlock`,
+    /// `#Node.busy >= 2`, `pattern forbidden`).
     pub formula: String,
-    /// Interactions that never fire, each proved with those before it already dropped.
+    /// Interactions that never fire. Each proof may assume that the earlier ones are dropped.
     pub dropped: Vec<DroppedInteraction>,
     /// Views that no reachable marking has, proved with all these interactions dropped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pairs: Option<pairs::Pairs>,
-    /// The proof for the error itself, the dropped interactions gone, for markings without exclusive views.
-    /// Empty in a proof by cases.
+    /// The proof of the error itself. It may ignore the dropped interactions and the markings that contain an
+    /// exclusive view. Empty in a proof by cases.
     pub proof: Proof,
     /// The cases of the error, if it is proved by cases. Then `pairs` and `proof` are empty.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -106,7 +108,8 @@ pub struct DroppedInteraction {
     /// The transition of each `some`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub picked: Vec<Move>,
-    /// In place of both: whatever the others do, somebody whom an `all` covers does this.
+    /// An alternative to `combination` and `picked`: some component covered by an `all` takes this
+    /// transition, whatever the others do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub choice: Option<DroppedChoice>,
     /// A new table: views that no reachable marking has, proved with the interactions before this one dropped.
@@ -120,7 +123,7 @@ pub struct DroppedInteraction {
     pub proof: Proof,
 }
 
-/// One transition on the menu of an `all`.
+/// One of the transitions that an `all` allows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DroppedChoice {
@@ -130,30 +133,32 @@ pub struct DroppedChoice {
     pub transition: Move,
 }
 
-/// What the components of a subtree can contribute to choices of collectives. Terms that are not listed have no value.
+/// The possible contributions of a subtree's components to the choices of quantified interactions. Unlisted
+/// terms have no value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Values {
-    /// Which choices, if not the steps of the system.
+    /// The category of the choices, or `None` for the steps of the system.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub of: Option<Choices>,
     /// The quantified participants, as in `some(1) answer` (with its bit) or `all rest left within Cluster`.
     pub terms: Vec<String>,
-    /// The borrowed parameters that a pending collective names, by position.
+    /// The borrowed parameters that a pending quantified interaction names, by position.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub named: Vec<usize>,
-    /// Each begins with the bits of the `some` that are picked. Then, of a set, the places taken and given, or the
-    /// change for kinds that compare with the initial marking; of a marking, 1 if anybody takes part.
+    /// The values. Each starts with the bits of the picked `some` participants. For a set, the numbers of
+    /// places consumed and produced follow, or the change for kinds that compare with the initial marking.
+    /// For a marking, 1 follows if any component takes part, and 0 otherwise.
     pub values: Vec<Vec<i64>>,
 }
 
-/// Choices that a proof follows for a reason of their own.
+/// Choices that a proof tracks separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Choices {
-    /// Those that it shows never to fire.
+    /// The choices that this proof shows never to fire.
     Suspect,
-    /// Those that earlier proofs have dropped.
+    /// The choices that earlier proofs have dropped.
     Dropped,
 }
 
@@ -163,9 +168,9 @@ pub enum Choices {
 pub struct Move {
     /// The component type.
     pub component: String,
-    /// The state left.
+    /// The source state.
     pub from: String,
-    /// The state entered.
+    /// The target state.
     pub to: String,
 }
 
@@ -173,15 +178,15 @@ pub struct Move {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Proof {
-    /// What the sets contain of components that rules instantiate, and of borrowed parameters that a
-    /// rule passes to no predicate.
+    /// The parts of the sets at components that rules instantiate, and at borrowed parameters that a rule
+    /// passes to no predicate.
     pub parts: Vec<Part>,
-    /// What the sets show at the parameters of predicates.
+    /// The projections of the sets to the parameters of predicates.
     pub sets: Vec<PredicateSet>,
     /// The terms of structural formulas that error states name, and their parts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub terms: Vec<terms::Term>,
-    /// What markings show their context.
+    /// The summaries of the markings of subtrees.
     pub configurations: Vec<Configuration>,
 }
 
@@ -205,7 +210,7 @@ pub struct Part {
     pub weights: Option<Vec<i64>>,
 }
 
-/// What a set of some kind shows at the parameters of a predicate.
+/// The projection of a set to the parameters of a predicate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PredicateSet {
@@ -215,14 +220,16 @@ pub struct PredicateSet {
     pub kind: String,
     /// Per parameter, the component type and those of its states that are in the set.
     pub parameters: Vec<ParameterSet>,
-    /// How many of the set's places the components instantiated below mark initially, saturated:
-    /// at c for `at-least:c` (`trap`: 1), at c + 1 for `exactly:c` and `at-most:c`; always 0 for
+    /// The number of the set's places that the subtree's components mark initially. It saturates at c for
+    /// `at-least:c` (1 for `trap`), and at c + 1 for `exactly:c` and `at-most:c`. It is always 0 for
     /// `parity`, `linear:b` and `modulo:m`.
     pub initial: u64,
-    /// At most what the components at no parameter do to the set in a collective elsewhere.
+    /// An upper bound on the effect of the non-parameter components on the set, in a quantified interaction
+    /// outside the subtree.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interior: Vec<Values>,
-    /// At most what the collectives below, whose regions go on, do to it so far.
+    /// An upper bound on the effect so far of the subtree's quantified interactions whose regions extend
+    /// beyond it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<Values>,
 }
@@ -240,7 +247,7 @@ pub struct ParameterSet {
     pub weights: Option<Vec<i64>>,
 }
 
-/// What a marking of a subtree shows its context.
+/// The summary of a subtree's marking, as seen by its context.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Configuration {
@@ -248,14 +255,14 @@ pub struct Configuration {
     pub predicate: String,
     /// Per parameter, the component type and its current state.
     pub places: Vec<Place>,
-    /// What the error needs to know.
+    /// The information needed to evaluate the error.
     pub error: ErrorState,
-    /// Pieces of used views that the marking has, at least.
+    /// A subset of the pieces of used views that the marking contains.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub seen: Vec<pairs::Piece>,
-    /// Sets that may still refute the marking; the fewer, the easier the configuration follows, and the
-    /// less it is worth. An entry whose counts rule out a refutation forever (a marked trap; a mutex that
-    /// starts with two places) claims nothing and is ignored.
+    /// Sets that may still refute the marking. A configuration with fewer sets is easier to justify but less
+    /// useful. An entry whose counts rule out any refutation (a marked trap, or a mutex that starts with two
+    /// places) claims nothing and is ignored.
     pub refuting: Vec<Refuting>,
 }
 
@@ -269,7 +276,7 @@ pub struct Place {
     pub state: String,
 }
 
-/// What an error formula needs to know of a subtree's marking.
+/// The information about a subtree's marking that is needed to evaluate an error formula.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ErrorState {
@@ -290,23 +297,23 @@ pub struct ErrorState {
     /// term is at most that one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub terms: Vec<usize>,
-    /// How the components at no parameter are ready for a collective elsewhere.
+    /// The readiness of the non-parameter components for a quantified interaction outside the subtree.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interior: Vec<Values>,
-    /// The collectives below, whose regions go on, that are enabled so far.
+    /// The subtree's quantified interactions that are enabled so far and whose regions extend beyond it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<Values>,
 }
 
-/// A set, and how many of its places the subtree marks.
+/// A set, with the number of its places that the subtree marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Refuting {
     /// The set: a position in [`Proof::sets`], of the configuration's predicate.
     pub set: usize,
-    /// How many of the set's places the components instantiated below mark, saturated as
-    /// [`PredicateSet::initial`]; for `parity`, the sum of marked and initially marked places modulo 2. For
-    /// weighted kinds how much more the marked places weigh than the initially marked ones: modulo m for
-    /// `modulo:m`, at least that much for `linear:b`.
+    /// The number of the set's places that the subtree's components mark, saturated like
+    /// [`PredicateSet::initial`]. For `parity`, it is the sum of the marked and the initially marked places,
+    /// modulo 2. For weighted kinds, it is the marked weight minus the initial weight: modulo m for
+    /// `modulo:m`, and a lower bound for `linear:b`.
     pub marked: i64,
 }

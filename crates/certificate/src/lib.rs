@@ -1,13 +1,11 @@
-//! Certificates of "proved for every size": finite evidence, and a checker that trusts no engine.
+//! Certificates of proofs for all sizes, and a checker that does not trust any engine.
 //!
-//! A model, an error and a document ([`data`]) come in; the [checker](check) accepts it as a proof that no
-//! instance reaches the error, or refuses it and gives the reason. The argument why what it accepts is a
-//! proof stands in `docs/internals/certificates.md`. Live properties have a [document](data::live) and a
-//! [checker](check::live) of their own.
+//! The [checker](check) takes a model, an error and a certificate ([`data`]). It either accepts the certificate as a
+//! proof that no instance reaches the error, or rejects it with a reason. `docs/internals/certificates.md` gives the
+//! soundness argument. Liveness properties have their own [format](data::live) and [checker](check::live).
 //!
-//! Not here: anything that makes certificates. This crate knows the model and nothing else, neither the
-//! engine that made the certificate nor the table of invariant kinds that the engine used. Cargo enforces
-//! that: see its dependencies.
+//! This crate does not generate certificates. It depends on the model, but not on the engine or on the engine's table
+//! of invariant kinds. Its Cargo dependencies enforce this.
 //!
 //! ```
 //! use paramcheck_certificate::check::{Rejection, check};
@@ -21,7 +19,7 @@
 //!      Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
 //!      error exclusion = #busy >= 2;",
 //! );
-//! let system = loaded.system.expect("the model has a meaning");
+//! let system = loaded.system.expect("the model is valid");
 //! let error = system.error_named("exclusion").expect("defined above");
 //! // Written by `paramcheck --certificate`.
 //! let text = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../certify/tests/exclusion.json"));
@@ -29,8 +27,8 @@
 //! assert_eq!(check(&system, &error, &certificate, &Budget::unlimited()), Ok(()));
 //!
 //! certificate.proof.sets[0].initial = 0;
-//! let refused = check(&system, &error, &certificate, &Budget::unlimited());
-//! assert!(matches!(refused, Err(Rejection::Proof { .. })), "{refused:?}");
+//! let rejected = check(&system, &error, &certificate, &Budget::unlimited());
+//! assert!(matches!(rejected, Err(Rejection::Proof { .. })), "{rejected:?}");
 //! # Ok::<(), serde_json::Error>(())
 //! ```
 

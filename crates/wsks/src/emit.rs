@@ -1,14 +1,15 @@
-//! Questions as text: for the stand-alone program `mona`, and for people.
+//! Prints queries, either for the standalone program `mona` or for people.
 
 use crate::print::{self, PrintError};
 use crate::query::Query;
 use paramcheck_text::comment::lines;
 
-/// A program for `mona` that decides the question as this crate does: "unsatisfiable" means that no
-/// instance has such a marking. `heading` goes into comments at the top, and should end with the question.
+/// Prints a `mona` program that decides the query as this crate does: "unsatisfiable" means that no instance
+/// has such a marking. `heading` becomes a comment at the top, and should end with a description of the
+/// query.
 ///
 /// # Errors
-/// None for a question made by [`query`](super::query::query): its degree is 1 or 2.
+/// None for a query built by [`query`](super::query::query), whose degree is always 1 or 2.
 pub fn mona(query: &Query, heading: &str) -> Result<String, PrintError> {
     let program = print::mona(&query.store, query.formula, &query.definitions, query.kappa, |variable| {
         query.describe(variable)
@@ -24,7 +25,8 @@ pub fn mona(query: &Query, heading: &str) -> Result<String, PrintError> {
     Ok(text)
 }
 
-/// The question in mathematical notation, definitions first, then what its free variables mean.
+/// Prints the query in mathematical notation: the meaning of its free variables, the definitions, and the
+/// formula.
 pub fn formula(query: &Query, heading: &str) -> String {
     let mut text = lines("// ", heading);
     text += "\

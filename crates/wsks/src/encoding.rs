@@ -1,18 +1,18 @@
-//! From a rewriting system to formulas: one function per definition of the paper's section 4, in the
-//! files below this one.
+//! Encodes a rewriting system as formulas. The submodules have one function per definition of the paper's section 4.
 //!
-//! An [`Encoder`] holds the system (κ-normalized), the formulas and their free variables
-//! ([`Tracks`]: the rewriting tree U, the marking X, initial choices I). Sets θ of
-//! places are quantified as tuples of the same form as X. Z of the paper (which node is an instance of
-//! which type) is a function of U and is left out, and so is the condition inst(Z, U) that Theorem 1
-//! forgets.
+//! An [`Encoder`] holds the κ-normalized system, the formulas and their free variables ([`Tracks`]: the rewriting
+//! tree U, the marking X and the initial choices I). Sets θ of places are quantified as tuples of the same form as X.
+//! The paper's Z (which node is an instance of which type) is a function of U and is omitted. So is the condition
+//! inst(Z, U), which Theorem 1 forgets.
 //!
-//! Measured to be decisive for MONA: every quantified part has RTree (and, where it speaks of X, mark) as
-//! a conjunct, so that its automaton knows only rewriting trees; the components bound to variables are
-//! followed one property at a time (file `binding`); what θ and X have in common is added one condition
-//! at a time, mark first.
+//! Three choices are decisive for MONA's performance:
+//! - Every quantified part has RTree as a conjunct (and mark, if it mentions X), which restricts its automaton to
+//!   rewriting trees.
+//! - The components bound to variables are tracked one property at a time (`binding`).
+//! - The conditions that relate θ and X are added one at a time, starting with mark.
 //!
-//! Collectives are not in the paper: `cast` says who takes part in one, `collective` what they do.
+//! Quantified interactions are not in the paper. `cast` encodes their participants, and `quantified_interaction`
+//! their moves.
 
 use rustc_hash::FxHashMap;
 
@@ -42,16 +42,16 @@ mod tree;
 
 use binding::{Closure, Label, LabelKey};
 
-/// The most firings that are encoded.
+/// The maximum number of firings.
 pub(crate) const MAX_FIRINGS: usize = 5_000;
-/// The most tracks: rules, places and choices.
+/// The maximum number of tracks: rules, places and choices.
 const MAX_TRACKS: usize = 500;
 /// The largest bound of a count or an invariant.
 const MAX_BOUND: u64 = 40;
 /// The maximum number of versions of the parts of a formula over components.
 const MAX_PARTS: usize = 20_000;
 
-/// Why a question has no formula.
+/// The reason why a query cannot be encoded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum EncodeError {
     /// Too many combinations of transitions.
@@ -71,26 +71,26 @@ pub enum EncodeError {
     Components,
 }
 
-/// Makes formulas about one system. See the module's text.
+/// A builder of formulas about one system. See the module documentation.
 #[derive(Debug)]
 pub struct Encoder<'a> {
     /// The system, κ-normalized.
     pub system: &'a System,
-    /// The same with its original.
+    /// The normalized system together with the original.
     normalized: &'a Normalized,
     /// The formulas made so far.
     pub store: Store,
     /// The branching degree of rewriting trees, at least 1.
     pub kappa: u8,
-    /// Subformulas worth a name.
+    /// Subformulas that are printed as named definitions.
     pub definitions: Vec<Definition>,
     /// The free variables.
     pub tracks: Tracks,
     /// θ: the set of places that an invariant is about.
     pub theta: Places,
-    /// What can fire.
+    /// The transitions of the system.
     pub firings: Firings,
-    /// The node that local formulas speak of.
+    /// The node variable of local formulas.
     x: NodeVariable,
     node: TermId,
     /// More nodes, different from x.

@@ -1,13 +1,12 @@
-//! The paper's engine: questions about systems as WSκS formulas, decided by MONA.
+//! The paper's engine: encodes queries as WSκS formulas and decides them with MONA.
 //!
-//! Each question to the invariants of some kinds is one formula (Theorem 1): unsatisfiable, and no instance
-//! has such a marking; satisfiable, and its model is an instance and a marking. Which question is next is
-//! decided by the [strategy](paramcheck_invariants::strategy) that the direct engine follows too. Nothing is
-//! learned from one formula for the next. A proof is MONA's word: there is no certificate, only the record of
-//! the queries ([`QueryRecord`]).
+//! Each query, with some kinds of invariants, is one formula (Theorem 1). If it is unsatisfiable, no instance
+//! has such a marking. Otherwise its model is an instance with a marking. The order of queries comes from the
+//! same [strategy](paramcheck_invariants::strategy) as in the direct engine. Nothing is learned between
+//! formulas. Proofs trust MONA: there is no certificate, only a record of the queries ([`QueryRecord`]).
 //!
-//! What is not here: formulas ([`query`](crate::query)), automata ([`crate::mona`]), what becomes of a
-//! candidate (crate `verdict`).
+//! See [`query`](crate::query) for formulas, [`crate::mona`] for automata, and the crate `verdict` for the
+//! handling of potential counterexamples.
 
 use std::time::{Duration, Instant};
 
@@ -25,7 +24,7 @@ use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Phase;
 
-/// How long the texts of subformulas in a record are, in characters.
+/// The maximum length of a subformula's text in a record, in characters.
 const SUMMARY_WIDTH: usize = 80;
 
 /// The engine for one system.
@@ -36,13 +35,13 @@ pub struct Wsks<'a> {
     queries: Vec<QueryRecord>,
 }
 
-/// What stands in the way of an answer.
+/// The reason why a query has no result.
 enum Obstacle {
     /// The system or the error has no formula.
     NoFormula(EncodeError),
     /// MONA failed, at this subformula.
     Failed(MonaFailure, Option<String>),
-    /// MONA's model is no instance: a bug.
+    /// MONA's model is not an instance, which is a bug.
     Model(DecodeError),
 }
 
@@ -57,12 +56,12 @@ impl<'a> Wsks<'a> {
         self.queries
     }
 
-    /// Decides whether some instance has a marking in the error set and in all invariants that may be used.
-    /// They are tried in the order of [`InvariantChoice::attempts_by_formulas`] until some prove, or `scout`
-    /// finds an instance that reaches the error.
+    /// Decides whether some instance has a marking that is an error and satisfies all allowed invariants.
+    /// Invariants are tried in the order of [`InvariantChoice::attempts_by_formulas`], until an attempt
+    /// succeeds or `bounded_exploration` finds an instance that reaches the error.
     ///
     /// # Errors
-    /// MONA's model of a formula is no instance with a marking: a bug.
+    /// MONA's model of a formula is not an instance with a marking, which is a bug.
     pub fn decide(
         &mut self,
         error: &NamedError,
@@ -93,7 +92,7 @@ impl<'a> Wsks<'a> {
     }
 }
 
-/// The questions about one error.
+/// The queries for one error.
 struct Session<'s, 'a> {
     engine: &'s mut Wsks<'a>,
     error: &'s NamedError,

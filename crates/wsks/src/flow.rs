@@ -1,11 +1,11 @@
-//! What the transitions of instances are, rule by rule: the interactions of the rules in every
-//! combination of component types and transitions, and the internal transitions of components.
+//! The transitions of instances, rule by rule: the interactions in every combination of component types and
+//! transitions, and the internal transitions of components.
 //!
-//! A [`Firing`] stands for one net transition at every node of a rewriting tree with its rule, where
-//! the variables are bound to components of its types (paper: Inter(r), with the ports resolved; an
-//! instance that lacks a port has no such transition, rather than one with an empty pre-set). Component
-//! types that offer a port by one transition each are taken together, as cases of one firing: a formula
-//! need not know which of them it is. Interactions with `all` or `some` are in `collective`.
+//! A [`Firing`] represents one net transition at every node with its rule whose variables are bound to
+//! components of its types. This is the paper's Inter(r) with the ports resolved, except that a component
+//! without the port gives no transition, rather than one with an empty pre-set. Component types that offer
+//! the same port are merged as cases of one firing, so that a formula need not distinguish them. Interactions
+//! with `all` or `some` are in `quantified_interaction`.
 
 use itertools::Itertools;
 
@@ -18,7 +18,7 @@ pub(crate) mod quantified_interaction;
 
 use quantified_interaction::QuantifiedFiring;
 
-/// What a firing does to a component of one type.
+/// The effect of a firing on a component of one type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Case {
     /// The component's type.
@@ -31,7 +31,7 @@ pub struct Case {
     pub to: StateId,
 }
 
-/// What a firing does to one component.
+/// The effect of a firing on one component.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FiringMove {
     /// The variable of the rule that the component is bound to.
@@ -48,7 +48,7 @@ pub struct Firing {
     pub rule: RuleId,
     /// The interaction; `None`: an internal transition.
     pub(crate) interaction: Option<InteractionId>,
-    /// What it does, at least one move, variables distinct.
+    /// The moves: at least one, of distinct variables.
     pub moves: Vec<FiringMove>,
 }
 
@@ -83,18 +83,18 @@ impl Firing {
 /// The firings of a system.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Firings {
-    /// Those that can happen.
+    /// The firings that may occur.
     pub alive: Vec<Firing>,
-    /// Those proved never to.
+    /// The firings that are proved never to occur.
     pub(crate) dropped: Vec<Firing>,
-    /// What can happen of collectives.
+    /// The firings of quantified interactions that may occur.
     pub(crate) quantified_interactions: Vec<QuantifiedFiring>,
-    /// What of them is proved never to.
+    /// The firings of quantified interactions that are proved never to occur.
     pub(crate) dropped_quantified_interactions: Vec<InteractionFiring>,
 }
 
-/// All firings of the reachable rules of `system`, the combinations in `dropped` apart; `None` where there
-/// are more than `limit`.
+/// All firings of the reachable rules of `system`, with the combinations in `dropped` listed separately.
+/// Returns `None` if there are more than `limit`.
 pub(crate) fn firings(system: &System, dropped: &[InteractionFiring], limit: usize) -> Option<Firings> {
     let mut result = Firings::default();
     for (rule_id, rule) in system.rules.enumerate() {

@@ -1,19 +1,18 @@
-//! WSκS formulas (paper, section 2), hash-consed: equal formulas are one [`FormulaId`] of a [`Store`].
+//! Hash-consed WSκS formulas (paper, section 2): equal formulas have the same [`FormulaId`] in a [`Store`].
 //!
-//! First-order variables ([`NodeVariable`]) stand for nodes of the infinite κ-ary tree, second-order
-//! ones ([`SetVariable`]) for finite sets of nodes. Invariants:
-//! - A formula's parts have smaller ids than itself, so a pass over a formula is a loop over
-//!   [`Store::parts_of`], never a recursion: formulas may be as deep as memory allows.
-//! - The constructors of [`Store`] do no more than drop neutral and repeated operands and evaluate
-//!   constants. **Operands stay in their order**, which is the order of products of automata from left
-//!   to right, and nested conjunctions stay nested: whoever builds a formula decides what is multiplied
-//!   first. Simplification is a pass of its own.
-//! - A variable may be bound at several places, and again below a quantifier that binds it: the
-//!   innermost binding counts. Parts that occur twice are thereby one part.
-//! - Ids of variables are in the order of creation; automata order their tracks so.
+//! First-order variables ([`NodeVariable`]) range over nodes of the infinite κ-ary tree, and second-order
+//! variables ([`SetVariable`]) over finite sets of nodes. Invariants:
+//! - Subformulas have smaller ids than their parents. A pass over a formula is therefore a loop over
+//!   [`Store::parts_of`] rather than a recursion, and formulas may be as deep as memory allows.
+//! - The constructors of [`Store`] only drop neutral and repeated operands and evaluate constants. **Operands
+//!   keep their order** and nested conjunctions stay nested, so the caller controls the order in which
+//!   automata are multiplied. Simplification is a separate pass.
+//! - A variable may be bound several times, even in nested quantifiers, where the innermost binding applies.
+//!   This lets repeated subformulas be shared.
+//! - Variable ids are in order of creation, which is also the track order of automata.
 //!
-//! Rejected: reference-counted trees. Memoizing by identity needs an id anyway, and the drop of a deep
-//! tree recurses.
+//! Rejected alternative: reference-counted trees. Memoizing by identity needs an id anyway, and dropping a
+//! deep tree recurses.
 
 use std::hash::Hash;
 use std::rc::Rc;
@@ -253,7 +252,7 @@ impl Store {
         self.free[id].binary_search(&variable).is_ok()
     }
 
-    /// The formula and everything it is made of, each once, parts before wholes.
+    /// The formula and all its subformulas, each once, in bottom-up order.
     pub fn parts_of(&self, id: FormulaId) -> Vec<FormulaId> {
         graph::reachable([id], |whole| self.get(whole).parts().iter().copied()).into_iter().sorted().collect()
     }
@@ -420,8 +419,8 @@ impl Store {
         if self.is_free(Variable::Set(x), part) { self.insert(Formula::ForallSet(x, part)) } else { part }
     }
 
-    /// The formula like `formula` by the constructors above: constants evaluated, neutral and repeated
-    /// operands dropped, quantifiers that bind nothing left out.
+    /// Rebuilds `formula` with the constructors above, which evaluate constants and drop neutral operands,
+    /// repeated operands and vacuous quantifiers.
     pub(crate) fn construct(&mut self, formula: Formula) -> FormulaId {
         match formula {
             Formula::Equal(left, right) => self.equal(left, right),

@@ -1,20 +1,19 @@
-//! The paper's way (section 4): the parametric question as one formula of WSκS, the weak monadic
+//! The method of the paper's section 4: parameterized verification as satisfiability in WSκS, the weak monadic
 //! second-order logic of κ successors.
 //!
-//! A system, an error and kinds of invariants come in; a formula goes out, as text ([`emit`]) or to MONA
-//! ([`engine`], [`mona`]), and a model of the formula comes back as an instance with a marking. [`formula`]
-//! holds formulas, [`mod@print`] writes them, [`simplify`] simplifies them by e-graphs. [`normalize`] makes
-//! rewriting trees words or binary trees, [`flow`] lists what can happen in them, [`encoding`] has one
-//! function per definition of the paper, [`query`](mod@question) puts them together, and [`tracks`] takes
-//! a model of the formula back to an instance.
+//! The input is a system, an error and kinds of invariants. The output is a formula, which is printed ([`emit`]) or
+//! decided by MONA ([`engine`], [`mona`]). [`formula`] represents formulas, [`mod@print`] prints them, and
+//! [`simplify`] simplifies them with e-graphs. [`normalize`] turns rewriting trees into words or binary trees, and
+//! [`flow`] lists their transitions. [`encoding`] has one function per definition of the paper,
+//! [`query`](mod@query) combines them, and [`tracks`] decodes a model of the formula as an instance with a marking.
 //!
-//! Not here: MONA itself (crate `mona-sys`; without the feature `mona`, queries are answered by "not built"),
-//! the order of the queries (crate `invariants`), and what becomes of a candidate (crate `verdict`).
+//! Other crates contain MONA itself (`mona-sys`), the order of the queries (`invariants`) and the handling of
+//! potential counterexamples (`verdict`). Without the feature `mona`, every query fails with "not built".
 //!
 //! ```
 //! use paramcheck_invariants::kind::InvariantKind;
 //! use paramcheck_wsks::emit;
-//! use paramcheck_wsks::question::{Goal, question};
+//! use paramcheck_wsks::query::{Goal, query};
 //!
 //! let loaded = paramcheck_model::lower::load(
 //!     "component Node { states idle, busy; init idle; busy -out-> idle; idle -in-> busy; }
@@ -23,12 +22,12 @@
 //!      Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
 //!      error exclusion = #busy >= 2;",
 //! );
-//! let system = loaded.system.expect("the model has a meaning");
+//! let system = loaded.system.expect("the model is valid");
 //! let error = system.error_named("exclusion").expect("defined above");
-//! let question = question(&system, Goal::Error(&error.formula), &[InvariantKind::MUTEX], &[])?;
+//! let query = query(&system, Goal::Error(&error.formula), &[InvariantKind::MUTEX], &[])?;
 //! // Rewriting trees of rings are words: one successor.
-//! assert_eq!(question.kappa, 1);
-//! let program = emit::mona(&question, "two busy nodes, by mutexes").expect("it can be written");
+//! assert_eq!(query.kappa, 1);
+//! let program = emit::mona(&query, "two busy nodes, by mutexes").expect("it can be written");
 //! assert!(program.contains("\nws1s;\n"));
 //! # Ok::<(), paramcheck_wsks::encoding::EncodeError>(())
 //! ```

@@ -1,14 +1,15 @@
 //! Decides WSκS formulas (κ = 1 or 2) with MONA, in a child process.
 //!
-//! [`decide`] makes a [`plan`] of the automata to build, which a child process of the same program carries
-//! out (`worker`, `run`, crate `mona-sys`; compiled under the feature `mona` alone, since a program with MONA
-//! in it is under the GPL). MONA ends its process where it fails: that, a limit reached or the child's death
-//! from outside becomes [`Undecided`], with the reason and the subformula.
+//! [`decide`] builds a [`plan`] of automata, which a child process of the same program executes (`worker`,
+//! `run`, crate `mona-sys`). That code is compiled only with the feature `mona`, because a program that links
+//! MONA is under the GPL. MONA exits its process on failure. Such an exit, an exceeded limit or a killed
+//! child becomes [`Undecided`], with the reason and the subformula.
 //!
-//! Nothing here knows models: formulas in, labeled trees out.
+//! This module is independent of models: it takes formulas and returns labeled trees.
 //!
-//! Rejected: MONA's program on a printed formula. It shares less (no memo across order of operands and
-//! polarity), starts by parsing, loses its last words, and its trees are not small.
+//! Rejected alternative: running the `mona` program on a printed formula. It shares fewer automata (no
+//! caching across operand order and polarity), has to parse the formula, loses its final error output, and
+//! does not return small trees.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -32,38 +33,38 @@ mod message;
 #[cfg(feature = "mona")]
 mod run;
 
-/// The argument with which the program becomes a child: not for users.
+/// The internal command-line argument that starts the program as a child.
 pub const WORKER_ARGUMENT: &str = "--mona-worker";
 
 /// Whether this build has MONA in it.
 pub const IS_BUILT: bool = cfg!(feature = "mona");
 
-/// How to start a child: the program of which this library is a part.
+/// The program to start as a child, which is the program that contains this library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Worker {
     /// The program's file. It must call `worker::serve` when its first argument is [`WORKER_ARGUMENT`].
     pub program: PathBuf,
 }
 
-/// What to decide.
+/// A formula to decide.
 #[derive(Clone, Copy, Debug)]
 pub struct Query<'a> {
     /// Holds the formula.
     pub store: &'a Store,
-    /// The formula. Free variables are as good as quantified existentially in front.
+    /// The formula. Free variables are treated as existentially quantified.
     pub formula: FormulaId,
     /// κ, the number of children per node: 1 or 2.
     pub successors: u8,
 }
 
-/// What a decision may use.
+/// The resources for a decision.
 #[derive(Clone, Debug)]
 pub struct Means {
-    /// How to start a child.
+    /// The program to start as a child.
     pub worker: Worker,
-    /// When to stop.
+    /// The limits on the decision.
     pub budget: Budget,
-    /// How many bytes the child may use.
+    /// The child's memory limit, in bytes.
     pub memory: Option<u64>,
 }
 
@@ -118,12 +119,12 @@ impl Witness {
     }
 }
 
-/// The answer to a question.
+/// The result of a query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CheckResult {
     /// Nothing satisfies the formula.
     Unsatisfiable,
-    /// This does.
+    /// This witness satisfies the formula.
     Satisfiable(Witness),
 }
 
@@ -134,29 +135,29 @@ pub struct Built {
     pub(crate) formula: Option<FormulaId>,
     /// Its states.
     pub states: u32,
-    /// The nodes of its diagrams.
+    /// The number of its BDD nodes.
     pub nodes: u32,
-    /// Microseconds it took, without those of its parts.
+    /// The construction time in microseconds, excluding its operands.
     pub(crate) micros: u64,
 }
 
-/// An answer, and what it took.
+/// A result, with statistics.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision {
-    /// The answer.
+    /// The result.
     pub result: CheckResult,
     /// The automata, in the order of building.
     pub built: Vec<Built>,
 }
 
-/// There is no answer.
+/// The failure to decide a formula.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{what}")]
 pub struct Undecided {
-    /// Why.
+    /// The reason.
     pub what: MonaFailure,
-    /// The last subformula on which work had begun, if it had. While conjuncts of the whole were multiplied:
-    /// the whole.
+    /// The last subformula that was started, if any. It is the whole formula while top-level conjuncts are
+    /// multiplied.
     pub at: Option<FormulaId>,
     /// The automata built until then.
     pub built: Vec<Built>,
@@ -165,8 +166,7 @@ pub struct Undecided {
 /// Decides a formula.
 ///
 /// # Errors
-///
-/// If no answer was found: see [`MonaFailure`].
+/// The formula could not be decided: see [`MonaFailure`].
 #[cfg(not(feature = "mona"))]
 pub fn decide(_: &Query<'_>, _: &Means) -> Result<Decision, Undecided> {
     Err(Undecided { what: MonaFailure::NotBuilt, at: None, built: Vec::new() })

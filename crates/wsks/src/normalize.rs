@@ -6,8 +6,8 @@
 //! stay where they were; the net of a tree is the same. Rules keep their ids, pieces split off come after
 //! them, so [`Normalized::undo`] needs no table.
 //!
-//! Splitting loses the order between instance atoms and predicate atoms. So the regions of collectives keep
-//! speaking of the atoms as they were written, and `Normalized::seats` says where each has gone.
+//! Splitting loses the order between instance atoms and predicate atoms. The regions of quantified interactions
+//! therefore keep referring to the original atoms, and `Normalized::seats` gives the new location of each.
 
 use itertools::Itertools;
 
@@ -27,11 +27,11 @@ const DEGREE: usize = 2;
 pub struct Normalized {
     /// The system; its first rules and predicates are those of the original.
     pub system: System,
-    /// The system as it was: the one to ask about regions.
+    /// The original system. Regions refer to its atoms.
     pub(crate) original: System,
 }
 
-/// Where an atom of an original rule is, seen from a node with that rule.
+/// The location of an atom of an original rule, relative to a node with that rule.
 #[derive(Clone, Debug)]
 pub(crate) enum Seat {
     /// It is the node's j-th component.

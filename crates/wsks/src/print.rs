@@ -1,11 +1,12 @@
-//! Formulas as text: mathematical notation for people, MONA's syntax for MONA.
+//! Prints formulas, in mathematical notation or in MONA's syntax.
 //!
-//! The text is linear in the number of different subformulas: one that is large and occurs twice
-//! becomes a definition (a `pred` of MONA), written before its first use, and so does each subformula
-//! that the caller has named ([`Definition`]). Free variables of the whole formula are global; a
-//! definition takes as arguments only what is bound around it. MONA compiles the body of a `pred` for
-//! every call, but recognizes calls that differ in variables only where these are in the same order,
-//! and compiles such bodies once; so definitions cost it nothing, and save it parsing.
+//! The output is linear in the number of distinct subformulas. A large subformula that occurs more than once
+//! becomes a definition (a MONA `pred`) before its first use, as does each subformula that the caller names
+//! ([`Definition`]). Free variables of the whole formula are global, so a definition takes only the enclosing
+//! bound variables as arguments.
+//!
+//! MONA compiles the body of a `pred` for every call, but reuses the result for calls that differ only by an
+//! order-preserving renaming of variables. Definitions therefore cost nothing, and save parsing time.
 
 use std::fmt::Write as _;
 
@@ -21,12 +22,12 @@ use names::Names;
 
 /// Subformulas below this number of symbols are repeated rather than defined.
 const SMALLEST_SHARED: u64 = 12;
-/// Where brevity is wanted, more arguments than these are left out.
+/// The maximum number of arguments that are printed in a summary.
 const BRIEF_ARGUMENTS: usize = 3;
 /// Lines are broken beyond this many characters.
 const WIDTH: usize = 100;
 
-/// A subformula that is to stand under a name of its own.
+/// A subformula that is printed as a named definition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
     /// The subformula.
@@ -37,7 +38,7 @@ pub struct Definition {
     pub(crate) comment: String,
 }
 
-/// How formulas are spelled.
+/// The syntax of the output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Notation {
     Mathematics,
@@ -45,10 +46,10 @@ enum Notation {
     Mona(u8),
 }
 
-/// Why a formula can't be written for MONA.
+/// The reason why a formula cannot be printed for MONA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PrintError {
-    /// MONA knows words and binary trees.
+    /// MONA supports only words and binary trees.
     #[error("MONA supports trees of degree 1 and 2, not {0}")]
     Degree(u8),
     /// A successor beyond the degree.
@@ -129,7 +130,7 @@ impl<'a> Summaries<'a> {
     }
 }
 
-/// What is still to be written.
+/// A pending piece of output.
 enum Task {
     Text(&'static str),
     /// Ends the line and indents the next.
@@ -175,7 +176,8 @@ impl<'a> Printer<'a> {
             Notation::Mathematics => Names::for_people(),
             Notation::Mona(_) => Names::for_mona(),
         };
-        // A variable that is also bound somewhere is passed on, lest an inner binding is missed.
+        // A free variable that is also bound somewhere is passed as an argument, so that inner bindings take
+        // effect.
         let bound: FxHashSet<Variable> = parts.iter().filter_map(|&part| store.get(part).bound()).collect();
         let free = store.free_variables(root).iter().copied();
         let globals: FxHashSet<Variable> = free.filter(|variable| !bound.contains(variable)).collect();
@@ -202,7 +204,7 @@ impl<'a> Printer<'a> {
         }
     }
 
-    /// What the caller has named becomes a definition.
+    /// Turns the subformulas that the caller named into definitions.
     fn define_named(&mut self, definitions: &[Definition]) {
         let present: FxHashSet<FormulaId> = self.parts.iter().copied().collect();
         for definition in definitions {
@@ -215,7 +217,7 @@ impl<'a> Printer<'a> {
         }
     }
 
-    /// What is large and occurs twice becomes a definition.
+    /// Turns large subformulas that occur more than once into definitions.
     fn define_shared(&mut self) {
         let mut uses: FxHashMap<FormulaId, usize> = FxHashMap::default();
         let mut symbols: FxHashMap<FormulaId, u64> = FxHashMap::default();
@@ -311,7 +313,7 @@ impl<'a> Printer<'a> {
         self.out += if is_mona { ";\n" } else { "\n" };
     }
 
-    /// What a definition takes as arguments.
+    /// The arguments of a definition.
     fn arguments(&self, part: FormulaId) -> Vec<Variable> {
         let free = self.store.free_variables(part).iter().copied();
         free.filter(|variable| !self.globals.contains(variable)).collect()
@@ -433,7 +435,7 @@ impl<'a> Printer<'a> {
         }
     }
 
-    /// A block of quantifiers of one kind and what it binds them in.
+    /// Prints a block of quantifiers of one kind, and its body.
     fn quantifiers(&mut self, id: FormulaId, indent: usize, open: &mut Vec<Task>) {
         let is_mona = matches!(self.notation, Notation::Mona(_));
         let of = |formula: &Formula| match *formula {

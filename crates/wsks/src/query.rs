@@ -1,5 +1,5 @@
-//! The question of Theorem 1 as one formula: does some instance have a marking that is in every
-//! invariant and in the error set?
+//! The query of Theorem 1 as one formula: some instance has a marking that satisfies every invariant and is
+//! in the error set.
 
 use crate::encoding::{EncodeError, Encoder};
 use crate::formula::{FormulaId, Store, Variable};
@@ -13,16 +13,16 @@ use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 
-/// Which markings are looked for.
+/// The markings to search for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Goal<'a> {
-    /// Those of an error.
+    /// The markings of an error.
     Error(&'a ErrorFormula),
-    /// Those in which, at some node, all pre-places of this combination are marked.
+    /// The markings in which, at some node, all pre-places of this combination are marked.
     Enabled(&'a InteractionFiring),
 }
 
-/// A question as a formula. Satisfiable: the answer is yes, and a model of the formula is a candidate.
+/// A query as a formula. A model of the formula is a potential counterexample.
 #[derive(Clone, Debug)]
 pub struct Query {
     /// The owner of the formula.
@@ -31,11 +31,11 @@ pub struct Query {
     pub formula: FormulaId,
     /// The branching degree of its trees: 1 (`ws1s`) or 2 (`ws2s`).
     pub kappa: u8,
-    /// Subformulas worth a name.
+    /// Subformulas that are printed as named definitions.
     pub definitions: Vec<Definition>,
     /// The free variables.
     pub(crate) tracks: Tracks,
-    /// What the formula was made from.
+    /// The system that the formula encodes.
     normalized: Normalized,
 }
 
@@ -67,8 +67,8 @@ pub fn query(
 }
 
 impl Query {
-    /// The question with a formula that means the same and needs less work, where [`pays`] expects that to
-    /// be worth it. Definitions follow their formulas.
+    /// Replaces the formula by an equivalent, cheaper one, if [`pays`] predicts a net gain. Definitions are
+    /// updated to match.
     #[must_use]
     pub fn simplified(mut self) -> Query {
         if !pays(&self.store, self.formula, self.kappa) {
@@ -84,16 +84,16 @@ impl Query {
         self
     }
 
-    /// The instance and marking that a model of the formula stands for, κ-normalization undone.
+    /// Decodes a model of the formula as an instance and a marking of the original system.
     ///
     /// # Errors
-    /// `witness` is no model.
+    /// `witness` is not a model.
     pub fn decode(&self, witness: &Witness) -> Result<(RewritingTree, TreeMarking), DecodeError> {
         let (tree, marking) = self.tracks.decode(&self.normalized.system, witness)?;
         Ok(self.normalized.undo(&tree, &marking))
     }
 
-    /// What a free variable stands for, in a few words.
+    /// A short description of a free variable.
     pub(crate) fn describe(&self, variable: Variable) -> String {
         self.tracks.describe(&self.normalized.system, variable)
     }

@@ -1,26 +1,25 @@
-//! Simplification of formulas by equality saturation (crate `egg`), for cheaper automata.
+//! Simplifies formulas by equality saturation (crate `egg`), to make their automata cheaper.
 //!
-//! A formula is cut into *pieces*: a subformula that is used more than once is a piece of its own, and so
-//! is what grows too large. A piece sees the pieces below it as opaque leaves of which it knows the free
-//! variables. So what MONA builds once for several uses stays one formula, and no graph grows beyond its
-//! limits however large the formula is. From below, each piece that is predicted to need much work is put
-//! into an e-graph ([`graph`]), [`rules`] are applied until nothing changes or a limit is reached, what
-//! [`cost`] predicts to be cheapest is taken out ([`write`](mod@write)), and its conjuncts are put into the
-//! order predicted to be cheapest. What is not predicted to be cheaper than before, or mentions a variable
-//! that was not free before, is not used. Limits count nodes and rounds, never time: the same formula gives
-//! the same result everywhere. The conjuncts of the whole keep their order, for MONA stops at the first
-//! of them that leaves nothing.
+//! A formula is cut into *pieces* at subformulas that are shared or too large. A piece treats the pieces
+//! below it as opaque leaves with known free variables. This preserves the sharing that MONA exploits, and
+//! bounds the size of each e-graph.
 //!
-//! Soundness: the result has the same value as the original for all values of the variables. Each rule is
-//! tested by evaluation, on all it finds equal in random formulas, and against MONA.
+//! Bottom-up, each piece with a high predicted cost is put into an e-graph ([`graph`]), and [`rules`] are
+//! applied until saturation or a limit. The formula that [`cost`] predicts to be cheapest is extracted
+//! ([`write`](mod@write)), with its conjuncts in the cheapest order. The result is discarded if it is not
+//! cheaper or has a new free variable. Limits count nodes and rounds rather than time, so results are
+//! deterministic. Top-level conjuncts keep their order, because MONA stops as soon as their product is empty.
 //!
-//! Rejected:
-//! - binary ∧ with associativity and commutativity as rules: the graph of one conjunction of eight fills
-//!   every limit. Here ∧ takes a list, and the order is chosen at the end;
-//! - de Bruijn indices: with named variables a class is a function of their values, a quantifier acts on
-//!   functions, and nothing needs shifting (see [`rules`]);
-//! - one graph for the whole formula: extraction counts trees, so sharing is lost;
-//! - ∃X moved inwards past whatever does not mention X: see [`rules`].
+//! Soundness: the result is equivalent to the original. Each rule is tested by evaluating all equalities that
+//! it finds in random formulas, and against MONA.
+//!
+//! Rejected alternatives:
+//! - Binary ∧ with rules for associativity and commutativity: one conjunction of eight operands exceeds every
+//!   limit. Here ∧ takes a list, whose order is chosen at the end.
+//! - De Bruijn indices: with named variables, a class is a function of their values, and nothing needs
+//!   shifting (see [`rules`]).
+//! - One e-graph for the whole formula: extraction counts trees, so sharing is lost.
+//! - Moving ∃X inward past everything that does not mention X: see [`rules`].
 
 use egg::{Extractor, Rewrite, Runner, SimpleScheduler};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -41,26 +40,27 @@ use rules::Rule;
 use tracks::Numbers;
 use write::write;
 
-/// For words a set quantified among more tracks than these must be there for [`pays`] to say so.
+/// On words, [`pays`] requires a set quantifier whose body has more tracks than this.
 const WIDE: usize = 30;
 
-/// How much is tried.
+/// The limits of simplification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Effort {
     /// The rules to use.
     pub rules: Vec<Rule>,
     /// Pieces that are predicted to need less work are left as they are.
     pub least: u64,
-    /// A piece with more formulas in it is cut.
+    /// The maximum number of subformulas in a piece.
     pub piece: usize,
-    /// When its graph has more nodes, a piece is done; one that has more from the start is left as it is.
+    /// The maximum number of nodes in a piece's e-graph. A piece that starts above this limit is left
+    /// unchanged.
     pub nodes: usize,
-    /// So often all rules are applied to a piece at most.
+    /// The maximum number of rounds of rule application per piece.
     pub rounds: usize,
 }
 
 impl Default for Effort {
-    /// What pays for the questions of Table 1.
+    /// The limits that pay off for the queries of Table 1.
     fn default() -> Self {
         Effort { rules: Rule::ALL.to_vec(), least: 64_000, piece: 60, nodes: 300, rounds: 5 }
     }
@@ -78,12 +78,12 @@ pub fn pays(store: &Store, root: FormulaId, successors: u8) -> bool {
     successors > 1 || store.parts_of(root).into_iter().any(is_wide)
 }
 
-/// What became of a formula.
+/// The result of simplification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Simplified {
-    /// It means the same, and is predicted to need no more work.
+    /// An equivalent formula whose predicted cost is no higher.
     pub formula: FormulaId,
-    /// What the parts of the original have become. Parts within a piece stand for themselves.
+    /// The replacement of each subformula of the original. Subformulas inside a piece map to themselves.
     pub(crate) parts: FxHashMap<FormulaId, FormulaId>,
 }
 
@@ -138,8 +138,8 @@ pub fn simplify(store: &mut Store, root: FormulaId, effort: &Effort) -> Simplifi
     Simplified { formula: done[&root], parts: done }
 }
 
-/// The subformulas that are treated one by one: the whole, those with several uses, and as many others as
-/// it takes to keep each below the limit.
+/// The subformulas that are simplified separately: the root, the shared subformulas, and enough others to
+/// keep each piece below the limit.
 fn pieces(store: &Store, root: FormulaId, limit: usize) -> FxHashSet<FormulaId> {
     let parts = store.parts_of(root);
     let mut uses: FxHashMap<FormulaId, usize> = FxHashMap::default();
@@ -182,8 +182,8 @@ fn pieces(store: &Store, root: FormulaId, limit: usize) -> FxHashSet<FormulaId> 
     pieces
 }
 
-/// The whole conjunction and the quantifiers in front of it: MONA multiplies those conjuncts one by one
-/// until nothing is left, so their order is left alone.
+/// The top-level conjunction and its leading quantifiers. MONA multiplies these conjuncts one by one until
+/// the product is empty, so they are not reordered.
 fn top(store: &Store, root: FormulaId) -> FxHashSet<FormulaId> {
     let mut top = FxHashSet::default();
     let mut next = root;
@@ -235,7 +235,7 @@ fn piece(
     if is_closed && after < before { (found, after) } else { (root, before) }
 }
 
-/// What the rules make of a piece, the cheapest of it.
+/// Applies the rules to a piece, and returns the cheapest result.
 fn cheapest(
     knowledge: &mut Knowledge,
     root: FormulaId,

@@ -1,11 +1,11 @@
-//! The free set variables of a question, and what an assignment to them means.
+//! The free set variables of a query, and the meaning of an assignment to them.
 //!
-//! - U: per rule the nodes labeled with it;
-//! - X: a marking. A component *sits* on the node whose rule creates it, as the j-th of that node's
-//!   components; X\[j\]\[s\] are the nodes whose j-th component is in its state number s. Rules share
-//!   these tracks: a node's rule determines what its j-th component is. So two components of one type on one
-//!   node are kept apart, which the paper's X_S does not do;
-//! - I: likewise where components start that may start in several states.
+//! - U: for each rule, the nodes labeled with it.
+//! - X: a marking. A component belongs to the node whose rule creates it, as that node's j-th component.
+//!   X\[j\]\[s\] contains the nodes whose j-th component is in its state number s. Rules share these tracks,
+//!   because a node's rule determines its j-th component. Unlike the paper's X_S, this distinguishes two
+//!   components of one type at one node.
+//! - I: likewise, the initial state of each component that has several.
 
 use std::collections::BTreeMap;
 
@@ -29,18 +29,18 @@ pub type NodePath = Vec<u8>;
 /// Values of set variables: per node the sets it is in (nodes in none may be left out).
 pub type Witness = BTreeMap<NodePath, Vec<SetVariable>>;
 
-/// The free set variables of a question. See the module's text.
+/// The free set variables of a query. See the module documentation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tracks {
     /// U: the reachable rules with their nodes.
     pub labels: Vec<(RuleId, SetVariable)>,
     /// X: the marking.
     pub marking: Places,
-    /// I: where components start that have a choice.
+    /// I: the initial states of the components that have several.
     pub choices: Vec<Vec<Option<SetVariable>>>,
 }
 
-/// What makes a [`Witness`] no rewriting tree with a marking.
+/// The reason why a [`Witness`] is not a rewriting tree with a marking.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum DecodeError {
     /// A node has no rule, or several.
@@ -52,8 +52,9 @@ pub enum DecodeError {
 }
 
 impl Tracks {
-    /// Variables for `system`, of which `rules` are reachable; each track of the marking is followed by
-    /// one of the tuple of places returned: automata that compare the two stay small so.
+    /// Creates the variables for `system`, whose reachable rules are `rules`. Also returns a second tuple of
+    /// places, whose tracks are interleaved with those of the marking. This keeps the automata that compare
+    /// the two small.
     pub(crate) fn new(system: &System, rules: &[RuleId], store: &mut Store) -> (Tracks, Places) {
         let labels =
             rules.iter().map(|&id| (id, store.new_set(format!("U_{}", system.rules[id].label)))).collect();
@@ -82,7 +83,7 @@ impl Tracks {
         (Tracks { labels, marking, choices }, places)
     }
 
-    /// How many variables that would be, choices aside.
+    /// The number of tracks for the rules and the marking, excluding choices.
     pub(crate) fn count(system: &System, rules: &[RuleId]) -> usize {
         rules.len() + widths(system, rules).iter().sum::<usize>()
     }
@@ -92,7 +93,7 @@ impl Tracks {
         self.labels.iter().find(|(id, _)| *id == rule).map(|&(_, set)| set)
     }
 
-    /// What the variable stands for, in a few words.
+    /// A short description of the variable.
     pub(crate) fn describe(&self, system: &System, variable: Variable) -> String {
         let Variable::Set(set) = variable else { return String::new() };
         if let Some((rule, _)) = self.labels.iter().find(|label| label.1 == set) {
@@ -134,12 +135,11 @@ impl Tracks {
         witness
     }
 
-    /// The tree and marking that the sets describe. Nothing is believed of them: where they are no
-    /// rewriting tree, that is an error, but whether the rules fit each other is for
-    /// [`check_tree`](paramcheck_nets::instance::unfold::check_tree) to say.
+    /// Decodes the tree and marking that the sets describe. The sets are not trusted, but checking that the
+    /// rules fit together is left to [`check_tree`](paramcheck_nets::instance::unfold::check_tree).
     ///
     /// # Errors
-    /// The first node where they are none.
+    /// The first node that does not have exactly one rule, or has a component without exactly one state.
     pub(crate) fn decode(
         &self,
         system: &System,

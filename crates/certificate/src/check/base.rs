@@ -16,10 +16,11 @@ use paramcheck_text::limits::{Budget, Stop};
 /// A state of a component type.
 pub(super) type Place = (TypeId, StateId);
 
-/// Something per variable or parameter. Most rules have few, and a check makes millions of these.
+/// One value per variable or parameter. Stored inline: most rules have few variables, and a check creates
+/// millions of tuples.
 pub(super) type Tuple<T> = SmallVec<[T; 6]>;
 
-/// What a set contains of one component: its type, and the states, ascending, with their weights.
+/// The restriction of a set of places to one component.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Part {
     /// The component type.
@@ -37,7 +38,7 @@ impl Part {
     }
 }
 
-/// A transition of a component type that takes part in an interaction: type, state left, state entered.
+/// A participant's transition in an interaction: component type, source state and target state.
 pub(super) type Move = (TypeId, StateId, StateId);
 
 /// One transition that some component takes for an `all`.
@@ -48,7 +49,7 @@ pub(super) struct Choice {
     pub(super) transition: Move,
 }
 
-/// A net transition that a rule stands for: an interaction with a transition for every participant.
+/// A net transition of a rule: an interaction with one transition for every participant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Combination {
     /// The rule.
@@ -57,12 +58,12 @@ pub(super) struct Combination {
     pub(super) interaction: InteractionId,
     /// The transitions of the named participants, then of the picked ones.
     pub(super) moves: Vec<Move>,
-    /// In place of these, one transition of an `all`.
+    /// An alternative to `moves`: one transition of an `all`.
     pub(super) choice: Option<Choice>,
 }
 
-/// The model's names. (Where two things had one name, the last counts; no claim is trusted because
-/// of its name.)
+/// The model's names. If two items share a name, the last one wins. This is sound because no claim is trusted
+/// on the basis of its name.
 pub(super) struct Names<'a> {
     types: FxHashMap<&'a str, TypeId>,
     predicates: FxHashMap<&'a str, PredicateId>,
@@ -101,7 +102,7 @@ pub(super) fn state(system: &System, component: TypeId, name: &str) -> Result<St
     component.state_named(name).ok_or_else(|| format!("`{}` has no state `{name}`", component.name))
 }
 
-/// The borrowed parameters that `rule` passes to no predicate atom: nothing below knows them.
+/// The borrowed parameters that occur in no atom of `rule`, and hence nowhere in its subtree.
 pub(super) fn unpassed_parameters(system: &System, rule: &Rule) -> impl Iterator<Item = VariableId> {
     let is_borrowed = |variable: VariableId| {
         let parameter = system.predicates[rule.head].parameters.get(variable.index());
@@ -122,7 +123,7 @@ pub(super) fn parameter_types(system: &System, predicate: PredicateId, position:
     system.predicates[predicate].parameters.get(position).map_or(&[], |parameter| &parameter.types)
 }
 
-/// Counts steps and checks the budget now and then.
+/// Counts steps and checks the budget periodically.
 pub(super) struct Meter<'a> {
     budget: &'a Budget,
     steps: u32,
@@ -134,7 +135,7 @@ impl<'a> Meter<'a> {
         Meter { budget, steps: 0 }
     }
 
-    /// Looks at the budget at once: for work that takes longer than a step.
+    /// Checks the budget immediately. Use this before work that takes longer than a step.
     pub(super) fn check(&self) -> Result<(), Stop> {
         self.budget.check()
     }

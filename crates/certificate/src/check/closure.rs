@@ -1,11 +1,13 @@
-//! The closure check: whatever a rule makes of listed configurations is covered by a listed one.
+//! The closure check: every configuration that a rule produces from listed configurations is covered by a
+//! listed one.
 //!
-//! For each rule, all combinations of its children's configurations, of initial and current states of
-//! the components it creates, and of guesses for borrowed parameters that no child knows are formed
-//! by joining one [`Table`] per atom. What remains over the head's parameters must be covered.
+//! For each rule, the check joins one [`Table`] per atom. This forms all combinations of the children's
+//! configurations, the initial and current states of the components that the rule creates, and guesses for
+//! the borrowed parameters that occur in no atom. The result, projected to the head's parameters, must be
+//! covered.
 //!
-//! Invariant: no combination is lost. A row disappears only where its marking is known to be unreachable, or where
-//! the error cannot come true any more.
+//! Invariant: no combination is lost. A row is discarded only if its marking is known to be unreachable, or
+//! if the error can no longer become true.
 
 use std::collections::hash_map;
 
@@ -45,12 +47,12 @@ pub(super) fn check<'a>(
     closure.check_root()
 }
 
-/// What is known of the sets of a marking.
+/// The known facts about the sets of a marking.
 #[derive(Default)]
 struct Available {
     /// Sets with their counts.
     counts: FxHashSet<(SetId, i64)>,
-    /// Sets of kinds whose claims are lower bounds, with the best.
+    /// The best known bound of each set whose claims are lower bounds.
     bounds: FxHashMap<SetId, i64>,
 }
 
@@ -62,7 +64,7 @@ impl Available {
     }
 }
 
-/// In how many tables each variable is.
+/// The number of tables that contain each variable.
 struct Occurrences(FxHashMap<VariableId, usize>);
 
 impl Occurrences {
@@ -83,8 +85,8 @@ impl Occurrences {
         }
     }
 
-    /// Whether a variable is in another table than the one of them that has the variables `own`.
-    fn is_beside(&self, variable: VariableId, own: &[VariableId]) -> bool {
+    /// Whether `variable` occurs in a table other than the one whose variables are `own`.
+    fn is_in_other_table(&self, variable: VariableId, own: &[VariableId]) -> bool {
         let count = self.0.get(&variable).copied().unwrap_or(0);
         count > usize::from(own.contains(&variable))
     }
@@ -99,7 +101,8 @@ struct Closure<'a> {
     store: Store<'a>,
     /// Per predicate its configurations, as rows.
     configurations: IndexVec<PredicateId, Rows>,
-    /// The positions of the listed configurations, by what must be equal for one to cover a marking.
+    /// The positions of the listed configurations, indexed by the fields that must match exactly to cover a
+    /// marking.
     by_marking: FxHashMap<(PredicateId, Marking), Vec<usize>>,
     /// The positions of the listed sets, which may differ in their notes.
     by_shape: FxHashMap<Set, Vec<SetId>>,
@@ -195,7 +198,7 @@ impl<'a> Closure<'a> {
         let mut available = Available::default();
         for number in self.store.entry_sets.get(entries.number()) {
             let Entry { shape, marked, notes } = self.store.entries.get(*number);
-            // A set that is not listed cannot be claimed: nothing is lost by leaving it out.
+            // An unlisted set cannot be claimed, so omitting it loses nothing.
             for &set in self.by_shape.get(&Set { predicate, shape: shape.clone() }).into_iter().flatten() {
                 self.store.context.meter.tick()?;
                 if !self.store.extensions.sets.covers(predicate, shape, set, *notes) {
@@ -227,8 +230,7 @@ impl<'a> Closure<'a> {
         })
     }
 
-    /// Joins the tables of all atoms, choosing each time the one after which the fewest variables have
-    /// to be remembered.
+    /// Joins the tables of all atoms. Each step picks the table that leaves the fewest variables to keep.
     fn fold(
         &mut self,
         rule_id: RuleId,
@@ -242,8 +244,8 @@ impl<'a> Closure<'a> {
         let occurrences = Occurrences::of(&atoms);
         for table in atoms {
             self.store.context.meter.check()?;
-            // First what an atom can be relieved of by itself.
-            let is_elsewhere = |variable| occurrences.is_beside(variable, &table.variables);
+            // First evaluate the items and drop the variables that are local to this atom.
+            let is_elsewhere = |variable| occurrences.is_in_other_table(variable, &table.variables);
             let plan =
                 Plan::new(rule_id, &[], &table.variables, items, |v| is_parameter(v) || is_elsewhere(v));
             waiting.push(if plan.is_idle() { table } else { self.store.join(&everything, &table, &plan)? });
@@ -255,7 +257,7 @@ impl<'a> Closure<'a> {
             let mut best: Option<((usize, usize), usize)> = None;
             for (chosen, table) in waiting.iter().enumerate() {
                 self.store.context.meter.check()?;
-                let is_elsewhere = |variable| occurrences.is_beside(variable, &table.variables);
+                let is_elsewhere = |variable| occurrences.is_in_other_table(variable, &table.variables);
                 let is_needed = |variable| is_parameter(variable) || is_elsewhere(variable);
                 let (width, done) = Plan::cost(&result.variables, &table.variables, items, is_needed);
                 let cost = (width, usize::MAX - done);
@@ -266,7 +268,7 @@ impl<'a> Closure<'a> {
             let Some((_, chosen)) = best else { break };
             let table = waiting.remove(chosen);
             occurrences.remove(&table);
-            let is_needed = |variable| is_parameter(variable) || occurrences.is_beside(variable, &[]);
+            let is_needed = |variable| is_parameter(variable) || occurrences.is_in_other_table(variable, &[]);
             let mut plan = Plan::new(rule_id, &result.variables, &table.variables, items, is_needed);
             if !waiting.is_empty() {
                 let listed = self.resolved.sets.iter().filter(|set| set.predicate == rule.head);
@@ -281,7 +283,7 @@ impl<'a> Closure<'a> {
         Ok(result)
     }
 
-    /// The table of no atom at all: one row, and the empty set of every kind in use.
+    /// The neutral table of a join: one row, with the empty set of every kind in use.
     fn unit(&mut self) -> Table {
         let kinds: FxHashSet<_> = self.resolved.sets.iter().map(|set| set.shape.kind).collect();
         let entries = self.store.entry_set(kinds.into_iter().map(|kind| entry(kind, &[], 0, 0)));
@@ -290,7 +292,7 @@ impl<'a> Closure<'a> {
         Table { variables: Vec::new(), rows }
     }
 
-    /// One table per atom, and one per borrowed parameter that no atom knows.
+    /// One table per atom, and one per borrowed parameter that occurs in no atom.
     fn atom_tables(&mut self, rule_id: RuleId, rule: &Rule) -> Result<Vec<Table>, Stop> {
         let mut tables = Vec::new();
         for (at, atom) in rule.atoms.iter().enumerate() {
@@ -309,7 +311,8 @@ impl<'a> Closure<'a> {
         Ok(tables)
     }
 
-    /// The table of an atom with these rows. Extensions see the real places, the table their representatives.
+    /// Builds the table of an atom from its rows. Extensions see the actual places, while the table stores
+    /// their representatives.
     fn enter(&mut self, site: &Site<'_>, rows: RowList) -> Result<Table, Stop> {
         let unobserved = &self.resolved.unobserved;
         let rows = self.map_rows(
@@ -326,7 +329,7 @@ impl<'a> Closure<'a> {
         Ok(Table { variables: site.variables.to_vec(), rows })
     }
 
-    /// Gives each marking and each set new notes, or leaves it out.
+    /// Updates the notes of each marking and each set, and discards the ones that an extension rules out.
     fn map_rows(
         &mut self,
         old: impl IntoIterator<Item = (Cell, FxHashSet<EntrySetId>)>,
@@ -364,8 +367,8 @@ impl<'a> Closure<'a> {
     }
 
     /// The configurations of a predicate. Another rule may pass the predicate a component of a type that this
-    /// one never has; such configurations don't count. (That the types of a variable are all that it can have is
-    /// a premise, see `premises`.)
+    /// rule never passes; such configurations are skipped. This relies on a premise (see `premises`): a
+    /// variable lists all types that it can have.
     fn predicate_rows(&self, rule: &Rule, call: &PredicateAtom) -> RowList {
         let fits = |cell: &Cell| {
             let mut arguments = call.arguments.iter().zip(&cell.marking.places);
@@ -424,13 +427,13 @@ impl<'a> Closure<'a> {
         rows
     }
 
-    /// The listed choices for what a set contains of a component.
+    /// The listed choices for the part of a set at a component.
     fn choices(&self, rule: RuleId, variable: VariableId, component: TypeId) -> Vec<(Kind, PartId)> {
         let listed = self.resolved.choices.get(&(rule, variable)).map_or(&[][..], Vec::as_slice);
         listed.iter().copied().filter(|(_, id)| self.resolved.parts.get(*id).component == component).collect()
     }
 
-    /// Whether every configuration of the root that is an error is refuted.
+    /// Checks that every error configuration of the root is refuted.
     fn check_root(&mut self) -> Result<(), Rejection> {
         let Store { context, extensions: Extensions { markings, sets }, .. } = &mut self.store;
         for (position, configuration) in self.resolved.configurations.iter().enumerate() {

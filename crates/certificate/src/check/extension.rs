@@ -16,16 +16,17 @@ use paramcheck_text::limits::Stop;
 /// The information that one extension keeps about a marking or a set.
 pub(super) type Note = u32;
 
-/// The note of no atom at all.
+/// The note of an empty group of atoms.
 pub(super) const BLANK: Note = 0;
 
 /// One note for each extension.
 pub(super) type Notes = [Note; 3];
 
-/// The notes of no atom at all.
+/// The notes of an empty group of atoms.
 pub(super) const NO_NOTES: Notes = [BLANK; 3];
 
-/// A new note, or `None` for a marking that is unreachable or no part of an error, and for a set that is no invariant.
+/// A new note. `None` rules out a marking that is unreachable or cannot be part of an error, or a set that is
+/// not an invariant.
 pub(super) type Noted<N = Note> = Result<Option<N>, Stop>;
 
 /// The part of a marking that is visible at some variables.
@@ -45,7 +46,7 @@ pub(super) struct Context<'a> {
     pub(super) meter: Meter<'a>,
 }
 
-/// An atom of a rule, or a borrowed parameter that no atom has.
+/// An atom of a rule, or a borrowed parameter that occurs in no atom.
 pub(super) struct Site<'a> {
     pub(super) rule: RuleId,
     /// The position of the atom.

@@ -1,10 +1,11 @@
-//! Error formulas as the checker reads them: exactly at the root, optimistically below.
+//! Evaluation of error formulas: exact at the root, overapproximated in subtrees.
 //!
-//! A [`Formula`] is the error in negation normal form, as a postfix program (so that nothing here
-//! recurses on a formula that a user wrote), with the layout of its [`ErrorState`]s. Below the root only
-//! one question matters: can the error still come true? [`Formula::can_hold`] answers it from what a
-//! subtree can never take back: `live`, `unfinished` and patterns go from false to true, counts grow.
-//! It answers yes too often (each literal is judged alone), never no wrongly.
+//! A [`Formula`] is the error in negation normal form, together with the layout of its [`ErrorState`]s. It is
+//! stored as a postfix program, so that nothing here recurses on a user's formula.
+//!
+//! In a subtree it only matters whether the error can still become true. [`Formula::can_hold`] decides this
+//! from monotonicity: `live`, `unfinished` and patterns only change from false to true, and counts only grow.
+//! It judges each literal separately, so it may return true spuriously, but it never wrongly returns false.
 
 use std::sync::Arc;
 
@@ -42,8 +43,7 @@ pub(super) struct Formula {
 #[derive(Clone, Debug)]
 struct Sum {
     weights: Vec<(TypeId, StateId, u64)>,
-    /// Values above it need not be distinguished: the largest number compared with, plus 1.
-    /// ([`Formula::new`] refuses the number without successor.)
+    /// The saturation value: the largest bound that the sum is compared with, plus 1 (at most `u64::MAX`).
     cap: u64,
 }
 
@@ -75,9 +75,11 @@ enum Atom {
 }
 
 impl Count {
-    /// Whether the comparison may be `wanted` for a saturated sum. Exact, for a sum above the bound compares like
-    /// any other sum above the bound; but for a bound of 2^64 − 1. It has no sum above it here, so that a sum
-    /// that is equal may also be greater: then what tells the two apart is taken to hold, and not to hold.
+    /// Whether the comparison may evaluate to `wanted` for a saturated sum.
+    ///
+    /// This is exact, because all sums above the bound compare alike. The exception is the bound 2^64 − 1,
+    /// where a saturated sum may be equal or greater. A comparison that distinguishes these two cases is then
+    /// assumed to take both values.
     fn is(&self, wanted: bool, sum: u64) -> bool {
         if sum == u64::MAX && self.bound == u64::MAX {
             match self.comparison {
@@ -100,10 +102,11 @@ impl Count {
 }
 
 impl Formula {
-    /// Reads an error of a model.
+    /// Translates an error of a model.
     ///
     /// # Errors
-    /// [`Rejection::Unsupported`] for formulas over components that stand for too many counts.
+    /// [`Rejection::Unsupported`] for a formula over components that expands to too many counts, or a negated
+    /// structural formula.
     pub(super) fn new(formula: &ErrorFormula) -> Result<Formula, Rejection> {
         let formula = &*formula.counting().map_err(|_| Rejection::Unsupported {
             what: "a formula over components (`wsks`) that expands to too many counts",
@@ -140,7 +143,7 @@ impl Formula {
                         result.pattern_count - 1
                     }))
                 }
-                // A greater term is nearer to the error only where its formula counts positively.
+                // A greater term is closer to the error only if its formula occurs positively.
                 ErrorFormula::Structure(_) if !positive => {
                     return Err(Rejection::Unsupported { what: "a structural formula under a negation" });
                 }
@@ -221,7 +224,7 @@ impl Formula {
             .any(|one| matches!(one, Operation::Literal { atom: Atom::Deadlock, positive: false }))
     }
 
-    /// The error state of nothing at all.
+    /// The error state of an empty group of atoms.
     pub(super) fn empty_state(&self) -> ErrorState {
         ErrorState {
             patterns: vec![false; self.pattern_count],
@@ -266,7 +269,7 @@ impl Formula {
         }
     }
 
-    /// The error state of two things together.
+    /// Combines the error states of two disjoint parts of an instance.
     pub(super) fn add(&self, left: &ErrorState, right: &ErrorState) -> ErrorState {
         let values = left.counts.iter().zip(&right.counts).zip(&self.sums);
         ErrorState {
@@ -278,7 +281,7 @@ impl Formula {
         }
     }
 
-    /// What is wrong with `state` as an error state of this formula, if anything.
+    /// Describes why `state` is not a valid error state of this formula, or returns `None` if it is valid.
     pub(super) fn fault_in(&self, state: &ErrorState) -> Option<String> {
         if (state.live || state.unfinished) && !self.mentions_deadlock {
             return Some(
@@ -310,9 +313,9 @@ impl Formula {
         })
     }
 
-    /// Whether the marking of a subtree with this error state may be part of an error (true when in
-    /// doubt). If it is false for a subtree it is false for everything around it. `structure` says the
-    /// same of each structural formula.
+    /// Whether the marking of a subtree with this error state may be part of an error (true when in doubt).
+    /// If the result is false for a subtree, it is false for every enclosing tree. `structure` gives the same
+    /// information for each structural formula.
     pub(super) fn can_hold(&self, state: &ErrorState, structure: impl Fn(usize) -> bool) -> bool {
         self.evaluate(|atom, wanted| match (atom, wanted) {
             (Atom::Structure(index), _) => structure(index),
@@ -342,7 +345,8 @@ impl Formula {
             };
             values.push(value);
         }
-        // A postfix program leaves exactly one value; in doubt everything is an error.
+        // A postfix program leaves exactly one value. The fallback treats everything as an error, which is
+        // sound.
         values.pop().unwrap_or(true)
     }
 }
@@ -374,7 +378,7 @@ impl<'a> ErrorStates<'a> {
         self.states.get(number)
     }
 
-    /// Whether the error may still come true (true when in doubt).
+    /// Whether the error may still become true (true when in doubt).
     pub(super) fn is_possible(&self, number: u32) -> bool {
         self.possible[number as usize]
     }

@@ -1,18 +1,17 @@
-//! The table of invariant kinds, stated again for the checker alone.
+//! The checker's own table of invariant kinds.
 //!
-//! θ is a set of places, `pre` and `post` the number of its places before and after a transition. A
-//! kind defines when θ is an invariant (a condition on the initial marking, one on every transition) and
-//! which markings that rules out. The engine has a table of its own; the two must never share code,
-//! or one slip would fool both.
+//! Let θ be a set of places, and let `pre` and `post` be the numbers of its places that a transition consumes
+//! and produces. A kind defines when θ is an invariant (one condition on the initial marking and one on every
+//! transition) and which markings it then excludes. The engine has a separate table. The two must never share
+//! code, or a single bug could affect both.
 //!
-//! Why each row is right: markings are 1-safe and a transition moves components, so firing it takes
-//! `pre` marked places of θ away and marks `post` others; a transition with more than c places of θ
-//! before it cannot fire while θ holds at most c marked places. (A set that starts with the right
-//! number keeps it, by induction on the steps.)
+//! Soundness: markings are 1-safe and a transition moves components, so firing it unmarks `pre` places of θ
+//! and marks `post` places. A transition with `pre` > c cannot fire while at most c places of θ are marked.
+//! The invariant follows by induction on steps.
 //!
-//! In the weighted kinds the places of θ have weights, and numbers of places are sums of weights. Firing a
-//! transition changes the weight of what is marked by `post` − `pre`: where that is never positive, the
-//! weight never exceeds the initial one; where it is always 0 modulo m, it stays the same modulo m.
+//! In the weighted kinds, the places of θ have weights, and counts are sums of weights. Firing a transition
+//! changes the marked weight by `post` − `pre`. If this is never positive, the weight never exceeds its
+//! initial value. If it is always 0 modulo m, the weight is constant modulo m.
 
 /// A kind of invariant, with its bound c.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -25,8 +24,8 @@ pub(super) enum Kind {
     AtMost(i64),
     /// The number of marked places stays even, or odd.
     Parity,
-    /// The weight of the marked places never grows. Claims give lower bounds of how much it grew, from
-    /// minus this number to this number.
+    /// The weight of the marked places never grows. A claim is a lower bound on its growth, between −b and b
+    /// for this number b.
     Linear(i64),
     /// The weight of the marked places stays the same modulo this number, ≥ 2.
     Modulo(i64),
@@ -137,7 +136,8 @@ impl Kind {
         }
     }
 
-    /// Whether a transition that takes places of θ that weigh `pre` and gives `post` keeps the invariant.
+    /// Whether a transition that consumes weight `pre` from θ and produces weight `post` preserves the
+    /// invariant.
     pub(super) fn admits(self, pre: i64, post: i64) -> bool {
         match self {
             Kind::AtLeast(c) => post >= pre.min(c),
@@ -149,7 +149,7 @@ impl Kind {
         }
     }
 
-    /// Whether a whole set with these counts is an invariant that the marking breaks.
+    /// Whether a complete set with these counts is an invariant that the marking violates.
     pub(super) fn refutes(self, initial: i64, marked: i64) -> bool {
         match self {
             Kind::AtLeast(c) => initial >= c && marked < c,
@@ -161,8 +161,9 @@ impl Kind {
         }
     }
 
-    /// Whether a set with these counts can still be completed to one that refutes. Counts only grow:
-    /// a set that starts with too many places, or a trap that is marked, is lost. Changes may grow again.
+    /// Whether a set with these counts can still be extended to one that refutes the marking. Counts only
+    /// grow, so a set with too many initial places, or a marked trap, never can. For kinds that track a
+    /// change, it always can.
     pub(super) fn is_useful(self, initial: i64, marked: i64) -> bool {
         match self {
             Kind::AtLeast(c) => marked < c,

@@ -1,14 +1,16 @@
-//! The checker for live properties: does this document prove that every fair run of every instance has it?
+//! The checker for liveness certificates: verifies that every fair run of every instance satisfies the
+//! property.
 //!
-//! Runs that end are left to the checker of safety. For the others, rules are cut into junctions of two parts, and
-//! each junction is checked once. Whichever of its steps fire forever, the facts of the outline contradict each
-//! other, or a ranking falls, or a listed configuration claims only what follows. `docs/internals/certificates.md` explains
-//! why that is a proof.
+//! Finite runs are delegated to the safety checker. For infinite runs, rules are cut into *junctions* of at
+//! most two parts, and each junction is checked once. For every choice of the steps that fire infinitely
+//! often, one of three things must hold: the facts of the outline are contradictory, a ranking decreases, or
+//! a listed configuration with valid claims covers the result. `docs/internals/certificates.md` explains why
+//! this is a proof.
 //!
 //! Reading order: [`graph`], [`query`], [`outline`], [`steps`], [`cut`], [`claims`], [`read`], [`choose`],
 //! [`safety`], [`closure`].
 //!
-//! Nothing here is shared with the engine, and nothing is searched for.
+//! This module shares no code with the engine and does not search for proofs.
 
 mod choose;
 mod claims;
@@ -35,12 +37,12 @@ use paramcheck_model::live::{Fairness, NamedLiveness, print};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-/// Checks that `certificate` proves `live` of every instance of `system`, on all runs that are as fair as
-/// `granted`. The certificate may assume less. For what stays possible, `granted` plays no part.
+/// Checks that `certificate` proves `live` for every instance of `system`, under the fairness assumption
+/// `granted`. The certificate may assume weaker fairness. For `possible` properties, `granted` is ignored.
 ///
 /// # Errors
-/// A [`Rejection`] that names what fails first. [`Rejection::Stopped`] implies nothing about the certificate: the
-/// budget is used up, or the work that any document may cause.
+/// A [`Rejection`] that names the first failure. [`Rejection::Stopped`] implies nothing about the
+/// certificate: the budget or the checker's own work limit is exhausted.
 pub fn check(
     system: &System,
     live: &NamedLiveness,
@@ -84,7 +86,7 @@ pub fn check(
     safety::check_ending(&query, certificate.ending.as_ref())
 }
 
-/// What an accepted certificate proves, as a sentence in the words of the model.
+/// Describes the claim that an accepted certificate proves, in the model's own terms.
 pub fn statement(system: &System, live: &NamedLiveness, granted: &Fairness) -> String {
     let under = match print::fairness(system, granted) {
         _ if live.form.is_possibility() => String::new(),

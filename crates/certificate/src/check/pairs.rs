@@ -1,7 +1,9 @@
-//! Exclusive views: reads those of the document, and checks that no reachable marking has one.
+//! Lemmas in the form of exclusive views: reads them from the certificate, and checks that no reachable
+//! marking contains one.
 //!
-//! [`view`] defines them. [`excerpt`] finds all ways in which a few components can stand in an instance,
-//! and [`induction`] tries all their states and steps. The result is [`Used`], which extends the proof of the error.
+//! [`view`] defines views. [`excerpt`] enumerates the possible arrangements of a few components in an
+//! instance, and [`induction`] tries all their states and steps. The result is [`Used`], which extends the
+//! proof of the error.
 
 mod excerpt;
 mod induction;
@@ -23,12 +25,12 @@ pub(super) use self::used::Used;
 pub(super) struct Table(Vec<(View, bool)>);
 
 impl Table {
-    /// Those that the proof of the error uses.
+    /// The views that the proof of the error uses.
     pub(super) fn used(self) -> Used {
         Used::new(self.0.into_iter().map(|(view, used)| used.then_some(view)).collect())
     }
 
-    /// Those at some positions, or what is wrong with these.
+    /// The views at `positions`. Fails if a position is out of range.
     pub(super) fn only(&self, positions: &[usize]) -> Result<Used, String> {
         let mut views = vec![None; self.0.len()];
         for &at in positions {
@@ -39,10 +41,10 @@ impl Table {
     }
 }
 
-/// Reads the list and checks it, for the system without the transitions that are `gone`.
+/// Reads and checks the views, for the system without the transitions in `gone`.
 ///
 /// # Errors
-/// [`Rejection::View`] for a view that makes no sense or does not follow; [`Rejection::Stopped`].
+/// [`Rejection::View`] for a view that is malformed or not inductive; [`Rejection::Stopped`].
 pub(super) fn check(
     system: &System,
     names: &Names<'_>,

@@ -1,12 +1,15 @@
-//! What the closure check takes for granted of a model, looked at once.
+//! Checks the assumptions that the closure check makes about a model.
 //!
-//! The types of the model promise these things, and lowering keeps the promise; but a model that broke
-//! them would let combinations slip through unseen, so the checker looks for itself:
-//! the root has no parameters, every variable of a rule has exactly one owner (a borrowed parameter
-//! none), arguments of an atom and participants of an interaction are distinct, and a component type that
-//! can arrive at a variable is among those that the other atoms, and the head, reckon with. (So
-//! distinct variables are distinct components, and each is created, and counted, once.) Rules that occur in
-//! no rewriting tree don't matter.
+//! Lowering establishes these assumptions. The checker still verifies them, because a model that violated one
+//! would let combinations go unchecked:
+//!
+//! - The root has no parameters.
+//! - Every variable of a rule has exactly one owner, except that a borrowed parameter has none.
+//! - The arguments of an atom are distinct, and so are the participants of an interaction.
+//! - Every component type that can reach a variable is allowed by the other atoms and by the head.
+//!
+//! Hence distinct variables denote distinct components, and each component is created and counted once. Rules
+//! that occur in no rewriting tree are ignored.
 
 use rustc_hash::FxHashSet;
 
@@ -18,8 +21,8 @@ use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, Variabl
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// The rules that can occur in a rewriting tree: those of the root's predicate and of all that their
-/// bodies lead to. Found here, not taken from the model: a rule left out is a rule not checked.
+/// The rules that can occur in a rewriting tree, that is, those reachable from the root predicate. The
+/// checker computes them itself, because an omitted rule would go unchecked.
 pub(super) fn occurring_rules(system: &System) -> Vec<RuleId> {
     let mut rules = Vec::new();
     let mut seen: FxHashSet<PredicateId> = FxHashSet::from_iter([system.root]);
@@ -63,15 +66,15 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
     for (id, variable) in rule.variables.enumerate() {
         let is_borrowed = id.index() < arity && ownership(rule.head, id.index()) == Some(Ownership::Borrowed);
         let mut owners = 0;
-        // What can arrive at the variable, and who must reckon with it.
+        // The types that can reach the variable, and the type lists that must allow them.
         let mut arriving: Vec<TypeId> = Vec::new();
-        let mut reckoning: Vec<&[TypeId]> = vec![&variable.types];
+        let mut allowed_types: Vec<&[TypeId]> = vec![&variable.types];
         if id.index() < arity {
             let types = parameter_types(system, rule.head, id.index());
             if is_borrowed {
                 arriving.extend(types);
             } else {
-                reckoning.push(types);
+                allowed_types.push(types);
             }
         }
         for atom in &rule.atoms {
@@ -88,7 +91,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
                             owners += 1;
                             arriving.extend(types);
                         } else {
-                            reckoning.push(types);
+                            allowed_types.push(types);
                         }
                     }
                 }
@@ -97,7 +100,7 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
         if owners != usize::from(!is_borrowed) {
             return Some(format!("the variable `{}` has {owners} owners", variable.name));
         }
-        let unexpected = arriving.iter().find(|t| !reckoning.iter().all(|types| has_type(types, **t)));
+        let unexpected = arriving.iter().find(|t| !allowed_types.iter().all(|types| has_type(types, **t)));
         if let Some(unexpected) = unexpected {
             let name = &system.types[*unexpected].name;
             return Some(format!("the proof does not allow for `{}` being a `{name}`", variable.name));
@@ -123,7 +126,8 @@ fn fault_in(system: &System, rule: &Rule) -> Option<String> {
     None
 }
 
-/// Whether `wanted` is among `types`. They ascend, which makes this quick, but is not relied on.
+/// Whether `types` contains `wanted`. The list is sorted, which makes this fast, but correctness does not
+/// depend on that.
 pub(super) fn has_type(types: &[TypeId], wanted: TypeId) -> bool {
     types.binary_search(&wanted).is_ok() || types.contains(&wanted)
 }

@@ -1,13 +1,13 @@
-//! Collectives for the checker: the values of all their choices, computed atom by atom.
+//! Quantified interactions: computes the values of all their choices, atom by atom.
 //!
-//! The participants of a choice choose independently, except that each `some` is picked once. So the values of
-//! all choices are a product over disjoint parts of the instance (`docs/internals/certificates.md`). [`tasks`] lists the
-//! products that each rule needs, [`value`] does their arithmetic, [`claims`] reads what a document says of them.
-//! The engine has all this too; none of its code is used here.
+//! The participants choose independently, except that each `some` is picked once. The values of all choices
+//! are therefore a product over disjoint parts of the instance (`docs/internals/certificates.md`). [`tasks`]
+//! lists the products that each rule needs, [`value`] implements their arithmetic, and [`claims`] reads the
+//! certificate's claims about them. The engine has a separate implementation.
 //!
-//! As an [`Extension`], of both markings and sets: an atom that enters its rule gets its *factors* in place of the
-//! summary of its predicate, and joins multiply them. When the rule ends, the collectives that end at its node are
-//! judged, and the rest is the summary of the head.
+//! This module is an [`Extension`] of both markings and sets. When an atom enters its rule, its *factors*
+//! replace the summary of its predicate, and joins multiply the factors. At the end of the rule, the
+//! quantified interactions that end at its node are evaluated, and the rest becomes the summary of the head.
 
 mod claims;
 mod tasks;
@@ -27,7 +27,8 @@ use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{Atom, PredicateId, RuleId};
 use paramcheck_text::limits::Budget;
 
-/// Reads the summaries that `proof` lists, and adds the extensions that follow them if the model has collectives.
+/// Reads the summaries that `proof` lists, and adds the extensions that track them if the model has
+/// quantified interactions.
 ///
 /// # Errors
 /// A malformed summary; see also [`QuantifiedInteractions::new`].
@@ -112,7 +113,7 @@ impl<'a> Summaries<'a> {
         })
     }
 
-    /// The summary after `end`, and the hits among the collectives that end there.
+    /// The summary after `end`, and the hits among the quantified interactions that end there.
     fn finish(&mut self, scale: Scale, end: End, note: Note) -> (Note, Vec<Option<Choices>>) {
         let End::Rule(rule) = end else {
             return (note, self.quantified_interactions.hits_at_root(scale, self.notes.get(note)));
@@ -197,13 +198,14 @@ impl Extension<Shape> for Summaries<'_> {
 /// A component at a variable of a rule.
 struct Bound<W> {
     component: TypeId,
-    /// What a transition between two states takes and gives; `None` if the component is not ready for it.
+    /// The weights that a transition between two states consumes and produces, or `None` if the component
+    /// cannot take it.
     weigh: W,
 }
 
 impl QuantifiedInteractions<'_> {
-    /// Per task of `rule`, the factor of one atom whose subtree shows `below`; or, without an atom, of a borrowed
-    /// parameter that no atom has.
+    /// Computes, for each task of `rule`, the factor of one atom whose subtree has the summary `below`, or of
+    /// a borrowed parameter that occurs in no atom.
     fn factors<W: Fn(StateId, StateId) -> Option<(i64, i64)>>(
         &self,
         scale: Scale,
@@ -218,7 +220,7 @@ impl QuantifiedInteractions<'_> {
             |variable| atoms.iter().position(|one: &Atom| one.variables().contains(&variable)) == atom;
         let factor = |task: &Task| {
             let key = atom.and_then(|atom| task.below[atom]);
-            let mut values = key.map_or_else(|| vec![Value::NOBODY], |key| below[key].clone());
+            let mut values = key.map_or_else(|| vec![Value::NEUTRAL], |key| below[key].clone());
             for (variable, Bound { component, weigh }) in variables.iter().zip(bound) {
                 let offers = task.offers.get(variable).filter(|_| is_first(*variable));
                 let Some(offers) = offers else { continue };
@@ -230,7 +232,7 @@ impl QuantifiedInteractions<'_> {
                 }
                 let must = task.named.contains(variable)
                     || offers.iter().any(|offer| offer.binds(self.system, *component));
-                own.extend((!must).then_some(Value::NOBODY));
+                own.extend((!must).then_some(Value::NEUTRAL));
                 values = scale.times(&values, &own);
             }
             values
@@ -238,8 +240,9 @@ impl QuantifiedInteractions<'_> {
         self.tasks[rule].iter().map(factor).collect()
     }
 
-    /// What the head of `rule` shows, given the products over all atoms; and of which sort the collectives are that
-    /// end here with a choice that is enabled, or breaks the set.
+    /// Computes the summary of the head of `rule` from the products over all atoms. Also returns the hits:
+    /// the category of each quantified interaction that ends here with a choice that is enabled or violates
+    /// the set.
     fn finish(&self, scale: Scale, rule: RuleId, products: &Summary) -> (Summary, Vec<Option<Choices>>) {
         let mut shown = vec![Vec::new(); self.keys[self.system.rules[rule].head].len()];
         let mut hits = Vec::new();
@@ -254,7 +257,7 @@ impl QuantifiedInteractions<'_> {
         (shown, hits)
     }
 
-    /// The same hits of the collectives that are pending at the root.
+    /// The hits among the quantified interactions that are pending at the root.
     fn hits_at_root(&self, scale: Scale, summary: &Summary) -> Vec<Option<Choices>> {
         let is_hit = |key: &Key, value: &Value| {
             key.is_pending()
@@ -267,8 +270,9 @@ impl QuantifiedInteractions<'_> {
             .collect()
     }
 
-    /// Whether a marking of `predicate` with readiness `listed` is an error wherever one with `actual` is. A step must
-    /// not be invented, nor a dropped choice; the suspect must not be hidden, nor a step if the error `wants_step`.
+    /// Whether a marking of `predicate` with readiness `listed` is an error whenever one with `actual` is.
+    /// `listed` must not add a step or a dropped choice. It must not omit the suspect or, if `wants_step` is
+    /// set, a step.
     fn stands_for(
         &self,
         predicate: PredicateId,

@@ -1,8 +1,8 @@
-//! What one proof is about: an error, and the interactions that no longer count.
+//! The subject of one proof: an error, and the interactions that were dropped.
 //!
-//! Of the net transitions that a rule stands for, two things matter. For a marking: whether one is
-//! enabled, or one that was dropped (then the marking is not reachable). For a set of places: whether
-//! every transition that is left keeps the invariant. Both are answered here, from the model alone.
+//! This module decides two things about the net transitions of a rule, from the model alone. For a marking,
+//! it decides whether a transition is enabled; if a dropped one is, the marking is unreachable. For a set of
+//! places, it decides whether every remaining transition preserves the invariant.
 
 use std::collections::BTreeMap;
 
@@ -19,33 +19,34 @@ use paramcheck_model::error::structure::Relation;
 use paramcheck_model::rule::{Interaction, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 
-/// How many transitions have which pre and post, ascending.
-type Ways = SmallVec<[((i64, i64), u128); 2]>;
+/// The number of transitions for each pair (pre, post), ascending.
+type Histogram = SmallVec<[((i64, i64), u128); 2]>;
 
-/// Per rule and list of its variables, the places at which their components are known never to be together.
+/// For each rule and list of its variables, the tuples of places that are never marked together.
 pub(super) type Excluded = BTreeMap<(RuleId, Vec<VariableId>), FxHashSet<Vec<Place>>>;
 
-/// An error and what was dropped.
+/// An error, with the facts that its proof may assume.
 pub(super) struct Query<'a> {
     /// The model.
     pub(super) system: &'a System,
-    /// The proof in the certificate that answers this question.
+    /// The section of the certificate that proves this query.
     pub(super) section: Section,
     /// Whether a configuration may cover markings of another error state: see [`Query::nearer_state`].
     pub(super) allows_nearer: bool,
     /// The error.
     pub formula: Formula,
-    /// Whose pre-places being marked somewhere is the error; `None` where the error is the model's.
+    /// The transition to prove dead: the error is that its pre-places are marked at some node. `None` if the
+    /// error comes from the model.
     pub(super) suspect: Option<&'a Combination>,
     /// The dropped interactions, each once.
     pub(super) dropped: &'a [Combination],
     /// Places that no reachable marking has together.
     pub(super) excluded: &'a Excluded,
-    /// Which places offer which ports.
+    /// The ports that each place offers.
     pub(super) offers: &'a FxHashSet<(TypeId, StateId, PortId)>,
 }
 
-/// Which places of `system` offer which ports.
+/// Computes the ports that each place of `system` offers.
 pub(super) fn offers(system: &System) -> FxHashSet<(TypeId, StateId, PortId)> {
     let mut offers = FxHashSet::default();
     for (id, component) in system.types.enumerate() {
@@ -58,10 +59,10 @@ pub(super) fn offers(system: &System) -> FxHashSet<(TypeId, StateId, PortId)> {
     offers
 }
 
-/// Something that a marking of the components of one rule may do.
+/// A possible event in a marking of one rule's components.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Item {
-    /// Enable a transition of an interaction.
+    /// A transition of an interaction is enabled.
     Interaction {
         /// The interaction.
         id: InteractionId,
@@ -70,17 +71,17 @@ pub(super) enum Item {
         /// The pre-places of its dropped transitions.
         dropped: Vec<Vec<Place>>,
     },
-    /// Tie the components that an interaction names, whatever their states.
+    /// An interaction relates the components that it names, regardless of their states.
     Tie {
         /// Their ports and variables.
         named: Vec<(PortId, VariableId)>,
     },
-    /// Mark places that exclude each other.
+    /// Mutually exclusive places are marked.
     Excluded {
         /// Each such list of places.
         places: FxHashSet<Vec<Place>>,
     },
-    /// Make a pattern occur.
+    /// A pattern occurs.
     Pattern {
         /// Its bit in error states.
         bit: usize,
@@ -89,7 +90,7 @@ pub(super) enum Item {
     },
 }
 
-/// What an item does in a marking.
+/// The effect of an item in a marking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Effect {
     /// Nothing.
@@ -108,7 +109,7 @@ impl Query<'_> {
         self.formula.has_deadlock() || self.suspect.is_some() || !self.dropped.is_empty()
     }
 
-    /// The interactions of a rule but its collectives, and its patterns, each with its variables.
+    /// The unquantified interactions and the patterns of a rule, each with its variables.
     pub(super) fn items(&self, rule_id: RuleId) -> Vec<(Vec<VariableId>, Item)> {
         let rule = &self.system.rules[rule_id];
         let mut items = Vec::new();
@@ -147,8 +148,8 @@ impl Query<'_> {
         items
     }
 
-    /// An error state that may stand for `state` because it is nearer to the error: the suspect is enabled, or
-    /// no step is. This is the order of readiness, applied to collectives that have ended already.
+    /// An error state that may replace `state` because it is closer to the error: the suspect is enabled, or
+    /// no step is. This applies the order on readiness to quantified interactions that have already ended.
     pub(super) fn nearer_state(&self, state: &ErrorState) -> Option<ErrorState> {
         let mut nearer = self.allows_nearer.then(|| state.clone())?;
         if self.suspect.is_some() {
@@ -159,7 +160,7 @@ impl Query<'_> {
         (nearer != *state).then_some(nearer)
     }
 
-    /// What `item` does where its variables' components are at `places`.
+    /// The effect of `item` when the components of its variables are at `places`.
     pub(super) fn effect(&self, item: &Item, places: &[Place]) -> Effect {
         match item {
             Item::Interaction { ports, dropped, .. } => {
@@ -180,29 +181,28 @@ impl Query<'_> {
         }
     }
 
-    /// Whether every transition that the interaction stands for, when its variables are bound to
-    /// components of the types of `parts`, keeps an invariant of kind `kind` that contains `parts` of
-    /// them. Dropped transitions don't matter; where a type lacks its port there is no transition.
+    /// Whether every transition of the interaction preserves an invariant of `kind` that has these `parts` at
+    /// the participants. Dropped transitions are ignored. If a type lacks its port, there is no transition.
     ///
-    /// Transitions are not listed but counted: how many have which pre and post. A participant's part
-    /// in the sums has few values, so the work is polynomial where the number of transitions
-    /// is exponential; from the counts the dropped ones are taken away.
+    /// The transitions are counted by (pre, post) rather than enumerated, and the dropped ones are
+    /// subtracted. Each participant contributes few distinct values, so the work is polynomial even if the
+    /// number of transitions is exponential.
     pub(super) fn keeps(&self, rule: RuleId, id: InteractionId, kind: Kind, parts: &[&Part]) -> bool {
         let interaction: &Interaction = &self.system.rules[rule].interactions[id];
-        let mut ways: Ways = smallvec![((0, 0), 1)];
+        let mut histogram: Histogram = smallvec![((0, 0), 1)];
         for ((port, _), part) in interaction.participants.iter().zip(parts) {
-            let mut next = Ways::new();
+            let mut next = Histogram::new();
             for (_, transition) in self.system.types[part.component].transitions_on(*port) {
                 let (takes, gives) = (part.weight(transition.from), part.weight(transition.to));
-                for &((pre, post), count) in &ways {
+                for &((pre, post), count) in &histogram {
                     let sums = (pre + takes, post + gives);
-                    match next.binary_search_by_key(&sums, |way| way.0) {
+                    match next.binary_search_by_key(&sums, |bucket| bucket.0) {
                         Ok(at) => next[at].1 = next[at].1.saturating_add(count),
                         Err(at) => next.insert(at, (sums, count)),
                     }
                 }
             }
-            ways = next;
+            histogram = next;
         }
         for combination in self.dropped_of(rule, id) {
             let types = combination.moves.iter().map(|(component, _, _)| *component);
@@ -214,11 +214,11 @@ impl Query<'_> {
                 pre += part.weight(*from);
                 post += part.weight(*to);
             }
-            if let Some((_, count)) = ways.iter_mut().find(|way| way.0 == (pre, post)) {
+            if let Some((_, count)) = histogram.iter_mut().find(|bucket| bucket.0 == (pre, post)) {
                 *count = count.saturating_sub(1);
             }
         }
-        ways.iter().all(|((pre, post), count)| *count == 0 || kind.admits(*pre, *post))
+        histogram.iter().all(|((pre, post), count)| *count == 0 || kind.admits(*pre, *post))
     }
 
     /// Whether every internal transition of a component keeps an invariant that contains `part` of it.

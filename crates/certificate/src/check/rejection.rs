@@ -1,6 +1,7 @@
-//! Why a certificate was refused.
+//! The reasons for rejecting a certificate.
 //!
-//! The types say which part of the document fails and how; the texts are for people and not stable.
+//! The types identify the failing part of the certificate and the kind of failure. The messages are for
+//! people and are not stable.
 
 use std::fmt;
 
@@ -9,7 +10,7 @@ use thiserror::Error;
 use crate::data::ErrorState;
 use paramcheck_text::limits::Stop;
 
-/// Why a certificate was not accepted.
+/// The reason why a certificate was not accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum Rejection {
@@ -19,25 +20,25 @@ pub enum Rejection {
     /// Certificates for such errors cannot be checked.
     #[error("the checker does not support {what}")]
     Unsupported {
-        /// What the error contains.
+        /// The unsupported feature.
         what: &'static str,
     },
     /// The certificate is about something else.
     #[error("the certificate's {field} is `{found}`, but it should be `{expected}`")]
     Header {
-        /// Which field differs.
+        /// The name of the field that differs.
         field: &'static str,
-        /// What it is.
+        /// The actual value.
         found: String,
-        /// What it should be.
+        /// The expected value.
         expected: String,
     },
-    /// The model itself breaks an invariant of its types; the parser never makes such a model.
+    /// The model itself is ill-formed. The parser never produces such a model.
     #[error("the model is not well-formed at rule {rule}: {problem}")]
     Model {
         /// The rule's label.
         rule: String,
-        /// What is wrong.
+        /// A description of the problem.
         problem: String,
     },
     /// A dropped interaction is not one of the model's, or given twice.
@@ -45,7 +46,7 @@ pub enum Rejection {
     Dropped {
         /// Its position in the certificate.
         index: usize,
-        /// What is wrong.
+        /// A description of the problem.
         problem: String,
     },
     /// The cases do not cover the error, or one of them is malformed.
@@ -56,36 +57,36 @@ pub enum Rejection {
         /// The reason.
         problem: String,
     },
-    /// A view is claimed to be exclusive and that does not follow, or the claim makes no sense.
+    /// A view is malformed, or is not proved to be exclusive.
     #[error("exclusive view {index}: {problem}")]
     View {
         /// Its position in the certificate.
         index: usize,
-        /// What is wrong.
+        /// A description of the problem.
         problem: String,
     },
     /// One of the proofs fails.
     #[error("{section}: {fault}")]
     Proof {
-        /// Which proof.
+        /// The failing proof.
         section: Section,
-        /// How it fails.
+        /// The failure.
         fault: Box<Fault>,
     },
-    /// The proof of a live property assumes more of a net transition than is granted.
+    /// A liveness proof assumes more fairness for a net transition than is granted.
     #[error("the certificate assumes more fairness than is granted, for {transition} in rule {rule}")]
     Fairness {
         /// The rule's label.
         rule: String,
-        /// What the participants do.
+        /// The transitions of the participants.
         transition: String,
     },
-    /// A proof of safety fails that the proof of a live property rests on.
+    /// A safety proof that a liveness proof depends on fails.
     #[error("{field}: {reason}")]
     Safety {
         /// `never_proof` or `ending`.
         field: &'static str,
-        /// How it fails.
+        /// The failure.
         reason: Box<Rejection>,
     },
     /// A rule produces a part of a limit that no configuration covers.
@@ -93,7 +94,7 @@ pub enum Rejection {
     LimitNotCovered {
         /// The rule's label.
         rule: String,
-        /// What the parameters do.
+        /// The behavior of the parameters.
         limit: String,
     },
     /// A configuration of the root is a whole limit, and nothing rules it out.
@@ -154,15 +155,15 @@ impl fmt::Display for Section {
     }
 }
 
-/// How a proof fails.
+/// The failure of a proof.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Fault {
-    /// An item makes no sense for this model.
+    /// An item is malformed for this model.
     #[error("{item}: {problem}")]
     Malformed {
-        /// Which item, as in `configurations[3]`.
+        /// The item, such as `configurations[3]`.
         item: String,
-        /// What is wrong.
+        /// A description of the problem.
         problem: String,
     },
     /// A rule produces a marking that no configuration covers.
@@ -176,7 +177,7 @@ pub enum Fault {
         places: Vec<String>,
         /// The error state.
         error: ErrorState,
-        /// A configuration with these places and this error state, and what it claims in vain.
+        /// A configuration with these places and this error state, together with its invalid claims.
         nearest: Option<Nearest>,
     },
     /// A configuration of the root is an error, and no set rules it out.

@@ -1,10 +1,10 @@
-//! From names to ids: a proof of the document, read against a model.
+//! Resolves the names in a proof to the ids of a model.
 //!
-//! Everything that is malformed is refused here, so that the closure check need not think of it:
-//! unknown names, component types that a parameter cannot be, states in the wrong order, counts that
-//! no saturated sum reaches. What is *claimed* is not judged here. A `refuting` entry whose counts can no longer
-//! lead to a refutation has no effect and is left out (a configuration that claims less is only harder to use).
-//! The fields that belong to an [extension](super::extension) are read by that extension.
+//! This module rejects all malformed input, so that the closure check can assume there is none: unknown
+//! names, component types that a parameter cannot have, states in the wrong order, and counts outside the
+//! saturated range. It does not check the claims. A `refuting` entry whose counts can no longer lead to a
+//! refutation is omitted, which is sound because a configuration with fewer claims is only harder to use.
+//! Each [extension](super::extension) reads its own fields.
 
 use rustc_hash::FxHashMap;
 
@@ -67,23 +67,23 @@ pub(super) struct Configuration {
     pub(super) refuting: Vec<Claim>,
 }
 
-/// A proof with ids for names.
+/// A proof with names resolved to ids.
 #[derive(Debug)]
 pub(super) struct Resolved {
-    /// The states that rows do not tell apart.
+    /// The states that rows do not distinguish.
     pub(super) unobserved: Unobserved,
     /// All parts that are mentioned.
     pub(super) parts: Interner<Part>,
     /// The sets, in the order of the document.
     pub(super) sets: Vec<Set>,
-    /// The choices for what a set of a kind contains of a rule's variable.
+    /// The possible parts of a set, with its kind, at each variable of a rule.
     pub(super) choices: FxHashMap<(RuleId, VariableId), Vec<(Kind, PartId)>>,
     /// The configurations, in the order of the document.
     pub(super) configurations: Vec<Configuration>,
 }
 
-/// The component types that `variable` of `rule` can be when a [`data::Part`] speaks of it: that of the
-/// instance atom, or those of the parameter that nothing below knows; none for other variables.
+/// The component types that a [`data::Part`] may give for `variable` of `rule`: the type of its instance
+/// atom, or the types of a borrowed parameter that occurs in no atom. Empty for other variables.
 fn types_of_part(system: &System, rule: &Rule, variable: VariableId) -> Vec<TypeId> {
     if let Some(instance) = rule.instance_atoms().find(|instance| instance.variable == variable) {
         return vec![instance.component];
@@ -109,8 +109,8 @@ pub(super) fn weights(
     if weights.len() != states.len() {
         return Err(format!("{} weights for {} states", weights.len(), states.len()));
     }
-    if let Some(wrong) = weights.iter().find(|weight| !kind.is_weight(**weight)) {
-        return Err(format!("{wrong} is not a valid weight for this kind"));
+    if let Some(invalid) = weights.iter().find(|weight| !kind.is_weight(**weight)) {
+        return Err(format!("{invalid} is not a valid weight for this kind"));
     }
     Ok(states.into_iter().zip(weights).collect())
 }
@@ -121,7 +121,7 @@ struct Resolver<'a> {
     query: &'a Query<'a>,
 }
 
-/// Reads `proof`, whose error states are those of `question`.
+/// Reads `proof`, whose error states are those of `query`.
 ///
 /// # Errors
 /// Rejects the first malformed item.

@@ -1,13 +1,14 @@
-//! Partial results of a rule: what the markings of some of its atoms together can show.
+//! Partial results of a rule: the possible summaries of the markings of some of its atoms.
 //!
-//! A [`Table`] is a relation over some variables of a rule. Each row has a [`Cell`] (the places of those variables
-//! and the error state of the atoms so far) and the sets of places that are known to be invariants of the atoms
-//! so far (its *entries*). [`Store::join`] joins two tables: it combines rows that agree on common variables,
-//! evaluates the interactions and patterns whose variables are now all known, and forgets the variables that
-//! nothing needs any more. Equal rows merge, so a rule with many local components does not cost the product of
-//! their states. Rows with the same cell are stored together: interactions and the error depend on nothing else.
+//! A [`Table`] is a relation over some variables of a rule. Each row has a [`Cell`] (the places of those
+//! variables and the error state so far) and *entries* (the sets of places that are known to be invariants of
+//! the atoms so far). Rows with the same cell are stored together, because interactions and the error depend
+//! only on the cell.
 //!
-//! The join of two entries, or of two sets of entries, depends on nothing else and is cached.
+//! [`Store::join`] joins two tables. It combines rows that agree on shared variables, evaluates the
+//! interactions and patterns whose variables are now all known, and drops the variables that are no longer
+//! needed. Equal rows merge, so a rule with many local components does not cost the product of their states.
+//! Joins of entries and of sets of entries are cached.
 
 use std::hash::{Hash, Hasher};
 
@@ -126,7 +127,7 @@ struct Hashed {
     entry: u32,
 }
 
-/// How two tables are joined.
+/// A plan for joining two tables.
 pub(super) struct Plan {
     shared: Vec<Shared>,
     /// Positions in the right table of the variables that only it has.
@@ -139,9 +140,9 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    /// A plan to join tables over `left` and `right`, evaluating those of `items` whose variables are
-    /// all known, which are taken out, and keeping the variables for which `is_needed`, or which occur
-    /// in the remaining items.
+    /// Plans the join of tables over `left` and `right`. The items whose variables are all known are removed
+    /// from `items` and evaluated in the join. A variable is kept if `is_needed` holds or a remaining item
+    /// uses it.
     pub(super) fn new(
         rule: RuleId,
         left: &[VariableId],
@@ -180,8 +181,8 @@ impl Plan {
         Plan { shared, new, join: Join { rule, items: planned, kept, run: None }, keep, aim: None }
     }
 
-    /// Drops the entries that agree with none of `sets`, those listed for the head, on the parameters so far.
-    /// They could never be claimed, and there would be one for each combination of parts.
+    /// Drops the entries that, on the parameters joined so far, agree with none of the head's listed `sets`.
+    /// Such entries could never be claimed, and there would be one for each combination of parts.
     pub(super) fn aim_at<'s>(&mut self, parameter_count: usize, sets: impl Iterator<Item = &'s Shape>) {
         let count = self.join.kept.partition_point(|variable| variable.index() < parameter_count);
         let shown =
@@ -189,12 +190,12 @@ impl Plan {
         self.aim = (count > 1).then(|| Aim { parameters: count, sets: sets.map(shown).collect() });
     }
 
-    /// Whether, with nothing on the left, it evaluates nothing and forgets nothing.
+    /// Whether the plan, with an empty left table, evaluates no item and drops no variable.
     pub(super) fn is_idle(&self) -> bool {
         self.join.items.is_empty() && self.keep.len() == self.new.len()
     }
 
-    /// How many variables the joined table of such a plan has, and how many items it evaluates.
+    /// The number of variables in the joined table of such a plan, and the number of items that it evaluates.
     pub(super) fn cost(
         left: &[VariableId],
         right: &[VariableId],
@@ -228,15 +229,16 @@ impl Plan {
     }
 }
 
-/// What two entries must have in common to be parts of one set: kind, and parts of common variables.
+/// The data on which two entries must agree to belong to one set: the kind, and the parts at shared
+/// variables.
 type Agreement = (Kind, Tuple<PartId>);
 
-/// What is remembered during one join.
+/// The caches of one join.
 #[derive(Default)]
 struct Memory {
     /// Joins of entry sets.
     sets: FxHashMap<(EntrySetId, EntrySetId), EntrySetId>,
-    /// Joins of entries that agree; `None` if the result is no invariant, or useless.
+    /// Joins of compatible entries; `None` if the result is not an invariant or is useless.
     entries: FxHashMap<(u32, u32), Option<u32>>,
     /// Entry sets of the right table, grouped.
     groups: FxHashMap<EntrySetId, Tuple<Hashed>>,
@@ -301,8 +303,8 @@ impl Store<'_> {
         Ok(Table { variables: plan.join.kept.clone(), rows })
     }
 
-    /// The error state once `items` are evaluated; `None` if the marking is not reachable or
-    /// the error cannot come true any more.
+    /// The error state after evaluating `items`, or `None` if the marking is unreachable or the error can no
+    /// longer become true.
     fn error_after(&mut self, items: &[&PlacedItem], places: &[Place], mut error: u32) -> Option<u32> {
         let Context { query, errors, .. } = &mut self.context;
         let mut seen: Tuple<Place> = Tuple::new();
@@ -361,8 +363,8 @@ impl Store<'_> {
         Ok(result)
     }
 
-    /// The union of two sets of places; `None` if they differ on common variables, some transition of
-    /// the plan's interactions breaks the invariant, or no marking can break it any more.
+    /// The union of two sets of places. Returns `None` if they differ on shared variables, if a transition of
+    /// the plan's interactions violates the invariant, or if the union can no longer refute a marking.
     fn join_entries(
         &mut self,
         plan: &Plan,

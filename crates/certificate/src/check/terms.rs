@@ -1,11 +1,11 @@
-//! Terms as the checker computes them: what markings show of formulas that speak of structure.
+//! Terms: summaries of a subtree's marking with respect to a structural formula.
 //!
-//! Listed terms come in by [`read`], and the [`Extension`] takes them through a rule. A marking has one term per
-//! formula; its note is the number of that *row*.
+//! [`read`] parses the listed terms, and the [`Extension`] propagates them through a rule. A marking has one
+//! term per formula, and its note is the number of that *row*.
 //!
-//! Nothing is simplified by the order: a quantifier keeps every choice that is not decided. The order
-//! ([`Automaton::is_below`]) is used once, where a listed configuration has to cover a marking. All operations are
-//! monotone in it, for any terms, also forged ones.
+//! Terms are not simplified: a quantifier keeps every undecided choice. The order on terms
+//! ([`Automaton::is_below`]) is used only to check that a listed configuration covers a marking. All
+//! operations are monotone in this order, even for forged terms.
 
 mod literal;
 mod read;
@@ -60,7 +60,7 @@ pub(super) fn extend(
     Ok(())
 }
 
-/// A term; its subformula is known from where it stands.
+/// A term. Its position determines its subformula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Term {
     Decided(bool),
@@ -72,11 +72,12 @@ enum Term {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Node {
     of: SubformulaId,
-    /// Of a literal.
+    /// The state of a literal.
     open: Open,
-    /// Of a connective its parts. Of a quantifier over components one: its scope for a component elsewhere.
+    /// The operands of a connective. For a quantifier over components, a single term: its scope for a
+    /// component outside the subtree.
     parts: Vec<Term>,
-    /// Of a quantifier its scope for each choice here.
+    /// For a quantifier, its scope for each choice in the subtree.
     here: BTreeSet<Term>,
 }
 
@@ -110,7 +111,7 @@ impl Terms {
         Ok(next)
     }
 
-    /// `row`, unless the error cannot come true any more with these terms.
+    /// Returns `row`, unless these terms rule out the error.
     fn if_possible(&self, context: &Context<'_>, marking: &Marking, row: Note) -> Noted {
         let is_open = |formula: usize| self.rows.get(row)[formula] != Term::Decided(false);
         Ok(context.query.formula.can_hold(context.errors.get(marking.error), is_open).then_some(row))
@@ -230,7 +231,7 @@ impl Automaton {
         Term::Open(number)
     }
 
-    /// The term of a literal of whose atom so much is known.
+    /// The term of a literal, given what is `known` of its atom.
     fn literal(&mut self, of: SubformulaId, known: Known) -> Term {
         let subformula = &self.formula.subformulas[of];
         let sign = matches!(subformula, Subformula::Literal(_, true));
@@ -263,7 +264,7 @@ impl Automaton {
         self.number(Node { of, open: Open::default(), parts, here }, is_all != has_exception)
     }
 
-    /// The variables with a bit in `chosen` are the component, or contain it.
+    /// The term of a single component. The variables with a bit in `chosen` equal or contain the component.
     fn leaf(
         &mut self,
         of: SubformulaId,

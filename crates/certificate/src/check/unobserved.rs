@@ -1,8 +1,9 @@
-//! States that no rule tells apart, for proofs that write [`UNOBSERVED`] in place of them.
+//! States that no rule distinguishes, for proofs that write [`UNOBSERVED`] in their place.
 //!
-//! What a state adds to counts, terms and sets is added where its component is created. From then on only the items
-//! of rules look at it. Where these are patterns alone, all states of a type that no pattern names do the same,
-//! and the first of them stands for all. Which these are is found here, never read from the document.
+//! A state contributes to counts, terms and sets where its component is created. After that, only the items
+//! of rules inspect it. If these are all patterns, the states of a type that no pattern names are equivalent,
+//! and the first one represents them all. The checker computes these states itself, and never reads them from
+//! the certificate.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -12,7 +13,7 @@ use super::query::{Item, Query};
 use crate::data::{Proof, UNOBSERVED};
 use paramcheck_model::component::{StateId, TypeId};
 
-/// Which state stands for which; by default each for itself.
+/// The representative of each state. By default, each state represents itself.
 #[derive(Debug, Default)]
 pub(super) struct Unobserved {
     observed: FxHashSet<Place>,
@@ -20,7 +21,8 @@ pub(super) struct Unobserved {
 }
 
 impl Unobserved {
-    /// None, unless `proof` speaks of them and nothing but patterns looks at states.
+    /// Computes the unobserved states. There are none unless `proof` uses them and only patterns inspect
+    /// states.
     pub(super) fn of(query: &Query<'_>, proof: &Proof) -> Self {
         let mut places = proof.configurations.iter().flat_map(|configuration| &configuration.places);
         if query.follows_enabling() || !places.any(|place| place.state == UNOBSERVED) {

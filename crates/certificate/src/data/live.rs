@@ -1,9 +1,9 @@
-//! The certificate of a live property.
+//! The certificate format for liveness properties.
 //!
-//! A fair run that violates the property ends, or has a *limit*: who stays where forever, which transitions
-//! fire again and again, and a marking that recurs. Runs that end are excluded by a certificate of safety.
-//! Limits are described from the leaves up, and none is left at the root. Only the document is here;
-//! `docs/internals/certificates.md` says what is checked of it.
+//! A fair run that violates the property is either finite or has a *limit*. A limit records the components
+//! that stay in one state forever, the transitions that fire infinitely often, and a recurring marking. A
+//! safety certificate excludes the finite runs. Limits are described bottom-up, and none remains at the root.
+//! `docs/internals/certificates.md` lists the checked conditions.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,44 +26,46 @@ pub struct LivenessCertificate {
     pub live: String,
     /// Its definition, printed.
     pub property: String,
-    /// What the proof assumes; nothing for `possible`.
+    /// The fairness that the proof assumes; `None` for `possible`.
     pub fairness: Option<Fairness>,
     /// Places that are never marked together.
     pub never: Vec<Together>,
-    /// The proof of that, if there are any.
+    /// The proof of `never`, unless that list is empty.
     pub never_proof: Option<Certificate>,
     /// The proof that no run ends in violation; none for `terminates`.
     pub ending: Option<Certificate>,
-    /// How much is known of a limit.
+    /// The level of detail of limits.
     pub precision: Precision,
-    /// Pre-places of transitions. The marking of a limit is one at which the last of these fires that goes on firing.
+    /// Pre-places of transitions. The marking of a limit enables the last of these transitions that fires
+    /// infinitely often.
     pub preferred: Vec<Together>,
-    /// In which order the parts of each rule are joined.
+    /// The order in which the parts of each rule are joined.
     pub cuts: Vec<Cut>,
-    /// What invariants and rankings show of themselves.
+    /// The projections of invariants and rankings.
     pub sets: Vec<Set>,
-    /// What limits of subtrees show their context.
+    /// The summaries of the limits of subtrees.
     pub configurations: Vec<Configuration>,
 }
 
-/// What tells a [`LivenessCertificate`] from a [`Certificate`]; any object can be read as this.
+/// The field that distinguishes a [`LivenessCertificate`] from a [`Certificate`]. Any JSON object
+/// deserializes to this type.
 #[derive(Debug, Deserialize)]
 pub struct Heading {
-    /// There if the document is about a live property.
+    /// Present if the certificate is for a liveness property.
     pub live: Option<serde::de::IgnoredAny>,
 }
 
-/// Which runs count.
+/// A fairness assumption.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Fairness {
-    /// Transitions of component types with a word of their own.
+    /// Transitions of component types that have an explicit fairness level.
     pub named: Vec<FairItem>,
-    /// The word of a net transition that has none of these.
+    /// The level of a net transition that involves none of the `named` transitions.
     pub otherwise: Word,
 }
 
-/// A transition of a component type, and its word.
+/// A transition of a component type, with its fairness level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FairItem {
@@ -71,15 +73,15 @@ pub struct FairItem {
     pub transition: Move,
     /// Its port; none if it is internal.
     pub port: Option<String>,
-    /// Its word.
+    /// Its fairness level.
     pub word: Word,
 }
 
-/// How much a run owes a transition; the least first.
+/// The fairness level of a transition, from weakest to strongest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Word {
-    /// Not even progress.
+    /// No fairness, and not even progress.
     Unfair,
     /// Progress alone.
     None,
@@ -89,15 +91,15 @@ pub enum Word {
     Strong,
 }
 
-/// How much is known of a limit; each has all of those before it.
+/// The level of detail of a limit. Each level includes the previous ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Precision {
-    /// Who stays where, and who moves how.
+    /// The states of the components that stay, and the edges of those that move.
     Moves,
     /// A marking that recurs, which invariants can refute.
     Marking,
-    /// Which states of several components recur together.
+    /// The states of several components that recur together.
     Tuples,
 }
 
@@ -139,11 +141,12 @@ pub struct Cut {
 pub enum RulePart {
     /// An atom, by its position from 0.
     Atom(usize),
-    /// A borrowed parameter that no atom has, by its position from 0.
+    /// A borrowed parameter that occurs in no atom, by its position from 0.
     Parameter(usize),
 }
 
-/// A kind of pieces of instances. Its *slots* are the components that the context may know.
+/// A nonterminal of the cut grammar, which denotes a class of pieces of instances. Its *slots* are the
+/// components that the context may refer to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase", deny_unknown_fields)]
 pub enum Symbol {
@@ -156,54 +159,56 @@ pub enum Symbol {
         /// The variable.
         variable: String,
     },
-    /// The first parts of a cut. The slots are those of their variables that are parameters, or belong to a
-    /// later part, or to an interaction that has a variable which these parts lack; in the rule's order.
+    /// The first parts of a cut. The slots are the variables of these parts that are parameters, occur in a
+    /// later part, or occur in an interaction with a variable outside these parts. They are in the rule's
+    /// order.
     Prefix {
         /// The rule's label.
         rule: String,
-        /// How many: at least two, and not all.
+        /// The number of parts: at least two, and not all.
         parts: usize,
     },
 }
 
-/// What an invariant or a ranking shows at a symbol.
+/// The projection of an invariant or a ranking to a symbol.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Set {
-    /// Where.
+    /// The symbol.
     pub at: Symbol,
     /// A kind of invariant, or [`RANK`].
     pub kind: String,
-    /// Its part at each slot. A ranking has none where the context can't change the weight.
+    /// Its part at each slot. A ranking has no part where the context cannot change the weight.
     pub slots: Vec<Option<ParameterSet>>,
     /// As [`PredicateSet::initial`](super::PredicateSet::initial); 0 for a ranking.
     pub initial: u64,
 }
 
-/// What the limit of a subtree shows its context.
+/// The summary of a subtree's limit, as seen by its context.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Configuration {
     /// The predicate at the subtree's root.
     pub predicate: String,
-    /// Per parameter.
+    /// One slot per parameter.
     pub places: Vec<Slot>,
-    /// Whether the component that waits in vain may be created here.
+    /// Whether the starving component may be created in the subtree.
     pub waits: bool,
-    /// 0 if nothing goes on firing here. Else the greatest 2p + e of what does: p is 2 + its position in
-    /// `preferred`, or 1; e is 1 if the marking enables it, or none is followed.
+    /// 0 if no transition of the subtree fires infinitely often. Otherwise, the maximum of 2p + e over those
+    /// that do: p is 2 plus the position in `preferred`, or 1 if the transition is not listed; e is 1 if the
+    /// marking enables the transition or no marking is tracked.
     pub activity: u32,
-    /// States of two or more moving parameters (by position) that are marked together again and again.
+    /// States of two or more moving parameters (by position) that are marked together infinitely often.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub seen: Vec<Vec<(usize, String)>>,
-    /// Those that, from some point on, never are.
+    /// Tuples of states that, from some point on, are never marked together.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub owed: Vec<Vec<(usize, String)>>,
     /// The sets and rankings that may still refute it.
     pub claims: Vec<Claim>,
 }
 
-/// What one component does in a limit.
+/// The behavior of one component in a limit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slot {
@@ -211,17 +216,17 @@ pub struct Slot {
     pub component: String,
     /// Whether it moves.
     pub motion: Motion,
-    /// States that it visits again and again, as far as the subtree shows; only if it moves.
+    /// A subset of the states that it visits infinitely often. Empty unless it moves.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub visited: Vec<String>,
-    /// States that it does not, at least; only if it moves.
+    /// A subset of the states that it visits only finitely often. Empty unless it moves.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub avoided: Vec<String>,
-    /// From where to where else the subtree takes it again and again, at most.
+    /// A superset of the edges (source, target) that the subtree makes it take infinitely often.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub touched: Vec<(String, String)>,
-    /// For `possible`: other states to which steps of the subtree lead it from the marking, at least, while the
-    /// other parameters that are not closed end where they were.
+    /// For `possible`: a subset of the other states that steps of the subtree can take it to from the
+    /// marking, while the other non-closed parameters end in their original states.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ahead: Vec<String>,
 }
@@ -232,28 +237,29 @@ pub struct Slot {
 pub enum Motion {
     /// It stays in this state forever.
     Stays(String),
-    /// It moves forever; its state in the marking, if that is followed.
+    /// It moves forever. The payload is its state in the marking, if the marking is tracked.
     Moves(Option<String>),
-    /// No context has anything to do with it.
+    /// No context can affect it.
     Closed,
 }
 
-/// What a configuration claims of a set of its predicate: a position in [`LivenessCertificate::sets`].
+/// A configuration's claim about a set of its predicate. `set` is a position in
+/// [`LivenessCertificate::sets`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Claim {
-    /// Of an invariant.
+    /// A claim about an invariant.
     Marked {
         /// The set.
         set: usize,
         /// As [`Refuting::marked`](super::Refuting::marked).
         marked: i64,
     },
-    /// Of a ranking: nothing that goes on firing in the subtree raises it.
+    /// A claim about a ranking: no transition that fires infinitely often in the subtree increases it.
     Falls {
         /// The ranking.
         set: usize,
-        /// Whether something lowers it.
+        /// Whether some such transition decreases it.
         strict: bool,
     },
 }

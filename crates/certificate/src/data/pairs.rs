@@ -1,6 +1,7 @@
-//! The part of a certificate that lists exclusive views: states that a few components are never in at once.
+//! The lemmas of a certificate. Each is an exclusive view: a combination of states that a few components are
+//! never in at the same time.
 //!
-//! Only the document is here; `docs/internals/certificates.md` says what is checked of it.
+//! This module defines only the format. `docs/internals/certificates.md` lists the checked conditions.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,8 +9,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Pairs {
-    /// Whether the induction needs that every other component is in some state, too. It claims nothing, and
-    /// makes the check longer.
+    /// Whether the induction uses the fact that every other component is also in some state. This flag claims
+    /// nothing, but makes the check slower.
     pub bystanders: bool,
     /// The views.
     pub exclusive: Vec<View>,
@@ -19,23 +20,25 @@ pub struct Pairs {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct View {
-    /// How they stand to each other.
+    /// The relation between the components.
     pub relation: Relation,
-    /// Who they are, and their states.
+    /// The components and their states.
     pub places: Vec<ViewPlace>,
-    /// Whether the proof of the error leaves out the markings that have it; else it only serves the induction.
+    /// Whether the proof of the error excludes the markings that contain the view. Otherwise the view only
+    /// supports the induction.
     pub used: bool,
 }
 
-/// How the components of a view stand to each other.
+/// The relation between the components of a view.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Relation {
     /// Each is created by the instance atom of its variable, and is left of the next in document order.
     Ordered,
-    /// The same, for two or three that have the same nearest node with a rule of this predicate.
+    /// Like `Ordered`, for two or three components that share their nearest node with a rule of this
+    /// predicate.
     Within(String),
-    /// Two variables of one node are bound to them, wherever they are created.
+    /// The components are bound to two variables of one node, wherever they are created.
     Bound,
 }
 
@@ -53,8 +56,9 @@ pub struct ViewPlace {
     pub state: String,
 }
 
-/// Consecutive places of a used view that is not `bound`. A subtree *has* them if components created in it are
-/// in them, in this order; for `within`, components with no node of that predicate above them in the subtree.
+/// Consecutive places of a used view that is not `bound`. A subtree *contains* the piece if it creates
+/// components that are in these places, in this order. For `within`, only components with no node of that
+/// predicate above them in the subtree count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Piece {

@@ -1,7 +1,8 @@
-//! Terms in a certificate: what the marking of a subtree shows of a formula that speaks of structure.
+//! Terms in a certificate: summaries of a subtree's marking with respect to a structural formula.
 //!
-//! A term has the shape of the formula in negation normal form. Its parts are positions in
-//! [`Proof::terms`](super::Proof::terms). `docs/internals/certificates.md` says what the checker does with them.
+//! A term has the shape of the formula in negation normal form. Its subterms are positions in
+//! [`Proof::terms`](super::Proof::terms). `docs/internals/certificates.md` explains how the checker uses
+//! them.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,24 +10,25 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase", deny_unknown_fields)]
 pub enum Term {
-    /// Of any subformula: its value in every context.
+    /// A subformula that has this value in every context.
     Decided(bool),
-    /// Of a literal that is not decided.
+    /// An undecided literal.
     Open {
-        /// Where the first component of a relation is; `None`: not in the subtree.
+        /// The location of the first component of a relation, or `None` if it is outside the subtree.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         x: Option<Position>,
         /// The same for the second.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         y: Option<Position>,
-        /// For `meets`: whom interactions of the subtree name by the ports of x and of y. `None` is x (or y)
-        /// itself; if that is not in the subtree, a borrowed parameter by its position.
+        /// For `meets`: the pairs that interactions of the subtree name with the ports of x and y. `None`
+        /// denotes x (or y) itself. If that component is outside the subtree, the entry is the position of a
+        /// borrowed parameter.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         ties: Vec<[Option<usize>; 2]>,
     },
-    /// Of a conjunction or disjunction: the terms of its parts.
+    /// The terms of the operands of a conjunction or disjunction.
     Parts(Vec<usize>),
-    /// Of a quantifier: terms of its scope.
+    /// The terms of a quantifier's scope.
     Choices {
         /// For a component that is not in the subtree; `None` if it binds a set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -36,7 +38,7 @@ pub enum Term {
     },
 }
 
-/// Where a component of a subtree is, seen from the node above.
+/// The location of a component in a subtree, seen from the parent node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Position {

@@ -1,14 +1,15 @@
-//! "The component bound to variable v at node x is in θ", as a function along the path.
+//! Encodes "the component bound to variable v at node x is in θ" as a function along the path.
 //!
-//! The paper follows a path automaton from x to the node where the component of v sits and quantifies
-//! that node. Here nodes carry *bindings* instead: a set L_p holds the nodes whose p-th parameter is
-//! bound to a component with some *property* (its type; or that a given place of it is in a tuple of
-//! sets). A node's rule relates its parameters to those of its children and to the components it
-//! creates, so the sets L are a function of the tree and the tuple: ∃L and ∀L agree, and no constraint
-//! concerns nodes far away. An owned parameter follows what its own rule does with it (the paper's ↓-moves),
-//! a borrowed one what the rule above passes to it (↑-moves, up to where the owner is).
+//! The paper runs a path automaton from x to the node that creates the component of v, and quantifies that
+//! node. Here nodes carry *bindings* instead. The set L_p contains the nodes whose p-th parameter is bound to
+//! a component with some *property*, such as having a type or having a given place in a tuple of sets.
 //!
-//! Only parameters that are passed on to each other are bound together: a [`Closure`].
+//! A node's rule relates its parameters to those of its children and to the components it creates. The sets L
+//! are therefore a function of the tree and the tuple: ∃L and ∀L agree, and all constraints are local. An
+//! owned parameter takes its value from its own rule (the paper's ↓-moves), and a borrowed one from the
+//! parent's rule (↑-moves, up to the owner).
+//!
+//! Only parameters that are passed to each other are encoded together. They form a [`Closure`].
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -25,7 +26,7 @@ use paramcheck_text::index::Idx;
 /// A node, and the position of a component among those that it creates.
 pub(super) type Component = (TermId, usize);
 
-/// A property of components: whatever type it has, a function of it.
+/// A property of a component.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Property {
     /// It is of one of these types, ascending.
@@ -79,18 +80,18 @@ pub(super) type LabelKey = (Property, PredicateId, usize);
 #[derive(Clone, Debug)]
 pub(super) struct Label {
     pub(super) sets: Rc<BTreeMap<usize, SetVariable>>,
-    /// That they are what they should be.
+    /// The constraints that define the sets.
     pub(super) links: FormulaId,
 }
 
-/// The sets that a formula about a node needs: to be quantified around it.
+/// The sets that a formula about a node uses, which must be quantified around it.
 #[derive(Debug, Default)]
 pub(super) struct Needed {
     sets: Vec<SetVariable>,
     links: Vec<FormulaId>,
 }
 
-/// Where a rule's variable gets its component from.
+/// The source of the component that a rule's variable is bound to.
 enum Source {
     /// The rule's j-th instance atom, of this type.
     Created(usize, TypeId),
@@ -98,7 +99,7 @@ enum Source {
     Below(usize, PredicateId, usize),
     /// A borrowed parameter.
     Above(PredicateId, usize),
-    /// Nothing: no system has such a variable.
+    /// No source. This does not occur in a well-formed system.
     Nowhere,
 }
 
@@ -144,7 +145,7 @@ impl Encoder<'_> {
         for (rule, _, call) in self.calls() {
             for (below, &argument) in call.arguments.iter().enumerate() {
                 let here = (call.predicate, below);
-                // Whose label this one's is a function of, or the other way round.
+                // The parameter whose label determines this one's, or vice versa.
                 let other = match self.source(rule, argument) {
                     Source::Below(_, predicate, position) => (predicate, position),
                     Source::Above(predicate, position) => (predicate, position),
@@ -204,7 +205,7 @@ impl Encoder<'_> {
         label
     }
 
-    /// L is the function of the tree that it should be.
+    /// The constraints that define L as a function of the tree.
     fn links(
         &mut self,
         property: &Property,
@@ -352,8 +353,8 @@ impl Encoder<'_> {
         }
     }
 
-    /// ∃L. RTree ∧ links ∧ `part`, or `part` itself where it needs nothing. `part` must say no more than
-    /// RTree lets it, for outside rewriting trees the result is false.
+    /// ∃L. RTree ∧ links ∧ `part`. The result is false outside rewriting trees, so use it only where RTree
+    /// holds.
     pub(super) fn with_bindings(&mut self, needed: Needed, part: FormulaId) -> FormulaId {
         let rtree = self.rtree();
         let mut parts = vec![rtree];

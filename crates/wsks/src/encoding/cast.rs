@@ -1,11 +1,12 @@
-//! Who takes part in a collective: *Cast*(U, P), where P has a group of components per role.
+//! The participants of a quantified interaction: *Cast*(U, P), where P has one group of components per role.
 //!
-//! The formula holds if, at some node y with the collective's rule, the groups are the named components, a pick
-//! for each `some`, and whom each `all` then covers. It knows no states, so all questions share it.
+//! The formula holds if, at some node y with the interaction's rule, the groups are the named components, one
+//! pick for each `some`, and the components that each `all` then covers. It does not mention states, so all
+//! queries share it.
 //!
-//! A region is followed by two sets that are functions of the tree and y: *Up*, the nodes from y upwards above
-//! which the region goes on, and *Down*, the nodes whose whole subtree is in it. Both skip the nodes that
-//! κ-normalization has added, so document order is that of the rules as written.
+//! A region is encoded by two sets that are functions of the tree and y. *Up* contains the nodes from y
+//! upward above which the region continues, and *Down* the nodes whose whole subtree is in the region. Both
+//! skip the nodes added by κ-normalization, so document order is that of the original rules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,23 +21,24 @@ use paramcheck_model::quantified_interaction::{Beyond, Region};
 use paramcheck_model::rule::{InteractionId, RuleId, VariableId};
 use paramcheck_text::index::Idx;
 
-/// A set of components: per j, the nodes whose j-th component is in it. Where there is no track, none is.
+/// A set of components: for each j, the nodes whose j-th component is in the set. A missing track means no
+/// such node.
 pub(super) type Group = BTreeMap<usize, SetVariable>;
 
-/// The participants of a collective.
+/// The participants of a quantified interaction.
 #[derive(Clone, Debug)]
 pub(super) struct Cast {
     /// P, in the order of `QuantifiedFiring::menus`.
     pub(super) groups: Vec<Group>,
     /// Cast(U, P).
     pub(super) formula: FormulaId,
-    /// The collective in names of formulas: `Line.1_2`.
+    /// The interaction's name in formulas, such as `Line.1_2`.
     pub(super) name: String,
-    /// And for readers: `go(x) all free of Line.1`.
+    /// Its description for readers, such as `go(x) all free of Line.1`.
     pub(super) text: String,
 }
 
-/// The node y of a collective.
+/// The node y of a quantified interaction.
 #[derive(Clone, Copy)]
 struct Site {
     rule: RuleId,
@@ -51,12 +53,12 @@ struct Extent {
     covers: BTreeMap<(RuleId, usize), FormulaId>,
     /// Up and Down, as far as they are needed.
     sets: Vec<SetVariable>,
-    /// That they are what they should be.
+    /// The constraints that define these sets.
     links: Vec<FormulaId>,
 }
 
 impl Encoder<'_> {
-    /// The cast of a collective of a reachable rule.
+    /// The cast of a quantified interaction of a reachable rule.
     pub(super) fn cast(&mut self, rule: RuleId, interaction: InteractionId) -> Cast {
         if let Some(known) = self.casts.get(&(rule, interaction)) {
             return known.clone();
@@ -84,7 +86,7 @@ impl Encoder<'_> {
             groups.push(group);
         }
         if singles.is_empty() {
-            // A step of nobody is no step.
+            // A step needs at least one participant.
             let members: Vec<_> = groups.iter().flat_map(|group| self.members(group)).collect();
             let any = self.store.or(members);
             parts.push(self.somewhere(any));
@@ -120,7 +122,7 @@ impl Encoder<'_> {
         self.store.or(parts)
     }
 
-    /// Per component of x that can be in the group: it is.
+    /// One membership formula for each component of x that can be in the group.
     pub(super) fn members(&mut self, group: &Group) -> Vec<FormulaId> {
         group.keys().map(|&j| self.is_among(group, j)).collect()
     }
@@ -140,7 +142,8 @@ impl Encoder<'_> {
         atoms.map(|(rule, j, _)| (rule, j)).collect()
     }
 
-    /// A group, and that it is the component of `variable` at y. That its type has the port is left to the menu.
+    /// Returns a group, and a formula saying that it is the component of `variable` at y. The menu checks
+    /// that its type has the port.
     fn named(&mut self, site: Site, variable: VariableId, types: &BTreeSet<TypeId>) -> (Group, FormulaId) {
         let atoms = match self.creator(site.rule, variable) {
             Some((j, _)) => vec![(site.rule, j)],
@@ -157,7 +160,8 @@ impl Encoder<'_> {
         (group, self.with_bindings(needed, formula))
     }
 
-    /// A group, and that it is one, or all, of those in the region that are of `types` and none of `singles`.
+    /// Returns a group, and a formula saying that it consists of one (`some`) or all (`all`) of the
+    /// components in the region that have one of `types` and are not in `singles`.
     fn quantified(
         &mut self,
         role: Role,
@@ -172,13 +176,13 @@ impl Encoder<'_> {
         parts.extend(extent.links);
         parts.extend((!is_all).then(|| self.is_single(&group)));
         for &j in group.keys() {
-            let mut ways = Vec::new();
+            let mut disjuncts = Vec::new();
             for atom in atoms.iter().filter(|atom| atom.1 == j) {
                 let here = self.labeled(self.node, atom.0);
-                ways.push(self.store.and([here, extent.covers[atom]]));
+                disjuncts.push(self.store.and([here, extent.covers[atom]]));
             }
             let is_taken = self.is_among_any(singles, j);
-            let conditions = [self.store.or(ways), self.store.not(is_taken)];
+            let conditions = [self.store.or(disjuncts), self.store.not(is_taken)];
             let (is_member, is_covered) = (self.is_among(&group, j), self.store.and(conditions));
             let formula = if is_all {
                 self.store.iff(is_member, is_covered)
@@ -191,7 +195,7 @@ impl Encoder<'_> {
         (group, self.store.exists_sets(&extent.sets, body))
     }
 
-    /// The reachable rules that are no pieces of others.
+    /// The reachable rules of the original system, without those added by normalization.
     pub(super) fn original_rules(&self) -> Vec<RuleId> {
         self.rules().into_iter().filter(|&rule| self.normalized.original.rules.get(rule).is_some()).collect()
     }
@@ -216,13 +220,13 @@ impl Encoder<'_> {
         for rule in self.original_rules() {
             let seats = self.normalized.seats(rule);
             for (atom, seat) in seats.iter().enumerate() {
-                let mut ways = vec![self.store.member(self.node, down)];
-                ways.extend((rule == site.rule && region.covers(atom)).then_some(site.is_here));
+                let mut disjuncts = vec![self.store.member(self.node, down)];
+                disjuncts.extend((rule == site.rule && region.covers(atom)).then_some(site.is_here));
                 if let Some((beyond, up)) = above {
                     let others = seats.iter().enumerate().filter(|&(from, _)| beyond.covers(atom, from));
-                    ways.extend(others.map(|(_, from)| self.begins_in(from, up)));
+                    disjuncts.extend(others.map(|(_, from)| self.begins_in(from, up)));
                 }
-                let is_covered = self.store.or(ways);
+                let is_covered = self.store.or(disjuncts);
                 if let Seat::Component(j) = seat {
                     extent.covers.insert((rule, *j), is_covered);
                 } else {
@@ -239,16 +243,16 @@ impl Encoder<'_> {
     /// Adds Up.
     fn up(&mut self, site: Site, beyond: Beyond, extent: &mut Extent) -> SetVariable {
         let up = self.store.new_set("Up");
-        let mut ways = vec![site.is_here];
+        let mut disjuncts = vec![site.is_here];
         for rule in self.original_rules() {
             if beyond.above(self.rule(rule).head).is_some() {
                 let below: Vec<_> =
                     self.normalized.seats(rule).iter().map(|seat| self.begins_in(seat, up)).collect();
                 let parts = [self.labeled(self.node, rule), self.store.or(below)];
-                ways.push(self.store.and(parts));
+                disjuncts.push(self.store.and(parts));
             }
         }
-        let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(ways));
+        let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(disjuncts));
         let link = self.store.iff(is_up, should_be);
         extent.links.push(self.everywhere(link));
         extent.sets.push(up);

@@ -1,10 +1,11 @@
-//! Formulas over components.
+//! Encodes formulas over components.
 //!
-//! A component sits on the node whose rule creates it, as the j-th one there. So a variable for a component
-//! is a node and a j: quantifying it quantifies the node and takes all j in turn, each with its own version
-//! of the body. A variable for a set of components is one set of nodes per j, within the nodes that have a
-//! j-th component. What is encoded is the formula itself, not the counts that it stands for: the direct
-//! engine works with these, so the two check each other.
+//! A component is the j-th one created at some node, so a component variable is a node together with a j.
+//! Quantifying it quantifies the node and enumerates all j, each with its own version of the body. A set
+//! variable is one set of nodes per j, restricted to the nodes that have a j-th component.
+//!
+//! This module encodes the formula itself, whereas the direct engine expands it to counts. The two therefore
+//! check each other.
 
 use rustc_hash::FxHashMap;
 
@@ -27,7 +28,7 @@ pub(super) struct Scope {
     /// The set variables of set variables, one per position.
     sets: FxHashMap<Variable, Vec<SetVariable>>,
     positions: Positions,
-    /// How many versions of parts were encoded.
+    /// The number of versions of subformulas encoded so far.
     versions: usize,
 }
 
@@ -151,7 +152,7 @@ impl Encoder<'_> {
             Order::First => self.quantified_component(scope, binder, body)?,
             Order::Second => self.quantified_set(scope, binder, body)?,
         };
-        // So its automaton knows only markings of rewriting trees.
+        // These conjuncts restrict the automaton to markings of rewriting trees.
         let (rtree, mark) = (self.rtree(), self.mark());
         Ok(self.store.and([rtree, mark, quantified]))
     }
@@ -218,16 +219,16 @@ impl Encoder<'_> {
         })
     }
 
-    /// What holds at every component.
+    /// The formula that `body` holds for every component.
     pub(super) fn for_all_components(
         &mut self,
-        mut says: impl FnMut(&mut Self, Component) -> FormulaId,
+        mut body: impl FnMut(&mut Self, Component) -> FormulaId,
     ) -> FormulaId {
         let mut parts = Vec::new();
         for j in 0..self.tracks.marking.len() {
             let exists = self.has_component(self.node, j);
-            let says = says(self, (self.node, j));
-            parts.push(self.store.implies(exists, says));
+            let body = body(self, (self.node, j));
+            parts.push(self.store.implies(exists, body));
         }
         let all = self.store.and(parts);
         self.everywhere(all)
@@ -288,7 +289,7 @@ impl Encoder<'_> {
                 }
             }
         }
-        let mut ways = vec![self.labeled_any(node, whole)];
+        let mut disjuncts = vec![self.labeled_any(node, whole)];
         for (state, rules) in partly.into_iter().enumerate() {
             let Some(&track) = self.tracks.marking.get(j).and_then(|tracks| tracks.get(state)) else {
                 continue;
@@ -298,8 +299,8 @@ impl Encoder<'_> {
             }
             let here = self.labeled_any(node, rules);
             let marked = self.store.member(node, track);
-            ways.push(self.store.and([here, marked]));
+            disjuncts.push(self.store.and([here, marked]));
         }
-        self.store.or(ways)
+        self.store.or(disjuncts)
     }
 }

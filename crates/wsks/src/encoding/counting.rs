@@ -1,9 +1,9 @@
-//! Counting: how many of the components that meet a condition there are in the whole tree.
+//! Counts the components in the whole tree that satisfy a condition.
 
 use crate::encoding::{EncodeError, Encoder, MAX_BOUND};
 use crate::formula::{FormulaId, NodeVariable, SetVariable};
 
-/// Up to this bound nodes are quantified, beyond it partial sums are.
+/// The largest bound that is encoded by quantifying nodes. Larger bounds use partial sums.
 const MAX_QUANTIFIED: u64 = 3;
 
 impl Encoder<'_> {
@@ -62,10 +62,11 @@ impl Encoder<'_> {
         odd
     }
 
-    /// Σ ≥ `bound` over the whole tree: the conditions that hold at nodes x weigh at least that much.
+    /// Σ ≥ `bound` over the whole tree: the total weight of the conditions that hold, over all nodes x, is at
+    /// least `bound`.
     ///
-    /// Small bounds: that many different nodes, of which each brings its part. Larger ones: C₁ … C_b
-    /// are the nodes whose subtree sums up to 1 … b, which is a function of the tree.
+    /// Small bounds quantify distinct nodes, each of which contributes a part. Larger bounds use sets C₁ …
+    /// C_b of the nodes whose subtree has a sum of at least 1 … b, which are a function of the tree.
     ///
     /// # Errors
     /// The bound is too large.
@@ -88,7 +89,7 @@ impl Encoder<'_> {
         })
     }
 
-    /// One formula per way to write `bound` as a sum of parts that single nodes bring.
+    /// One formula for each partition of `bound` into the contributions of single nodes.
     fn partitions(&mut self, conditions: &[(u64, FormulaId)], bound: u64) -> Vec<FormulaId> {
         let mut open: Vec<Vec<u64>> = vec![Vec::new()];
         let mut result = Vec::new();
@@ -114,7 +115,7 @@ impl Encoder<'_> {
         self.counted[position - 1]
     }
 
-    /// There are different nodes, one per part, at each of which at least that much holds.
+    /// There are distinct nodes, one per part, each of which contributes at least its part.
     fn nodes_with(&mut self, conditions: &[(u64, FormulaId)], parts: &[u64]) -> FormulaId {
         let mut nodes = vec![self.x];
         for position in 1..parts.len() {
@@ -142,13 +143,13 @@ impl Encoder<'_> {
         let mut parts = Vec::new();
         for (b, &set) in (1..=bound).zip(&sets) {
             // The ways in which own part and children's sums reach b.
-            let mut ways = Vec::new();
+            let mut disjuncts = Vec::new();
             for own in 0..=b {
                 let here = self.at_least_of(conditions, own);
                 let below = self.children_at_least(&sets, b - own);
-                ways.push(self.store.and([here, below]));
+                disjuncts.push(self.store.and([here, below]));
             }
-            let sum = self.store.or(ways);
+            let sum = self.store.or(disjuncts);
             let inside = self.store.member(self.node, set);
             let same = self.store.iff(inside, sum);
             parts.push(self.everywhere(same));
@@ -163,12 +164,12 @@ impl Encoder<'_> {
 
     /// The sums of the subtrees below x reach `bound` together.
     fn children_at_least(&mut self, sets: &[SetVariable], bound: u64) -> FormulaId {
-        let mut ways = vec![(bound, self.store.truth())];
+        let mut disjuncts = vec![(bound, self.store.truth())];
         for call in 0..usize::from(self.kappa) {
             let child = self.child(call);
             let is_last = call + 1 == usize::from(self.kappa);
             let mut next = Vec::new();
-            for (left, so_far) in ways {
+            for (left, so_far) in disjuncts {
                 for take in if is_last { left..=left } else { 0..=left } {
                     let reaches = match usize::try_from(take).ok().and_then(|t| t.checked_sub(1)) {
                         None => self.store.truth(),
@@ -180,9 +181,9 @@ impl Encoder<'_> {
                     next.push((left - take, self.store.and([so_far, reaches])));
                 }
             }
-            ways = next;
+            disjuncts = next;
         }
-        self.store.or(ways.into_iter().map(|(_, way)| way))
+        self.store.or(disjuncts.into_iter().map(|(_, disjunct)| disjunct))
     }
 
     /// The number of conditions that hold, over all nodes x, is odd: O are the nodes whose subtree has an

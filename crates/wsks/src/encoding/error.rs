@@ -172,7 +172,7 @@ impl Encoder<'_> {
 
     /// A pattern of the group occurs at some node.
     fn pattern(&mut self, group: PatternGroupId) -> FormulaId {
-        let mut ways = Vec::new();
+        let mut disjuncts = Vec::new();
         for position in 0..self.tracks.labels.len() {
             let rule = self.tracks.labels[position].0;
             for pattern in self.rule(rule).patterns.iter().filter(|pattern| pattern.group == group) {
@@ -186,10 +186,10 @@ impl Encoder<'_> {
                 let occurs = self.somewhere(here);
                 let mark = self.mark();
                 let occurs = self.store.and([mark, occurs]);
-                ways.push(self.with_bindings(needed, occurs));
+                disjuncts.push(self.with_bindings(needed, occurs));
             }
         }
-        let formula = self.store.or(ways);
+        let formula = self.store.or(disjuncts);
         let name = self.system.pattern_groups[group].clone();
         self.define(formula, format!("pattern_{name}"), format!("A pattern of `{name}` occurs."))
     }

@@ -1,4 +1,4 @@
-//! Invariants: which sets θ are one, and which markings they refute (Def. 2, design table).
+//! Encodes which sets θ are invariants, and which markings they refute (Def. 2).
 
 use crate::encoding::binding::{Needed, Property};
 use crate::encoding::{EncodeError, Encoder, MAX_BOUND};
@@ -7,7 +7,7 @@ use crate::formula::FormulaId;
 use crate::tracks::Places;
 use paramcheck_invariants::kind::InvariantKind;
 
-/// Where the places are counted that a transition takes and gives.
+/// The scope in which a transition's pre-places and post-places are counted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Counted {
     /// At the node x: a condition per participant.
@@ -147,14 +147,14 @@ impl Encoder<'_> {
                 let (taken, given) = (odd(self, &pre), odd(self, &post));
                 parts.push(self.store.iff(taken, given));
             }
-            // No formula is made of these; were it, no set would be one.
+            // Weighted kinds are rejected earlier. As a safe fallback, no set qualifies.
             InvariantKind::Linear(_) | InvariantKind::Modulo(_) => parts.push(self.store.falsity()),
         }
         Ok(self.store.and(parts))
     }
 
-    /// `theta` has as many initially marked places as the kind requires, and a number of places marked
-    /// by X that never happens then.
+    /// `theta` has as many initially marked places as the kind requires, and X marks a number of its places
+    /// that the invariant excludes.
     fn refutes(&mut self, kind: InvariantKind, theta: &Places) -> Result<[FormulaId; 2], EncodeError> {
         let initial = self.initially_in(theta);
         let marked = self.marked_in(theta);

@@ -1,8 +1,8 @@
-//! What the participants of a collective do: whether θ admits every choice, and whether X enables one.
+//! Encodes the moves of a quantified interaction: whether θ admits every choice, and whether X enables one.
 //!
-//! Nothing is expanded. Given the cast, components choose independently of each other, so the condition on each
-//! is local. All that θ sees of a choice are two groups: *Pre*, who leaves a place of θ, and *Post*, who enters
-//! one. Their sizes are compared as for any transition, which makes one formula do for every kind.
+//! Choices are not enumerated. Given the cast, components choose independently, so the condition on each is
+//! local. For θ, a choice reduces to two groups: *Pre*, the components that leave a place of θ, and *Post*,
+//! those that enter one. Their sizes are compared as for any transition, so one formula works for every kind.
 
 use crate::encoding::cast::{Cast, Group};
 use crate::encoding::invariant::Counted;
@@ -35,7 +35,7 @@ impl Encoder<'_> {
             let formula = self.store.implies(moves, takes_part);
             parts.push(self.everywhere(formula));
         }
-        parts.extend(self.everybody(&cast, firing, &|encoder, j, case| {
+        parts.extend(self.all_participants_fit(&cast, firing, &|encoder, j, case| {
             let agree = [(&sides[0], case.from), (&sides[1], case.to)].map(|(side, state)| {
                 let is_member = encoder.is_among(side, j);
                 let is_inside = encoder.store.member(encoder.node, theta[j][state.index()]);
@@ -56,7 +56,8 @@ impl Encoder<'_> {
         ))
     }
 
-    /// X enables a combination of a collective, or the collective with somebody in the source of a choice.
+    /// X enables a combination of a quantified interaction or, given a choice, enables the interaction with
+    /// some component in that choice's source state.
     pub(super) fn quantified_fires(&mut self, name: &InteractionFiring) -> FormulaId {
         let firing = QuantifiedFiring::new(self.system, name.rule, name.interaction).only(&name.combination);
         self.quantified_enabled(&firing, name.choice)
@@ -70,19 +71,19 @@ impl Encoder<'_> {
     ) -> FormulaId {
         let cast = self.cast(firing.rule, firing.interaction);
         let mut parts = vec![cast.formula, self.mark()];
-        parts.extend(self.everybody(&cast, firing, &Self::is_ready));
+        parts.extend(self.all_participants_fit(&cast, firing, &Self::is_ready));
         for (group, (role, menu)) in cast.groups.iter().zip(&firing.menus) {
             let Some(choice) = choice.filter(|choice| *role == Role::All(choice.quantified)) else {
                 continue;
             };
             let mut menu = menu.clone();
             menu.retain(|case| (case.component, case.transition) == (choice.component, choice.transition));
-            let mut ways = Vec::new();
+            let mut disjuncts = Vec::new();
             for &j in group.keys() {
                 let both = [self.is_among(group, j), self.has_case(j, &menu, &Self::is_ready)];
-                ways.push(self.store.and(both));
+                disjuncts.push(self.store.and(both));
             }
-            let any = self.store.or(ways);
+            let any = self.store.or(disjuncts);
             parts.push(self.somewhere(any));
         }
         let formula = self.exists_groups(cast.groups.iter(), parts);
@@ -95,7 +96,7 @@ impl Encoder<'_> {
     }
 
     /// Conjuncts: every participant has a case on its menu that `fits`.
-    fn everybody(
+    fn all_participants_fit(
         &mut self,
         cast: &Cast,
         firing: &QuantifiedFiring,
@@ -119,14 +120,14 @@ impl Encoder<'_> {
         menu: &[Case],
         fits: &impl Fn(&mut Self, usize, &Case) -> FormulaId,
     ) -> FormulaId {
-        let mut ways = Vec::new();
+        let mut disjuncts = Vec::new();
         for (rule, _, atom) in self.instances().into_iter().filter(|&(_, number, _)| number == j) {
             let cases = menu.iter().filter(|case| case.component == atom.component);
             let cases: Vec<_> = cases.map(|case| fits(self, j, case)).collect();
             let both = [self.labeled(self.node, rule), self.store.or(cases)];
-            ways.push(self.store.and(both));
+            disjuncts.push(self.store.and(both));
         }
-        self.store.or(ways)
+        self.store.or(disjuncts)
     }
 
     /// ∃ groups. ⋀ parts, the last group innermost.

@@ -1,9 +1,9 @@
-//! Formulas that speak of structure. Variables and quantifiers are those of `components`; here are the
-//! relations between two components, each a node and a position.
+//! Encodes structural formulas. Variables and quantifiers are handled in `components`. This module adds the
+//! relations between two components, each given as a node and a position.
 //!
-//! `left`, `above` and `within` look at *Up*, the nodes from that of a component upwards. `meets` follows the
-//! bindings of an interaction's variables. Nothing is shared with the automaton of the direct engine, so the two
-//! check each other.
+//! `left`, `above` and `within` use *Up*, the path from a component's node upward. `meets` follows the
+//! bindings of an interaction's variables. No code is shared with the automaton of the direct engine, so the
+//! two check each other.
 
 use rustc_hash::FxHashMap;
 
@@ -147,19 +147,19 @@ impl Encoder<'_> {
         }
     }
 
-    /// `part`, where each set has the nodes from its own upwards, as far as the first with a rule of `last`.
-    /// Sets are finite, so there is only one way to choose them.
+    /// `part`, with each set bound to the path from its start node up to the first node with a rule in
+    /// `last`. Sets are finite, so the constraints determine them uniquely.
     fn with_paths(&mut self, paths: &[(TermId, SetVariable)], last: &[RuleId], part: FormulaId) -> FormulaId {
         let mut parts = vec![self.rtree()];
         for &(start, up) in paths {
-            let mut ways = vec![self.store.equal(self.node, start)];
+            let mut disjuncts = vec![self.store.equal(self.node, start)];
             for call in 0..self.kappa {
                 let child = self.child(call.into());
                 let is_last = self.labeled_any(child, last.iter().copied());
                 let goes_on = [self.store.member(child, up), self.store.not(is_last)];
-                ways.push(self.store.and(goes_on));
+                disjuncts.push(self.store.and(goes_on));
             }
-            let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(ways));
+            let (is_up, should_be) = (self.store.member(self.node, up), self.store.or(disjuncts));
             let link = self.store.iff(is_up, should_be);
             parts.push(self.everywhere(link));
         }
@@ -170,7 +170,7 @@ impl Encoder<'_> {
 
     /// At some node the two are at or below atoms in this order, of the rule as it was written.
     fn left(&mut self, [x, y]: [Component; 2], up: [SetVariable; 2]) -> FormulaId {
-        let mut ways = Vec::new();
+        let mut disjuncts = Vec::new();
         for rule in self.original_rules() {
             let here = self.labeled(self.node, rule);
             let mut is_earlier = self.store.falsity();
@@ -179,11 +179,11 @@ impl Encoder<'_> {
                     Seat::Component(position) if position == j => self.store.equal(self.node, node),
                     _ => self.begins_in(&seat, up),
                 });
-                ways.push(self.store.and([here, is_earlier, has_y]));
+                disjuncts.push(self.store.and([here, is_earlier, has_y]));
                 is_earlier = self.store.or([is_earlier, has_x]);
             }
         }
-        let any = self.store.or(ways);
+        let any = self.store.or(disjuncts);
         let part = self.somewhere(any);
         self.with_paths(&[(x.0, up[0]), (y.0, up[1])], &[], part)
     }
@@ -195,7 +195,7 @@ impl Encoder<'_> {
         self.with_paths(&[(y, up)], &[], part)
     }
 
-    /// The ways up from both come to the same first node with one of these rules.
+    /// The upward paths of both components reach the same first node with one of these rules.
     fn within(
         &mut self,
         [(x, _), (y, _)]: [Component; 2],
@@ -217,14 +217,15 @@ impl Encoder<'_> {
             };
             (Property::Is(both[side], self.system.types.indices().filter(is_there).collect()), ports[side])
         });
-        let mut ways = Vec::new();
+        let mut disjuncts = Vec::new();
         for rule in self.rules() {
-            ways.extend(self.rule(rule).interactions.iter().map(|one| self.ties(rule, one, &wanted)));
+            disjuncts.extend(self.rule(rule).interactions.iter().map(|one| self.ties(rule, one, &wanted)));
         }
-        self.store.or(ways)
+        self.store.or(disjuncts)
     }
 
-    /// At some node all whom the interaction names have their ports, and two of them are as `wanted`.
+    /// At some node, all components that the interaction names have their ports, and two of them match
+    /// `wanted`.
     fn ties(
         &mut self,
         rule: RuleId,
@@ -235,15 +236,16 @@ impl Encoder<'_> {
         let named = |side: usize| {
             interaction.participants.iter().filter(move |one| wanted[side].1.is_none_or(|port| port == one.0))
         };
-        let mut ways = Vec::new();
+        let mut disjuncts = Vec::new();
         for &(_, one) in named(0) {
             for &(_, other) in named(1).filter(|other| other.1 != one) {
-                let both = [(0, one), (1, other)]
-                    .map(|(side, who)| self.property_of(&wanted[side].0, rule, who, &mut needed));
-                ways.push(self.store.and(both));
+                let both = [(0, one), (1, other)].map(|(side, participant)| {
+                    self.property_of(&wanted[side].0, rule, participant, &mut needed)
+                });
+                disjuncts.push(self.store.and(both));
             }
         }
-        let mut parts = vec![self.labeled(self.node, rule), self.store.or(ways)];
+        let mut parts = vec![self.labeled(self.node, rule), self.store.or(disjuncts)];
         let types = &self.system.types;
         for &(port, variable) in &interaction.participants {
             let offering = types.indices().filter(|&kind| types[kind].transitions_on(port).next().is_some());

@@ -104,8 +104,8 @@ impl Encoder<'_> {
         self.everywhere(all)
     }
 
-    /// *mark*(X, U): every component is in exactly one state, of its own type (the paper's leaves the
-    /// type open).
+    /// *mark*(X, U): every component is in exactly one state of its own type. The paper's definition does not
+    /// constrain the type.
     pub fn mark(&mut self) -> FormulaId {
         if let Some(known) = self.mark {
             return known;
@@ -215,8 +215,8 @@ impl Encoder<'_> {
         let marking = self.tracks.marking.clone();
         let mut result = Vec::new();
         for (ours, theirs) in marking.iter().zip(set) {
-            // A chain of cases, though mark lets only one of them be: so the diagram of this condition
-            // is as small before the product with mark as after it.
+            // mark allows only one of these cases, but they are chained anyway. This keeps the condition's
+            // BDD as small before the product with mark as after it.
             let mut condition = self.store.falsity();
             for (&one, &two) in ours.iter().zip(theirs).rev() {
                 let (one, two) = (self.store.member(self.node, one), self.store.member(self.node, two));

@@ -1,7 +1,8 @@
-//! The transitions of a collective, as one menu per *role*: per named participant, `some` and `all`.
+//! The transitions of a quantified interaction, as one menu of cases per *role*: each named participant,
+//! `some` and `all`.
 //!
-//! An interaction and what is dropped of it come in. Who plays the roles in a tree is not here
-//! (`encoding::cast`).
+//! The input is an interaction and its dropped firings. `encoding::cast` determines which components fill the
+//! roles in a tree.
 
 use super::{Case, choices};
 use paramcheck_invariants::firing::{InteractionFiring, firings};
@@ -10,7 +11,7 @@ use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{Combination, InteractionId, RuleId, VariableId};
 use paramcheck_model::system::System;
 
-/// A way to take part in a collective. Numbers are positions in `Interaction::quantified`.
+/// A role in a quantified interaction. Numbers are positions in `Interaction::quantified`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
     Named(VariableId),
@@ -18,17 +19,19 @@ pub(crate) enum Role {
     All(usize),
 }
 
-/// A family of net transitions: the choices of a collective in which everybody keeps to the menu of its role.
+/// A family of net transitions: the choices of a quantified interaction in which every participant takes a
+/// case from the menu of its role.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct QuantifiedFiring {
     pub(crate) rule: RuleId,
     pub(crate) interaction: InteractionId,
-    /// The named, then the picked, as in a combination; then the `all`.
+    /// The menus of the named participants, then of the picked ones (as in a combination), then of each
+    /// `all`.
     pub(crate) menus: Vec<(Role, Vec<Case>)>,
 }
 
 impl QuantifiedFiring {
-    /// All choices of a collective.
+    /// All choices of a quantified interaction.
     pub(crate) fn new(system: &System, rule: RuleId, interaction: InteractionId) -> Self {
         let definition = &system.rules[rule].interactions[interaction];
         let named = definition.participants.iter().map(|&(port, variable)| {
@@ -47,7 +50,7 @@ impl QuantifiedFiring {
         QuantifiedFiring { rule, interaction, menus }
     }
 
-    /// Those in which the named and the picked do this; all of them for the empty combination.
+    /// Restricts the named and picked participants to `combination`. An empty combination restricts nothing.
     pub(crate) fn only(mut self, combination: &Combination) -> Self {
         for ((_, menu), &wanted) in self.menus.iter_mut().zip(combination) {
             menu.retain(|case| (case.component, case.transition) == wanted);
@@ -55,7 +58,7 @@ impl QuantifiedFiring {
         self
     }
 
-    /// Those that have nothing of `dropped`, which are of this collective.
+    /// Removes the choices in `dropped`, which must belong to this interaction.
     pub(super) fn without(mut self, system: &System, dropped: &[InteractionFiring]) -> Vec<Self> {
         for choice in dropped.iter().filter_map(|name| name.choice) {
             for (_, menu) in self.menus.iter_mut().filter(|(role, _)| *role == Role::All(choice.quantified)) {

@@ -18,8 +18,8 @@ impl Store {
     pub(crate) fn substitute(&mut self, formula: FormulaId, x: NodeVariable, term: TermId) -> FormulaId {
         let first: Task = (formula, self.restrict(&[(x, term)], formula));
         let mut done: FxHashMap<Task, FormulaId> = FxHashMap::default();
-        // What a quantifier's variable becomes, and the task below it: fixed at first sight, for it may
-        // make a new variable.
+        // Caches each quantifier's new variable and inner environment on the first visit, because computing
+        // them may create a variable.
         let mut below: FxHashMap<Task, (Option<NodeVariable>, Environment)> = FxHashMap::default();
         let mut open = vec![first.clone()];
         while let Some(task) = open.last().cloned() {

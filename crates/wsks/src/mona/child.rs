@@ -1,7 +1,7 @@
-//! The parent's side of the child process: start it, listen, end it, understand its end.
+//! The parent's side of the child process: starts it, reads its messages, stops it and interprets its exit.
 //!
-//! Whatever happens, [`query`] returns: a silent child is killed when the budget is used up,
-//! and one that dies closes its output, which ends the listening.
+//! [`query`] always returns. A silent child is killed when the budget is exhausted, and a child that dies
+//! closes its output, which ends the reading.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -14,13 +14,13 @@ use paramcheck_invariants::outcome::MonaFailure;
 
 use paramcheck_text::limits::{Budget, Stop};
 
-/// The child's exit code where a diagram would pass 2^24 nodes.
+/// The child's exit code if a BDD would exceed 2^24 nodes.
 pub(crate) const EXIT_NODES: i32 = 91;
 
-/// How long to wait between looks at the budget.
-const LOOK: Duration = Duration::from_millis(20);
+/// The interval between checks of the budget.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The longest part of a child's output beside messages that is kept.
+/// The maximum number of bytes kept of the child's output other than messages.
 const KEPT: usize = 2000;
 
 /// A running child; dropping it ends it.
@@ -28,22 +28,21 @@ struct Running(Child);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // Both fail only where it has ended and was waited for.
+        // Both calls fail only if the child has already exited and been waited for.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
 }
 
-/// Sends the request to a child and passes every message to `hear` until that has the answer.
+/// Sends the request to a child, and passes each message to `on_message` until it returns a result.
 ///
 /// # Errors
-///
-/// Why there is no answer.
+/// The child failed, or the budget is exhausted.
 pub(crate) fn query<T>(
     worker: &Worker,
     request: &Request,
     budget: &Budget,
-    mut hear: impl FnMut(Message) -> Option<T>,
+    mut on_message: impl FnMut(Message) -> Option<T>,
 ) -> Result<T, MonaFailure> {
     let stopped = |stop| match stop {
         Stop::Time | Stop::Work => MonaFailure::Time,
@@ -63,8 +62,8 @@ pub(crate) fn query<T>(
         .map_err(|error| MonaFailure::NoChild(format!("{}: {error}", worker.program.display())))?;
     let mut child = Running(child);
     let (input, output, errors) = (child.0.stdin.take(), child.0.stdout.take(), child.0.stderr.take());
-    // The pipe may be smaller than the request, and the child may die before it has read it. The
-    // sender holds the pipe open till the child is gone: its end is the child's sign to die.
+    // The pipe may be smaller than the request, and the child may die before reading it. The sender keeps the
+    // pipe open until the child is gone, because closing it tells the child to exit.
     let (hold, held) = channel::<()>();
     std::thread::spawn(move || {
         if let Some(mut input) = input {
@@ -75,20 +74,20 @@ pub(crate) fn query<T>(
     });
     let lines = listen(output);
     let errors = listen(errors);
-    let mut words = String::new();
+    let mut error_output = String::new();
     let result = loop {
-        match lines.recv_timeout(LOOK) {
+        match lines.recv_timeout(POLL_INTERVAL) {
             Ok(line) => match serde_json::from_str(&line) {
                 Ok(Message::Rejected(why)) => break Err(MonaFailure::Rejected(why)),
                 Ok(message) => {
-                    if let Some(result) = hear(message) {
+                    if let Some(result) = on_message(message) {
                         break Ok(result);
                     }
                 }
-                Err(_) => keep(&mut words, &line),
+                Err(_) => keep(&mut error_output, &line),
             },
             Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => break Err(ended(&mut child, &errors, &mut words)),
+            Err(RecvTimeoutError::Disconnected) => break Err(ended(&mut child, &errors, &mut error_output)),
         }
         if let Err(stop) = budget.check() {
             break Err(stopped(stop));
@@ -99,7 +98,7 @@ pub(crate) fn query<T>(
     result
 }
 
-/// Lines as they come.
+/// Forwards the lines of `output` as they arrive.
 fn listen(output: Option<impl Read + Send + 'static>) -> Receiver<String> {
     let (send, receive) = channel();
     std::thread::spawn(move || {
@@ -113,39 +112,39 @@ fn listen(output: Option<impl Read + Send + 'static>) -> Receiver<String> {
     receive
 }
 
-fn keep(words: &mut String, line: &str) {
+fn keep(error_output: &mut String, line: &str) {
     let line = line.trim();
-    if !line.is_empty() && words.len() + line.len() < KEPT {
-        if !words.is_empty() {
-            words.push_str("; ");
+    if !line.is_empty() && error_output.len() + line.len() < KEPT {
+        if !error_output.is_empty() {
+            error_output.push_str("; ");
         }
-        words.push_str(line);
+        error_output.push_str(line);
     }
 }
 
-/// What a child that has closed its output died of.
-fn ended(child: &mut Running, errors: &Receiver<String>, words: &mut String) -> MonaFailure {
+/// Determines why a child that has closed its output exited.
+fn ended(child: &mut Running, errors: &Receiver<String>, error_output: &mut String) -> MonaFailure {
     let status = child.0.wait();
     for line in errors.iter() {
-        keep(words, &line);
+        keep(error_output, &line);
     }
     match status {
-        Ok(status) => cause(status, words),
+        Ok(status) => cause(status, error_output),
         Err(error) => MonaFailure::Died(error.to_string()),
     }
 }
 
-/// What the way a child ended and its last words mean: see `mona/shim.h`.
-fn cause(status: ExitStatus, words: &str) -> MonaFailure {
+/// Interprets a child's exit status and final output. See `mona/shim.h`.
+fn cause(status: ExitStatus, error_output: &str) -> MonaFailure {
     #[cfg(unix)]
     let signal = std::os::unix::process::ExitStatusExt::signal(&status);
     #[cfg(not(unix))]
     let signal: Option<i32> = None;
-    // Rust's words and MONA's when memory is exhausted, and MONA's when nodes are.
-    if words.contains("memory allocation of") || words.contains("out of memory") {
+    // Rust's and MONA's messages for running out of memory, then MONA's for running out of BDD nodes.
+    if error_output.contains("memory allocation of") || error_output.contains("out of memory") {
         return MonaFailure::Memory;
     }
-    if status.code() == Some(EXIT_NODES) || words.contains("BDD too large") {
+    if status.code() == Some(EXIT_NODES) || error_output.contains("BDD too large") {
         return MonaFailure::Nodes;
     }
     // Ctrl-C on a terminal reaches the child too, and may do so before it reaches us.
@@ -157,5 +156,5 @@ fn cause(status: ExitStatus, words: &str) -> MonaFailure {
         (None, Some(signal)) => format!("signal {signal}"),
         (None, None) => "cause unknown".to_owned(),
     };
-    MonaFailure::Died(if words.is_empty() { how } else { format!("{how}: {words}") })
+    MonaFailure::Died(if error_output.is_empty() { how } else { format!("{how}: {error_output}") })
 }

@@ -1,4 +1,4 @@
-//! From a question to an answer: plan, child, witness.
+//! Decides a query: builds the plan, runs the child and decodes the witness.
 
 use super::message::{Labeling, Message, Request};
 use super::plan::{Lowered, TooManyTracks, lower};
@@ -12,8 +12,7 @@ mod tests;
 /// Decides a formula.
 ///
 /// # Errors
-///
-/// If no answer was found: see [`MonaFailure`].
+/// The formula could not be decided: see [`MonaFailure`].
 pub fn decide(query: &Query<'_>, means: &Means) -> Result<Decision, Undecided> {
     let early = |what, at| Undecided { what, at, built: Vec::new() };
     if !(1..=2).contains(&query.successors) {

@@ -12,8 +12,8 @@ use super::message::Labeling;
 use super::run::Decider;
 use mona_sys::{Automaton, Node, Shape, Status, Tree, Word};
 
-/// The states below a node, each with the tracks that have their bit on the way to it. Few bits come
-/// first; tracks that do not matter have none.
+/// The states reachable from a BDD node, each with the tracks that are set on the path to it. Low branches
+/// are tried first, and irrelevant tracks are left unset.
 fn leaves(node: Node<'_>) -> Vec<(u32, Vec<u16>)> {
     let mut found: Vec<(u32, Vec<u16>)> = Vec::new();
     let mut states: FxHashSet<u32> = FxHashSet::default();
@@ -42,8 +42,8 @@ fn leaves(node: Node<'_>) -> Vec<(u32, Vec<u16>)> {
 
 impl Decider for Word {
     fn example(&self, tracks: usize) -> Option<Labeling> {
-        // Breadth first over the states that some letter leads to: a word has one letter at least,
-        // which belongs to no position.
+        // Breadth-first search, starting after the first letter: every word has an initial letter that
+        // belongs to no position.
         let mut from: FxHashMap<u32, (u32, Vec<u16>)> = FxHashMap::default();
         let mut order: Vec<u32> = leaves(self.successors(self.start())?).iter().map(|leaf| leaf.0).collect();
         let mut reached: FxHashSet<u32> = order.iter().copied().collect();
@@ -77,8 +77,8 @@ impl Decider for Word {
     }
 }
 
-/// How a state is reached by a tree: from the states of the root's children, with these bits.
-struct Way {
+/// The last step of a tree that reaches a state: the states of the root's children, and the root's bits.
+struct Derivation {
     left: u32,
     right: u32,
     bits: Vec<u16>,
@@ -86,14 +86,14 @@ struct Way {
 
 impl Decider for Tree {
     fn example(&self, tracks: usize) -> Option<Labeling> {
-        // As in a search for shortest paths: states leave the queue by the size of their smallest
-        // tree, and are then combined with all that left before.
-        let mut ways: FxHashMap<u32, (u64, Option<Way>)> = FxHashMap::default();
+        // As in Dijkstra's algorithm, states leave the queue in order of the size of their smallest tree, and
+        // are then combined with all settled states.
+        let mut derivations: FxHashMap<u32, (u64, Option<Derivation>)> = FxHashMap::default();
         let mut known: FxHashMap<u32, Vec<(u32, Vec<u16>)>> = FxHashMap::default();
         let mut settled: Vec<(u32, u64)> = Vec::new();
         let mut done: FxHashSet<u32> = FxHashSet::default();
         let mut queue = BinaryHeap::from([Reverse((0_u64, self.start()))]);
-        ways.insert(self.start(), (0, None));
+        derivations.insert(self.start(), (0, None));
         let root = loop {
             let Reverse((size, state)) = queue.pop()?;
             if !done.insert(state) {
@@ -108,8 +108,11 @@ impl Decider for Tree {
                 for (left, right) in [(state, other), (other, state)] {
                     let node = self.parents(left, right)?;
                     for (parent, bits) in known.entry(node.id()).or_insert_with(|| leaves(node)).iter() {
-                        if ways.get(parent).is_none_or(|(best, _)| total < *best) {
-                            ways.insert(*parent, (total, Some(Way { left, right, bits: bits.clone() })));
+                        if derivations.get(parent).is_none_or(|(best, _)| total < *best) {
+                            derivations.insert(
+                                *parent,
+                                (total, Some(Derivation { left, right, bits: bits.clone() })),
+                            );
                             queue.push(Reverse((total, *parent)));
                         }
                     }
@@ -119,12 +122,12 @@ impl Decider for Tree {
         let mut example = Labeling { nodes: Vec::new(), tracks: vec![Vec::new(); tracks] };
         let mut open = vec![(root, None)];
         while let Some((state, parent)) = open.pop() {
-            if let Some((_, Some(way))) = ways.get(&state) {
+            if let Some((_, Some(derivation))) = derivations.get(&state) {
                 let node = example.nodes.len() as u32;
                 example.nodes.push(parent);
-                mark(&mut example, node, &way.bits);
-                open.push((way.right, Some((node, 2))));
-                open.push((way.left, Some((node, 1))));
+                mark(&mut example, node, &derivation.bits);
+                open.push((derivation.right, Some((node, 2))));
+                open.push((derivation.left, Some((node, 1))));
             }
         }
         Some(example)

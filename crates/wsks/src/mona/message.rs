@@ -1,22 +1,22 @@
-//! What is sent to the child process and what it reports: a line of JSON each.
+//! The protocol between parent and child process. Each message is one line of JSON.
 
 use serde::{Deserialize, Serialize};
 
 use super::plan::Plan;
 
-/// The question, the first line on the child's standard input.
+/// The query, sent as the first line of the child's standard input.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Request {
     /// Children per node: 1 or 2.
     pub(crate) successors: u8,
     /// Bytes that the child may use.
     pub(crate) memory: Option<u64>,
-    /// What to build.
+    /// The automata to build.
     pub(crate) plan: Plan,
 }
 
-/// A line on the child's standard output. MONA writes there too, before it fails; what is no
-/// message is its last words.
+/// A line of the child's standard output. MONA also writes there before it fails, so any other line is
+/// treated as error output.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Message {
     /// Work on a step begins. `None`: on the product of conjuncts.
@@ -34,9 +34,9 @@ pub(crate) enum Message {
     },
     /// No word or tree is accepted by all conjuncts.
     Unsatisfiable,
-    /// This one is.
+    /// This word or tree is accepted by all conjuncts.
     Satisfiable(Labeling),
-    /// The request was no request (a bug), with what was wrong.
+    /// The request was invalid (a bug), for this reason.
     Rejected(String),
 }
 

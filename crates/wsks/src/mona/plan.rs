@@ -1,14 +1,12 @@
-//! A plan: which automata to build, in steps, to decide a formula.
+//! A plan: the sequence of automata to build in order to decide a formula.
 //!
-//! Each [`Step`] makes one automaton whose tracks are numbered 0, 1, … without gaps, in the order in
-//! which they lie in the diagrams. An [`Operand`] gives the tracks of the new automaton on
-//! which those of the old one lie, ascending.
-//! So two subformulas that differ only in the names of variables, in the
-//! same order, are one step. Negation is no step: it is a mark on operands, and products take any of
-//! the 16 Boolean functions.
+//! Each [`Step`] builds one automaton whose tracks are numbered 0, 1, … without gaps, in BDD variable order.
+//! An [`Operand`] maps the tracks of an earlier automaton, ascending, to tracks of the new one. Two
+//! subformulas that differ only by an order-preserving renaming of variables therefore share one step.
+//! Negation needs no step: it is a flag on operands, and a product can use any of the 16 Boolean functions.
 //!
-//! [`lower`] makes a plan from a formula; a child process carries it out. A plan is plain data, and
-//! `Plan::check` decides whether what came over the wire is one.
+//! [`lower`] builds a plan from a formula, and a child process executes it. A plan is plain data, and
+//! `Plan::check` validates a received plan.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,7 +16,7 @@ mod tests;
 
 pub use lower::{Lowered, TooManyTracks, lower};
 
-/// The number of tracks an automaton may have: MONA keeps them in 16 bits and needs one number itself.
+/// The maximum number of tracks of an automaton. MONA stores tracks in 16 bits and reserves one value.
 pub(crate) const MAX_TRACKS: usize = 0xffff;
 
 /// A relation between tracks that has an automaton of its own.
@@ -26,7 +24,7 @@ pub(crate) const MAX_TRACKS: usize = 0xffff;
 pub enum Relation {
     /// The node is the root.
     Root(u16),
-    /// Two nodes are one.
+    /// Two nodes are equal.
     SameNode(u16, u16),
     /// `child` is child `number` of `parent`, counted from 0 (trees), or lies `number` ≥ 1 steps below
     /// it (words).
@@ -35,14 +33,14 @@ pub enum Relation {
         child: u16,
         /// The upper node.
         parent: u16,
-        /// Which child, or how far below.
+        /// The index of the child (trees), or the distance (words).
         number: u32,
     },
     /// A node is in a set.
     Member(u16, u16),
-    /// A set is in a set.
+    /// A set is a subset of another.
     Subset(u16, u16),
-    /// Two sets are one.
+    /// Two sets are equal.
     SameSet(u16, u16),
 }
 
@@ -79,16 +77,17 @@ impl Relation {
 pub struct Operand {
     /// Position of the step in the plan.
     pub(crate) step: u32,
-    /// Where its tracks lie now, ascending.
+    /// The new positions of its tracks, ascending.
     pub(crate) tracks: Box<[u16]>,
 }
 
-/// How an automaton is made.
+/// An operation that builds an automaton.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Step {
     /// From a relation.
     Basic(Relation),
-    /// From two automata: bit 2x + y of `table` is the answer for x of `left` and y of `right`.
+    /// The product of two automata. Bit 2x + y of `table` is the result if `left` gives x and `right` gives
+    /// y.
     Product {
         /// The left one.
         left: Operand,
@@ -97,11 +96,11 @@ pub enum Step {
         /// The Boolean function.
         table: u8,
     },
-    /// There is a way to fill a track of an automaton; the tracks after it move up by one.
+    /// The existential projection of a track. The later tracks are renumbered to close the gap.
     Project {
         /// Position of the step that makes the automaton.
         step: u32,
-        /// Whether its answers are exchanged before.
+        /// Whether the automaton is complemented first.
         negated: bool,
         /// The track to forget.
         track: u16,
@@ -113,13 +112,13 @@ pub enum Step {
 pub struct Conjunct {
     /// The automaton, on the tracks of the whole.
     pub(crate) operand: Operand,
-    /// Whether its answers are exchanged.
+    /// Whether the automaton is complemented.
     pub(crate) negated: bool,
 }
 
-/// What to build to decide a formula: is there a word or tree that every conjunct accepts?
+/// The automata to build in order to decide whether some word or tree is accepted by every conjunct.
 ///
-/// The conjuncts are multiplied in their order; as soon as nothing is left the answer is known.
+/// The conjuncts are multiplied in order, stopping as soon as the product is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Plan {
     /// The steps; operands refer to earlier ones.
@@ -129,8 +128,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// The number of tracks of each step's automaton; `None` if this is no plan: a reference to a later
-    /// step, tracks out of order, a gap.
+    /// Returns the number of tracks of each step's automaton, or `None` if the plan is invalid: it refers to
+    /// a later step, or has tracks out of order or with a gap.
     #[cfg(any(test, feature = "mona"))]
     pub(crate) fn check(&self) -> Option<Vec<u16>> {
         let mut widths: Vec<u16> = Vec::with_capacity(self.steps.len());

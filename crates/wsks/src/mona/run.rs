@@ -1,8 +1,8 @@
-//! Carries out a plan with MONA: the work of the child process.
+//! Executes a plan with MONA, in the child process.
 //!
-//! Automata are made when first needed, operands from left to right, and dropped after their last
-//! use. The conjuncts are multiplied one by one, and when nothing is left no further one is built.
-//! The stack of what waits is a vector, so a plan may be as deep as it likes.
+//! Automata are built on first use, operands from left to right, and freed after their last use. The
+//! conjuncts are multiplied one by one, stopping as soon as the product is empty. The work stack is a vector,
+//! so plans may be arbitrarily deep.
 
 use std::time::Instant;
 
@@ -13,10 +13,10 @@ use mona_sys::{Automaton, Mona, Status};
 /// The product's table for "and".
 const AND: u8 = 0b1000;
 
-/// Why a plan can't be carried out.
+/// The reason why a plan cannot be executed.
 #[derive(Debug)]
 pub(crate) enum Failure {
-    /// The request is no plan: a bug of whoever made it.
+    /// The plan is invalid, which is a bug in its producer.
     NoPlan(&'static str),
     /// The other end is closed.
     Output,
@@ -28,11 +28,10 @@ pub(crate) trait Decider: Automaton {
     fn example(&self, tracks: usize) -> Option<Labeling>;
 }
 
-/// Carries out `plan`, reporting each step to `report`; the result is the last report.
+/// Executes `plan` and reports each step to `report`. The last report is the result.
 ///
 /// # Errors
-///
-/// If `plan` is none, or `report` fails.
+/// `plan` is invalid, or `report` fails.
 pub(crate) fn run<A: Decider>(
     mona: &Mona,
     plan: &Plan,
@@ -106,7 +105,7 @@ impl<'a, A: Automaton> Builder<'a, A> {
         Builder { mona, plan, made: plan.steps.iter().map(|_| None).collect(), uses }
     }
 
-    /// Sees to it that the automaton of a step is there.
+    /// Builds the automaton of a step, unless it already exists.
     fn make(
         &mut self,
         step: u32,
@@ -153,7 +152,7 @@ impl<'a, A: Automaton> Builder<'a, A> {
             }
             Step::Project { step, negated, track } => {
                 let mut of = self.take(*step)?;
-                // Its tracks lie where the last use wanted them: only their order counts.
+                // Its tracks are still numbered for its last use, so only their order is meaningful.
                 let track = of.tracks().get(usize::from(*track)).copied();
                 let track = track.ok_or(Failure::NoPlan("a track is missing"))?;
                 if *negated {
@@ -169,7 +168,7 @@ impl<'a, A: Automaton> Builder<'a, A> {
         }
     }
 
-    /// The automaton of a relation, which answers only where its tracks of nodes are nodes.
+    /// The automaton of a relation, restricted to inputs whose first-order tracks encode nodes.
     fn basic(&self, relation: Relation) -> Result<A, Failure> {
         const NONE: Failure = Failure::NoPlan("a relation has no automaton");
         let mut automaton = A::basic(self.mona, native(relation)).ok_or(NONE)?;
@@ -203,7 +202,7 @@ impl<'a, A: Automaton> Builder<'a, A> {
         }
     }
 
-    /// The automaton of a step for good, on the tracks and with the sign that are wanted.
+    /// Returns an owned automaton for `operand`, on the required tracks and complemented if `negated`.
     fn own(&mut self, operand: &Operand, negated: bool) -> Result<A, Failure> {
         let mut automaton = self.take(operand.step)?;
         if self.uses.get(operand.step as usize).is_some_and(|&uses| uses > 0) {
@@ -233,11 +232,12 @@ fn parts(step: &Step) -> impl Iterator<Item = u32> {
     first.into_iter().chain(second)
 }
 
-// The plan and the reading of exit codes do without MONA; here is MONA, so here they must agree.
+// The plan and the exit code handling do not depend on MONA, so check here that their constants agree with
+// it.
 const _: () = assert!(super::plan::MAX_TRACKS == mona_sys::MAX_TRACKS);
 const _: () = assert!(super::child::EXIT_NODES == mona_sys::EXIT_NODES);
 
-/// The relation as MONA's glue has it: the plan's goes over the wire, so it stays this crate's own.
+/// Converts a relation to the type of `mona-sys`. The plan has its own type because it is serialized.
 fn native(relation: Relation) -> mona_sys::Relation {
     use mona_sys::Relation as Native;
     match relation {

@@ -1,9 +1,8 @@
-//! The child process: reads a request, carries it out, ends.
+//! The child process: reads a request, executes it and exits.
 //!
-//! MONA ends its process when it fails, so this is a process of its own. It limits its own memory,
-//! dies with its parent, and dies when its standard input closes, which is what remains of a parent on
-//! systems that can't tell children otherwise. [`serve`] is all of it; the program calls it when its
-//! first argument is [`super::WORKER_ARGUMENT`].
+//! MONA exits its process on failure, so it runs in a separate process. The child limits its own memory and
+//! dies with its parent. It also exits when its standard input closes, which covers systems without a
+//! parent-death signal. The program calls [`serve`] when its first argument is [`super::WORKER_ARGUMENT`].
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::ExitCode;
@@ -14,10 +13,10 @@ use super::message::{Message, Request};
 use super::run::{Failure, run};
 use mona_sys::{Mona, Tree, Word};
 
-/// MONA recurses on diagrams and on sets of states; a thread's stack can be as large as we like.
+/// The stack size of the worker thread, in bytes. MONA recurses on BDDs and on sets of states.
 const STACK: usize = 1 << 29;
 
-/// What a child needs beside the automata: its program, the request, buffers.
+/// The memory that a child needs besides the automata, in bytes: its code, the request and buffers.
 const BASE: u64 = 64 << 20;
 
 /// Serves one request from `input` on `output`. `end` must end the process at once: it is called from
@@ -27,7 +26,7 @@ pub fn serve(
     mut output: impl Write + Send + 'static,
     end: fn(),
 ) -> ExitCode {
-    // Where this is not to be had, the end of input does it.
+    // If this is unsupported, the child still exits when its input closes.
     let _ = set_parent_process_death_signal(Some(Signal::KILL));
     let mut input = BufReader::new(input);
     let mut line = String::new();

@@ -5,7 +5,7 @@ use rustc_hash::FxHashMap;
 
 use crate::formula::Variable;
 
-/// Words that MONA keeps for itself.
+/// MONA's reserved words.
 #[rustfmt::skip]
 const RESERVED: &[&str] = &[
     "all0", "all1", "all2", "allpos", "and", "assert", "const", "defaultwhere1", "defaultwhere2", "empty",
@@ -16,7 +16,7 @@ const RESERVED: &[&str] = &[
     "next", "in_state_space", "const_tree", "sing", "succ", "tree_root",
 ];
 
-/// Which name each variable has in a text.
+/// The printed name of each variable.
 #[derive(Debug)]
 pub(crate) struct Names {
     by_variable: FxHashMap<Variable, String>,
@@ -24,7 +24,7 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    /// Any name is good as it is.
+    /// Accepts any name unchanged.
     pub(crate) fn for_people() -> Self {
         Names { by_variable: FxHashMap::default(), names: names::Names::unrestricted() }
     }

@@ -1,17 +1,16 @@
-//! What a formula is predicted to cost as automata: sizes are guessed from tracks, products and
-//! quantifiers, never from the length of the text.
+//! Predicts the cost of building a formula's automata. Sizes are estimated from tracks, products and
+//! quantifiers, not from the length of the formula.
 //!
-//! Guessed per subformula: the *size* of its automaton (nodes of its diagrams), its tracks, and the
-//! *work* until it is there, which is the sum over products and projections of the size they make, more
-//! for more tracks, and a fee per step. Rules of thumb, seen in what MONA built for Table 1:
-//! - a product of automata that share tracks is hardly larger than the larger one, for each holds the
-//!   other down; without a common track the sizes multiply;
-//! - ∃X makes an automaton larger before minimization helps, the more so after a negation that follows
-//!   another ∃X (an alternation); ∃x does not;
-//! - negation is free.
+//! Each subformula has an estimated *size* (the BDD nodes of its automaton), its tracks, and the *work* to
+//! build it. Work sums the result sizes of all products and projections, scaled by the number of tracks, plus
+//! a fixed cost per step. The heuristics come from the automata that MONA built for Table 1:
+//! - A product of automata that share tracks is hardly larger than the larger operand, because each
+//!   constrains the other. Without a shared track, the sizes multiply.
+//! - ∃X enlarges an automaton before minimization, especially after a quantifier alternation. ∃x does not.
+//! - Negation is free.
 //!
-//! So a conjunct that shares tracks with what is quantified stays inside the quantifier unless it is
-//! small, and one that shares none leaves it.
+//! A conjunct that shares tracks with the quantified part therefore stays inside the quantifier unless it is
+//! small, and one that shares none moves out.
 
 use egg::{CostFunction, Id, RecExpr};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -31,15 +30,15 @@ enum Order {
 const STEP: u64 = 60;
 /// The size of an atom's automaton.
 const ATOM: u64 = 6;
-/// The order of more conjuncts is left alone: choosing takes time in their square.
+/// Longer conjunctions are not reordered, because ordering takes quadratic time.
 const MAX_PRODUCT: usize = 100;
-/// Sizes beyond are all alike.
+/// Sizes saturate at this value.
 const MAX_COST: u64 = 1 << 40;
 
 /// A prediction. Compared by work.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Cost {
-    /// Until the automaton is there, its parts included.
+    /// The work to build the automaton, including its operands.
     pub(crate) work: u64,
     size: u64,
     tracks: Tracks,
@@ -144,7 +143,7 @@ fn multiply(parts: impl IntoIterator<Item = Cost>) -> Cost {
     parts.into_iter().reduce(|product, part| product.product(&part)).unwrap_or_else(Cost::constant)
 }
 
-/// What is known of leaves that are no atoms, from when they were pieces.
+/// The costs of the non-atomic leaves, computed when they were simplified as pieces.
 pub(crate) type Leaves = FxHashMap<FormulaId, Cost>;
 
 /// A formula and what it is made of, down to the leaves.
@@ -161,8 +160,8 @@ pub(crate) fn inside(store: &Store, root: FormulaId, leaves: &Leaves) -> Vec<For
     found
 }
 
-/// For egg's extractor: conjuncts in the order in which they stand. (Tried: in that of [`order`], for every
-/// node: three times the time, and hardly another choice.)
+/// The cost function for egg's extractor. It takes conjuncts in their given order: applying [`order`] at
+/// every node takes three times as long and rarely changes the choice.
 #[derive(Clone, Copy)]
 pub(crate) struct Prediction<'a> {
     /// The owner of leaves.

@@ -95,18 +95,19 @@ impl Language for Node {
     }
 }
 
-/// Makes what is known of a class, its *free* variables; holds what the graph is about.
+/// The e-graph analysis, which computes the *free* variables of each class. It also holds the graph's
+/// context.
 ///
-/// A class is a set of formulas with one meaning. If one of them does not mention a variable, the value
-/// of none depends on it: so the variables that *matter* to a class are at most those free in all its
-/// members, the intersection. Rules need no more than that (see [`rules`](super::rules)).
+/// A class is a set of equivalent formulas. If one of them does not mention a variable, none depends on it.
+/// The variables that *matter* to a class are therefore within the intersection of its members' free
+/// variables, which is all that the [`rules`](super::rules) need.
 #[derive(Debug, Default)]
 pub(crate) struct Knowledge {
     /// The owner of the leaves.
     pub(crate) store: Store,
     /// The variables of the piece.
     pub(crate) numbers: Numbers,
-    /// With more nodes than these, no rule adds any.
+    /// The node limit, above which rules add no nodes.
     pub(crate) nodes: usize,
 }
 

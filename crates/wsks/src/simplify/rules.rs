@@ -1,13 +1,13 @@
-//! The rules. Each takes a node of a class and returns classes that mean the same.
+//! The rewrite rules. Each takes a node of a class and returns equivalent classes.
 //!
-//! A class is a function from values of variables to truth, and a quantifier acts on functions; so a rule is
-//! right if it is a law about functions, whatever members stand for them, and moving a class below a
-//! quantifier captures no other variable: "x does not matter to φ" is the condition, and that is what the
-//! free variables of a class ([`Knowledge`]) promise.
+//! A class denotes a function from valuations to truth values, and a quantifier acts on such functions. A
+//! rule is therefore sound if it is a law about functions, whichever members represent them. Moving a class φ
+//! under a quantifier over x only requires that φ does not depend on x, which the free variables of the class
+//! ([`Knowledge`]) guarantee.
 //!
-//! ∨ here is ¬(¬ ∧ ¬). Associativity is [`Rule::Flatten`]; commutativity is no rule, for the order of
-//! conjuncts is chosen when a formula is extracted. Dropped, for nothing measured got better by them: the
-//! exchange of quantifiers, laws of ⇔, splitting ∃ over ∨, and the one-point rule.
+//! ∨ is written ¬(¬ ∧ ¬). Associativity is [`Rule::Flatten`]. Commutativity needs no rule, because the order
+//! of conjuncts is chosen at extraction. The following gave no measurable gain and are omitted: swapping
+//! quantifiers, laws of ⇔, distributing ∃ over ∨, and the one-point rule.
 
 use egg::{Applier, Id, PatternAst, Rewrite, SearchMatches, Searcher, Subst, Symbol, Var};
 
@@ -107,8 +107,8 @@ impl Searcher<Node, Knowledge> for Rule {
 }
 
 impl Applier<Node, Knowledge> for Rule {
-    /// First all results, then all unions: between a union and the graph's repair its classes hold nodes
-    /// twice, and a rule that looked into them would find more and more.
+    /// Computes all results before any union. Between a union and the next rebuild, classes contain duplicate
+    /// nodes, so a rule would keep finding new matches.
     fn apply_matches(&self, graph: &mut Graph, matches: &[SearchMatches<'_, Node>], _: Symbol) -> Vec<Id> {
         let mut equal: Vec<(Id, Id)> = Vec::new();
         for class in matches.iter().map(|found| found.eclass) {
@@ -207,23 +207,23 @@ fn flatten(graph: &mut Graph, parts: &[Id]) -> Vec<Id> {
 fn absorb(graph: &mut Graph, parts: &[Id]) -> Vec<Id> {
     let mut results = Vec::new();
     for (at, &part) in parts.iter().enumerate() {
-        for ways in disjunctions(graph, part) {
+        for disjuncts in disjunctions(graph, part) {
             let others: Vec<Id> = parts
                 .iter()
                 .enumerate()
                 .filter(|&(other, _)| other != at)
                 .map(|(_, &id)| graph.find(id))
                 .collect();
-            if ways.iter().any(|&way| others.contains(&graph.find(way))) {
+            if disjuncts.iter().any(|&disjunct| others.contains(&graph.find(disjunct))) {
                 results.push(conjunction(graph, others));
                 continue;
             }
-            let left: Vec<Id> = ways
+            let left: Vec<Id> = disjuncts
                 .iter()
                 .copied()
-                .filter(|&way| !others.iter().any(|&other| are_opposite(graph, way, other)))
+                .filter(|&disjunct| !others.iter().any(|&other| are_opposite(graph, disjunct, other)))
                 .collect();
-            if left.len() < ways.len() {
+            if left.len() < disjuncts.len() {
                 let rest = disjunction(graph, &left);
                 let mut all = parts.to_vec();
                 if let Some(place) = all.get_mut(at) {
@@ -240,10 +240,12 @@ fn absorb(graph: &mut Graph, parts: &[Id]) -> Vec<Id> {
 fn factor(graph: &mut Graph, none: Id) -> Vec<Id> {
     let mut results = Vec::new();
     for parts in conjunctions(graph, none) {
-        let ways: Vec<Id> = parts.into_iter().map(|part| negation(graph, part)).collect();
-        let lists: Vec<Vec<Id>> = ways
+        let disjuncts: Vec<Id> = parts.into_iter().map(|part| negation(graph, part)).collect();
+        let lists: Vec<Vec<Id>> = disjuncts
             .iter()
-            .map(|&way| conjunctions(graph, way).into_iter().next().unwrap_or_else(|| vec![graph.find(way)]))
+            .map(|&disjunct| {
+                conjunctions(graph, disjunct).into_iter().next().unwrap_or_else(|| vec![graph.find(disjunct)])
+            })
             .collect();
         let Some((first, others)) = lists.split_first() else { continue };
         let common: Vec<Id> =
@@ -266,10 +268,10 @@ fn factor(graph: &mut Graph, none: Id) -> Vec<Id> {
 
 // ---- quantifiers ----
 
-/// The conjuncts that stay below a quantifier, and those that leave it.
+/// Splits conjuncts into those that stay under a quantifier and those that move out.
 ///
-/// What shares a variable with those that stay below ∃X stays too: it holds their automata down. Measured
-/// with all others let go: diagrams up to eight times as large, and MONA up to four times as slow.
+/// A conjunct that shares a variable with those under ∃X also stays, because it keeps their automata small.
+/// Moving such conjuncts out made BDDs up to eight times larger and MONA up to four times slower.
 fn partition(graph: &Graph, variable: Variable, parts: &[Id]) -> (Vec<Id>, Vec<Id>) {
     let mut tracks = graph.analysis.numbers.track(variable);
     let is_set = matches!(variable, Variable::Set(_));
@@ -318,12 +320,12 @@ fn join(graph: &mut Graph, none: Id) -> Vec<Id> {
     for parts in conjunctions(graph, none) {
         // Per variable the bodies, and where the first of them stood.
         let mut groups: Vec<(Variable, usize, Vec<Id>)> = Vec::new();
-        let ways: Vec<Id> = parts.into_iter().map(|part| negation(graph, part)).collect();
+        let disjuncts: Vec<Id> = parts.into_iter().map(|part| negation(graph, part)).collect();
         let mut kept: Vec<Option<Id>> = Vec::new();
-        for (at, &way) in ways.iter().enumerate() {
+        for (at, &disjunct) in disjuncts.iter().enumerate() {
             let exists =
                 |node: &Node| if let Node::Exists(x, body) = node { Some((*x, *body)) } else { None };
-            match graph[way].nodes.iter().find_map(exists) {
+            match graph[disjunct].nodes.iter().find_map(exists) {
                 Some((variable, body)) => {
                     kept.push(None);
                     match groups.iter_mut().find(|group| group.0 == variable) {
@@ -331,7 +333,7 @@ fn join(graph: &mut Graph, none: Id) -> Vec<Id> {
                         None => groups.push((variable, at, vec![body])),
                     }
                 }
-                None => kept.push(Some(way)),
+                None => kept.push(Some(disjunct)),
             }
         }
         if groups.iter().all(|group| group.2.len() < 2) {

@@ -313,9 +313,9 @@ fn pieces_that_need_little_work_are_left_alone() {
     }
 }
 
-/// What users know from textbooks, on formulas written down.
+/// Textbook simplifications of hand-written formulas.
 #[test]
-fn simple_formulas_become_what_they_should() {
+fn textbook_simplifications() {
     let mut store = Store::new();
     let (x, y, a, b) = (store.new_node("x"), store.new_node("y"), store.new_set("A"), store.new_set("B"));
     let (at_x, at_y) = (store.node(x), store.node(y));

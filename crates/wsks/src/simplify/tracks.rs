@@ -43,7 +43,7 @@ impl Tracks {
         self.intersection(other) == Tracks::default()
     }
 
-    /// How many there are.
+    /// The number of variables in the set.
     pub(crate) fn len(self) -> u64 {
         self.0.iter().map(|word| u64::from(word.count_ones())).sum()
     }

@@ -1,4 +1,4 @@
-//! The optimistic evaluation against brute force, and the layout of error states.
+//! Compares the overapproximation with brute force, and tests the layout of error states.
 
 use std::sync::Arc;
 
@@ -84,7 +84,7 @@ fn states(formula: &Formula) -> Vec<ErrorState> {
 }
 
 #[test]
-fn what_can_come_true_is_never_given_up() {
+fn can_hold_overapproximates() {
     for error in formulas() {
         let formula = Formula::new(&error).unwrap();
         let states = states(&formula);
@@ -93,7 +93,7 @@ fn what_can_come_true_is_never_given_up() {
             if later {
                 assert!(formula.can_hold(state, |_| true), "{error:?} {state:?}");
             }
-            // What a subtree gives up, everything around it gives up.
+            // If a subtree rules out the error, so does every enclosing tree.
             if !formula.can_hold(state, |_| true) {
                 assert!(states.iter().all(|more| !formula.can_hold(&formula.add(state, more), |_| true)));
             }
@@ -102,7 +102,7 @@ fn what_can_come_true_is_never_given_up() {
 }
 
 #[test]
-fn single_atoms_are_given_up_in_time() {
+fn can_hold_is_exact_for_single_atoms() {
     let mut atoms = vec![ErrorFormula::Deadlock, pattern(0), not(pattern(0))];
     for comparison in COMPARISONS {
         atoms.extend([0, 1, 2].map(|bound| count(0, comparison, bound)));
@@ -175,7 +175,7 @@ fn atoms_are_numbered_from_left_to_right() {
     assert_eq!(of_state(0), [1, 0]);
     assert_eq!(of_state(1), [0, 1]);
     assert_eq!(of_state(2), [0, 0]);
-    // Deadlock is not mentioned: nothing is noted of it.
+    // The formula does not mention deadlock, so neither flag is set.
     let component = formula.component_state(TypeId::new(0), StateId::new(0), false, true);
     assert!(!component.live && !component.unfinished);
 }
@@ -221,7 +221,7 @@ fn unsupported_formulas() {
 }
 
 #[test]
-fn what_is_compared_with_the_greatest_number_may_be_greater() {
+fn a_sum_saturated_at_the_maximum_may_be_greater() {
     use Comparison::{AtLeast, AtMost, Equal, Greater, Less, NotEqual};
     let is = |comparison, bound, sum| {
         let count = super::Count { sum: 0, comparison, bound };

@@ -1,4 +1,5 @@
-//! The table against brute force: counts of marked places under all transitions it admits.
+//! Compares the table with brute force, by exploring the counts of marked places under all admitted
+//! transitions.
 
 use std::collections::BTreeSet;
 
@@ -61,7 +62,7 @@ fn each_kind_refutes_something() {
 }
 
 #[test]
-fn what_grows_into_a_refutation_is_useful() {
+fn useful_sets_can_grow_into_refutations() {
     for kind in kinds() {
         for (initial, marked) in (0..5).flat_map(|initial| (0..5).map(move |marked| (initial, marked))) {
             let (before, now) = counts(kind, initial, marked);
@@ -90,7 +91,8 @@ fn counts_are_saturated() {
 
 #[test]
 fn the_definitions_of_the_paper() {
-    // Trap: whatever takes from it gives to it. Mutex: whatever takes one gives one.
+    // Trap: a transition that consumes a place also produces one. Mutex: consuming one place produces exactly
+    // one.
     let trap = Kind::parse("trap").unwrap();
     assert!(trap.admits(0, 0) && trap.admits(0, 1) && trap.admits(1, 1) && trap.admits(2, 1));
     assert!(!trap.admits(1, 0) && !trap.admits(2, 0));
@@ -113,7 +115,7 @@ fn names() {
     assert_eq!(Kind::parse("parity"), Some(Kind::Parity));
     assert_eq!(Kind::parse("linear:4"), Some(Kind::Linear(4)));
     assert_eq!(Kind::parse("modulo:3"), Some(Kind::Modulo(3)));
-    for wrong in [
+    for invalid in [
         "",
         "Trap",
         "at-least:0",
@@ -129,7 +131,7 @@ fn names() {
         "modulo",
         "modulo:1",
     ] {
-        assert_eq!(Kind::parse(wrong), None, "{wrong}");
+        assert_eq!(Kind::parse(invalid), None, "{invalid}");
     }
 }
 

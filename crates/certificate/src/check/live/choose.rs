@@ -1,7 +1,8 @@
-//! Every choice of the steps of a junction that go on firing.
+//! Enumerates the choices of which steps of a junction fire infinitely often.
 //!
-//! The facts of the parts come in. Step after step fires or does not, which adds facts; a choice is given up when
-//! they contradict each other. What the other choices show at the result goes out.
+//! The input is the combined facts of the parts. Each step in turn either fires or does not, which adds
+//! facts. A choice is discarded as soon as its facts are contradictory. The output is the remaining choices,
+//! projected to the junction's result.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,34 +17,36 @@ use crate::data::live::Precision;
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::live::Strength;
 
-/// How many steps in a row are taken from the marking of a limit, for what stays possible.
+/// The lookahead for `possible` properties: the number of consecutive steps taken from the marking of a
+/// limit.
 const MAX_AHEAD: usize = 3;
 
-/// How many comparisons a choice is worth, beside its size.
+/// The fixed cost of a choice, in comparisons. Its size is charged in addition.
 const WORK_PER_CHOICE: usize = 32;
 
 /// Places by slots; ascending.
 type Places = Vec<(usize, TypeId, StateId)>;
 
-/// Facts, and steps that do to rankings what those do that fire.
+/// An outline, and one representative of each effect on rankings among the steps that fire.
 pub(super) type Choice = (Outline, BTreeSet<usize>);
 
 /// A step, over the slots of the junction.
 struct Placed {
     before: Places,
     after: Places,
-    /// Those that change their state.
+    /// The slots that change state, each with its edge.
     edges: Vec<(usize, Edges)>,
     strength: Strength,
     priority: usize,
-    /// Whether it takes or gives places that are never together.
+    /// Whether the step consumes or produces places that are never marked together.
     is_dead: bool,
-    /// The first step that does the same to all rankings; none if it changes none.
+    /// The first step with the same effect on all rankings, or `None` if this step changes no ranking.
     effect: Option<usize>,
 }
 
 impl Placed {
-    /// What it takes and gives of those that move, unless it can't fire late in the run.
+    /// The places of moving components that the step consumes and produces, or `None` if it cannot fire in
+    /// the limit.
     fn firing(&self, outline: &Outline) -> Option<[Tuple; 2]> {
         if self.is_dead {
             None
@@ -53,8 +56,8 @@ impl Placed {
     }
 }
 
-/// Those of `places` whose components move, provided that all types fit and the others stay just there. Late in
-/// the run, that tuple is marked exactly when all the places are.
+/// Restricts `places` to the moving components. Returns `None` unless all types match and the other
+/// components stay in the given places. In the limit, the tuple is marked exactly when all of `places` are.
 fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
     let fits = |&(at, component, state): &(usize, TypeId, StateId)| {
         let slot = &outline.slots[at];
@@ -65,7 +68,7 @@ fn moving(outline: &Outline, places: &Places) -> Option<Tuple> {
     places.iter().all(fits).then(|| tuple.collect())
 }
 
-/// What all choices at one junction have in common.
+/// The data shared by all choices at one junction.
 pub(super) struct Chooser<'a> {
     query: &'a Query<'a>,
     steps: Vec<Placed>,
@@ -152,7 +155,7 @@ impl<'a> Chooser<'a> {
         })
     }
 
-    /// All choices, given what the parts know together.
+    /// Returns all choices, given the combined facts of the parts.
     pub(super) fn choices(&self, mut outline: Outline) -> Result<BTreeSet<Choice>, Rejection> {
         self.query.spend(WORK_PER_CHOICE + outline.size() + self.steps.len() + self.never.len())?;
         let outside = outline
@@ -160,7 +163,7 @@ impl<'a> Chooser<'a> {
             .iter()
             .zip(&self.outside)
             .map(|(slot, by_type)| by_type.get(&slot.component).copied());
-        // A borrower may have reckoned with a type that this rule never passes.
+        // A borrowing predicate may have assumed a type that this rule never passes.
         let Some(mut edges) = outside.collect::<Option<Vec<Edges>>>() else { return Ok(BTreeSet::new()) };
         let Some(open) = self.open_steps(&mut outline) else { return Ok(BTreeSet::new()) };
         let Some(forced) = self.look_ahead(&mut outline)? else { return Ok(BTreeSet::new()) };
@@ -196,7 +199,8 @@ impl<'a> Chooser<'a> {
         Ok(choices.into_iter().map(|(outline, fired)| (outline.restricted(&self.kept), fired)).collect())
     }
 
-    /// The steps that may fire. Adds what holds whichever of them do; none if that is a contradiction.
+    /// Returns the steps that may fire, and adds the facts that hold for every choice. Returns `None` on a
+    /// contradiction.
     fn open_steps(&self, outline: &mut Outline) -> Option<Vec<(usize, [Tuple; 2])>> {
         let mut open = Vec::new();
         for places in &self.never {
@@ -215,7 +219,7 @@ impl<'a> Chooser<'a> {
         Some(open)
     }
 
-    /// The step fires again and again.
+    /// Records that the step fires infinitely often.
     fn fire(&self, mut outline: Outline, step: &Placed, [before, after]: &[Tuple; 2]) -> Outline {
         outline.see(before, self.keeps_tuples);
         outline.see(after, self.keeps_tuples);
@@ -228,7 +232,8 @@ impl<'a> Chooser<'a> {
         outline
     }
 
-    /// The step, which is enabled whenever `before` is marked, stops firing. `false` if that is not fair.
+    /// Records that the step, which is enabled whenever `before` is marked, fires only finitely often.
+    /// Returns `false` if that violates fairness.
     fn omit(&self, outline: &mut Outline, step: &Placed, before: &Tuple) -> bool {
         match step.strength {
             Strength::Strong => outline.owe(before, self.keeps_tuples),
@@ -237,7 +242,8 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// Whether nothing owed is seen, and those of `slots` that move can go round with the edges that are `to_come`.
+    /// Whether no owed tuple is seen, and each moving component in `slots` can complete a cycle given the
+    /// edges `to_come`.
     fn is_possible(
         &self,
         outline: &Outline,
@@ -251,8 +257,8 @@ impl<'a> Chooser<'a> {
         slots.all(|at| !outline.slots[at].is_moving() || can_go_round(at)) && !outline.has_clash()
     }
 
-    /// For what stays possible, all that can fire after the marking does so again and again. Gives the steps that
-    /// are found to; none if one of them can't.
+    /// For `possible` properties, every step that can fire after the marking fires infinitely often. Returns
+    /// the steps found by lookahead, or `None` if one of them cannot fire in the limit.
     fn look_ahead(&self, outline: &mut Outline) -> Result<Option<BTreeSet<usize>>, Rejection> {
         let mut forced = BTreeSet::new();
         if !self.query.form.is_possibility() {

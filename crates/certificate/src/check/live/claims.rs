@@ -1,7 +1,7 @@
-//! Invariants and rankings, both called sets: which sets of the parts of a junction make a listed set of its result,
-//! and which claims follow.
+//! Invariants and rankings, both called *sets*. Computes which sets of a junction's parts combine into a
+//! listed set of its result, and which claims follow.
 //!
-//! An invariant must be kept by all steps. A ranking must not be raised by those that go on firing.
+//! Every step must preserve an invariant. No step that fires infinitely often may increase a ranking.
 
 use std::collections::BTreeSet;
 
@@ -15,12 +15,12 @@ use crate::check::rejection::Rejection;
 use paramcheck_model::component::StateId;
 use paramcheck_model::system::System;
 
-/// What an invariant or a ranking shows at a symbol.
+/// The projection of an invariant or a ranking to a symbol.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Set {
     /// None for a ranking.
     pub(super) kind: Option<Kind>,
-    /// An invariant has a part at each.
+    /// The part at each slot. For an invariant, none is missing.
     pub(super) slots: Vec<Option<Part>>,
     pub(super) initial: i64,
 }
@@ -32,7 +32,8 @@ pub(super) type Sets = Interner<Set>;
 pub(super) const BLANK: u32 = 0;
 
 impl Set {
-    /// A ranking without the weights that no port of these contexts changes; an invariant as it is.
+    /// Removes from a ranking the weights that no port of these contexts changes. Leaves an invariant
+    /// unchanged.
     pub(super) fn shown(mut self, system: &System, contexts: &[Context]) -> Set {
         for (slot, context) in self.slots.iter_mut().zip(contexts).filter(|_| self.kind.is_none()) {
             slot.take_if(|part| {
@@ -50,12 +51,14 @@ impl Set {
     }
 }
 
-/// Sets of one symbol, ascending, with values: what is marked of an invariant; of a ranking 1 if it falls, else 0.
+/// Sets of one symbol, ascending, with values: the marked count of an invariant; for a ranking, 1 if it
+/// decreases and 0 otherwise.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Claims(Vec<(u32, i64)>);
 
 impl Claims {
-    /// Those that can be of use; of lower bounds the best. That no weights are not raised goes without saying.
+    /// Keeps the useful claims, and only the best of each lower bound. Adds the trivial claim that the blank
+    /// ranking does not increase.
     pub(super) fn new(sets: &Sets, mut all: Vec<(u32, i64)>) -> Claims {
         all.push((BLANK, 0));
         all.retain_mut(|(set, value)| {
@@ -70,7 +73,8 @@ impl Claims {
         Claims(all)
     }
 
-    /// Those of a bare component that began in `start`. A borrowed one has none: it counts where it is created.
+    /// The claims of a bare component with the initial state `start`. A borrowed component has no `start`,
+    /// because it is counted where it is created.
     pub(super) fn of_component(sets: &Sets, slot: &Slot, start: Option<StateId>) -> Claims {
         let value = |set: &Set| {
             let Some(kind) = set.kind else { return Some(0) };
@@ -97,7 +101,7 @@ impl Claims {
         })
     }
 
-    /// Whether a ranking falls that no context can raise.
+    /// Whether a ranking decreases that no context can increase.
     pub(super) fn falls_forever(&self) -> bool {
         self.values(BLANK).any(|value| value == 1)
     }
@@ -109,12 +113,12 @@ impl Claims {
     }
 }
 
-/// Sets of the parts that make a listed one.
+/// Sets of the parts that combine into a listed set.
 struct Union {
-    /// That of the second part, if there is one.
+    /// The set of the second part, if there is one.
     right: u32,
     result: u32,
-    /// Of a ranking, per step the sign of what it adds.
+    /// For a ranking, the sign of each step's change.
     signs: Vec<i8>,
 }
 
@@ -159,12 +163,13 @@ impl<'a> Unions<'a> {
         Ok(Unions { by_left, results })
     }
 
-    /// What a step does to all rankings.
+    /// The sign of a step's effect on each ranking.
     pub(super) fn signs(&self, step: usize) -> Vec<i8> {
         self.by_left.iter().flatten().filter_map(|union| union.signs.get(step).copied()).collect()
     }
 
-    /// The claims that follow from those of the parts, if the steps that go on firing do to rankings what these do.
+    /// The claims that follow from the claims of the parts, if the steps that fire infinitely often affect
+    /// rankings as the steps in `fired` do.
     pub(super) fn follow(
         &self,
         query: &Query<'_>,
@@ -193,8 +198,8 @@ impl<'a> Unions<'a> {
     }
 }
 
-/// Sets that agree, as one over the slots of the result, with the signs of a ranking. None if a step breaks the
-/// invariant.
+/// Merges compatible sets into one set over the slots of the result, with the signs of a ranking. Returns
+/// `None` if a step violates the invariant.
 fn unite(junction: &Junction<'_>, steps: &[Step], left: &Set, right: Option<&Set>) -> Option<(Set, Vec<i8>)> {
     let mut parts = vec![None; junction.variables.len()];
     for (piece, set) in junction.parts.iter().zip([left].into_iter().chain(right)) {

@@ -1,8 +1,9 @@
-//! Once over every junction: the listed configurations are closed under the rules, and none is a limit of the root.
+//! A single pass over all junctions. It checks that the listed configurations are closed under the rules, and
+//! that none is a limit of the root.
 //!
-//! A [`Table`] has, for every limit and every piece of its symbol, a row that is true of them. Those of predicates
-//! are listed, and that they have this property is the induction. The others are computed, and keep their weakest
-//! rows only.
+//! A [`Table`] contains, for every limit and every piece of its symbol, a row that describes them. The tables
+//! of predicates come from the certificate, and the induction shows that they have this property. The other
+//! tables are computed, and keep only their weakest rows.
 
 use std::collections::BTreeMap;
 use std::collections::hash_map::Entry;
@@ -27,7 +28,7 @@ use paramcheck_text::index::Idx;
 /// Facts and claims.
 type Row = (Outline, Claims);
 
-/// Rows of one symbol, by what they know exactly.
+/// The rows of one symbol, indexed by their exact facts.
 #[derive(Default)]
 struct Table(BTreeMap<Exact, Vec<Row>>);
 
@@ -36,7 +37,7 @@ impl Table {
         self.0.entry(outline.exact()).or_default().push((outline.clone(), claims.clone()));
     }
 
-    /// Whether one of its rows follows from this one.
+    /// Whether the given row implies a row of the table.
     fn covers(
         &self,
         query: &Query<'_>,
@@ -54,7 +55,7 @@ impl Table {
         Ok(false)
     }
 
-    /// Adds a row in place of those that it follows from.
+    /// Adds a row, and removes the rows that imply it.
     fn weaken(&mut self, sets: &Sets, outline: &Outline, claims: &Claims) {
         if let Some(rows) = self.0.get_mut(&outline.exact()) {
             rows.retain(|row| !(row.0.implies(outline) && row.1.implies(claims, sets)));
@@ -72,12 +73,13 @@ impl Table {
     }
 }
 
-/// Checks that no infinite run violates the property, provided that what is listed as never together is so.
+/// Checks that no infinite run violates the property, assuming that the `never` places are never marked
+/// together.
 pub(super) fn check(query: &Query<'_>, grammar: &Grammar<'_>, listed: &Listed) -> Result<(), Rejection> {
     let system = query.system;
     let mut tables: Vec<Table> = listed.sets.iter().map(|_| Table::default()).collect();
     for (configuration, (symbol, outline, claims)) in listed.configurations.iter().enumerate() {
-        let is_whole = outline.activity % 2 == 1 && (outline.waits || !query.has_waiter());
+        let is_whole = outline.activity % 2 == 1 && (outline.waits || !query.has_starving_component());
         if *symbol == system.root.index() && is_whole && !claims.refutes(&listed.sets[*symbol]) {
             return Err(Rejection::LimitNotRefuted { configuration });
         }
@@ -110,7 +112,7 @@ pub(super) fn check(query: &Query<'_>, grammar: &Grammar<'_>, listed: &Listed) -
     Ok(())
 }
 
-/// All that a bare component may do: that of an instance atom, or a borrowed one.
+/// All behaviors of a bare component, which is either created by `atom` or borrowed.
 fn guesses(
     query: &Query<'_>,
     leaf: &Junction<'_>,
@@ -148,8 +150,8 @@ fn guesses(
     Ok(table)
 }
 
-/// Shows `visit` each row, once, that a junction makes of rows of its parts; but none in which a ranking falls for
-/// ever. Facts are joined once for all claims that go with them, and claims once for all facts.
+/// Calls `visit` once for each row that a junction produces from rows of its parts, except for rows in which
+/// a ranking decreases forever. Facts and claims are joined separately, so that neither join is repeated.
 fn join(
     query: &Query<'_>,
     grammar: &Grammar<'_>,
@@ -204,7 +206,7 @@ fn join(
 /// Takes the facts of two parts together, the claims of the first, and those of the second if there is one.
 type Pairing<'a> = dyn FnMut(Outline, &[u32], &[Option<u32>]) -> Result<(), Rejection> + 'a;
 
-/// Goes through the facts of the parts that agree about the components that both have.
+/// Visits each combination of the parts' facts that agrees on the shared components.
 fn for_agreeing(
     junction: &Junction<'_>,
     parts: &[BTreeMap<&Outline, Vec<u32>>],
@@ -236,14 +238,14 @@ fn for_agreeing(
 
 fn not_covered(system: &System, junction: &Junction<'_>, outline: &Outline) -> Rejection {
     let slots = outline.slots.iter().map(|slot| {
-        let who = match slot.marked() {
+        let label = match slot.marked() {
             Some(state) => system.state_name(slot.component, state),
             None => system.types[slot.component].name.clone(),
         };
         match slot.motion {
-            Motion::Stays(_) => format!("{who} stays"),
-            Motion::Moves(_) => format!("{who} moves"),
-            Motion::Closed => who,
+            Motion::Stays(_) => format!("{label} stays"),
+            Motion::Moves(_) => format!("{label} moves"),
+            Motion::Closed => label,
         }
     });
     let (rule, slots) = (&system.rules[junction.rule], slots.collect::<Vec<_>>().join(", "));

@@ -1,7 +1,8 @@
-//! Rules, cut into junctions of one or two parts; and what any context can do to the slots of a symbol.
+//! Cuts rules into junctions of one or two parts, and computes the possible effects of any context on the
+//! slots of a symbol.
 //!
-//! Only the order of the parts comes from the document. Each interaction belongs to exactly one junction, and a
-//! variable stays in sight as long as anything needs it, whatever the order.
+//! Only the order of the parts comes from the certificate. In any order, each interaction belongs to exactly
+//! one junction, and a variable is kept as long as it is needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,14 +17,14 @@ use paramcheck_text::index::Idx;
 /// A position in [`Grammar::contexts`]. Predicates come first, in their order.
 pub(super) type SymbolId = usize;
 
-/// What some context does to the component in a slot.
+/// The possible effects of contexts on the component in a slot.
 #[derive(Clone, Default, PartialEq)]
 pub(super) struct Context {
-    /// It creates the component, and so has its internal transitions.
+    /// The context creates the component, and so contains its internal transitions.
     is_owner: bool,
-    /// It has the component in another part, which may use any port.
+    /// The context has the component in another part, which may use any port.
     is_sharing: bool,
-    /// Its interactions name the component with these ports.
+    /// The ports with which the context's interactions name the component.
     ports: BTreeSet<PortId>,
 }
 
@@ -32,7 +33,7 @@ impl Context {
         Context { is_owner, is_sharing: is_owner, ports: BTreeSet::new() }
     }
 
-    /// Whether no context has anything to do with the component.
+    /// Whether no context can affect the component.
     pub(super) fn is_closed(&self) -> bool {
         *self == Context::default()
     }
@@ -50,19 +51,19 @@ pub(super) struct Piece {
     pub(super) variables: Vec<VariableId>,
 }
 
-/// Which net transitions a junction adds to its parts.
+/// The net transitions that a junction adds to its parts.
 pub(super) enum Adds<'a> {
-    /// To a bare component: the internal ones if the rule creates it, none if it is borrowed.
+    /// For a bare component: its internal transitions if the rule creates it, and none if it is borrowed.
     Leaf(Option<&'a InstanceAtom>),
-    /// Those of the interactions whose participants are together for the first time.
+    /// The transitions of the interactions whose participants are first all present at this junction.
     Interactions(Vec<&'a Interaction>),
 }
 
-/// Makes one piece of one or two.
+/// A step that combines one or two pieces into one.
 pub(super) struct Junction<'a> {
     pub(super) rule: RuleId,
     pub(super) parts: Vec<Piece>,
-    /// Those of the parts, ascending, each once: the junction's slots.
+    /// The junction's slots: the variables of its parts, ascending and without duplicates.
     pub(super) variables: Vec<VariableId>,
     pub(super) adds: Adds<'a>,
     pub(super) result: Piece,
@@ -74,7 +75,7 @@ impl Junction<'_> {
         self.variables.partition_point(|other| *other < variable)
     }
 
-    /// Where the slots of one of its parts, or of its result, are among its own.
+    /// Maps the slots of a part, or of the result, to the junction's slots.
     pub(super) fn slots(&self, piece: &Piece) -> Vec<usize> {
         piece.variables.iter().map(|variable| self.slot(*variable)).collect()
     }
@@ -98,7 +99,7 @@ pub(super) struct Grammar<'a> {
     pub(super) contexts: Vec<Vec<Context>>,
     /// The symbols that the document may name. Its leaves are the bare components.
     pub(super) named: BTreeMap<Symbol, SymbolId>,
-    /// A part that is no predicate and no bare component is the result of an earlier junction.
+    /// The junctions. Every part is a predicate, a bare component or the result of an earlier junction.
     pub(super) junctions: Vec<Junction<'a>>,
 }
 
@@ -119,7 +120,7 @@ impl<'a> Grammar<'a> {
             let parts = grammar.parts(query, rule, order)?;
             grammar.join(query, rule, &parts)?;
         }
-        while grammar.hand_down(query)? {}
+        while grammar.propagate_contexts(query)? {}
         Ok(grammar)
     }
 
@@ -167,7 +168,7 @@ impl<'a> Grammar<'a> {
         Ok(parts.collect())
     }
 
-    /// The junctions that make a rule's head of its parts.
+    /// Adds the junctions that build a rule's head from its parts.
     fn join(&mut self, query: &Query<'a>, id: RuleId, all: &[Piece]) -> Result<(), Rejection> {
         let rule = &query.system.rules[id];
         let mut waiting: Vec<&Interaction> = rule.interactions.iter().collect();
@@ -206,9 +207,10 @@ impl<'a> Grammar<'a> {
         Ok(())
     }
 
-    /// The context of a part is that of the result, the interactions, and the other part. Whether that was news.
-    fn hand_down(&mut self, query: &Query<'_>) -> Result<bool, Rejection> {
-        let mut is_news = false;
+    /// Propagates contexts downward: the context of a part consists of the result's context, the interactions
+    /// and the other part. Returns whether anything changed.
+    fn propagate_contexts(&mut self, query: &Query<'_>) -> Result<bool, Rejection> {
+        let mut has_changed = false;
         for junction in self.junctions.iter().rev() {
             query.spend(junction.variables.len())?;
             let mut around = vec![Context::default(); junction.variables.len()];
@@ -228,10 +230,10 @@ impl<'a> Grammar<'a> {
                     let before = (context.is_sharing, context.ports.len());
                     context.is_sharing |= around[slot].is_sharing;
                     context.ports.extend(&around[slot].ports);
-                    is_news |= before != (context.is_sharing, context.ports.len());
+                    has_changed |= before != (context.is_sharing, context.ports.len());
                 }
             }
         }
-        Ok(is_news)
+        Ok(has_changed)
     }
 }

@@ -1,6 +1,6 @@
-//! The own graph of a component type: which states lead to which others, whatever the port.
+//! The state graph of a component type, ignoring ports.
 //!
-//! Sets of states and of edges are bits. A transition that only reads has no edge.
+//! Sets of states and of edges are bit sets. Self-loops have no edge.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +50,7 @@ impl Graph {
         self.edges.iter().position(|ends| *ends == [only(from), only(to)]).map_or(0, |at| 1 << at)
     }
 
-    /// Where walks from `start` get that are never in `avoided`.
+    /// The states that are reachable from `start` without visiting `avoided`.
     pub(super) fn reached(&self, start: States, avoided: States) -> States {
         let start = start & !avoided;
         start | self.walk(start, Edges::MAX, avoided, [0, 1])
@@ -60,12 +60,14 @@ impl Graph {
     pub(super) fn has_tour(&self, edges: Edges, visited: States, avoided: States) -> bool {
         let starts = states_in(visited).next().map_or(self.states, only);
         states_in(starts & !avoided).map(only).any(|start| {
-            let gets_everywhere = |way| (visited | start) & !self.walk(start, edges, avoided, way) == 0;
+            let gets_everywhere =
+                |direction| (visited | start) & !self.walk(start, edges, avoided, direction) == 0;
             gets_everywhere([0, 1]) && gets_everywhere([1, 0])
         })
     }
 
-    /// Where one or more of `edges` lead from `start`, each taken from one of its ends to the other.
+    /// The states that are reachable from `start` by one or more of `edges`, without visiting `avoided`.
+    /// `[from, to]` selects the direction.
     fn walk(&self, start: States, edges: Edges, avoided: States, [from, to]: [usize; 2]) -> States {
         let (mut found, mut before) = (0, None);
         while before.replace(found) != Some(found) {

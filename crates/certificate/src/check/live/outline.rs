@@ -1,7 +1,7 @@
-//! Outlines: the facts that are known of a limit at some slots, apart from invariants and rankings.
+//! Outlines: the known facts about a limit at some slots, other than invariants and rankings.
 //!
-//! Types, motions and the activity are exact. All else is a bound, so it is always sound to forget a fact.
-//! [`Configuration`](crate::data::live::Configuration) says what the fields mean.
+//! Types, motions and the activity are exact. All other facts are bounds, so it is always sound to forget
+//! one. [`Configuration`](crate::data::live::Configuration) defines the fields.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ pub(super) enum Motion {
     Closed,
 }
 
-/// What is known of one component. The sets are empty unless it moves.
+/// The facts about one component. The sets are empty unless it moves.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Slot {
     pub(super) component: TypeId,
@@ -32,7 +32,7 @@ impl Slot {
         Slot { component, motion, visited: 0, avoided: 0, touched: 0, ahead: 0 }
     }
 
-    /// What is known exactly.
+    /// The exact facts: type and motion.
     pub(super) fn exact(&self) -> (TypeId, Motion) {
         (self.component, self.motion)
     }
@@ -53,7 +53,7 @@ impl Slot {
 /// States of slots that move; ascending.
 pub(super) type Tuple = Vec<(usize, StateId)>;
 
-/// What is known of a piece of a limit.
+/// The facts about a piece of a limit.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Outline {
     pub(super) slots: Vec<Slot>,
@@ -64,13 +64,13 @@ pub(super) struct Outline {
 }
 
 impl Outline {
-    /// About how much work it is to copy them or to look for a contradiction.
+    /// The approximate cost of copying the outline or searching it for a contradiction.
     pub(super) fn size(&self) -> usize {
         self.slots.len() + (self.seen.len() + 1) * (self.owed.len() + 1)
     }
 
-    /// What parts know together. Each comes with the new positions of its slots; together they fill `width`, and
-    /// where they meet they agree in what is exact.
+    /// Combines the facts of several parts. Each part comes with the new positions of its slots. The
+    /// positions must cover `0..width`, and shared slots must agree on their exact facts.
     pub(super) fn union<'a>(
         width: usize,
         parts: impl Iterator<Item = (&'a Outline, &'a Vec<usize>)>,
@@ -90,7 +90,7 @@ impl Outline {
         Outline { slots: slots.into_iter().flatten().collect(), ..all }
     }
 
-    /// These states are marked together again and again.
+    /// Records that these states are marked together infinitely often.
     pub(super) fn see(&mut self, tuple: &Tuple, keeps_tuples: bool) {
         for &(slot, state) in tuple {
             self.slots[slot].visited |= only(state);
@@ -100,7 +100,8 @@ impl Outline {
         }
     }
 
-    /// From some point on they never are. `false` if the marking of the limit has them, as it has the empty tuple.
+    /// Records that, from some point on, these states are never marked together. Returns `false` if the
+    /// marking of the limit contains the tuple, as it always does for the empty tuple.
     #[must_use]
     pub(super) fn owe(&mut self, tuple: &Tuple, keeps_tuples: bool) -> bool {
         if let [(slot, state)] = tuple[..] {
@@ -111,18 +112,18 @@ impl Outline {
         tuple.iter().any(|&(slot, state)| self.slots[slot].marked() != Some(state))
     }
 
-    /// Whether something is owed that is seen.
+    /// Whether an owed tuple is contained in a seen tuple, which is a contradiction.
     pub(super) fn has_clash(&self) -> bool {
         self.owed.iter().any(|owed| self.seen.iter().any(|seen| owed.iter().all(|it| seen.contains(it))))
     }
 
-    /// What they say of these slots, each with whether it is closed.
+    /// Projects the outline to the `kept` slots, each given with whether it is closed.
     pub(super) fn restricted(&self, kept: &[(usize, bool)]) -> Outline {
         let slots = kept.iter().map(|&(at, is_closed)| {
             if is_closed { Slot::bare(self.slots[at].component, Motion::Closed) } else { self.slots[at] }
         });
         let position = |slot| kept.iter().position(|one| *one == (slot, false));
-        // A part of what is seen is seen. A part of what is owed is not owed.
+        // A subtuple of a seen tuple is also seen, but a subtuple of an owed tuple is not owed.
         let seen = self.seen.iter().map(|tuple| renamed(tuple, position)).filter(|rest| rest.len() >= 2);
         let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|it| position(it.0).is_some()));
         let owed = whole.map(|tuple| renamed(tuple, position)).collect();
@@ -135,12 +136,12 @@ impl Outline {
         }
     }
 
-    /// What is known exactly.
+    /// The exact facts: types, motions and activity.
     pub(super) fn exact(&self) -> Exact {
         (self.slots.iter().map(Slot::exact).collect(), self.activity)
     }
 
-    /// Of two that agree in what is exact: whether `weaker` is true wherever these are.
+    /// Whether this outline implies `weaker`. The two must agree on their exact facts.
     pub(super) fn implies(&self, weaker: &Outline) -> bool {
         let follows = |(own, weaker): (&Slot, &Slot)| {
             (weaker.visited & !own.visited) | (weaker.avoided & !own.avoided) | (weaker.ahead & !own.ahead)
@@ -157,7 +158,7 @@ impl Outline {
 /// Types and motions, and the activity.
 pub(super) type Exact = (Vec<(TypeId, Motion)>, usize);
 
-/// With other positions; without the slots that have none.
+/// Renumbers the slots of `tuple`, and drops the slots that have no new position.
 fn renamed(tuple: &Tuple, position: impl Fn(usize) -> Option<usize>) -> Tuple {
     let mut tuple: Tuple = tuple.iter().filter_map(|&(slot, state)| Some((position(slot)?, state))).collect();
     tuple.sort_unstable();

@@ -12,13 +12,13 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// How much work a document may cause, in comparisons. A short one can ask for exponentially much.
+/// The maximum work for one certificate, in comparisons. A short certificate can require exponential work.
 const MAX_WORK: usize = 2_000_000_000;
 
-/// How many slots, claims and the like one collection may hold.
+/// The maximum number of slots, claims and similar items in one collection.
 const MAX_HELD: usize = 1 << 22;
 
-/// How much work is done between two looks at the budget.
+/// The amount of work between two checks of the budget.
 const WORK_PER_CHECK: usize = 1 << 14;
 
 /// A place of the component that a variable is bound to.
@@ -30,14 +30,14 @@ pub(super) struct Together {
     pub(super) places: Vec<Bound>,
 }
 
-/// What is to be proved, and by which means.
+/// The property to prove, with the assumptions and settings of its proof.
 pub(super) struct Query<'a> {
     pub(super) system: &'a System,
     pub(super) form: &'a Liveness,
-    /// Those that occur in some tree.
+    /// The rules that occur in some rewriting tree.
     pub(super) rules: Vec<RuleId>,
     pub(super) graphs: &'a IndexVec<TypeId, Graph>,
-    /// What the proof assumes.
+    /// The fairness that the proof assumes.
     pub(super) fairness: Fairness,
     pub(super) precision: Precision,
     pub(super) never: Vec<Together>,
@@ -47,12 +47,12 @@ pub(super) struct Query<'a> {
 }
 
 impl Query<'_> {
-    /// Whether a run that violates the property has a component that waits in vain.
-    pub(super) fn has_waiter(&self) -> bool {
+    /// Whether a run that violates the property has a starving component.
+    pub(super) fn has_starving_component(&self) -> bool {
         matches!(self.form, Liveness::Response { .. } | Liveness::PossibleEach(_))
     }
 
-    /// Counts work, and looks at the budget now and then.
+    /// Counts work, and checks the budget periodically.
     pub(super) fn spend(&self, work: usize) -> Result<(), Rejection> {
         let after = self.work.get().saturating_add(work).saturating_add(1);
         if self.work.replace(after) / WORK_PER_CHECK != after / WORK_PER_CHECK {
@@ -62,7 +62,7 @@ impl Query<'_> {
     }
 }
 
-/// Gives up if so many items of this size are too much to keep.
+/// Fails if `count` items of this size exceed the storage limit.
 pub(super) fn hold(count: usize, size: usize) -> Result<(), Rejection> {
     if count.saturating_mul(size + 1) > MAX_HELD { Err(Stop::Work.into()) } else { Ok(()) }
 }

@@ -1,6 +1,6 @@
-//! From names to ids: the certificate of a live property, read against a model.
+//! Resolves the names in a liveness certificate to the ids of a model.
 //!
-//! What makes no sense is refused here. What is claimed is not judged here.
+//! This module rejects malformed input, but does not check the claims.
 
 use super::claims::{Claims, Set, Sets};
 use super::cut::{Adds, Context, Grammar, SymbolId};
@@ -18,7 +18,7 @@ use paramcheck_model::live::{Fairness, Liveness, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// The greatest weight in a ranking, either way: no sum overflows.
+/// The maximum absolute weight in a ranking. It ensures that no sum overflows.
 const MAX_WEIGHT: u64 = 1 << 20;
 
 /// Sets and configurations.
@@ -42,7 +42,7 @@ fn strength(word: Word) -> Strength {
     }
 }
 
-/// The model that is read against.
+/// A reader of certificates for one model.
 pub(super) struct Reader<'a> {
     pub(super) system: &'a System,
     pub(super) names: Names<'a>,
@@ -54,7 +54,8 @@ impl Reader<'_> {
         base::state(self.system, component, name)
     }
 
-    /// What the proof assumes. Where something is no longer possible, a run that is fair to everything does without it.
+    /// The fairness that the proof assumes. For `possible` properties this is strong fairness: once the goal
+    /// is unreachable, a run that is fair to every transition never reaches it.
     pub(super) fn fairness(
         &self,
         form: &Liveness,
@@ -121,7 +122,7 @@ impl Reader<'_> {
             )?;
             Ok((symbol, sets[symbol].intern(self.set(set)?)))
         })?;
-        // A leaf has the sets of its bare component, as far as they show.
+        // A leaf has the visible projections of its bare component's sets.
         for leaf in grammar.junctions.iter().filter(|junction| matches!(junction.adds, Adds::Leaf(_))) {
             let result = leaf.result.symbol;
             for set in sets[leaf.parts[0].symbol].iter().cloned().collect::<Vec<_>>() {

@@ -1,7 +1,8 @@
-//! What the proof of a live property takes from safety: places that are never together, and that no run ends in
-//! violation.
+//! The safety properties that a liveness proof relies on: the `never` places are never marked together, and
+//! no finite run violates the property.
 //!
-//! Each is an error of the same system with other patterns. System and error are made here, never read.
+//! Each is an error of the same system with different patterns. The checker builds this system and the error
+//! itself, and never reads them from the certificate.
 
 use super::graph::{States, only, states_in};
 use super::query::{Bound, Query, malformed};
@@ -48,7 +49,7 @@ pub(super) fn domain(query: &Query<'_>, rule: RuleId, atom: &InstanceAtom, role:
     }
 }
 
-/// No reachable marking has, at any node, places that are listed as never together.
+/// Checks that no reachable marking contains, at any node, a tuple of places listed in `never`.
 pub(super) fn check_never(query: &Query<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
     if query.never.is_empty() {
         return needless("never_proof", proof);
@@ -62,8 +63,9 @@ pub(super) fn check_never(query: &Query<'_>, proof: Option<&Certificate>) -> Res
     check_proof(query, "never_proof", &system, &error, proof)
 }
 
-/// Each reachable marking is *excused* from being the end of a violation: it enables a transition that is not unfair,
-/// or has somebody outside the domain. Or a violation needs somebody who waits, and nobody does.
+/// Checks that no finite run violates the property. Each reachable marking must be *excused*: it enables a
+/// transition that is not unfair, or has a component outside its domain. If a violation requires a starving
+/// component, it also suffices that no component can be starving.
 pub(super) fn check_ending(query: &Query<'_>, proof: Option<&Certificate>) -> Result<(), Rejection> {
     if *query.form == Liveness::Terminates {
         return needless("ending", proof);
@@ -86,7 +88,7 @@ pub(super) fn check_ending(query: &Query<'_>, proof: Option<&Certificate>) -> Re
         }
     }
     let is_end = ErrorFormula::Not(Box::new(ErrorFormula::Pattern(excused)));
-    let formula = match query.has_waiter() {
+    let formula = match query.has_starving_component() {
         true => ErrorFormula::And(vec![is_end, ErrorFormula::Pattern(waits)]),
         false => is_end,
     };
@@ -111,7 +113,7 @@ fn one_marked(group: PatternGroupId, atom: &InstanceAtom, states: States) -> Opt
     (states != 0).then(|| Pattern { group, conditions: vec![(atom.variable, places)] })
 }
 
-/// An accepted document has no proof in it that was not checked.
+/// Rejects a superfluous proof, so that an accepted certificate contains no unchecked proof.
 fn needless(field: &str, proof: Option<&Certificate>) -> Result<(), Rejection> {
     proof.map_or(Ok(()), |_| Err(malformed(field, "there is nothing for it to prove")))
 }

@@ -1,4 +1,4 @@
-//! The net transitions that rules stand for, and how much a run owes each.
+//! The net transitions of rules, and the fairness level of each.
 
 use super::query::{Bound, Query};
 use crate::check::rejection::Rejection;
@@ -8,10 +8,10 @@ use paramcheck_model::rule::{Interaction, Rule, VariableId};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Stop;
 
-/// How many net transitions one interaction may stand for.
+/// The maximum number of net transitions of one interaction.
 const MAX_STEPS: usize = 1 << 16;
 
-/// What one participant does.
+/// The transition of one participant.
 #[derive(Clone, Copy)]
 pub(super) struct Move {
     pub(super) variable: VariableId,
@@ -31,12 +31,12 @@ impl Move {
 pub(super) struct Step(pub(super) Vec<Move>);
 
 impl Step {
-    /// The places that it takes.
+    /// The places that the step consumes.
     pub(super) fn before(&self) -> Vec<Bound> {
         self.0.iter().map(|one| (one.variable, one.component, one.from)).collect()
     }
 
-    /// The places that it gives.
+    /// The places that the step produces.
     pub(super) fn after(&self) -> Vec<Bound> {
         self.0.iter().map(|one| (one.variable, one.component, one.to)).collect()
     }
@@ -102,8 +102,9 @@ pub(super) fn of_interactions<'a>(
     Ok(steps)
 }
 
-/// The proof may assume of no net transition more than is granted. Comparing item by item would not do: one that
-/// is named takes `*` away from its partners, and one that is no longer named gets it.
+/// Checks that the proof assumes no more fairness for any net transition than is granted. Comparing the
+/// declarations item by item would be unsound: naming a transition removes the default `*` from its partners,
+/// and a transition that is no longer named gets the default.
 pub(super) fn check_fairness(query: &Query<'_>, granted: &Fairness) -> Result<(), Rejection> {
     let system = query.system;
     for rule in query.rules.iter().map(|id| &system.rules[*id]) {

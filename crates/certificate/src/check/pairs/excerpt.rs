@@ -1,11 +1,13 @@
-//! Excerpts: what a few chosen components of an instance, and one chosen interaction, show of its tree.
+//! Excerpts: projections of a rewriting tree to a few chosen components and one chosen interaction.
 //!
-//! Take a tree, at most one interaction at one of its nodes, and some components beside those that it names. Of
-//! each subtree the excerpt lists in document order the chosen and the named components and those of the
-//! parameters. It follows from the rule, the excerpts of the children and which of the rule's new variables are
-//! chosen. So all excerpts of all trees are found by applying rules until nothing is new. No states are here.
+//! Fix a tree, at most one interaction at one of its nodes, and some components besides the ones that the
+//! interaction names. The excerpt of a subtree lists, in document order, the chosen components, the named
+//! components and the parameters. It depends only on the rule, the excerpts of the children, and which of the
+//! rule's new variables are chosen. Applying the rules up to a fixed point therefore finds all excerpts of
+//! all trees. Excerpts contain no states.
 //!
-//! Invariant: every excerpt is found, or one that differs from it by having fewer bystanders.
+//! Invariant: for every excerpt, the search finds either that excerpt or one that differs only by having
+//! fewer bystanders.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +22,7 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Stop;
 
-/// How an excerpt refers to a component.
+/// A reference to a component in an excerpt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Name {
     /// By a variable: a parameter or, while a rule is applied, any of the rule.
@@ -29,11 +31,11 @@ pub(super) enum Name {
     Position(usize),
 }
 
-/// What decides what a component may do.
+/// The attributes that determine a component's possible moves.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Standing {
     pub(super) class: Class,
-    /// The quantified participants of the interaction in whose regions it is.
+    /// The quantified participants of the interaction whose regions contain the component.
     pub(super) regions: Vec<usize>,
 }
 
@@ -42,20 +44,21 @@ pub(super) struct Standing {
 pub(super) struct Listed {
     name: Name,
     pub(super) standing: Standing,
-    /// Of the predicates that views speak of, those with a node above it.
+    /// The predicates, among those that views mention, that have a node above the component.
     below: BTreeSet<PredicateId>,
 }
 
-/// What a node says of two components.
+/// A relation between two components that a node establishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Link {
-    /// It is the nearest of this predicate for both; the first is left of the second.
+    /// The node is the nearest one of this predicate for both components, and the first is left of the
+    /// second.
     Cluster(PredicateId),
     /// These variables of its rule are bound to them.
     Variables(RuleId, VariableId, VariableId),
 }
 
-/// See the module's text.
+/// The projection of a subtree. See the module documentation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Excerpt {
     pub(super) listed: Vec<Listed>,
@@ -63,14 +66,14 @@ pub(super) struct Excerpt {
     /// The interaction, if its node is in the subtree; it stands for all that are [`alike`].
     pub(super) interaction: Option<(RuleId, InteractionId)>,
     pub(super) named: Vec<Name>,
-    /// The quantified participants whose regions go on above.
+    /// The quantified participants whose regions extend above the subtree.
     open: Vec<(usize, Beyond)>,
-    /// How many of the listed were chosen.
+    /// The number of listed components that were chosen.
     pub(super) chosen: usize,
     pub(super) bystanders: Bystanders,
 }
 
-/// Components that are there and not listed, each with the number of listed ones to its left.
+/// Components that exist but are not listed, each with the number of listed components to its left.
 type Bystanders = BTreeSet<(usize, Standing)>;
 
 /// Whether two interactions of a rule differ in nothing but ports.
@@ -85,9 +88,9 @@ pub(super) struct Finder<'a> {
     system: &'a System,
     /// The length of the longest view.
     pub(super) width: usize,
-    /// How many may be chosen while the interaction is not known.
+    /// The maximum number of chosen components while the interaction is unknown.
     most: usize,
-    /// The links that views speak of.
+    /// The links that views mention.
     links: FxHashSet<Link>,
     has_bystanders: bool,
 }
@@ -142,7 +145,8 @@ impl<'a> Finder<'a> {
         }
     }
 
-    /// An excerpt for each predicate atom, in all ways that the last round did not have.
+    /// All new combinations of one excerpt per predicate atom, that is, those that the previous round did not
+    /// have.
     fn children<'f>(
         &self,
         rule: RuleId,
@@ -150,24 +154,27 @@ impl<'a> Finder<'a> {
         old: Option<&[usize]>,
         meter: &mut Meter<'_>,
     ) -> Result<Vec<Vec<&'f Excerpt>>, Stop> {
-        let mut ways: Vec<(Vec<&Excerpt>, bool)> = vec![(Vec::new(), old.is_none())];
+        let mut combinations: Vec<(Vec<&Excerpt>, bool)> = vec![(Vec::new(), old.is_none())];
         for predicate in self.system.rules[rule].predicate_atoms().map(|call| call.predicate.index()) {
             let mut longer = Vec::new();
-            for (way, is_new) in &ways {
-                let interaction = way.iter().find_map(|child| child.interaction);
-                let chosen: usize = way.iter().map(|child| child.chosen).sum();
+            for (combination, is_new) in &combinations {
+                let interaction = combination.iter().find_map(|child| child.interaction);
+                let chosen: usize = combination.iter().map(|child| child.chosen).sum();
                 for (position, next) in found[predicate].iter().enumerate() {
                     meter.tick()?;
                     let has_two = interaction.is_some() && next.interaction.is_some();
                     if !has_two && chosen + next.chosen <= self.limit(interaction.or(next.interaction)) {
                         let is_new = *is_new || old.is_some_and(|old| position >= old[predicate]);
-                        longer.push((way.iter().copied().chain([next]).collect(), is_new));
+                        longer.push((combination.iter().copied().chain([next]).collect(), is_new));
                     }
                 }
             }
-            ways = longer;
+            combinations = longer;
         }
-        Ok(ways.into_iter().filter_map(|(way, is_new)| is_new.then_some(way)).collect())
+        Ok(combinations
+            .into_iter()
+            .filter_map(|(combination, is_new)| is_new.then_some(combination))
+            .collect())
     }
 
     /// The excerpts of a node with these children, whatever is chosen at the node itself.
@@ -254,7 +261,7 @@ impl<'a> Finder<'a> {
         let rule = &self.system.rules[id];
         let (interaction, open, chosen) = (body.interaction, body.open.clone(), body.chosen + choice.len());
         let mut result = Excerpt { interaction, open, chosen, ..Excerpt::default() };
-        // What those that stay are called from now on.
+        // The new names of the components that are kept.
         let parameters = rule.variables.indices().take(rule.parameter_count).map(Name::Variable);
         let mut names: FxHashMap<Name, Name> = parameters.map(|name| (name, name)).collect();
         let mut to_the_left = vec![0];
@@ -269,7 +276,7 @@ impl<'a> Finder<'a> {
             to_the_left.push(result.listed.len());
         }
         result.bystanders.extend(body.bystanders.iter().map(|(left, one)| (to_the_left[*left], one.clone())));
-        // Every new variable has an owner (a premise), so whoever is named is listed or a parameter.
+        // Every new variable has an owner (a premise), so each named component is listed or is a parameter.
         result.named = body.named.iter().map(|name| names[name]).collect();
         let links = body.links.iter();
         result.links =
@@ -288,8 +295,9 @@ impl<'a> Finder<'a> {
     }
 }
 
-/// How many components beside the named matter to a step that makes a view: the picked, and those of the view.
-/// One of the view moves; without `all` that is a named or a picked one.
+/// The number of components, besides the named ones, that matter to a step that establishes a view: the
+/// picked components and those of the view. One component of the view moves, and without `all` it is named or
+/// picked.
 fn needed(interaction: &Interaction, width: usize) -> usize {
     match interaction.quantified.iter().all(|term| term.quantifier == Quantifier::Some) {
         true => interaction.quantified.len() + width - 1,
@@ -298,7 +306,7 @@ fn needed(interaction: &Interaction, width: usize) -> usize {
 }
 
 impl Excerpt {
-    /// Puts a child at the end, all of which is in `regions`.
+    /// Appends a child that lies entirely in `regions`.
     fn insert(&mut self, child: &Excerpt, arguments: &[VariableId], regions: &[usize]) {
         let offset = self.listed.len();
         let name = |name: &Name| match name {
@@ -321,7 +329,7 @@ impl Excerpt {
         self.chosen += child.chosen;
     }
 
-    /// Links those for which this node is the nearest of `predicate`.
+    /// Links the components whose nearest node of `predicate` is this node.
     fn enclose(&mut self, predicate: PredicateId) {
         let mut earlier = Vec::new();
         for one in &mut self.listed {

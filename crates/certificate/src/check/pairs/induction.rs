@@ -1,7 +1,8 @@
-//! The induction on steps: no instance starts with a listed view, and no step makes the first one.
+//! The induction on steps: no initial marking contains a listed view, and no step establishes one.
 //!
-//! For every excerpt of a whole instance, all moves of its components are tried whose sources have no listed
-//! view; their targets must have none. Components that are not in the excerpt are ignored, which only adds steps.
+//! For every excerpt of a whole instance, the check tries all moves of its components from states that
+//! contain no listed view. The resulting states must contain none either. Components outside the excerpt are
+//! ignored, which only adds steps.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +18,7 @@ use paramcheck_model::rule::Interaction;
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// The states of a view, filled up.
+/// The states of a view, padded with `None`.
 type States = [Option<StateId>; MAX_WIDTH];
 
 /// Listed views that differ in their states only, with their positions in the list.
@@ -76,7 +77,8 @@ struct Case<'a> {
     system: &'a System,
     groups: &'a FxHashMap<(Relation, Vec<Class>), Group>,
     excerpt: &'a Excerpt,
-    /// Components that stand as the views of a group say, by the last of them.
+    /// The tuples of components that are arranged as a group's views require, indexed by their last
+    /// component.
     tuples: Vec<Vec<(Vec<usize>, &'a Group)>>,
 }
 
@@ -118,7 +120,7 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// The start, and internal transitions.
+    /// Checks the initial states and the internal transitions.
     fn check_alone(&self, meter: &mut Meter<'_>) -> Result<(), Rejection> {
         let listed = &self.excerpt.listed;
         let starts = |(at, state): (&usize, &StateId)| {
@@ -146,7 +148,7 @@ impl Case<'_> {
         Ok(())
     }
 
-    /// A view that the interaction makes, whoever of the listed is picked.
+    /// Finds a view that the interaction establishes, for some choice of picked components.
     fn made_by(
         &self,
         interaction: &Interaction,
@@ -154,28 +156,28 @@ impl Case<'_> {
         meter: &mut Meter<'_>,
     ) -> Result<Option<usize>, Rejection> {
         let Excerpt { listed, named, .. } = self.excerpt;
-        // Per way to pick: who is named, then who is picked.
-        let mut ways: Vec<Vec<Name>> = vec![named.to_vec()];
+        // For each choice: the named components, then the picked ones.
+        let mut assignments: Vec<Vec<Name>> = vec![named.to_vec()];
         let mut ports: Vec<PortId> = interaction.participants.iter().map(|(port, _)| *port).collect();
         let terms = interaction.quantified.iter().enumerate();
         for (term, some) in terms.filter(|(_, term)| term.quantifier == Quantifier::Some) {
             ports.push(some.port);
-            for way in std::mem::take(&mut ways) {
+            for participants in std::mem::take(&mut assignments) {
                 meter.tick()?;
                 for (at, one) in listed.iter().enumerate() {
-                    if !way.contains(&Name::Position(at)) && one.standing.regions.contains(&term) {
-                        ways.push([&way[..], &[Name::Position(at)]].concat());
+                    if !participants.contains(&Name::Position(at)) && one.standing.regions.contains(&term) {
+                        assignments.push([&participants[..], &[Name::Position(at)]].concat());
                     }
                 }
             }
         }
-        for way in ways {
-            let role = |at| way.iter().position(|it| *it == Name::Position(at));
+        for participants in assignments {
+            let role = |at| participants.iter().position(|it| *it == Name::Position(at));
             let moves = listed.iter().enumerate().map(|(at, one)| match role(at) {
                 Some(role) => self.on_port(&one.standing, ports[role]),
                 None => self.unnamed(&one.standing, Some(interaction)),
             });
-            let is_gone = |step: &[Move]| gone.iter().any(|one| self.is_of(one, &way, step));
+            let is_gone = |step: &[Move]| gone.iter().any(|one| self.is_of(one, &participants, step));
             if let Some(index) = self.made(&moves.collect::<Vec<_>>(), Some(interaction), is_gone, meter)? {
                 return Ok(Some(index));
             }
@@ -183,17 +185,17 @@ impl Case<'_> {
         Ok(None)
     }
 
-    /// Whether `step`, in which those of `way` are named and picked, is one that `dropped` stands for.
-    fn is_of(&self, dropped: &Combination, way: &[Name], step: &[Move]) -> bool {
+    /// Whether `step`, with these named and picked components, is an instance of `dropped`.
+    fn is_of(&self, dropped: &Combination, participants: &[Name], step: &[Move]) -> bool {
         let listed = &self.excerpt.listed;
         let does = |at: usize| (listed[at].standing.class.2, step[at].0, step[at].1);
         match dropped.choice {
-            None => way
+            None => participants
                 .iter()
                 .zip(&dropped.moves)
-                .all(|(who, one)| matches!(*who, Name::Position(at) if does(at) == *one)),
+                .all(|(name, one)| matches!(*name, Name::Position(at) if does(at) == *one)),
             Some(Choice { quantified: term, transition: one }) => (0..listed.len()).any(|at| {
-                !way.contains(&Name::Position(at))
+                !participants.contains(&Name::Position(at))
                     && listed[at].standing.regions.contains(&term)
                     && does(at) == one
             }),
@@ -204,18 +206,19 @@ impl Case<'_> {
         self.system.types[one.class.2].transitions_on(port).map(|(_, it)| (it.from, it.to)).collect()
     }
 
-    /// The moves of one who is neither named nor picked: those that an `all` asks for, or else to stay.
+    /// The moves of a component that is neither named nor picked: the moves that an `all` requires, or else
+    /// staying in its state.
     fn unnamed(&self, one: &Standing, interaction: Option<&Interaction>) -> Vec<Move> {
         let terms = one.regions.iter().filter_map(|term| interaction?.quantified.get(*term));
-        let asking = terms.filter(|term| term.quantifier == Quantifier::All);
-        let mut moves: Vec<Move> = asking.flat_map(|term| self.on_port(one, term.port)).collect();
+        let universal = terms.filter(|term| term.quantifier == Quantifier::All);
+        let mut moves: Vec<Move> = universal.flat_map(|term| self.on_port(one, term.port)).collect();
         if moves.is_empty() {
             moves.extend(self.system.types[one.class.2].states.indices().map(|state| (state, state)));
         }
         moves
     }
 
-    /// A view that is there after one of its `moves` for each component, where none was before.
+    /// Finds a view that holds after each component takes one of its `moves`, although no view held before.
     fn made(
         &self,
         moves: &[Vec<Move>],

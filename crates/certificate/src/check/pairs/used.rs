@@ -1,8 +1,8 @@
-//! How the closure check recognizes markings that have a used view.
+//! Recognizes the markings that contain a used view, for the closure check.
 //!
-//! A `bound` view is [`Excluded`] in its rule. For the others there is an [`Extension`]: the note of a marking lists
-//! the pieces that each of its atoms has ([`Seen`]). When the rule ends, these are concatenated in the order of the
-//! atoms.
+//! A `bound` view is [`Excluded`] in its rule. An [`Extension`] handles the other views: the note of a
+//! marking lists the pieces that each of its atoms contains ([`Seen`]). At the end of the rule, these pieces
+//! are concatenated in the order of the atoms.
 
 use std::collections::BTreeSet;
 
@@ -85,7 +85,7 @@ impl Used {
         numbers.ok_or_else(|| "`seen` lists a piece that belongs to no used view".to_owned())
     }
 
-    /// What a node of `head` has whose atoms have `seen`; `None` if that is a whole view.
+    /// The pieces of a node of `head` whose atoms contain `seen`, or `None` if they form a whole view.
     fn of_node(&self, head: PredicateId, seen: &Seen) -> Option<Seen> {
         let all: Vec<(usize, u32)> = seen.iter().copied().collect();
         let mut so_far: BTreeSet<u32> = BTreeSet::new();
@@ -158,7 +158,7 @@ impl Extension<Marking> for Recognizer<'_> {
         } else {
             self.notes.intern(self.notes.get(left) | self.notes.get(right))
         };
-        // More atoms take no view away.
+        // Adding atoms never removes a view.
         Ok(self.of_node(context.query.system.rules[join.rule].head, both).map(|_| both))
     }
 

@@ -1,9 +1,9 @@
-//! Views with ids for names.
+//! Views with names resolved to ids.
 
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{PredicateId, RuleId, VariableId};
 
-/// How many components a view may have.
+/// The maximum number of components in a view.
 pub(super) const MAX_WIDTH: usize = 3;
 
 /// A variable of a rule, and the type of its component.
@@ -17,7 +17,7 @@ pub(super) enum Relation {
     Bound,
 }
 
-/// A view with ids for names.
+/// A view with names resolved to ids.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct View {
     pub(super) relation: Relation,

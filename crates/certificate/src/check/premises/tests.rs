@@ -1,4 +1,4 @@
-//! Models that lowering never makes.
+//! Ill-formed models that lowering never produces.
 
 use super::check;
 use crate::check::Rejection;
@@ -29,7 +29,7 @@ fn rejected(change: impl FnOnce(&mut System)) -> String {
 }
 
 #[test]
-fn what_is_lowered_is_trusted() {
+fn lowered_models_are_accepted() {
     // Also where a predicate that is not reachable passes types that never arrive.
     assert_eq!(check(&system()), Ok(()));
 }

@@ -13,7 +13,7 @@ impl QuantifiedInteractions<'_> {
     /// The summary of `predicate` that the two lists claim.
     ///
     /// # Errors
-    /// What is malformed: terms that are not asked of the predicate, or numbers that are no value.
+    /// The terms match no key of the predicate, or the numbers are not a valid value.
     pub(super) fn read(
         &self,
         scale: Scale,
@@ -63,7 +63,7 @@ impl QuantifiedInteractions<'_> {
     }
 }
 
-/// The value written so, in which only `bits` may be picked.
+/// Parses `numbers` as a value in which only `bits` may be picked.
 fn value(scale: Scale, bits: u32, numbers: &[i64]) -> Option<Value> {
     let (picked, pre, post) = match (scale, numbers) {
         (Scale::Ready, &[picked, pre @ (0..)]) => (picked, pre, 0),
@@ -75,8 +75,8 @@ fn value(scale: Scale, bits: u32, numbers: &[i64]) -> Option<Value> {
         _ => return None,
     };
     let value = Value { picked: u32::try_from(picked).ok().filter(|picked| picked & !bits == 0)?, pre, post };
-    // Adding nobody caps and reduces: a value is what that leaves as it is.
+    // Adding the neutral value caps and reduces, so a valid value is unchanged by it.
     (post.unsigned_abs() <= UNBOUNDED.unsigned_abs().into()
-        && scale.add(&value, &Value::NOBODY) == Some(value))
+        && scale.add(&value, &Value::NEUTRAL) == Some(value))
     .then_some(value)
 }

@@ -1,8 +1,8 @@
-//! The products that the rules of a model need for its collectives, found from the model alone.
+//! Derives from the model the products that each rule needs for quantified interactions.
 //!
-//! A rule has a [`Task`] for each of its collectives, for each pending key of each predicate atom, and for each
-//! interior key of its head. Tasks make keys and keys make tasks, until nothing is new. Regions are read here from
-//! their data, not by the functions that the engine calls.
+//! A rule has a [`Task`] for each of its quantified interactions, for each pending key of each predicate
+//! atom, and for each interior key of its head. Tasks and keys generate each other up to a fixed point.
+//! Regions are interpreted here directly, without the functions that the engine calls.
 
 use std::collections::BTreeMap;
 
@@ -34,13 +34,13 @@ impl Offer {
         Offer { bit, port, moves: moves.collect() }
     }
 
-    /// Whether a component of this type can't stay out.
+    /// Whether a component of this type must take part.
     pub(super) fn binds(&self, system: &System, component: TypeId) -> bool {
         self.bit == 0 && system.types[component].transitions_on(self.port).next().is_some()
     }
 }
 
-/// A collective, perhaps with fewer transitions for its participants.
+/// A quantified interaction, possibly with fewer transitions for its participants.
 #[derive(Clone, Debug)]
 pub(super) struct Variant {
     of: Option<Choices>,
@@ -79,7 +79,7 @@ impl Variant {
         self
     }
 
-    /// The choices that `combination` stands for, if it is of a collective.
+    /// The choices that `combination` represents, or `None` if its interaction is not quantified.
     pub(super) fn of(system: &System, of: Choices, combination: &Combination) -> Option<Variant> {
         let mut variant =
             Variant::whole(system, combination.rule, combination.interaction).doing(&combination.moves);
@@ -91,7 +91,7 @@ impl Variant {
         (!variant.regions.is_empty()).then_some(Variant { of: Some(of), ..variant })
     }
 
-    /// All choices of all collectives of the model but the dropped ones.
+    /// All choices of all quantified interactions of the model, except the dropped ones.
     ///
     /// # Errors
     /// [`Rejection::Stopped`].
@@ -150,13 +150,13 @@ fn next_bit(offers: &[Offer]) -> u32 {
     offers.iter().map(|offer| offer.bit).sum::<u32>() + 1
 }
 
-/// What a set of values of a predicate is about.
+/// The index of a set of values in a predicate's summary.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Key {
     pub of: Option<Choices>,
-    /// At least one. Those of a pending key say how they go on, those of an interior key don't.
+    /// At least one term. In a pending key, each term says how its region extends beyond the subtree.
     pub terms: Vec<(Offer, Option<Beyond>)>,
-    /// The borrowed parameters that a pending collective names.
+    /// The borrowed parameters that a pending quantified interaction names.
     pub named: Vec<usize>,
 }
 
@@ -178,7 +178,7 @@ pub(super) struct Task {
     pub named: Vec<VariableId>,
     /// The bits of the `some` that must be picked by now.
     pub due: u32,
-    /// The key of the head that it adds to; `None` if the collective ends here.
+    /// The key of the head that receives the product, or `None` if the quantified interaction ends here.
     pub result: Option<usize>,
 }
 
@@ -280,7 +280,8 @@ impl<'a> QuantifiedInteractions<'a> {
         Ok(())
     }
 
-    /// The product of what the atoms create, but the `named`, under the terms of `key` that `covers(term, atom)`.
+    /// The product over the components that the atoms create, except the `named` ones. Each atom uses the
+    /// terms of `key` for which `covers(term, atom)` holds.
     fn task(
         &mut self,
         id: RuleId,
@@ -319,7 +320,8 @@ impl<'a> QuantifiedInteractions<'a> {
         Ok(task)
     }
 
-    /// Adds a task of a collective with the terms of `key`: it is pending with those that do not end at this node.
+    /// Adds a task for a quantified interaction with the terms of `key`. The terms that do not end at this
+    /// node remain pending.
     fn add(&mut self, rule: RuleId, mut task: Task, key: &Key) {
         let head = self.system.rules[rule].head;
         let goes_on =

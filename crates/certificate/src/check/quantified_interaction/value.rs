@@ -1,12 +1,14 @@
-//! The arithmetic of values: what some participants of a choice take and give, and which `some` they are.
+//! The arithmetic of values. A value records what some participants of a choice consume and produce, and
+//! which `some` they fill.
 //!
-//! A *hit* is a whole choice that breaks a set, or that a marking enables. Counts are capped where the condition of
-//! their kind tells no larger ones apart. A value that no further participant can make a hit is left out.
+//! A *hit* is a complete choice that violates a set or is enabled in a marking. Counts saturate where the
+//! condition of their kind does not distinguish larger values. A value is discarded if no further participant
+//! can turn it into a hit.
 
 use crate::check::kind::Kind;
 use crate::data::UNBOUNDED;
 
-/// What is summed.
+/// The quantity that is summed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Scale {
     /// Places of a set of this kind.
@@ -24,8 +26,8 @@ pub(super) struct Value {
 }
 
 impl Value {
-    /// Of no participant.
-    pub(super) const NOBODY: Value = Value { picked: 0, pre: 0, post: 0 };
+    /// The neutral value, with no participant.
+    pub(super) const NEUTRAL: Value = Value { picked: 0, pre: 0, post: 0 };
 }
 
 /// Sets of values: per key of a predicate, or per task of a rule.
@@ -52,10 +54,10 @@ impl Scale {
         let (pre, post, most) = (one.pre + other.pre, one.post + other.post, i64::from(UNBOUNDED));
         let (pre, post) = match self {
             Scale::Ready => (pre.min(1), 0),
-            // It gives c places, whatever it takes.
+            // The choice already produces c places, so it preserves the set whatever it consumes.
             Scale::Set(Kind::AtLeast(c)) if post >= c => return None,
             Scale::Set(Kind::AtLeast(c)) => (pre.min(c), post),
-            // It takes more than the set ever holds.
+            // The choice consumes more places than are ever marked.
             Scale::Set(Kind::Exactly(c) | Kind::AtMost(c)) if pre > c => return None,
             Scale::Set(Kind::Exactly(c) | Kind::AtMost(c)) => (pre, post.min(c + 1)),
             Scale::Set(Kind::Parity) => (0, (post - pre).rem_euclid(2)),
@@ -73,7 +75,8 @@ impl Scale {
         }
     }
 
-    /// Whether each of `few` has a match in `many`: a value that is a hit with whatever makes it one.
+    /// Whether each value of `few` is dominated by a value of `many`: every completion that makes the first a
+    /// hit also makes the second a hit.
     pub(super) fn is_within(self, few: &[Value], many: &[Value]) -> bool {
         let is_match = |one: &Value, worse: &Value| match self {
             Scale::Ready => one.pre <= worse.pre,

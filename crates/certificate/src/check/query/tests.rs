@@ -1,4 +1,4 @@
-//! The condition on transitions against listing them all.
+//! Compares the condition on transitions with explicit enumeration.
 
 use super::{Excluded, Query, offers};
 use crate::check::base::{Combination, Part};
@@ -67,7 +67,7 @@ fn combinations(system: &System, types: [TypeId; 2]) -> Vec<Combination> {
 }
 
 #[test]
-fn counting_transitions_is_like_listing_them() {
+fn counting_transitions_agrees_with_enumeration() {
     let system = system();
     let offers = offers(&system);
     let [a, b] = [0, 1].map(TypeId::new);
@@ -147,7 +147,7 @@ fn a_type_without_the_port_has_no_transition() {
 
 #[test]
 fn large_interactions_are_not_listed() {
-    // 4^60 combinations: lowering would refuse them, the checker must not choke on them.
+    // 4^60 combinations: lowering would reject them, but the checker must still handle them.
     let participants: Vec<String> = (0..60).map(|number| format!("x{number}")).collect();
     let text = format!(
         "component A {{ states a, b; init a; a -p-> b; b -p-> a; a -p-> a; b -p-> b; }}

@@ -13,22 +13,22 @@ use paramcheck_text::index::Idx;
 /// The predicate whose rule creates a component, and its place.
 pub(super) type Component = (PredicateId, Place);
 
-/// What happens to the terms of some atoms of a rule.
+/// An event that updates the terms of some atoms of a rule.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Event {
     /// A subtree or a component is the atom at this position, with these variables.
     Atom(usize, Vec<VariableId>),
-    /// An interaction names these, and all have their ports.
+    /// An interaction names these variables, and each component has its port.
     Interaction(Vec<(PortId, VariableId)>),
     /// No other variables occur in what is left of the rule.
     Keep(Vec<VariableId>),
-    /// The atoms from the first position to the second are all joined: others can't stand between them.
+    /// All atoms from the first position to the second are joined, so no other atom can lie between them.
     Run(usize, usize),
     /// The rule of this predicate is complete. These of its parameters are borrowed.
     End(PredicateId, Vec<VariableId>),
 }
 
-/// Where a component of a relation is.
+/// The location of a component in a relation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) enum At {
     #[default]
@@ -50,11 +50,11 @@ pub(super) enum At {
 pub(super) struct Open {
     pub(super) x: At,
     pub(super) y: At,
-    /// Who are named together by the ports of x and of y: `None` for that one itself, else a variable.
+    /// The pairs that an interaction names with the ports of x and y. `None` denotes x or y itself.
     pub(super) ties: BTreeSet<[Option<VariableId>; 2]>,
 }
 
-/// What is known of an atom.
+/// The current knowledge about an atom.
 pub(super) enum Known {
     Decided(bool),
     Open(Open),
@@ -76,7 +76,7 @@ pub(super) fn at_root(atom: &Atom) -> bool {
     matches!(atom, Atom::Subset(..))
 }
 
-/// At a component, which the variables with a bit in `chosen` are or contain.
+/// Evaluates an atom at a component. The variables with a bit in `chosen` equal or contain the component.
 pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Known {
     let is_it = |variable: &Variable| chosen >> variable.index() & 1 == 1;
     let has_it = |set: &Set| {
@@ -104,7 +104,7 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Kn
     value.map_or(Known::Open(open), Known::Decided)
 }
 
-/// Of two groups of atoms of one rule.
+/// Combines the knowledge from two groups of atoms of one rule.
 pub(super) fn join(atom: &Atom, mut both: Open, other: Open) -> Known {
     for (at, other) in [(&mut both.x, other.x), (&mut both.y, other.y)] {
         if *at == At::Elsewhere {
@@ -122,7 +122,7 @@ pub(super) fn join(atom: &Atom, mut both: Open, other: Open) -> Known {
     }
 }
 
-/// After an event.
+/// Updates the knowledge after an event.
 pub(super) fn after(atom: &Atom, mut open: Open, event: &Event) -> Known {
     let Atom::Related(_, relation, _) = atom else { return Known::Open(open) };
     [open.x, open.y] = [open.x, open.y].map(|at| match (event, at) {
@@ -157,7 +157,8 @@ pub(super) fn after(atom: &Atom, mut open: Open, event: &Event) -> Known {
     met(open)
 }
 
-/// Of a component that is here, only its own ties count. A hidden one gets no more.
+/// Evaluates `meets`. For a component in the subtree, only its own ties count. A hidden component gets no
+/// further ties.
 fn met(mut open: Open) -> Known {
     for (side, at) in [open.x, open.y].into_iter().enumerate().filter(|(_, at)| *at != At::Elsewhere) {
         let own = open.ties.into_iter().filter_map(|mut tie| {
@@ -173,7 +174,7 @@ fn met(mut open: Open) -> Known {
     }
 }
 
-/// Whether `low` is `high`, but for fewer ties and more that is hidden.
+/// Whether `low` equals `high`, except that it may have fewer ties and more hidden components.
 pub(super) fn is_below(low: &Open, high: &Open) -> bool {
     let fits = |low, high| low == high || matches!((low, high), (At::Hidden, At::Variable(_)));
     fits(low.x, high.x) && fits(low.y, high.y) && low.ties.is_subset(&high.ties)

@@ -1,7 +1,8 @@
-//! The terms that a configuration lists, read against the formulas and its predicate.
+//! Reads the terms of a configuration, and checks them against the formulas and its predicate.
 //!
-//! A term is read along its formula, so no table can make this loop. What has another shape than its
-//! subformula, or a position or tie that no subtree of the predicate can show, is refused.
+//! Reading follows the structure of the formula, so a cyclic table cannot cause a loop. A term is rejected if
+//! its shape differs from that of its subformula, or if it has a position or tie that no subtree of the
+//! predicate can produce.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,25 +1,24 @@
-//! From a formula to a plan.
+//! Lowers a formula to a plan.
 //!
-//! A pass over the parts of the formula, parts before wholes, never a recursion. Every variable has a
-//! *rank*: the order of ranks is the order of tracks in all diagrams, set variables in the order of
-//! their creation, then first-order ones, which are mostly bound inside. Each variable owns two ranks;
-//! the second is its twin's in ∃₁. Below all of them lie the nodes named by terms that are no variables.
+//! Lowering is a bottom-up pass over the subformulas, without recursion. Every variable has a *rank*, and
+//! ranks give the track order of all BDDs: first the set variables in order of creation, then the first-order
+//! variables, which are mostly bound further inside. Each variable has two ranks; the second is for its copy
+//! in ∃₁. The auxiliary nodes for terms that are not variables come last.
 //!
-//! Quantifiers in front of everything are dropped: what is satisfiable with them is so without, and
-//! the witness then has their values.
+//! Leading existential quantifiers are dropped. This preserves satisfiability, and the witness then includes
+//! their values.
 //!
-//! First-order variables need care: an automaton is right only where each of its first-order tracks
-//! is a node. Where it isn't, the automaton answers neither (not accept, not reject), the answers of
-//! products and projections keep that, so no conjunct "x is a node" is added at quantifiers. Folding a
-//! constant away loses the tracks of the other operand; the result does not depend on them, so no
-//! constraint on them is needed.
+//! First-order variables need care: an automaton is meaningful only if each of its first-order tracks encodes
+//! a node. Otherwise it neither accepts nor rejects. Products and projections preserve this third value, so
+//! quantifiers need no conjunct "x is a node". Folding a constant drops the tracks of the other operand, but
+//! the result does not depend on them, so they need no constraint.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Conjunct, MAX_TRACKS, Operand, Plan, Relation, Step};
 use crate::formula::{Formula, FormulaId, NodeVariable, Store, TermId, Variable};
 
-/// Bit 2x + y: the answer for x and y.
+/// Truth tables: bit 2x + y is the result for x and y.
 const AND: u8 = 0b1000;
 const OR: u8 = 0b1110;
 const IMPLIES: u8 = 0b1011;
@@ -32,13 +31,13 @@ pub struct TooManyTracks(pub FormulaId);
 /// A plan and what its numbers mean.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lowered {
-    /// The plan. Without a conjunct it is true, unless [`impossible`](Lowered::impossible).
+    /// The plan. A plan without conjuncts is true, unless [`impossible`](Lowered::impossible) is set.
     pub plan: Plan,
     /// The subformula that each step is for (the first one, where several share it).
     pub(crate) sources: Vec<FormulaId>,
     /// The variable of each track of the whole: the free ones and those quantified in front.
     pub(crate) variables: Vec<Variable>,
-    /// Whether the formula is ⊥ at first sight.
+    /// Whether the formula was folded to ⊥.
     pub(crate) impossible: bool,
 }
 
@@ -53,19 +52,18 @@ struct Literal {
     ranks: Box<[Rank]>,
 }
 
-/// What a subformula has become.
+/// The result of lowering a subformula.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Built {
     Constant(bool),
     Literal(Literal),
 }
 
-/// Makes the plan for `root`, over the tree in which each node has `successors` children (1 or 2).
-/// A term that takes a child past those names no node: atoms over it are false.
+/// Builds the plan for `root`, over the tree in which each node has `successors` children (1 or 2). A term
+/// with a larger child index denotes no node, and atoms over it are false.
 ///
 /// # Errors
-///
-/// If an automaton would need more than [`MAX_TRACKS`] tracks.
+/// An automaton would need more than [`MAX_TRACKS`] tracks.
 pub fn lower(store: &Store, root: FormulaId, successors: u8) -> Result<Lowered, TooManyTracks> {
     let (matrix, front) = strip(store, root);
     let mut variables = store.free_variables(root).to_vec();
@@ -117,8 +115,8 @@ fn strip(store: &Store, root: FormulaId) -> (FormulaId, Vec<Variable>) {
     }
 }
 
-/// The rank of every variable: sets before nodes, each in the order of their creation. Whoever makes the
-/// variables so decides which tracks lie side by side.
+/// Ranks all variables: sets before nodes, each in order of creation. The order of creation thus determines
+/// which tracks are adjacent.
 fn ranks(store: &Store, root: FormulaId, first: &[Variable]) -> FxHashMap<Variable, Rank> {
     let mut variables = first.to_vec();
     for part in store.parts_of(root) {
@@ -243,8 +241,8 @@ impl Lowering<'_> {
             (None, []) => return Ok(self.basic(Relation::Root(0), Box::new([node]))),
             _ => {}
         }
-        // Steps along a word are one step of any length. Of the nodes on the way two are in sight at a
-        // time; they take turns on two ranks.
+        // In a word, a path of any length is a single step. In a tree, only two nodes of the path are needed
+        // at a time, so they alternate between two ranks.
         let steps: Vec<u32> = if self.successors == 1 {
             vec![
                 u32::try_from(path.len())
@@ -255,7 +253,7 @@ impl Lowering<'_> {
         };
         let (first, second) = (self.spare() + 1, self.spare() + 2);
         let mut at = base.unwrap_or(first);
-        let mut way = if base.is_none() {
+        let mut chain = if base.is_none() {
             self.basic(Relation::Root(0), Box::new([at]))
         } else {
             Built::Constant(true)
@@ -267,16 +265,16 @@ impl Lowering<'_> {
                 () => first,
             };
             let step = self.relation(next, at, |child, parent| Relation::Child { child, parent, number });
-            way = self.product(way, step, AND)?;
+            chain = self.product(chain, step, AND)?;
             if Some(at) != base {
-                way = self.project(way, at);
+                chain = self.project(chain, at);
             }
             at = next;
         }
-        Ok(way)
+        Ok(chain)
     }
 
-    /// A relation of two tracks; between a track and itself all that get here hold.
+    /// A relation between two tracks. Every relation that is called with two equal tracks is reflexive.
     fn relation(&mut self, left: Rank, right: Rank, relation: impl FnOnce(u16, u16) -> Relation) -> Built {
         match left.cmp(&right) {
             std::cmp::Ordering::Less => self.basic(relation(0, 1), Box::new([left, right])),
@@ -307,8 +305,8 @@ impl Lowering<'_> {
             (left, Built::Constant(y)) => return Ok(select(left, result(false, y), result(true, y))),
             (Built::Literal(left), Built::Literal(right)) => (left, right),
         };
-        // From here on negations are part of the table, and so is the sign of the result: a table whose
-        // answer for two rejections is rejection.
+        // From here on, negations are folded into the table. The table is then normalized to reject if both
+        // operands reject, and the result carries the sign.
         let mut table = table;
         if left.negated {
             table = table >> 2 & 0b0011 | table << 2 & 0b1100;
@@ -357,7 +355,7 @@ impl Lowering<'_> {
     /// ∃₁x. φ: some node fits and no two that differ do.
     fn exists_one(&mut self, x: NodeVariable, of: Built) -> Result<Built, TooManyTracks> {
         let rank = self.rank(Variable::Node(x));
-        let reference = rank + 1;
+        let copy = rank + 1;
         let Built::Literal(mut second) = of.clone() else {
             // There are infinitely many nodes.
             return Ok(Built::Constant(false));
@@ -366,13 +364,13 @@ impl Lowering<'_> {
             return Ok(Built::Constant(false));
         }
         for other in second.ranks.iter_mut().filter(|other| **other == rank) {
-            *other = reference;
+            *other = copy;
         }
         let some = self.project(of.clone(), rank);
         let pair = self.product(of, Built::Literal(second), AND)?;
-        let same = self.relation(rank, reference, Relation::SameNode);
+        let same = self.relation(rank, copy, Relation::SameNode);
         let differ = self.product(pair, negate(same), AND)?;
-        let differ = self.project(differ, reference);
+        let differ = self.project(differ, copy);
         let two = self.project(differ, rank);
         self.product(some, negate(two), AND)
     }
@@ -422,7 +420,7 @@ fn negate(built: Built) -> Built {
     }
 }
 
-/// The function of `of` with these answers for false and true.
+/// Applies to `of` the unary Boolean function with these values for false and true.
 fn select(of: Built, for_false: bool, for_true: bool) -> Built {
     match (for_false, for_true) {
         (false, true) => of,

@@ -33,7 +33,7 @@ fn subformulas_that_differ_in_names_are_one_step() {
 }
 
 #[test]
-fn negation_is_no_step() {
+fn negation_needs_no_step() {
     let mut store = Store::new();
     let set = store.new_set("X");
     let some = inhabited(&mut store, set);
@@ -128,7 +128,7 @@ fn depth_costs_no_stack() {
 }
 
 #[test]
-fn what_is_no_plan_is_told_apart() {
+fn invalid_plans_are_rejected() {
     let operand = |step, tracks: &[u16]| Operand { step, tracks: tracks.into() };
     let basic = Step::Basic(Relation::Subset(0, 1));
     let product = |left: &[u16], right: &[u16]| Step::Product {
@@ -138,7 +138,7 @@ fn what_is_no_plan_is_told_apart() {
     };
     let check = |steps: &[Step]| Plan { steps: steps.to_vec(), conjuncts: vec![] }.check();
     assert_eq!(check(&[basic.clone(), product(&[0, 1], &[1, 2])]), Some(vec![2, 3]));
-    for wrong in [
+    for invalid in [
         vec![product(&[0, 1], &[1, 2])],
         vec![basic.clone(), product(&[0, 1], &[2, 1])],
         vec![basic.clone(), product(&[0, 1], &[1, 3])],
@@ -148,7 +148,7 @@ fn what_is_no_plan_is_told_apart() {
         vec![Step::Basic(Relation::Subset(1, 1))],
         vec![Step::Basic(Relation::Subset(0, 2))],
     ] {
-        assert_eq!(check(&wrong), None, "{wrong:?}");
+        assert_eq!(check(&invalid), None, "{invalid:?}");
     }
     let conjunct = Conjunct { operand: operand(0, &[4]), negated: false };
     assert_eq!(Plan { steps: vec![], conjuncts: vec![conjunct] }.check(), None);
