@@ -1,15 +1,15 @@
-//! Other verifiers as back ends: what each needs, what it refuses, and how it is queried.
+//! External verifiers as back ends: their requirements, their command lines, and parsers for their output.
 //!
-//! Nothing is run here and no file is touched: a back end is a dialogue. [`Backend::next`] is given a
-//! [`Program`](crate::program::Program) and the outputs of the jobs so far, and gives which [`Job`] to run next or what the [`CheckResult`]
-//! is; whoever runs the jobs (the binary, or a test that makes up outputs) owns the processes, limits and
-//! files. The same outputs give the same next job, so nothing has to be remembered in between.
+//! This module runs no process and touches no file. [`Backend::next`] takes a
+//! [`Program`](crate::program::Program) and the outputs of the jobs so far, and returns the next [`Job`] or
+//! the [`CheckResult`]. The caller (the binary, or a test with canned outputs) manages processes, limits and
+//! files. Equal outputs give the same next job, so back ends keep no state.
 //!
-//! No back end is believed where it can be helped: a [`Counterexample`] counts only after
-//! [`replay`](super::replay::replay), a proof is the back end's word and is reported as that.
+//! A [`Counterexample`] counts only after [`replay`](super::replay::replay) confirms it. A proof cannot be
+//! rechecked, and is reported as the back end's claim.
 //!
-//! Source: section 3.2 (programs for off-the-shelf verifiers) and section 4.3 (several of them, their
-//! verdicts side by side) of the paper.
+//! Source: the TOSEM paper, Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing
+//! their verdicts).
 
 mod dialogue;
 pub mod esbmc;
@@ -22,7 +22,7 @@ pub mod z3;
 pub use super::replay::Counterexample;
 pub use dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 
-/// All back ends, in the order in which they are listed.
+/// All back ends, in display order.
 pub const ALL: &[&dyn Backend] = &[
     &spin::Spin,
     &nusmv::NuSmv,
@@ -33,7 +33,7 @@ pub const ALL: &[&dyn Backend] = &[
     &untested::TwoLs,
 ];
 
-/// The back end of a name.
+/// Looks up a back end by name.
 pub fn named(name: &str) -> Option<&'static dyn Backend> {
     ALL.iter().copied().find(|backend| backend.about().name == name)
 }

@@ -1,6 +1,5 @@
-//! Structures for Graphviz, drawn as the figures of the paper are: triples as boxes of three parts, edges to
-//! the triples that they are symbolically linked to, agents as clusters; with a legend, so that the picture
-//! can be read alone.
+//! Graphviz drawings of structures, in the style of the paper's figures. Triples are three-part boxes,
+//! symbolic links are edges, and agents are clusters. A legend makes the drawing self-contained.
 //!
 //! [`Drawing`] draws the [`Row`]s of any language; [`dot`] supplies those of a [`Structure`].
 
@@ -16,13 +15,13 @@ use paramcheck_text::dot::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// With more edges, only those within agents are drawn.
+/// The number of edges above which only edges within agents are drawn.
 const MAX_EDGES: usize = 400;
 
-/// More counters and locations are not in the legend: it would be larger than the picture.
+/// The maximum number of counters and locations in the legend, which would otherwise dwarf the drawing.
 const MAX_LOCATIONS: usize = 100;
 
-/// Longer titles of clusters are cut; the legend has the whole name.
+/// The length at which cluster titles are truncated. The legend has the full name.
 const MAX_TITLE_LENGTH: usize = 12;
 
 /// A graph of triples.
@@ -79,10 +78,10 @@ impl Drawing {
     }
 }
 
-/// A structure in the language of Graphviz. `name` is what it is called.
+/// Writes a structure as a DOT graph called `name`.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
     let mut wanting: Wanting = FxHashMap::default();
@@ -133,7 +132,7 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
     let mut graph = drawing.graph;
     legend(structure, &mut graph, is_reached.iter().all(|is_reached| *is_reached));
     for (from, to) in links {
-        // Clusters keep the form that they have alone.
+        // Edges between clusters must not affect their layout.
         let across = [("constraint", "false"), ("style", "dashed"), ("color", "gray65")];
         let style = if cluster_of(from) == cluster_of(to) { &[][..] } else { &across };
         graph.edge(format_args!("t{}", from.index()), format_args!("t{}", to.index()), style);
@@ -141,7 +140,7 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
     Ok(graph.finish())
 }
 
-/// Per offer, the triples whose entry condition has it.
+/// For each offer, the triples whose entry condition requires it.
 type Wanting = FxHashMap<OfferId, Vec<TripleId>>;
 
 /// The pairs of triples that are symbolically linked.
@@ -166,8 +165,8 @@ fn links(
     Ok(links)
 }
 
-/// Which triples may be enabled at some time: those that want only ids that are offered at first or by such
-/// triples. All others never are.
+/// Overapproximates the triples that can become enabled: all their required ids are offered initially or by
+/// other such triples.
 fn reached(structure: &Structure, mut wanting: Wanting) -> IndexVec<TripleId, bool> {
     let mut missing: IndexVec<TripleId, usize> =
         structure.triples.iter().map(|triple| triple.entry.len()).collect();
@@ -181,7 +180,7 @@ fn reached(structure: &Structure, mut wanting: Wanting) -> IndexVec<TripleId, bo
     }
     while let Some((counter, location)) = places.pop() {
         for offer in &structure.counters[counter].locations[location].offers {
-            // Each id is offered for the first time once.
+            // Removing the entry counts each id only once.
             for id in wanting.remove(offer).into_iter().flatten() {
                 missing[id] -= 1;
                 if missing[id] == 0 {
@@ -194,7 +193,7 @@ fn reached(structure: &Structure, mut wanting: Wanting) -> IndexVec<TripleId, bo
     is_reached
 }
 
-/// What the numbers in the boxes are, as a node.
+/// Adds a node that explains the numbers in the boxes.
 fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
     let mut lines = vec![
         "a box: what its counters must offer | what is done | what they offer then".to_owned(),
@@ -221,7 +220,8 @@ fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
     graph.note("legend", &lines, &[("shape", "note"), ("fontsize", "9"), ("color", "gray60")]);
 }
 
-/// The title of an agent: its name; where that is a whole term, its counter and as much of the term as fits.
+/// Returns the title of an agent's cluster: its name or, if the name is a long term, its counter and a prefix
+/// of the term.
 fn title(name: &str, counters: &[usize]) -> String {
     let is_word = name.chars().all(|letter| letter.is_alphanumeric() || matches!(letter, '_' | '#'));
     match counters.first() {

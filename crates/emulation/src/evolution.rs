@@ -1,4 +1,5 @@
-//! What a triple structure does: the evolution condition of Definition 3.2, start and join triples first.
+//! The semantics of a triple structure: the evolution condition of Definition 3.2, with priority for start
+//! and join triples.
 
 use std::cmp::Ordering;
 use std::convert::Infallible;
@@ -19,7 +20,7 @@ use super::triple::{CounterId, Location, LocationId, Structure, Triple, TripleId
 /// A state of a structure.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    /// Where each counter is.
+    /// The location of each counter.
     pub counters: Vec<LocationId>,
     /// The value of each variable.
     pub values: Vec<i64>,
@@ -74,7 +75,7 @@ impl Structure {
     }
 }
 
-/// Executes a structure. Triples are found by where counters are, not tried one after the other.
+/// An interpreter for a structure. It indexes triples by location to avoid testing all of them.
 #[derive(Debug)]
 pub struct Evolution<'a> {
     structure: &'a Structure,
@@ -87,7 +88,7 @@ pub struct Evolution<'a> {
 }
 
 impl<'a> Evolution<'a> {
-    /// Of a structure that is well-formed.
+    /// Indexes a structure, which must be well-formed.
     pub fn new(structure: &'a Structure) -> Self {
         let holders = holders(structure);
         let nothing = || {
@@ -114,13 +115,13 @@ impl<'a> Evolution<'a> {
         Evolution { structure, steps, free, silent }
     }
 
-    /// The initial states, start triples taken: one for every choice of the variables' initial values that
-    /// the assumption allows, in lexicographic order.
+    /// Returns the initial states after the start triples, in lexicographic order. There is one for each
+    /// initial valuation that satisfies the assumption.
     pub fn initial(&self) -> Vec<State> {
         self.each_initial().collect()
     }
 
-    /// The same, one after the other.
+    /// Like [`Evolution::initial`], but lazy.
     pub(crate) fn each_initial(&self) -> impl Iterator<Item = State> + '_ {
         let variables = &self.structure.variables;
         let counters: Vec<LocationId> =
@@ -131,7 +132,7 @@ impl<'a> Evolution<'a> {
         let choices = std::iter::from_fn(move || {
             let numbers = next.take()?;
             let values = variables.iter().zip(&numbers).map(|(one, number)| one.initial[*number]).collect();
-            // The last one is the first to go on.
+            // Advance like an odometer, last variable first.
             let mut numbers = numbers;
             for (variable, number) in variables.iter().zip(&mut numbers).rev() {
                 *number += 1;
@@ -154,8 +155,8 @@ impl<'a> Evolution<'a> {
         })
     }
 
-    /// The steps that are enabled, and where they lead, start and join triples taken; ascending by triple.
-    /// One with several outcomes comes several times.
+    /// Returns the enabled steps in ascending order, each with the state after the step and any start and
+    /// join triples. A step with several outcomes appears once per outcome.
     pub fn successors(&self, state: &State) -> Vec<(TripleId, State)> {
         let mut successors = Vec::new();
         let ControlFlow::Continue(()) = self.each_successor::<Infallible>(state, |id, next| {
@@ -165,8 +166,8 @@ impl<'a> Evolution<'a> {
         successors
     }
 
-    /// Calls `each` with the same, one after the other, until it breaks: all at once may be more than fits
-    /// into memory.
+    /// Calls `each` on the [successors](Evolution::successors) until it breaks. Use this when they may not
+    /// all fit in memory.
     pub fn each_successor<B>(
         &self,
         state: &State,
@@ -175,7 +176,7 @@ impl<'a> Evolution<'a> {
         self.visit_successors(state, &mut Scratch::default(), |id, next| each(id, next.clone()))
     }
 
-    /// The same, with nothing allocated once `scratch` is large enough.
+    /// Like [`Evolution::each_successor`], but does not allocate once `scratch` is large enough.
     pub fn visit_successors<B>(
         &self,
         state: &State,
@@ -185,8 +186,8 @@ impl<'a> Evolution<'a> {
         self.visit(state, usize::MAX, scratch, each)
     }
 
-    /// The labeled transition system of at most `max_states` states from the first initial one, numbered breadth
-    /// first, and the steps that occur in it.
+    /// Explores at most `max_states` states breadth first from the first initial state. Returns the labeled
+    /// transition system and the steps that occur in it.
     pub fn lts(&self, max_states: usize, budget: &Budget) -> (Lts, FxHashSet<TripleId>) {
         budget.progress.enter(Phase::Exploring);
         let (mut pace, mut expanded) = (budget.pace(), 0);
@@ -236,7 +237,7 @@ impl<'a> Evolution<'a> {
         (lts, taken)
     }
 
-    /// The steps that are enabled, each with its first outcome.
+    /// Returns the enabled steps, each with its first outcome.
     pub(crate) fn first_outcomes(&self, state: &State) -> Vec<(TripleId, State)> {
         let mut found = Vec::new();
         let ControlFlow::Continue(()) =
@@ -247,7 +248,7 @@ impl<'a> Evolution<'a> {
         found
     }
 
-    /// Where a step that is enabled leads, one state after the other.
+    /// Iterates over the outcomes of an enabled step.
     pub(crate) fn outcomes(&self, state: State, id: TripleId) -> impl Iterator<Item = State> {
         let triple = &self.structure.triples[id];
         let moving = triple.cases.iter().filter_map(|cases| {
@@ -312,7 +313,8 @@ impl<'a> Evolution<'a> {
         true
     }
 
-    /// Takes a triple that is enabled. False, and nothing done, where a value is none or beyond its bounds.
+    /// Takes an enabled triple. Returns false and leaves `state` unchanged if a value is undefined or out of
+    /// bounds.
     fn take(&self, state: &mut State, triple: &Triple) -> bool {
         if !triple.assignments.is_empty() {
             let Some(values) = self.assigned(state, triple) else { return false };
@@ -326,7 +328,7 @@ impl<'a> Evolution<'a> {
         true
     }
 
-    /// The values after a triple; `None` where one is none or beyond its bounds.
+    /// Returns the values after a triple, or `None` if one is undefined or out of bounds.
     fn assigned(&self, state: &State, triple: &Triple) -> Option<Vec<i64>> {
         let mut new = state.values.clone();
         for assignment in &triple.assignments {
@@ -340,8 +342,8 @@ impl<'a> Evolution<'a> {
         Some(new)
     }
 
-    /// Takes all start and join triples that can be taken, where before only those could that concern one of
-    /// the `changed` counters. In any order: it makes no difference.
+    /// Takes start and join triples until none is enabled. Initially, only triples on the `changed` counters
+    /// may be enabled. The order does not affect the result.
     fn settle(&self, state: &mut State, changed: &mut Vec<CounterId>) {
         while let Some(counter) = changed.pop() {
             let here = self.silent.get(counter).and_then(|own| own.get(state.location(counter).index()));
@@ -360,7 +362,7 @@ impl<'a> Evolution<'a> {
     }
 }
 
-/// Memory that [`Evolution::visit_successors`] uses again.
+/// Reusable buffers for [`Evolution::visit_successors`].
 #[derive(Debug, Default)]
 pub struct Scratch {
     candidates: Vec<TripleId>,

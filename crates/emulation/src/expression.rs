@@ -17,7 +17,7 @@ pub use tree::{Expr, Operator};
 paramcheck_text::define_index! {
     /// A variable of a triple structure.
     pub struct VariableId;
-    /// An expression with a name.
+    /// A named expression.
     pub struct DefinitionId;
 }
 
@@ -26,18 +26,18 @@ paramcheck_text::define_index! {
 pub struct Variable {
     /// Its name, unique among the structure's variables.
     pub name: String,
-    /// The agent that it is an attribute of; `None` if it is shared.
+    /// The agent that owns it, or `None` if it is shared.
     pub agent: Option<u32>,
     /// The least value.
     pub least: i64,
     /// The greatest value; at least `least`.
     pub greatest: i64,
-    /// What it may be at first, ascending, never empty, within the bounds.
+    /// The possible initial values: ascending, nonempty and within the bounds.
     pub initial: Vec<i64>,
 }
 
 impl Variable {
-    /// A variable of no agent.
+    /// Creates a shared variable.
     pub fn shared(name: String, (least, greatest): (i64, i64), initial: Vec<i64>) -> Variable {
         Variable { name, agent: None, least, greatest, initial }
     }
@@ -48,35 +48,35 @@ impl Variable {
     }
 }
 
-/// An expression with a name, which others use. Texts write it once.
+/// A named expression, which a generated program defines once.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Definition {
     /// Its name, unique among the structure's definitions.
     pub name: String,
-    /// What it stands for; it uses definitions before this one only.
+    /// The body. It refers to earlier definitions only.
     pub value: Expression,
     /// Bounds on its value.
     pub(crate) bounds: (i64, i64),
 }
 
-/// Variables that follow one another and can be selected by a number.
+/// Consecutive variables that can be indexed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Array {
     /// Its name, unique among the structure's arrays and variables.
     pub name: String,
-    /// The first one.
+    /// The first element.
     pub first: VariableId,
-    /// How many there are.
+    /// The number of elements.
     pub count: usize,
 }
 
 impl Array {
-    /// The position of a variable in it.
+    /// Returns the index of a variable in the array.
     pub(crate) fn position(&self, variable: VariableId) -> Option<usize> {
         variable.index().checked_sub(self.first.index()).filter(|position| *position < self.count)
     }
 
-    /// Its variables.
+    /// Iterates over the elements.
     pub fn variables(&self) -> impl Iterator<Item = VariableId> + use<> {
         (self.first.index()..self.first.index() + self.count).map(VariableId::new)
     }
@@ -91,9 +91,9 @@ pub enum Reference {
     Element(usize, Box<Expression>),
     /// Whether a counter is at one of these locations (ascending).
     At(CounterId, Vec<LocationId>),
-    /// The number that a definition stands for.
+    /// The value of a numeric definition.
     Defined(DefinitionId),
-    /// The condition that a definition stands for.
+    /// The value of a Boolean definition.
     Truth(DefinitionId),
 }
 
@@ -101,7 +101,7 @@ pub enum Reference {
 pub type Expression = Expr<Reference>;
 
 impl Expression {
-    /// Whether its form shows that it is a condition.
+    /// Whether the expression is syntactically a condition.
     pub fn is_condition(&self) -> bool {
         match self {
             Expr::Constant(number) => matches!(number, 0 | 1),
@@ -142,11 +142,11 @@ impl Expression {
     }
 }
 
-/// `variable := value`. The assignments of one step are made at once: all values are computed before.
+/// `variable := value`. The assignments of one step are simultaneous: all values are computed first.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Assignment {
-    /// What is changed.
+    /// The assigned variable.
     pub variable: VariableId,
-    /// Its new value; where that is none, or beyond the variable's bounds, there is no step.
+    /// The new value. The step is disabled if it is undefined or out of bounds.
     pub value: Expression,
 }

@@ -1,15 +1,16 @@
-//! Sequential emulation: a concurrent system as symbolically linked transition triples, and these as the
-//! sequential program that is explored here or written for other verifiers.
+//! Sequential emulation: a concurrent system is encoded as symbolically linked transition triples. The
+//! triples form a sequential program, which is explored directly or written for other verifiers.
 //!
-//! Source: Di Stefano, De Nicola, Inverso, *Verification of Distributed Systems via Sequential Emulation*,
-//! TOSEM 31(3), section 3. Tables 5 and 6 are repaired.
+//! Source ("the paper" in this crate): Di Stefano, De Nicola and Inverso, *Verification of Distributed
+//! Systems via Sequential Emulation*, TOSEM 31(3), Section 3, with corrections to Tables 5 and 6.
 //!
-//! This crate knows no modeling language. Each language encodes a model as a [`Structure`] and a property as a
-//! [`Query`](query::Query); together they are a [`Program`](program::Program), which the [`writers`] print.
-//! [`evolution`] defines the behavior of a structure. The writers and the [`packed`] form must agree with it.
+//! This crate is independent of the modeling languages. Each language encodes a model as a [`Structure`] and
+//! a property as a [`Query`](query::Query). Together they form a [`Program`](program::Program), which the
+//! [`writers`] print. [`evolution`] defines the behavior of a structure. The writers and the [`packed`] form
+//! must agree with it.
 //!
-//! [`backend`] says how other verifiers are queried; what they claim to be violations is taken step by step
-//! in [`replay`]. No process is started here, and no verdict given (see the crate `verdict`).
+//! [`backend`] describes how to run other verifiers, and [`replay`] confirms their counterexamples. This
+//! crate starts no process and issues no verdict (see the crate `verdict`).
 
 pub mod backend;
 pub mod dot;

@@ -1,19 +1,19 @@
-//! A sequential program: a triple structure, one question, one scheduler. What targets write.
+//! A sequential program: a triple structure, one property and one scheduler.
 
 use paramcheck_reference::Schedule;
 
 use super::query::Query;
 use super::triple::Structure;
 
-/// What is written.
+/// The input of the writers and back ends.
 #[derive(Clone, Copy, Debug)]
 pub struct Program<'a> {
-    /// What the model is called in comments, such as the name of its file.
+    /// The model's name in comments, such as its file name.
     pub model: &'a str,
-    /// What it does.
+    /// The behavior.
     pub structure: &'a Structure,
-    /// What is to be decided about it.
+    /// The property to check.
     pub query: &'a Query,
-    /// What is assumed of the order in which agents act.
+    /// The scheduling assumption.
     pub schedule: Schedule,
 }

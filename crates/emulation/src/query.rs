@@ -1,7 +1,7 @@
-//! Questions about a program: conditions on one moment of a run, and what is demanded of runs.
+//! Properties of a program: conditions on one position of a run, and requirements on all runs.
 //!
-//! Every language translates its properties to these few conditions. The writers print them, and the searches and
-//! [`replay`](super::replay) evaluate them.
+//! Every language translates its properties to these few conditions. The writers print them, and the searches
+//! and [`replay`](super::replay) evaluate them.
 
 use paramcheck_reference::LabelId;
 use paramcheck_text::comparison::Comparison;
@@ -13,7 +13,7 @@ use super::triple::{CounterId, LocationId, Structure};
 /// A condition on a state and the step before it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// Always or never.
+    /// True or false.
     Constant(bool),
     /// The last step had one of these labels (ascending); false before the first.
     Did(Vec<LabelId>),
@@ -25,15 +25,15 @@ pub enum Condition {
     Terminated,
     /// A counter is at one of these locations (ascending).
     At(CounterId, Vec<LocationId>),
-    /// The value of an expression is not 0; false where it has none.
+    /// An expression is defined and not 0.
     Holds(Expression),
     /// A comparison of a sum with a number.
     Count(Vec<Term>, Comparison, u64),
-    /// Not.
+    /// A negation.
     Not(Box<Condition>),
-    /// All of these.
+    /// A conjunction.
     And(Vec<Condition>),
-    /// One of these.
+    /// A disjunction.
     Or(Vec<Condition>),
 }
 
@@ -48,14 +48,14 @@ impl Condition {
         });
     }
 
-    /// Whether it speaks of the step before a state.
+    /// Whether the condition refers to the last step.
     pub fn concerns_last_step(&self) -> bool {
         let mut concerns = false;
         self.each_did(&mut |_| concerns = true);
         concerns
     }
 
-    /// Calls `each` with everything that has no parts. Without recursion, since conditions may be deep.
+    /// Calls `each` on every atom. It does not recurse, because conditions may be deep.
     pub(crate) fn each_atom(&self, mut each: impl FnMut(&Condition)) {
         let mut open = vec![self];
         while let Some(condition) = open.pop() {
@@ -69,7 +69,7 @@ impl Condition {
 }
 
 impl Condition {
-    /// Calls `each` with every expression. Recursion is bounded by who makes conditions with expressions.
+    /// Calls `each` on every expression. The encoders that build such conditions bound the recursion.
     fn each_expression<'c>(&'c mut self, each: &mut impl FnMut(&'c mut Expression)) {
         match self {
             Condition::Holds(expression) => each(expression),
@@ -82,11 +82,11 @@ impl Condition {
     }
 }
 
-/// A moment of a run: what conditions are about.
+/// A position in a run, at which conditions are evaluated.
 pub struct Moment<'a> {
     /// The state.
     pub state: &'a State,
-    /// The label of the step before it; `None` at first.
+    /// The label of the last step, or `None` in the initial state.
     pub last: Option<LabelId>,
     /// Whether a step with one of these labels may be taken next.
     pub can: &'a dyn Fn(&[LabelId]) -> bool,
@@ -95,8 +95,8 @@ pub struct Moment<'a> {
 }
 
 impl Condition {
-    /// Whether the condition holds at a moment of a run of `structure`: its definition. Recursion is bounded
-    /// by the parser's limit on nesting.
+    /// Whether the condition holds at a position in a run of `structure`. This is the reference semantics.
+    /// Recursion is bounded by the parser's limit on nesting.
     pub fn holds(&self, structure: &Structure, moment: &Moment<'_>) -> bool {
         match self {
             Condition::Constant(value) => *value,
@@ -119,10 +119,10 @@ impl Condition {
     }
 }
 
-/// What is added to a sum where a counter is at one of these locations.
+/// A summand that counts if a counter is at one of the given locations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Term {
-    /// How much.
+    /// The value to add.
     pub weight: u64,
     /// The counter.
     pub counter: CounterId,
@@ -130,33 +130,33 @@ pub struct Term {
     pub locations: Vec<LocationId>,
 }
 
-/// A question.
+/// A named property of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
     /// Its name in the model.
     pub name: String,
-    /// What is demanded.
+    /// The requirement.
     pub demand: Demand,
 }
 
-/// What is demanded of a program.
+/// A requirement on the runs of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Demand {
-    /// No reachable state is such, the initial ones included: a question of reachability.
+    /// Safety: no reachable state satisfies the condition, including the initial states.
     Never(Condition),
-    /// Every maximal run has a state that is such, the first included: a question of termination.
+    /// Liveness: every maximal run has a state that satisfies the condition, possibly its first.
     Eventually(Condition),
-    /// From every reachable state one that is such can be reached; or only from those reached without one.
+    /// A state that satisfies the condition remains reachable.
     Recoverable {
-        /// What can be reached.
+        /// The condition that must remain reachable.
         condition: Condition,
-        /// Whether it is from every reachable state.
+        /// Whether this applies to all reachable states, rather than only until the condition first holds.
         is_always: bool,
     },
 }
 
 impl Demand {
-    /// What must never hold, or must hold at some time.
+    /// Returns the condition that must be avoided or reached.
     pub(crate) fn condition(&self) -> &Condition {
         match self {
             Demand::Never(condition)

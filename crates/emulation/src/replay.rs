@@ -1,8 +1,8 @@
-//! Takes a run that a back end claims to be a violation, triple by triple, and looks whether it is one.
+//! Replays a back end's counterexample, triple by triple, to confirm that it violates the property.
 //!
-//! By the meaning of structures in [`evolution`](super::evolution) and of questions and schedules as they are
-//! defined, with nothing of any writer's text. What replays here is still only a run of the structure: that
-//! the model has it too is for the rules of the model to decide (`semantics`, or the net).
+//! Replay uses [`evolution`](super::evolution) and the definitions of properties and schedules, so it is
+//! independent of the writers. It confirms only a run of the structure. The caller must still check that run
+//! against the model's own semantics (`semantics`, or the net).
 
 use std::collections::BTreeSet;
 
@@ -17,14 +17,13 @@ use super::triple::{Structure, Triple, TripleId};
 
 mod outcomes;
 
-/// A run that a back end claims to be a violation: steps as triples. Start and join triples are no steps;
-/// they are left out.
+/// An unconfirmed counterexample from a back end. It lists steps only, without start and join triples.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Counterexample {
     /// The steps.
     pub steps: Vec<TripleId>,
-    /// For an infinite run, the number of steps before the loop (fewer than there are); all others repeat for
-    /// ever.
+    /// For a lasso, the length of the prefix, which is less than the number of steps. The remaining steps
+    /// repeat forever.
     pub loop_start: Option<usize>,
 }
 
@@ -34,56 +33,57 @@ impl Counterexample {
         Counterexample { steps, loop_start: None }
     }
 
-    /// Drops a loop without steps, by which verifiers show a run that ends.
+    /// Drops an empty cycle, which verifiers use to represent a finite run.
     pub(crate) fn without_empty_loop(self) -> Counterexample {
         Counterexample { loop_start: self.loop_start.filter(|start| *start < self.steps.len()), ..self }
     }
 }
 
-/// A run of a structure that violates a question.
+/// A run of a structure that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Replayed {
     /// The states; one more than steps.
     pub states: Vec<State>,
-    /// The steps. For a question of reachability only those to the first state that violates it.
+    /// The steps. For a safety property, they end at the first violating state.
     pub steps: Vec<TripleId>,
-    /// For an infinite run, the number of steps before the loop.
+    /// For a lasso, the length of the prefix.
     pub loop_start: Option<usize>,
 }
 
-/// Why a run is no violation.
+/// The reason why a run is not a counterexample. Steps are numbered from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Mismatch {
-    /// There is no such step then.
+    /// The step is not enabled.
     #[error("step {0} is not possible")]
     Impossible(usize),
-    /// It is not the turn of anyone who takes part.
+    /// None of the step's participants has the turn.
     #[error("step {0} is taken out of turn")]
     OutOfTurn(usize),
-    /// What must never be is not reached.
+    /// The run does not reach the error condition.
     #[error("it does not reach what it should")]
     NotReached,
-    /// What must come to be does.
+    /// The run reaches the liveness goal.
     #[error("what is demanded holds after step {0}")]
     Holds(usize),
-    /// It ends where there are steps.
+    /// The run ends although a step is enabled.
     #[error("it could go on")]
     Open,
-    /// Its loop does not end as it began.
+    /// The cycle does not return to its first state.
     #[error("its loop is open")]
     OpenLoop,
-    /// Its loop leaves someone out.
+    /// The cycle is unfair to some agent.
     #[error("its loop is not fair")]
     Unfair,
-    /// The budget ended.
+    /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
 }
 
-/// Takes a run and looks whether it violates the question of a program under its schedule.
+/// Replays a run, and checks that it violates the program's property under its schedule.
 ///
 /// # Errors
-/// Why it does not; where there are several initial states, from the one that it gets furthest from.
+/// The run is not a counterexample. With several initial states, the reason is that of the replay that got
+/// furthest.
 pub fn replay(
     program: &Program<'_>,
     claimed: &Counterexample,
@@ -102,7 +102,7 @@ pub fn replay(
     Err(worst)
 }
 
-/// Of two reasons the one that comes later in a run.
+/// Returns the mismatch that occurs later in the run.
 fn further(one: Mismatch, other: Mismatch) -> Mismatch {
     match (one, other) {
         (Mismatch::Impossible(left), Mismatch::Impossible(right)) if left > right => one,
@@ -148,7 +148,7 @@ fn from(
     let loop_start = match &program.query.demand {
         Demand::Never(_) if is_reached(last) => None,
         Demand::Never(_) => return Err(Mismatch::NotReached),
-        // What can't be reached from its end is for the rules to see.
+        // The caller checks on the model that the goal is unreachable from the last state.
         Demand::Recoverable { .. } => None,
         Demand::Eventually(condition) => {
             if let Some(moment) = moments.iter().position(|moment| moment.holds(structure, condition)) {
@@ -160,7 +160,7 @@ fn from(
                 Some(start) => {
                     let first = moments.get(start).filter(|_| start < steps.len());
                     let first = first.ok_or(Mismatch::OpenLoop)?;
-                    // Turns that pass on to the same agent are the same.
+                    // Two turns are equivalent if they pass to the same agent.
                     if (&first.state, first.actor) != (&last.state, last.actor) {
                         return Err(Mismatch::OpenLoop);
                     }
@@ -177,14 +177,14 @@ fn from(
     Ok(Replayed { states, steps, loop_start })
 }
 
-/// A moment of a run: a state, the step before it, what can be done.
+/// A position in a run: the state, the last step and the enabled steps.
 struct Moment {
     state: State,
     last: Option<LabelId>,
     successors: Vec<(TripleId, State)>,
-    /// Whose turn it is, where turns are taken.
+    /// The agent that has the turn, under round-robin.
     turn: u32,
-    /// Who takes the turn: the first one from `turn` on that can act; `None` where all may act, or none can.
+    /// The first enabled agent from `turn` on. It is `None` without round-robin, or if no agent is enabled.
     actor: Option<u32>,
 }
 
@@ -209,7 +209,7 @@ impl Moment {
         Moment { state, last, successors, turn, actor }
     }
 
-    /// Whose turn it is after a step; `None` if it is not to be taken now.
+    /// Returns the turn after a step, or `None` if the schedule does not allow the step.
     fn turn_after(&self, structure: &Structure, triple: TripleId) -> Option<u32> {
         match self.actor {
             None => Some(self.turn),
@@ -220,7 +220,7 @@ impl Moment {
         }
     }
 
-    /// Whether whoever has the turn takes part, or no agent does.
+    /// Whether the scheduled agent takes part in the step, or the step has no participants.
     fn may_take(&self, structure: &Structure, triple: TripleId) -> bool {
         let participants = participants(structure, triple);
         self.actor.is_none_or(|actor| participants.is_empty() || participants.contains(&actor))
@@ -243,12 +243,12 @@ fn participants(structure: &Structure, triple: TripleId) -> &[u32] {
     &structure.triples[triple].agents
 }
 
-/// Who can act.
+/// Returns the enabled agents.
 fn able(structure: &Structure, successors: &[(TripleId, State)]) -> BTreeSet<u32> {
     successors.iter().flat_map(|(id, _)| participants(structure, *id)).copied().collect()
 }
 
-/// Whether a loop treats everyone as the schedule demands; its last moment is its first one again.
+/// Whether a cycle is fair under `schedule`. The last element of `moments` repeats the first.
 fn is_fair(structure: &Structure, schedule: Schedule, moments: &[Moment], steps: &[TripleId]) -> bool {
     let able: Vec<BTreeSet<u32>> =
         moments.iter().take(steps.len()).map(|moment| able(structure, &moment.successors)).collect();

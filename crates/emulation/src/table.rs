@@ -1,8 +1,8 @@
-//! Structures as tables, written as the figures of the paper are: entry condition, action, exit condition.
+//! Structures as tables, in the style of the paper's figures: entry condition, action, exit condition.
 //!
-//! [`write()`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a [`Structure`].
-//! Conditions are vectors with an element per counter, `·` where it does not matter, or, where there are many
-//! counters, conjunctions.
+//! [`write()`] and [`locations`] print the [`Row`]s of any language; [`table`] supplies those of a
+//! [`Structure`]. A condition is a vector with one element per counter, and `·` for unconstrained counters.
+//! With many counters, it is a conjunction instead.
 
 use std::fmt::Write as _;
 
@@ -13,10 +13,10 @@ use paramcheck_text::columns::width;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// More counters are not written as vectors.
+/// The maximum number of counters that are printed as a vector.
 const MAX_VECTOR_LENGTH: usize = 8;
 
-/// Per counter, by its number, what is offered or required; counters that do not matter are left out.
+/// The offered or required ids, by counter number. Unconstrained counters are omitted.
 pub type Entries = Vec<(usize, String)>;
 
 /// A line of a table.
@@ -24,7 +24,7 @@ pub type Entries = Vec<(usize, String)>;
 pub struct Row {
     /// The entry condition.
     pub entry: Entries,
-    /// What has to be true of values besides; may be empty.
+    /// The guard on variables; may be empty.
     pub guard: String,
     /// The action.
     pub action: String,
@@ -43,10 +43,10 @@ pub struct Section {
     pub rows: Vec<Row>,
 }
 
-/// A structure as tables: per agent, then what agents do together, then what the numbers stand for.
+/// Prints a structure as tables: one per agent, one for the joint steps, and a list of locations.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn table(structure: &Structure, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
     let titles = structure.agents.iter().map(|agent| agent.name.as_str()).chain(["together"]);
@@ -78,7 +78,7 @@ pub(crate) fn section_of(structure: &Structure, triple: &Triple) -> usize {
 /// Lists the locations of each counter, given as the ids that they offer and a description.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn locations(counters: impl Iterator<Item = Vec<[String; 2]>>, budget: &Budget) -> Result<String, Stop> {
     let mut text = "\nlocations\n".to_owned();
     for (counter, locations) in counters.enumerate() {
@@ -97,7 +97,7 @@ pub fn plural(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// How many triples there are, by kind.
+/// Summarizes the number of triples of each kind.
 fn counted(structure: &Structure) -> String {
     let count = |is: &dyn Fn(&Triple) -> bool| structure.triples.iter().filter(|triple| is(triple)).count();
     let all = structure.triples.len();
@@ -111,7 +111,7 @@ fn counted(structure: &Structure) -> String {
     ) + &key(starts + joins > 0, joins > 0)
 }
 
-/// How a table is read: its signs mean something else than the paper's.
+/// Explains the notation, which differs from the paper's.
 fn key(has_silent: bool, has_joins: bool) -> String {
     let mut text = String::from(
         "a list is a set of ids, all offered, none chosen yet; an entry k asks that k is offered; \
@@ -137,7 +137,7 @@ pub(crate) fn row(structure: &Structure, triple: &Triple) -> Row {
     Row { entry, guard: String::new(), action, exit: exit.merge(cases).collect(), note: String::new() }
 }
 
-/// Where a counter goes from where, by the names of locations: `hand→heads|tails`.
+/// Prints the moves of a counter by location name, as in `hand→heads|tails`.
 fn by_cases(structure: &Structure, cases: &Cases) -> String {
     let name = |id: &LocationId| &structure.counters[cases.counter].locations[*id].name;
     cases
@@ -152,7 +152,7 @@ fn wanted(structure: &Structure, counter: CounterId, offer: OfferId) -> String {
     if structure.is_done(counter, offer) { "0".to_owned() } else { offer.0.to_string() }
 }
 
-/// The ids offered by a location; 0 where it has terminated, `-` where nothing can be done.
+/// Prints the ids that a location offers: 0 if it has terminated, and `-` if it is stuck.
 pub(crate) fn offered(structure: &Structure, counter: CounterId, location: LocationId) -> String {
     let Location { offers, is_final, .. } = &structure.counters[counter].locations[location];
     match offers.as_slice() {
@@ -216,7 +216,7 @@ fn aligned(conditions: &[&Entries], count: usize) -> Vec<String> {
     conditions.iter().map(|entries| condition(entries, &counters, vector)).collect()
 }
 
-/// The width of a column. Longer texts stick out.
+/// Returns the width of a column. Longer texts overflow it.
 fn column<'a, T: AsRef<str> + ?Sized + 'a>(texts: impl Iterator<Item = &'a T>) -> usize {
     const MAX_WIDTH: usize = 40;
     width(texts.map(AsRef::as_ref), MAX_WIDTH)

@@ -1,10 +1,9 @@
-//! Triples and triple structures (Definitions 3.1 and 3.2 of the paper, repaired).
+//! Triples and triple structures (Definitions 3.1 and 3.2 of the paper, with corrections).
 //!
-//! A program counter is a vector; each of its elements ([`Counter`]) holds a *location*: the set of ids
-//! offered there. A triple may be taken where every counter of its entry condition offers the id wanted there
-//! and its guard holds; its exit condition gives a location to some counters, the others stay. (In the paper
-//! an exit condition is a disjunction of ids, one of which is chosen on exit: too early for strong
-//! bisimilarity.)
+//! A program counter is a vector. Each element ([`Counter`]) holds a *location*, which is a set of offered
+//! ids. A triple is enabled if its guard holds and every counter in its entry condition offers the required
+//! id. Its exit condition moves some counters and leaves the others unchanged. In the paper, an exit
+//! condition instead chooses one id from a disjunction, which is too early to preserve strong bisimilarity.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +33,7 @@ pub const MAX_CONDITIONS: usize = 16_000_000;
 /// The reason why a model has no triples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotEncoded {
-    /// The budget ended.
+    /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
     /// There would be too many triples.
@@ -51,46 +50,46 @@ impl From<Stop> for NotEncoded {
     }
 }
 
-/// The name of an operand's counter: the agent's and a number.
+/// Returns the name of an operand's counter: the agent's name and a number.
 pub fn counter_name(agent: &str, number: usize) -> String {
     let is_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '#');
     if agent.chars().all(is_word) { format!("{agent}.{number}") } else { format!("({agent}).{number}") }
 }
 
-/// An id that a location may offer: unique in the structure, at least 1. (The paper's 0, "terminated", is
-/// such an id as well where a join triple requires it; see [`Structure::is_done`].)
+/// An id that a location may offer. It is positive and unique in the structure. The paper's 0 ("terminated")
+/// also gets such an id if a join triple requires it; see [`Structure::is_done`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OfferId(pub u32);
 
-/// A triple structure. Well-formed: every id is valid; start and join triples come in an order in which none
-/// enables one before it; whether the taking of all that are enabled ends, and where, does not depend on
-/// their order.
+/// A triple structure.
+///
+/// It is well-formed if all ids are valid, no start or join triple enables an earlier one, and the result of
+/// taking all enabled start and join triples does not depend on their order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Structure {
-    /// The labels of steps as they are written; for processes the model's own, the first of which is `tau`.
+    /// The printed labels of steps. For processes these are the model's labels, starting with `tau`.
     pub labels: IndexVec<LabelId, String>,
-    /// The agents' names, from the left.
+    /// The agents, from left to right.
     pub agents: Vec<Agent>,
     /// The program counter.
     pub counters: IndexVec<CounterId, Counter>,
-    /// The data; none for processes without.
+    /// The variables. Empty for processes without data.
     pub variables: IndexVec<VariableId, Variable>,
     /// The arrays among the variables; they do not overlap.
     pub arrays: Vec<Array>,
-    /// What expressions use by name.
+    /// The named expressions.
     pub definitions: IndexVec<DefinitionId, Definition>,
-    /// What holds of the variables in every initial state; that of no structure without data.
+    /// A constraint on the initial values of the variables. `None` for structures without data.
     pub assumption: Option<Expression>,
-    /// What holds of the variables in every state, as every step sees to it: which values they have between
-    /// their least and their greatest.
+    /// Invariants that every step maintains. They restrict the values of variables within their bounds.
     pub invariants: Vec<Expression>,
-    /// What is assumed of the order in which agents act, in words, where the triples themselves see to it.
+    /// A description of the scheduling assumption, if the triples themselves enforce it.
     pub order: Option<String>,
     /// All triples.
     pub triples: IndexVec<TripleId, Triple>,
 }
 
-/// An agent: what acts by itself or together with others, takes turns, and is treated fairly or not.
+/// An agent: the unit of synchronization, scheduling and fairness.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Agent {
     /// Its name, unique among the agents.
@@ -102,79 +101,79 @@ pub struct Agent {
 /// An element of the program counter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Counter {
-    /// Its name, unique among the counters: the agent's, or with where in it the operand stands.
+    /// Its unique name: the agent's name, with a number for an operand.
     pub name: String,
     /// The agent that it belongs to.
     pub agent: u32,
     /// For an operand of a parallel composition within an agent: the counter of the composition, which comes
     /// before this one. `None` for an agent's own.
     pub parent: Option<CounterId>,
-    /// What it may hold; all different.
+    /// The distinct locations that it can hold.
     pub locations: IndexVec<LocationId, Location>,
-    /// Where it is at first, before start triples are taken.
+    /// The initial location, before start triples are taken.
     pub initial: LocationId,
 }
 
-/// What a counter may hold.
+/// A value of a counter.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Location {
     /// The ids offered, ascending.
     pub offers: Vec<OfferId>,
-    /// Whether whoever counts here has terminated (processes), or is in a final state (instances).
+    /// Whether the agent or operand has terminated (processes), or the component is in a final state
+    /// (instances).
     pub is_final: bool,
-    /// What it is called, unique in the counter: a state's name; for processes what is left to do, shortened.
+    /// Its name, unique in the counter: a state name or, for processes, the abbreviated remaining term.
     pub name: String,
 }
 
 /// A transition triple, with a guard and assignments beside the program counter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Triple {
-    /// The entry condition ▷: which counter offers which id; ascending by counter, each at most once. Steps
-    /// of the whole system that no agent takes have none; whoever has the turn, they may be taken, and it
-    /// stays.
+    /// The entry condition ▷: the id that each counter must offer, sorted by counter, without duplicates. It
+    /// is empty for global steps that belong to no agent. Such steps ignore the turn and leave it unchanged.
     pub entry: Vec<(CounterId, OfferId)>,
-    /// What must hold of the variables.
+    /// The guard on the variables.
     pub guard: Expression,
     /// The action.
     pub action: Action,
-    /// What it does to the variables; each at most once.
+    /// The assignments, at most one per variable.
     pub assignments: Vec<Assignment>,
-    /// The exit condition ◁: where counters are afterwards; ascending, each at most once. Others stay.
+    /// The exit condition ◁: the new locations, sorted by counter, without duplicates. Other counters are
+    /// unchanged.
     pub exit: Vec<(CounterId, LocationId)>,
-    /// More of the exit condition: counters that go on by where they are. Ascending, none of them in `exit`. Only
-    /// the collectives of instances have some.
+    /// The part of the exit condition that depends on current locations, sorted by counter and disjoint from
+    /// `exit`. Only quantified interactions use it.
     pub cases: Vec<Cases>,
     /// The agents that take part, ascending.
     pub agents: Vec<u32>,
-    /// For a `tau` made of an action and its co-action: the one with the smaller id.
+    /// For a `tau` that synchronizes an action with its co-action, the one with the smaller id.
     pub via: Option<LabelId>,
-    /// What each agent contributes, in their order: the label of its own step before the operators above the
-    /// agents apply. A hint for those who compare the triples with the rules, which trust it no more than the
-    /// rest; empty where there is none.
+    /// The label of each participant's own step, before the operators above the agents apply; may be empty.
+    /// This is an untrusted hint for the comparison with the reference semantics.
     pub parts: Vec<LabelId>,
 }
 
-/// Where a triple puts a counter, by where that is.
+/// The new location of a counter, depending on its current location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cases {
     /// The counter.
     pub counter: CounterId,
-    /// Locations, ascending, and where it goes from each: to any one of these, which are not none. From
-    /// other locations it does not move.
+    /// The source locations, ascending, each with a nonempty choice of targets. At any other location the
+    /// counter is unchanged.
     pub targets: Vec<(LocationId, Vec<LocationId>)>,
 }
 
-/// Where a counter is and where it may go, with the triples that have this case.
+/// The triples that contain each case (a source location and its targets).
 pub(crate) type TriplesByCase<'a> = BTreeMap<&'a (LocationId, Vec<LocationId>), Vec<TripleId>>;
 
-/// What a triple does.
+/// The action of a triple.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     /// A step of the system.
     Step(LabelId),
-    /// λ of a start triple: goes first, is no step.
+    /// The λ of a start triple. It has priority and is not a step.
     Start,
-    /// λ of a join triple: all operands have terminated; goes first, is no step.
+    /// The λ of a join triple, taken once all operands have terminated. It has priority and is not a step.
     Join,
 }
 
@@ -200,7 +199,7 @@ impl Triple {
         }
     }
 
-    /// Sets the guard and the assignments. Those that assign a variable to itself are dropped.
+    /// Sets the guard and the assignments, dropping self-assignments.
     #[must_use]
     pub fn with_data(self, guard: Expression, assignments: Vec<(VariableId, Expression)>) -> Triple {
         let changes = assignments
@@ -215,7 +214,7 @@ impl Triple {
         self.cases.iter().flat_map(|cases| &cases.targets).any(|(_, to)| to.len() > 1)
     }
 
-    /// Where it may put counters, by `exit` or by `cases`.
+    /// Iterates over all target locations, in `exit` and in `cases`.
     pub(crate) fn targets(&self) -> impl Iterator<Item = (CounterId, LocationId)> {
         let by_cases = self
             .cases
@@ -232,14 +231,14 @@ impl Triple {
         }
     }
 
-    /// Whether this triple makes part of the entry condition of another hold and none of it fail: whether the
-    /// two are symbolically linked, in the paper's words.
+    /// Whether this triple satisfies part of the entry condition of `other` and falsifies none of it. The
+    /// paper calls such triples symbolically linked.
     pub fn may_enable(&self, structure: &Structure, other: &Triple) -> bool {
         let mut is_concerned = self.targets().skip(self.exit.len()).any(|(counter, location)| {
             let offers = &structure.counters[counter].locations[location].offers;
             offers.iter().any(|&offer| other.entry.contains(&(counter, offer)))
         });
-        // An entry condition may concern many counters; an exit puts few.
+        // Iterate over the exit condition, which is usually shorter than the entry condition.
         for (counter, location) in &self.exit {
             let Ok(position) = other.entry.binary_search_by_key(counter, |(own, _)| *own) else { continue };
             is_concerned = true;
@@ -255,7 +254,7 @@ impl Triple {
 }
 
 impl Structure {
-    /// What a triple does in words: its label, and for a synchronization what came together.
+    /// Describes a triple's action: its label and, for a synchronization, the synchronized action.
     pub fn action_words(&self, triple: &Triple) -> String {
         match triple.action {
             Action::Start => "start".to_owned(),
@@ -267,13 +266,13 @@ impl Structure {
         }
     }
 
-    /// The names of those who take part.
+    /// Lists the names of the participants.
     pub fn agent_words(&self, triple: &Triple) -> String {
         itertools::join(triple.agents.iter().map(|&agent| &self.agents[agent as usize].name), ", ")
     }
 
-    /// Whether an id stands for "this operand has terminated", which the paper writes 0: it is offered where
-    /// an operand has, to the join triple, and belongs to no action.
+    /// Whether an id means "this operand has terminated" (0 in the paper). A terminated operand offers this
+    /// id to the join triple, and no action uses it.
     pub fn is_done(&self, counter: CounterId, offer: OfferId) -> bool {
         self.counters.get(counter).is_some_and(|counter| {
             let offers_it = |location: &Location| location.is_final && location.offers == [offer];
@@ -281,7 +280,7 @@ impl Structure {
         })
     }
 
-    /// Whether some variable may have several values at first.
+    /// Whether some variable has several initial values.
     pub(crate) fn has_choice(&self) -> bool {
         self.variables.iter().any(|variable| variable.initial.len() > 1)
     }
@@ -291,7 +290,7 @@ impl Structure {
         self.triples.enumerate().filter(|(_, triple)| triple.label().is_some())
     }
 
-    /// Per counter the [`Cases`] of all triples.
+    /// Groups the [`Cases`] of all triples by counter.
     pub(crate) fn cases_by_counter(&self) -> IndexVec<CounterId, TriplesByCase<'_>> {
         let mut all: IndexVec<CounterId, TriplesByCase<'_>> =
             self.counters.iter().map(|_| BTreeMap::new()).collect();
@@ -303,7 +302,7 @@ impl Structure {
         all
     }
 
-    /// Per agent the steps that it takes part in, ascending.
+    /// Returns the steps of each agent, ascending.
     pub(crate) fn steps_by_agent(&self) -> Vec<Vec<TripleId>> {
         let mut own = vec![Vec::new(); self.agents.len()];
         for (id, triple) in self.steps() {
@@ -316,7 +315,7 @@ impl Structure {
         own
     }
 
-    /// The steps whose label is one of `labels`, which ascend.
+    /// Iterates over the steps whose label is in `labels`, which must be sorted.
     pub(crate) fn steps_of<'a>(
         &'a self,
         labels: &'a [LabelId],

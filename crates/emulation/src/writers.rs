@@ -1,13 +1,13 @@
-//! Sequential programs in the languages of verifiers, and what these share.
+//! Writers of sequential programs in the input languages of verifiers, and their shared code.
 //!
-//! In comes a [`Program`] (a structure, a question, a scheduler), or for Spin and NuSMV an instance with all
-//! its errors and a [`Legend`]; out goes text whose length is linear in the size of the structure. Every text
-//! means what [`evolution`](super::evolution) defines: the states between steps are those of the structure,
-//! start and join triples taken.
+//! The input is a [`Program`] (a structure, a property and a scheduler). The Spin and NuSMV writers also
+//! accept an instance with all its error conditions and a [`Legend`]. The output is linear in the size of the
+//! structure, and has the semantics of [`evolution`](super::evolution): between steps, it is in a state of
+//! the structure with no enabled start or join triple.
 //!
 //! All writers share the printer of expressions ([`notation`]), guards and connectives (`condition`), the
-//! locations of offers (`offers`, [`Ranges`]), the state that a property reads ([`Needs`]), and descriptions for
-//! comments. Spin and NuSMV also share the order of evaluation (`plan`) and their names (`terms`).
+//! locations of offers (`offers`, [`Ranges`]), the state that a property reads ([`Needs`]), and descriptions
+//! for comments. Spin and NuSMV also share the order of evaluation (`plan`) and their names (`terms`).
 
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -33,7 +33,7 @@ pub mod promela;
 pub mod smv;
 mod terms;
 
-/// Why a program can't be written.
+/// The reason why a program cannot be written.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotWritable {
     /// A number may be too large.
@@ -42,21 +42,21 @@ pub enum NotWritable {
     /// A number may be too large for the target.
     #[error("numbers may leave the integers of 32 bits")]
     Narrow,
-    /// Spin's fairness is about processes.
+    /// Spin's fairness applies only to processes.
     #[error("Spin knows no fairness between the agents of one process")]
     OneProcess,
     /// A sum may be too large.
     #[error("a sum of the question may leave the integers of 64 bits")]
     Sum,
-    /// A program that ends when the condition holds has no fair runs only.
+    /// The encoding as a termination problem cannot express fairness.
     #[error("whether a program ends does not depend on fair runs only: ask for a lasso instead")]
     Fairness,
-    /// Only NuSMV has a logic of trees of runs.
+    /// The property needs CTL, which only NuSMV supports.
     #[error(
         "what can still be reached is a question about trees of runs: of these languages only NuSMV's has it"
     )]
     Branching,
-    /// The budget ended.
+    /// The budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
 }
@@ -87,21 +87,21 @@ fn extent(structure: &Structure) -> Result<Bounds, NotWritable> {
     Ok(all)
 }
 
-/// What a condition depends on beside where counters are.
+/// The information that a condition reads, besides the locations of counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Needs {
-    /// What the last step did.
+    /// The label of the last step.
     pub(crate) did: bool,
-    /// Which steps are possible.
+    /// The set of enabled steps.
     pub(crate) can: bool,
-    /// Whether none is.
+    /// Whether no step is enabled.
     pub(crate) stuck: bool,
     /// Whether all agents have terminated.
     pub(crate) terminated: bool,
 }
 
 impl Needs {
-    /// Of all of these conditions together.
+    /// Collects the needs of all these conditions.
     pub(crate) fn of<'c>(conditions: impl IntoIterator<Item = &'c Condition>) -> Needs {
         let mut needs = Needs::default();
         for condition in conditions {
@@ -117,40 +117,40 @@ impl Needs {
     }
 }
 
-/// What the text of an instance has for people, who run Spin or NuSMV themselves: the model's names of
-/// states, and where everything comes from.
+/// Annotations for users who run Spin or NuSMV on an instance themselves: the model's state names, and the
+/// origin of each component and transition.
 #[derive(Clone, Debug)]
 pub struct Legend {
-    /// What the text begins with, without marks of comments.
+    /// The header, without comment delimiters.
     pub heading: String,
-    /// The names of the types of components, whether they occur or not.
+    /// The names of all component types, including unused types.
     pub types: Vec<String>,
-    /// Per counter the position of its type. Counters of one type have locations of the same names.
+    /// The index of each counter's type. Counters of the same type have the same location names.
     pub type_of: IndexVec<CounterId, usize>,
-    /// Per counter where the component comes from.
+    /// The origin of each counter's component.
     pub counters: IndexVec<CounterId, String>,
-    /// Per triple where the transition comes from.
+    /// The origin of each triple's transition.
     pub triples: IndexVec<TripleId, String>,
 }
 
-/// Numbers up to some number, as intervals: ascending, neither overlapping nor adjacent.
+/// A set of numbers, as ascending intervals that neither overlap nor touch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Ranges {
-    /// First and last number of each.
+    /// The inclusive bounds of each interval.
     pub(crate) ranges: Vec<(usize, usize)>,
-    /// The least and the greatest number there is; they bound nothing.
+    /// The bounds of the whole domain, which need no test.
     pub(crate) whole: (usize, usize),
 }
 
 impl Ranges {
-    /// `numbers` ascend, and lie in `whole`.
+    /// Builds the set of `numbers`, which must be sorted and within `whole`.
     pub(crate) fn new(numbers: impl IntoIterator<Item = usize>, whole: (usize, usize)) -> Ranges {
         let mut ranges = Ranges { ranges: Vec::new(), whole };
         numbers.into_iter().for_each(|number| ranges.push(number));
         ranges
     }
 
-    /// Adds a number that is greater than all, or the last one again.
+    /// Adds a number, which must not be less than any previous number.
     pub(crate) fn push(&mut self, number: usize) {
         match self.ranges.last_mut() {
             Some((_, last)) if *last == number => {}
@@ -159,7 +159,7 @@ impl Ranges {
         }
     }
 
-    /// Where a counter is at one of these locations (ascending).
+    /// Builds the set of a counter's `locations`, which must be sorted.
     pub(crate) fn at(
         structure: &Structure,
         counter: CounterId,
@@ -212,25 +212,25 @@ impl Infix {
         Infix { text, is_single: true }
     }
 
-    /// So that it holds together beside connectives.
+    /// Returns the text, with parentheses if it needs them as an operand.
     pub(crate) fn apart(&self) -> String {
         if self.is_single { self.text.clone() } else { format!("({})", self.text) }
     }
 }
 
-/// What counters and data are called in a text.
+/// The identifiers of counters and data in a generated program.
 #[derive(Clone, Debug, Default)]
 struct DataNames {
     counters: IndexVec<CounterId, String>,
     variables: Vec<String>,
-    /// None, where the language has no arrays.
+    /// Empty if the language has no arrays.
     arrays: Vec<String>,
     definitions: Vec<String>,
 }
 
 impl Structure {
-    /// The names of counters, which begin with `prefix`, and of data in a text; of elements as of arrays
-    /// where the language has them.
+    /// Chooses identifiers for counters, starting with `prefix`, and for data. Array elements are indexed if
+    /// `has_arrays`.
     fn names(&self, prefix: &str, has_arrays: bool, names: &mut Names) -> DataNames {
         let counters =
             self.counters.iter().map(|counter| names.take(&format!("{prefix}{}", counter.name))).collect();
@@ -251,7 +251,7 @@ impl Structure {
         DataNames { counters, variables, arrays, definitions }
     }
 
-    /// A word for what a triple does: letters, digits and `_` where the label has ASCII letters and digits.
+    /// Derives an identifier fragment from a triple's action, replacing punctuation by `_`.
     pub(crate) fn word(&self, triple: &Triple) -> String {
         let (label, mut word) = match triple.action {
             Action::Start => return "start".to_owned(),
@@ -276,7 +276,7 @@ impl Structure {
 }
 
 impl Program<'_> {
-    /// What a text begins with, without marks of comments: the model, the question, the scheduler.
+    /// Returns the header, without comment delimiters: the model, the property and the scheduler.
     pub(crate) fn heading(&self) -> String {
         let structure = self.structure;
         let name = &self.query.name;

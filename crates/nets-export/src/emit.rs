@@ -1,13 +1,15 @@
-//! Instances as texts for other programs: Petri nets ([`pnml`](fn@pnml)), Spin ([`promela`]), NuSMV
-//! ([`smv`]), Graphviz ([`dot`](fn@dot)).
+//! Exports of an instance as a Petri net ([`pnml`](fn@pnml)), or for Spin ([`promela`]), NuSMV ([`smv`]) or
+//! Graphviz ([`dot`](fn@dot)).
 //!
-//! In comes an [`Instance`], out goes one text, of a length linear in that of the net and of the errors.
-//! (But a `some` is written once for each candidate, and Petri nets need every choice of a collective.)
-//! Nothing is decided here, and nothing left out: each text has the markings of the net as its states, and
-//! what it calls an error is what [`ErrorCheck`](paramcheck_nets::instance::marking::ErrorCheck) does. Spin
-//! and NuSMV get the net as a [`Structure`](paramcheck_emulation::Structure), by the [`writers`] that back
-//! ends use too; here is what only people need: names of states, and comments on where everything comes from.
-//! What is about all instances at once (formulas of WSκS) is in the crate `paramcheck-wsks`.
+//! Each function turns an [`Instance`] into one text, whose length is linear in the net and its error
+//! conditions. Quantified interactions are the exception: `some` is written once per possible participant,
+//! and Petri nets expand every choice.
+//!
+//! The export is exact. Its states are the markings of the net, and its errors are those of
+//! [`ErrorCheck`](paramcheck_nets::instance::marking::ErrorCheck). Spin and NuSMV receive the net as a
+//! [`Structure`](paramcheck_emulation::Structure), through the same [`writers`] as the back ends. This module
+//! adds state names and comments for human readers. The crate `paramcheck-wsks` exports WSκS formulas, which
+//! cover all instances at once.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -35,50 +37,51 @@ mod pnml;
 pub use dot::dot;
 pub use pnml::pnml;
 
-/// No Petri net is written whose collectives have more choices.
+/// The maximum number of transitions to which quantified interactions are expanded in a Petri net.
 pub const MAX_EXPANDED: usize = 100_000;
 
-/// Why an instance is not written.
+/// The reason why an instance cannot be exported.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotEmitted {
-    /// The error at this position is no condition.
+    /// The error condition at this index cannot be translated.
     #[error("{1}")]
     Error(usize, NoCondition),
-    /// Its collectives have more than [`MAX_EXPANDED`] choices; this interaction has the most at one node.
+    /// The quantified interactions have more than [`MAX_EXPANDED`] choices. This interaction has the most at
+    /// one node.
     #[error("its collectives are more than {MAX_EXPANDED} transitions")]
     Choices(RuleId, InteractionId),
     /// It has too many triples.
     #[error("{0}")]
     Triples(#[from] NotEncoded),
-    /// The language can't express it.
+    /// The target language cannot express it.
     #[error("{0}")]
     Program(#[from] writers::NotWritable),
 }
 
-/// The instance in Promela. A deadlock is an invalid end state there, and no claim.
+/// Writes the instance in Promela. A deadlock is an invalid end state rather than a claim.
 ///
 /// # Errors
-/// What Promela can't express.
+/// Promela cannot express the instance.
 pub fn promela(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|formula| *formula != ErrorFormula::Deadlock)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
     Ok(writers::promela::with_legend(&structure, &queries, &legend)?)
 }
 
-/// The instance for NuSMV.
+/// Writes the instance for NuSMV.
 ///
 /// # Errors
-/// What NuSMV can't express.
+/// NuSMV cannot express the instance.
 pub fn smv(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let queries = instance.queries(|_| true)?;
     let (structure, legend) = (encode(instance.system, instance.net)?, instance.legend());
     Ok(writers::smv::with_legend(&structure, &queries, &legend)?)
 }
 
-/// What is written.
+/// An instance to export.
 #[derive(Clone, Copy, Debug)]
 pub struct Instance<'a> {
-    /// What the model is called in comments, such as the name of its file.
+    /// The model's name in comments, such as its file name.
     pub model: &'a str,
     /// The system.
     pub system: &'a System,
@@ -86,7 +89,7 @@ pub struct Instance<'a> {
     pub tree: &'a RewritingTree,
     /// The instance.
     pub net: &'a Net,
-    /// The errors in question; names differ.
+    /// The error conditions to include, with distinct names.
     pub errors: &'a [NamedError],
 }
 
@@ -98,7 +101,7 @@ impl Instance<'_> {
             .map_err(|largest| NotEmitted::Choices(largest.rule, largest.interaction))
     }
 
-    /// The errors that are conditions of the text.
+    /// Translates the error conditions that `is_written` selects.
     fn queries(&self, is_written: impl Fn(&ErrorFormula) -> bool) -> Result<Vec<Query>, NotEmitted> {
         let errors = self.errors.iter().enumerate().filter(|(_, error)| is_written(&error.formula));
         let query = |(position, error): (usize, &NamedError)| {
@@ -108,7 +111,7 @@ impl Instance<'_> {
         errors.map(query).collect()
     }
 
-    /// What describes the structure of the net.
+    /// Builds the annotations for the net's triple structure.
     fn legend(&self) -> Legend {
         let Instance { system, net, .. } = *self;
         let preorder = self.preorder();
@@ -128,7 +131,7 @@ impl Instance<'_> {
         }
     }
 
-    /// What a text begins with, without marks of comments: the model and the instance.
+    /// Returns the header, without comment delimiters: the model and the instance.
     fn heading(&self) -> String {
         let net = self.net;
         let mut transitions = plural(net.transitions().len(), "transition");
@@ -159,7 +162,7 @@ impl Instance<'_> {
         text
     }
 
-    /// Per node of the tree its position in preorder, which is the order of the term.
+    /// Returns the preorder position of each tree node, which is its position in the term.
     fn preorder(&self) -> Vec<usize> {
         let mut numbers = vec![0; self.tree.nodes.len()];
         let mut open = vec![0];
@@ -172,13 +175,14 @@ impl Instance<'_> {
         numbers
     }
 
-    /// Where a component comes from, as in `Chain.2 at node 1`; `preorder` numbers the nodes.
+    /// Describes the origin of a component, as in `Chain.2 at node 1`. `preorder` numbers the nodes.
     fn component_origin(&self, component: &Component, preorder: &[usize]) -> String {
         let rule = &self.system.rules[self.tree.nodes[component.node].rule].label;
         format!("{rule} at node {}", preorder[component.node])
     }
 
-    /// Where a transition comes from, as in `Chain.2 at node 1, interaction 1`; `preorder` numbers the nodes.
+    /// Describes the origin of a transition, as in `Chain.2 at node 1, interaction 1`. `preorder` numbers the
+    /// nodes.
     fn origin(&self, transition: NetTransitionId, preorder: &[usize]) -> String {
         let transition = &self.net.transitions()[transition];
         self.origin_at(transition.rule, preorder[transition.node], transition.interaction)

@@ -1,6 +1,6 @@
-//! Instances of rewriting systems as triples: each component is an agent whose program counter is its state,
-//! each net transition one n-party triple. (Synchronization on named interactions, without partial
-//! synchronizations: the net has the tuples already.) A [`quantified_interaction`] is one triple for each way to pick.
+//! Instances of rewriting systems as triples. Each component is an agent whose program counter is its state,
+//! and each net transition is one n-party triple. The net already lists the participants, so no partial
+//! synchronizations are needed. A [`quantified_interaction`] has one triple per choice of participants.
 
 use paramcheck_emulation::expression::Expression;
 use paramcheck_emulation::replay::Replayed;
@@ -16,11 +16,12 @@ use paramcheck_text::index::Idx;
 
 pub(crate) mod quantified_interaction;
 
-/// The triples of a net, an instance of `system`: triple n is net transition n, counter n component n,
-/// location n state n. Those of collectives follow. Linear in the size of a net without `some`.
+/// Encodes `net`, an instance of `system`. Triple n is net transition n, counter n is component n, and
+/// location n is state n. The triples of quantified interactions come last. Without `some`, the result is
+/// linear in the size of the net.
 ///
 /// # Errors
-/// There are too many ways to pick.
+/// There are too many choices of participants.
 pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
     let mut structure = Structure::default();
     let mut first_offers = Vec::with_capacity(net.components().len());
@@ -63,7 +64,7 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
     Ok(structure)
 }
 
-/// A step in which nobody takes part yet.
+/// Creates a step without participants.
 fn step(label: LabelId) -> Triple {
     Triple {
         entry: Vec::new(),
@@ -78,7 +79,8 @@ fn step(label: LabelId) -> Triple {
     }
 }
 
-/// A run of the triples of `net` as a trace, which is still to be replayed; `None` where a step is no transition.
+/// Converts a run of the triples of `net` to a trace, which must still be replayed. Returns `None` if a step
+/// is not a transition of the net.
 pub fn decode(net: &Net, run: &Replayed) -> Option<Trace> {
     let markings =
         run.states.iter().map(|state| state.counters.iter().map(|at| StateId::new(at.index())).collect());

@@ -1,10 +1,9 @@
-//! Errors of one instance as conditions: what is left of an [`ErrorFormula`] once it is known which
-//! components there are.
+//! Translates an [`ErrorFormula`] to a condition on one instance, whose components are known.
 //!
-//! Counts become sums over counters, local patterns fix where counters are, and formulas over components
-//! become counts. Relations never change, so a formula about them becomes a table of the components that stand
-//! so. What always or never holds in this instance is decided already. Counters and locations are
-//! the components and their states, as [`encode`](crate::instance::encode) makes them.
+//! Counts become sums over counters, local patterns become tests of locations, and formulas over components
+//! become counts. Relations are static, so a formula about them is expanded over the related components.
+//! Subformulas that are constant in this instance are folded. Counters are components and locations are
+//! states, as in [`encode`](crate::instance::encode).
 
 use std::sync::Arc;
 
@@ -23,13 +22,13 @@ use crate::instance::{counter, locations};
 #[cfg(test)]
 mod tests;
 
-/// Why an error is no condition.
+/// The reason why an error condition cannot be translated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoCondition {
-    /// A formula over components is no small combination of counts, not even in this instance.
+    /// A formula over components is not a small combination of counts, even in this instance.
     #[error("{0}, and so it is in this instance")]
     Components(NotCounting),
-    /// Spin and NuSMV count to 2³¹ - 1.
+    /// A sum exceeds 2³¹ - 1, the limit of Spin and NuSMV.
     #[error("it counts beyond 2^31 - 1")]
     Sum,
     /// A structural formula is too large once its quantifiers are written out.
@@ -37,22 +36,22 @@ pub enum NoCondition {
     Structure,
 }
 
-/// More numbers of components per color are not tried.
+/// The maximum number of distributions of components over colors to try.
 const MAX_CASES: usize = 4_096;
-/// The work on them ends here.
+/// The maximum work spent on evaluating these distributions.
 const MAX_WORK: u64 = 20_000_000;
-/// The largest number of the languages.
+/// The largest integer in Spin and NuSMV.
 const MAX_COUNTED: u64 = i32::MAX as u64;
 
-/// The property that the instance `net` never reaches `error`.
+/// Returns the property that the instance `net` never reaches `error`.
 ///
 /// # Errors
-/// The error condition is no combination of counts, or its sums are too large.
+/// The error condition is not a combination of counts, or its sums are too large.
 pub fn query_of_error(system: &System, net: &Net, error: &NamedError) -> Result<Query, NoCondition> {
     Ok(Query { name: error.name.clone(), demand: Demand::Never(of_error(system, net, &error.formula)?) })
 }
 
-/// The markings of `net`, an instance of `system`, that are in `formula`.
+/// Translates `formula` for `net`, an instance of `system`.
 fn of_error(system: &System, net: &Net, formula: &ErrorFormula) -> Result<Condition, NoCondition> {
     let all = |parts: &[ErrorFormula]| -> Result<Vec<_>, _> {
         parts.iter().map(|part| of_error(system, net, part)).collect()
@@ -103,7 +102,7 @@ fn or(parts: Vec<Condition>) -> Condition {
     connect(parts, true, Condition::Or)
 }
 
-/// `decisive` is the constant that decides the whole, its opposite is neutral.
+/// Joins `parts` and folds constants. `decisive` is the absorbing constant, and its negation is neutral.
 fn connect(mut parts: Vec<Condition>, decisive: bool, join: fn(Vec<Condition>) -> Condition) -> Condition {
     if parts.contains(&Condition::Constant(decisive)) {
         return Condition::Constant(decisive);
@@ -120,7 +119,7 @@ fn is_in(net: &Net, component: ComponentId, states: &[StateId]) -> Condition {
     }
 }
 
-/// That every component is in a final state, unless that is decided.
+/// Returns the condition that every component is in a final state, as a constant if possible.
 fn all_final(system: &System, net: &Net) -> Condition {
     match and(net.components().indices().map(|id| is_at_rest(system, net, id)).collect()) {
         Condition::Constant(value) => Condition::Constant(value),
@@ -128,14 +127,14 @@ fn all_final(system: &System, net: &Net) -> Condition {
     }
 }
 
-/// That a component is in a final state.
+/// Returns the condition that a component is in a final state.
 fn is_at_rest(system: &System, net: &Net, id: ComponentId) -> Condition {
     let states = system.types[net.components()[id].component_type].states.enumerate();
     is_in(net, id, &states.filter(|(_, state)| state.is_final).map(|(id, _)| id).collect::<Vec<_>>())
 }
 
 fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
-    // A weight above the bound decides the comparison alone, whatever it is.
+    // All weights above the bound are equivalent.
     let cap = count.bound.saturating_add(1);
     let mut terms: Vec<(u64, ComponentId, Vec<StateId>)> = Vec::new();
     let (mut least, mut most) = (0_u64, 0_u64);
@@ -171,7 +170,7 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
     if always(opposite(count.comparison)) {
         return Ok(Condition::Constant(false));
     }
-    // Not decided: so the bound is at most `most`.
+    // The comparison is not constant, so the bound is at most `most`.
     if most > MAX_COUNTED {
         return Err(NoCondition::Sum);
     }
@@ -182,7 +181,7 @@ fn of_count(net: &Net, count: &Count) -> Result<Condition, NoCondition> {
     Ok(Condition::Count(terms.into_iter().map(term).collect(), count.comparison, count.bound))
 }
 
-/// The comparison that holds where this one does not.
+/// Negates a comparison.
 fn opposite(comparison: Comparison) -> Comparison {
     match comparison {
         Comparison::AtLeast => Comparison::Less,
@@ -194,7 +193,8 @@ fn opposite(comparison: Comparison) -> Comparison {
     }
 }
 
-/// A formula over components as counts: those that do for every instance, or else those of this one.
+/// Translates a formula over components to counts that are valid in all instances or, failing that, in this
+/// instance.
 fn of_components(
     system: &System,
     net: &Net,
@@ -205,7 +205,7 @@ fn of_components(
         Ok(counts) => return of_error(system, net, &counts),
         Err(rejected) => rejected,
     };
-    // How many components can be of each color.
+    // The maximum number of components of each color.
     let colors: Vec<_> = formula.colors().iter().collect();
     let capacity = colors.iter().map(|places| {
         let is_possible =
@@ -213,7 +213,7 @@ fn of_components(
         net.components().iter().filter(is_possible).count()
     });
     let capacity: Vec<usize> = capacity.collect();
-    let mut ways = Vec::new();
+    let mut disjuncts = Vec::new();
     let mut work = MAX_WORK;
     let cases = sums(net.components().len(), &capacity).ok_or(NoCondition::Components(rejected))?;
     for counts in cases {
@@ -225,13 +225,14 @@ fn of_components(
                 let weights = places.iter().map(|&(component, state)| (component, state, 1)).collect();
                 of_count(net, &Count { weights, comparison: Comparison::Equal, bound })
             });
-            ways.push(and(parts.collect::<Result<_, _>>()?));
+            disjuncts.push(and(parts.collect::<Result<_, _>>()?));
         }
     }
-    Ok(or(ways))
+    Ok(or(disjuncts))
 }
 
-/// All ways to write `total` as a sum of numbers up to these; `None` where there are very many.
+/// Lists all ways to write `total` as a sum whose terms are bounded by `capacity`. Returns `None` if there
+/// are too many.
 fn sums(total: usize, capacity: &[usize]) -> Option<Vec<Vec<usize>>> {
     let mut partial: Vec<(usize, Vec<usize>)> = vec![(total, Vec::new())];
     for (position, &most) in capacity.iter().enumerate() {

@@ -1,17 +1,17 @@
-//! Agents, and what they do together: Definition 3.4.
+//! Agents and their joint steps (Definition 3.4).
 //!
-//! Agents are the operands of the outermost parallel compositions, from the left; on the way to them
-//! constants, restrictions and relabelings are looked through. The agents of a choreography are its peers.
+//! The agents are the operands of the outermost parallel compositions, from left to right. The search for
+//! them descends through constants, restrictions and relabelings. The agents of a choreography are its peers.
 
 use super::joint::{Draft, Operators, of_agent};
 use super::position::{PositionId, Positions};
 use crate::work::Work;
 use paramcheck_emulation::triple::{Action, NotEncoded, OfferId};
 use paramcheck_process::model::{
-    RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term, TermId,
+    RelabelingId, RestrictionId, Synchronization, SynchronizationId, System, Term, TermId,
 };
 
-/// What is made of a system: triples, and of each agent its term, where it begins and what starts it.
+/// The draft triples of a system, with each agent's term, initial position and start id.
 pub(crate) struct Drafts {
     pub(crate) triples: Vec<Draft>,
     pub(crate) agents: Vec<(TermId, PositionId, OfferId)>,
@@ -24,12 +24,13 @@ enum Above {
 }
 
 enum Todo {
-    /// A term whose triples are wanted.
+    /// A term to encode.
     Enter(TermId),
     /// An agent.
     Agent(TermId),
-    /// This many operands are made; combine them and apply what stands above, innermost last.
-    Leave(SynchronisationId, usize, Vec<Above>),
+    /// Combine this many encoded operands, then apply the enclosing operators, which are listed outermost
+    /// first.
+    Leave(SynchronizationId, usize, Vec<Above>),
 }
 
 /// The triples of a system.
@@ -63,7 +64,7 @@ pub(crate) fn triples(
     Ok(Drafts { triples, agents })
 }
 
-/// The triples of a system from those of its agents, which are found from the left.
+/// Combines the triples of the agents, which `agent` encodes from left to right.
 pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
     system: &System,
     operators: &Operators<'_>,
@@ -94,7 +95,7 @@ pub(crate) fn combined<X: Clone, E: From<NotEncoded>>(
     Ok(done.pop().unwrap_or_else(|| unreachable!("a system has an agent")))
 }
 
-/// Looks for a parallel composition; a term without one is an agent as it stands.
+/// Searches for a parallel composition. A term without one is an agent.
 fn enter(system: &System, term: TermId, todo: &mut Vec<Todo>, work: &mut Work<'_>) -> Result<(), NotEncoded> {
     let mut above = Vec::new();
     let mut at = term;

@@ -1,9 +1,9 @@
-//! Synchronization algebras: which actions may be taken alone, which together, and as what.
+//! Synchronization algebras: which actions can occur alone, which synchronize, and the resulting action.
 //!
-//! The paper's σ (Definition 2.3), completed for λ and for choreographies. An [`Algebra`] is a value:
-//! encoders are given one and query it, and know no parallel operator. In every algebra here an action has at
-//! most one partner (for `|` its co-action, else itself), so triples that go together are found by their
-//! labels, not by trying all pairs.
+//! This is the paper's σ (Definition 2.3), extended to λ and to choreographies. Encoders consult an
+//! [`Algebra`], so they are independent of the parallel operator. In every algebra here, an action has at
+//! most one partner: its co-action for `|`, and otherwise itself. Synchronizing triples can therefore be
+//! looked up by label.
 
 use paramcheck_emulation::triple::Action;
 use paramcheck_process::model::{Label, LabelId, Synchronization, System, tau};
@@ -12,12 +12,12 @@ use paramcheck_text::index::IndexVec;
 #[cfg(test)]
 mod tests;
 
-/// How many operands a joint step has.
+/// The number of operands in a joint step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Arity {
     /// Two.
     Two,
-    /// All: σ is applied to one operand after the other, and none may be left out.
+    /// All operands: σ is applied to each in turn.
     All,
 }
 
@@ -30,7 +30,8 @@ pub(crate) struct Algebra<'a> {
 }
 
 impl<'a> Algebra<'a> {
-    /// That of a parallel operator. `complements` are those of the system.
+    /// Creates the algebra of a parallel operator. `complements` maps the system's labels to their
+    /// co-actions.
     pub(crate) fn new(
         system: &'a System,
         complements: &'a IndexVec<LabelId, Option<LabelId>>,
@@ -39,7 +40,7 @@ impl<'a> Algebra<'a> {
         Algebra { labels: &system.labels, complements, kind }
     }
 
-    /// How many operands take a joint step.
+    /// Returns the number of operands in a joint step.
     pub(crate) fn arity(&self) -> Arity {
         match self.kind {
             Synchronization::Ccs | Synchronization::Rendezvous => Arity::Two,
@@ -47,7 +48,7 @@ impl<'a> Algebra<'a> {
         }
     }
 
-    /// σ(μ, \*): what it is called where an operand takes μ alone; `None` for ⊥, where it may not.
+    /// Returns σ(μ, \*), the action that results when an operand takes μ alone, or `None` (⊥) if it cannot.
     /// σ(λ, \*) = λ.
     pub(crate) fn alone(&self, action: Action) -> Option<Action> {
         let Action::Step(label) = action else { return Some(action) };
@@ -59,8 +60,8 @@ impl<'a> Algebra<'a> {
         is_free.then_some(action)
     }
 
-    /// The only action that goes together with this one, and what both are together; `None` where σ(μ, ·) = ⊥
-    /// throughout, as for `tau`.
+    /// Returns the only partner of an action, and the label of their joint step. Returns `None` if σ(μ, ·) is
+    /// always ⊥, as for `tau`.
     pub(crate) fn partner(&self, label: LabelId) -> Option<(LabelId, LabelId)> {
         match self.kind {
             Synchronization::Ccs => Some((self.complements[label]?, tau())),

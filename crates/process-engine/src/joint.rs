@@ -1,5 +1,5 @@
-//! Triples of an agent, scope by scope: those of its positions, what operands do together, restrictions,
-//! relabelings.
+//! Builds the triples of an agent scope by scope: from its positions, joint steps of operands, restrictions
+//! and relabelings.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -7,7 +7,7 @@ use super::position::{Kind, Operator, PositionId, Positions, ScopeId};
 use crate::algebra::{Algebra, Arity};
 use crate::work::Work;
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId};
-use paramcheck_process::model::{LabelId, RelabelingId, RestrictionId, SynchronisationId, System, tau};
+use paramcheck_process::model::{LabelId, RelabelingId, RestrictionId, SynchronizationId, System, tau};
 use paramcheck_text::index::{Idx, IndexVec};
 
 /// A triple whose exit condition is not yet one location per counter.
@@ -17,14 +17,14 @@ pub(crate) struct Draft<X = PositionId> {
     pub(crate) entry: Vec<(CounterId, OfferId)>,
     /// The action.
     pub(crate) action: Action,
-    /// The positions to go to, one after the other: where two concern one counter, the last counts. (What the
-    /// paper prints has other exits.)
+    /// The target positions, in order. For each counter, the last target wins. The paper's original encoding
+    /// uses another type `X`.
     pub(crate) exit: Vec<X>,
-    /// Who takes part, ascending.
+    /// The participants, ascending.
     pub(crate) agents: Vec<u32>,
     /// For a `tau` of two actions: the one with the smaller id.
     pub(crate) via: Option<LabelId>,
-    /// Of what several agents do together, the label of each; empty within an agent.
+    /// For a joint step of several agents, the label of each. Empty within an agent.
     pub(crate) parts: Vec<LabelId>,
 }
 
@@ -42,7 +42,7 @@ impl<X> Draft<X> {
     }
 }
 
-/// What is taken away and renamed, and which labels are each other's co-actions.
+/// The restrictions, relabelings and co-actions of a system.
 pub(crate) struct Operators<'a> {
     system: &'a System,
     complements: IndexVec<LabelId, Option<LabelId>>,
@@ -53,13 +53,13 @@ impl<'a> Operators<'a> {
         Operators { system, complements: system.complements() }
     }
 
-    /// `P \ {…}`, of the triples of P. λ can't be forbidden.
+    /// Applies the restriction `P \ {…}` to the triples of P. λ cannot be restricted.
     pub(crate) fn restrict<X>(&self, set: RestrictionId, triples: &mut Vec<Draft<X>>) {
         let forbidden = &self.system.restrictions[set];
         triples.retain(|triple| triple.label().is_none_or(|label| forbidden.binary_search(&label).is_err()));
     }
 
-    /// `P[…]`, of the triples of P.
+    /// Applies the relabeling `P[…]` to the triples of P.
     pub(crate) fn relabel<X>(&self, map: RelabelingId, triples: &mut [Draft<X>]) {
         let names = &self.system.relabelings[map];
         for triple in triples {
@@ -69,11 +69,12 @@ impl<'a> Operators<'a> {
         }
     }
 
-    /// The triples of operands side by side, from theirs: first what they may do alone, then what together.
-    /// (Algorithm 1 for `|[…]|`, and pairs for `|`. λ goes alone, so joins within operands stay.)
+    /// Composes the triples of parallel operands: first their independent steps, then their joint steps. This
+    /// is Algorithm 1 for `|[…]|`, and pairing for `|`. λ always occurs alone, so joins within operands are
+    /// kept.
     pub(crate) fn parallel<X: Clone>(
         &self,
-        synchronization: SynchronisationId,
+        synchronization: SynchronizationId,
         operands: Vec<Vec<Draft<X>>>,
         work: &mut Work<'_>,
     ) -> Result<Vec<Draft<X>>, NotEncoded> {
@@ -96,7 +97,7 @@ impl<'a> Operators<'a> {
     }
 }
 
-/// Every two triples of different operands that go together.
+/// Returns the joint steps of all synchronizing pairs of triples from different operands.
 fn pairs<X: Clone>(
     algebra: &Algebra<'_>,
     operands: &[Vec<Draft<X>>],
@@ -120,7 +121,7 @@ fn pairs<X: Clone>(
     Ok(result)
 }
 
-/// Every tuple of one triple of each operand that all go together.
+/// Returns the joint steps of all synchronizing tuples with one triple from each operand.
 fn all_together<X: Clone>(
     algebra: &Algebra<'_>,
     operands: &[Vec<Draft<X>>],
@@ -152,7 +153,7 @@ fn all_together<X: Clone>(
     Ok(result)
 }
 
-/// Two triples at once, as `label`.
+/// Merges two triples into a joint step labeled `label`.
 fn both<X: Clone>(
     one: &Draft<X>,
     other: &Draft<X>,
@@ -178,7 +179,7 @@ fn both<X: Clone>(
     })
 }
 
-/// The triples of an agent, whose scope is `scope` and whose positions have been found just now.
+/// Builds the triples of an agent with the scope `scope`. Its positions must be the most recently added.
 pub(crate) fn of_agent(
     operators: &Operators<'_>,
     positions: &mut Positions<'_>,
@@ -191,21 +192,21 @@ pub(crate) fn of_agent(
     Builder { operators, positions, work, agent, first, done }.run()
 }
 
-/// Makes the triples of one agent, scope by scope.
+/// A builder for the triples of one agent.
 struct Builder<'b, 'w, 'o, 's> {
     operators: &'b Operators<'o>,
     positions: &'b mut Positions<'s>,
     work: &'b mut Work<'w>,
     agent: u32,
-    /// The position of the agent's own scope among all; those within come after it.
+    /// The index of the agent's own scope. Its inner scopes follow it.
     first: usize,
-    /// Per scope its triples, until they are moved into the scope around it.
+    /// The triples of each scope, until they move to the enclosing scope.
     done: Vec<Vec<Draft>>,
 }
 
 impl Builder<'_, '_, '_, '_> {
     fn run(mut self) -> Result<Vec<Draft>, NotEncoded> {
-        // Inner scopes come later, so they are made first.
+        // Inner scopes have larger indices, so reverse order builds them first.
         for position in (self.first..self.positions.scopes.len()).rev() {
             let scope = ScopeId::new(position);
             let mut triples = Vec::new();
@@ -258,7 +259,7 @@ impl Builder<'_, '_, '_, '_> {
                     entry.extend(end.offers.iter().map(|offer| (counter, *offer)));
                     begin.push(*start);
                 }
-                // Those that have terminated have no triples, and synchronize with none.
+                // Terminated operands have no triples, and never synchronize.
                 of_operands.resize(operands.len(), Vec::new());
                 let own = self.operators.parallel(synchronization, of_operands, self.work)?;
                 if self.positions.positions[id].is_alternative {
@@ -281,9 +282,9 @@ impl Builder<'_, '_, '_, '_> {
         Ok(())
     }
 
-    /// Copies of the initial triples of a parallel composition that is an alternative: each is offered by the
-    /// counter of the choice, and starts the other operands too. `begin` is where operands begin, `own` has
-    /// the triples of the composition.
+    /// Copies the initial triples of a parallel composition that is an alternative of a choice. The choice's
+    /// counter offers each copy, and the copy also starts the other operands. `begin` holds the operands'
+    /// initial positions, and `own` holds the composition's triples.
     fn copies(
         &mut self,
         id: PositionId,

@@ -1,11 +1,12 @@
-//! Processes as triples: Tables 5 and 6, Definition 3.4 and Algorithm 1 of the paper, repaired.
+//! Encodes processes as triples, following Tables 5 and 6, Definition 3.4 and Algorithm 1 of the TOSEM paper
+//! on sequential emulation, with corrections.
 //!
-//! `docs/reference/backends.md` explains how, where it differs from the paper, and why the result is strongly
-//! bisimilar to the process. In short: a *position* is what is left of an operand (`position` finds all of
-//! them, by term, scope and continuation); triples are made scope by scope, inner ones first, and put
-//! together by synchronization algebras (`joint`), within agents as outside (`agents`); then exit conditions
-//! become locations (`location`). Nothing of `semantics` is used: the interpreter there is the other way to
-//! the same states.
+//! `docs/reference/backends.md` describes the encoding, its differences from the paper, and why the result is
+//! strongly bisimilar to the process. The module `position` enumerates the *positions* (control points) of
+//! each operand, identified by term, scope and continuation. Triples are built from the innermost scope
+//! outward, and combined by synchronization algebras within agents (`joint`) and between them (`agents`).
+//! Finally, `location` turns exit conditions into locations. The encoding shares no code with the interpreter
+//! in `semantics`, which computes the same states independently.
 //!
 //! # Example
 //!
@@ -16,9 +17,9 @@
 //! use paramcheck_text::limits::Budget;
 //!
 //! let text = "system a.b.0 | 'a.0;";
-//! let system = load(text, Language::Ccs).system.expect("the process has a meaning");
+//! let system = load(text, Language::Ccs).system.expect("the process is valid");
 //! let structure = encode(&system, &Budget::unlimited())?;
-//! // `a`, `b` and `'a` by themselves, and `a` with `'a`.
+//! // `a`, `b` and `'a` alone, and `a` with `'a`.
 //! assert_eq!(structure.triples.iter().filter(|triple| triple.label().is_some()).count(), 4);
 //! assert!(table(&structure, &Budget::unlimited()).is_ok_and(|text| text.contains("tau")));
 //! # Ok::<(), paramcheck_emulation::triple::NotEncoded>(())
@@ -43,13 +44,15 @@ mod work;
 #[cfg(test)]
 mod tests;
 
-/// The triples of a process or of the peers of a choreography. Labels are the system's; the agents are those
-/// of the interpreter, with the same names. One triple for each prefix (in each position that is not the same
-/// as another: equal rests share theirs), for each tuple that may synchronize, each copy of an initial triple
-/// of a parallel composition that is an alternative, each join, and one start triple per agent.
+/// Encodes a process, or the peers of a choreography, with the system's labels and the interpreter's agent
+/// names.
+///
+/// There is one triple for each prefix in each distinct position, each synchronizing tuple, each join and
+/// each agent's start. A parallel composition that is an alternative of a choice adds copies of its initial
+/// triples.
 ///
 /// # Errors
-/// The budget ended, or there are too many triples.
+/// The budget is exhausted, or there are too many triples.
 pub fn encode(system: &System, budget: &Budget) -> Result<Structure, NotEncoded> {
     let mut work = Work::new(budget);
     let terminated = terminated(&system.terms, &system.constants);

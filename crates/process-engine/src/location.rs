@@ -18,10 +18,10 @@ use paramcheck_text::index::{Idx, IndexVec};
 /// The maximum length of the name of a location.
 const MAX_NAME_LENGTH: usize = 24;
 
-/// How much of what comes after is in the name of a location.
+/// The maximum number of consecutive terms in the name of a location.
 const FOLLOWING: usize = 3;
 
-/// Makes the structure of drafts.
+/// Completes `structure` from the drafts.
 pub(crate) fn finish(
     system: &System,
     positions: Positions<'_>,
@@ -82,19 +82,19 @@ pub(crate) fn finish(
     Ok(())
 }
 
-/// The locations made so far.
+/// The locations created so far.
 struct Locations<'a> {
     system: &'a System,
     positions: &'a Positions<'a>,
     of_position: IndexVec<PositionId, Option<LocationId>>,
-    /// Locations by what they offer and whether they are final.
+    /// The locations, keyed by counter, offers and finality.
     ids: FxHashMap<(CounterId, Vec<OfferId>, bool), LocationId>,
-    /// How often each name was wanted.
+    /// The number of uses of each name.
     names: FxHashMap<(CounterId, String), usize>,
 }
 
 impl Locations<'_> {
-    /// The exit condition of going to positions one after the other.
+    /// Returns the exit condition that moves to `positions`, in order.
     fn exit(
         &mut self,
         positions: &[PositionId],
@@ -112,7 +112,7 @@ impl Locations<'_> {
                 todo.extend(self.positions.started_by(position));
             }
         }
-        // Of each counter the last.
+        // Keep the last location of each counter.
         exit.sort_unstable_by_key(|(counter, order, _)| (*counter, std::cmp::Reverse(*order)));
         exit.dedup_by_key(|(counter, ..)| *counter);
         Ok(exit.into_iter().map(|(counter, _, location)| (counter, location)).collect())
@@ -148,7 +148,7 @@ impl Locations<'_> {
         Ok(id)
     }
 
-    /// What is left to do, shortened; numbered where a name is wanted again.
+    /// Names a location by its abbreviated remaining term. Duplicate names are numbered.
     fn name(&mut self, counter: CounterId, term: TermId, next: ContinuationId) -> String {
         let mut terms = vec![term];
         let mut after = self.positions.continuations[next];

@@ -1,8 +1,8 @@
-//! What the paper prints: Tables 5 and 6 and Algorithm 1 as they are, to be looked at, with what is wrong.
+//! The paper's original encoding (Tables 5 and 6, Algorithm 1), annotated with its defects.
 //!
-//! Nothing is computed from these triples; see `docs/reference/backends.md` for what is done instead. Every occurrence
-//! of a term has ids of its own, as in the paper. Its tables have no loops, and no exit condition for a
-//! choice with a parallel operand: then there is nothing to print.
+//! These triples are for display only; `docs/reference/backends.md` describes the encoding used for
+//! verification. As in the paper, every occurrence of a term has its own ids. The tables cover neither loops
+//! nor a choice with a parallel operand, so such models are rejected.
 
 mod required;
 
@@ -18,61 +18,61 @@ use paramcheck_emulation::table::{Row, Section, write};
 use paramcheck_emulation::triple::{Action, CounterId, NotEncoded, OfferId, counter_name};
 use paramcheck_process::Language;
 use paramcheck_process::model::{
-    ConstantId, LabelId, RelabelingId, RestrictionId, SynchronisationId, Synchronization, System, Term,
+    ConstantId, LabelId, RelabelingId, RestrictionId, Synchronization, SynchronizationId, System, Term,
     TermId,
 };
 use paramcheck_process::show;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-/// Terms that are nested deeper are not printed; chains of prefixes are not counted.
+/// The maximum nesting depth of terms, not counting chains of prefixes.
 const MAX_DEPTH: usize = 200;
 
-/// More triples are not printed: they could not be read.
+/// The maximum number of triples to print.
 const MAX_ROWS: usize = 20_000;
 
 /// The longest name of an id.
 const MAX_NAME_LENGTH: usize = 24;
 
-/// Why there is nothing to print.
+/// The reason why the original encoding cannot be printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotPrinted {
-    /// No triples at all.
+    /// The encoding exceeded a limit.
     #[error(transparent)]
     NotEncoded(#[from] NotEncoded),
     /// Table 6 gives a choice a disjunction of exit conditions, each on one counter.
     #[error("Table 6 has no exit condition for a choice with a parallel operand")]
     ChoiceOfParallels,
-    /// The tables know no `*(P)`.
+    /// The tables do not cover `*(P)`.
     #[error("Table 5 has no loops")]
     Loop,
-    /// Too deep.
+    /// Terms are nested too deeply.
     #[error("terms are nested more than {MAX_DEPTH} deep")]
     Deep,
-    /// Too many.
+    /// There are too many triples.
     #[error("there are more than {MAX_ROWS} triples")]
     Many,
 }
 
-/// An exit condition: per counter the ids of which one is chosen.
+/// An exit condition: for each counter, the ids from which one is chosen.
 type Exit = BTreeMap<CounterId, BTreeSet<OfferId>>;
 
-/// An exit condition, and what is wrong with it.
+/// An exit condition with its defects.
 #[derive(Clone, Debug)]
 struct Printed {
     exit: Exit,
-    /// What it would have to offer.
+    /// The offers of a correct exit condition.
     required: Exit,
     remarks: BTreeSet<&'static str>,
 }
 
-/// A join does not require that the composition runs at all, so it fires again.
+/// The remark for a join, which does not require its composition to be running and so can fire again.
 const UNGUARDED: &str = "asks nothing of the parent: it fires again, what follows can repeat";
-/// One of several ids is chosen on exit, before it is known which can go on.
+/// The remark for an exit that chooses an id before it is known which can proceed.
 const EARLY: &str = "chooses too early";
-/// What comes after what has terminated is not enabled (◁[0] is pc = 0, whatever the exit condition passed
-/// down is, and ◁[P; Q] is ◁[P] even if P has terminated), or after a constant comes what came after it
-/// elsewhere.
+/// The remark for an exit that does not enable the continuation. ◁[0] is pc = 0 regardless of the inherited
+/// exit condition, and ◁[P; Q] is ◁[P] even if P has terminated. A constant also keeps the continuation of
+/// its first occurrence.
 const LOST: &str = "what follows is lost";
 
 paramcheck_text::define_index! {
@@ -96,15 +96,15 @@ enum Occurrence {
     Act(LabelId, OfferId),
     Sequence(OccurrenceId, OccurrenceId),
     Choice(Vec<OccurrenceId>),
-    Parallel(SynchronisationId, OfferId, Vec<(OccurrenceId, CounterId)>),
+    Parallel(SynchronizationId, OfferId, Vec<(OccurrenceId, CounterId)>),
     Restrict(OccurrenceId, RestrictionId),
     Relabel(OccurrenceId, RelabelingId),
 }
 
-/// The printed version as a table.
+/// Prints the paper's original encoding as a table.
 ///
 /// # Errors
-/// It does not exist, or is too large.
+/// The encoding is undefined for this system, or too large.
 pub fn printed(system: &System, budget: &Budget) -> Result<String, NotPrinted> {
     let mut work = Work::new(budget);
     let operators = Operators::new(system);
@@ -137,16 +137,16 @@ struct Encoder<'a> {
     system: &'a System,
     operators: &'a Operators<'a>,
     occurrences: IndexVec<OccurrenceId, Occurrence>,
-    /// Whether each has terminated without a join.
+    /// Whether each occurrence has terminated without a join.
     is_nothing: IndexVec<OccurrenceId, bool>,
-    /// The same of each term.
+    /// Whether each term has terminated without a join.
     nothing: IndexVec<TermId, bool>,
     /// The ids from 1 on: the counter of each, and the term that begins there (`None` for a start).
     ids: Vec<(CounterId, Option<TermId>)>,
     counters: IndexVec<CounterId, Owner>,
-    /// The bodies of constants, by the counter that they stand under.
+    /// The body of each constant under each counter.
     bodies: BTreeMap<(ConstantId, CounterId), OccurrenceId>,
-    /// Those that have been translated, with what comes after them there.
+    /// The constants that have been translated, each with its continuation.
     encoded: BTreeMap<(ConstantId, CounterId), Exit>,
     agent: u32,
     drops_joins: bool,
@@ -177,7 +177,7 @@ impl Encoder<'_> {
 
     fn draft(&self, entry: Vec<(CounterId, OfferId)>, action: Action, exit: &Printed) -> Draft<Printed> {
         let mut exit = exit.clone();
-        // Chor's choice is made in silence, so there it is no mistake.
+        // In a choreography the choice is internal, so choosing early is correct.
         if self.system.language == Language::Ccs && exit.exit.values().any(|ids| ids.len() > 1) {
             exit.remarks.insert(EARLY);
         }
@@ -197,7 +197,7 @@ impl Encoder<'_> {
             return Err(NotPrinted::Deep);
         }
         let system = self.system;
-        // `a.P` is `a; P`; nothing goes down a chain by recursion.
+        // Treat `a.P` as `a; P`. A loop avoids recursion along a chain of prefixes.
         let mut prefixes = Vec::new();
         let mut at = term;
         while let Term::Prefix(label, rest) = &system.terms[at] {
@@ -263,7 +263,7 @@ impl Encoder<'_> {
         work: &mut Work<'_>,
     ) -> Result<Exit, NotPrinted> {
         let mut exit = Exit::new();
-        // What is to be looked at, and whether a choice stands above it.
+        // The occurrences to visit, each with a flag for being inside a choice.
         let mut todo: Vec<(OccurrenceId, CounterId, bool)> = vec![(whole, counter, false)];
         while let Some((next, counter, is_alternative)) = todo.pop() {
             work.step()?;
@@ -453,7 +453,7 @@ impl Encoder<'_> {
     }
 }
 
-/// ◁ of an agent or operand: it has terminated.
+/// Returns the exit condition ◁ of a terminated agent or operand.
 fn ended(counter: CounterId) -> Printed {
     let exit = Exit::from([(counter, BTreeSet::from([TERMINATED]))]);
     Printed { required: exit.clone(), exit, remarks: BTreeSet::new() }

@@ -1,17 +1,15 @@
-//! Control points (positions): what is left to do of an agent or operand, in every way that it can come
-//! about. (Not places: those are a Petri net's.)
+//! Positions: the control points of an agent or operand.
 //!
-//! A position is a term (what comes next), the scope that it stands in (operand, restrictions, relabelings)
-//! and a continuation (what comes after): equal ones are one, so recursion in tail position comes back to
-//! where it was. Walks have no recursion; constants, sequences and restrictions may be nested as deep as they
-//! like.
+//! A position consists of the next term, its scope (operand, restrictions and relabelings) and a
+//! continuation. Equal positions are shared, so tail recursion returns to an existing position. The
+//! traversals do not recurse, so constants, sequences and restrictions may be nested to any depth.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::work::Work;
 use paramcheck_emulation::triple::{CounterId, NotEncoded, OfferId};
 use paramcheck_process::model::{
-    LabelId, RelabelingId, RestrictionId, SynchronisationId, System, Term, TermId, tau,
+    LabelId, RelabelingId, RestrictionId, SynchronizationId, System, Term, TermId, tau,
 };
 use paramcheck_text::index::{Idx, IndexVec};
 
@@ -24,17 +22,17 @@ paramcheck_text::define_index! {
     pub(crate) struct ContinuationId;
 }
 
-/// The continuation after which nothing comes.
+/// Returns the empty continuation.
 pub(crate) fn stop() -> ContinuationId {
     ContinuationId::new(0)
 }
 
-/// What happens to the triples of a scope before they are put among those of the scope around it.
+/// The operator that is applied to a scope's triples before they join those of the enclosing scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Operator {
     /// They are combined with those of other operands.
     Operand,
-    /// Some are taken away.
+    /// Restricted triples are removed.
     Restrict(RestrictionId),
     /// Labels change.
     Relabel(RelabelingId),
@@ -45,7 +43,7 @@ pub(crate) enum Operator {
 pub(crate) struct Scope {
     /// The counter of its operand or agent.
     pub(crate) counter: CounterId,
-    /// What is done with its triples.
+    /// The operator to apply to its triples.
     pub(crate) operator: Operator,
     /// The positions whose triples belong here.
     pub(crate) positions: Vec<PositionId>,
@@ -53,25 +51,25 @@ pub(crate) struct Scope {
     pub(crate) inner: Vec<ScopeId>,
 }
 
-/// What comes after: a term in a scope, and what comes after that; or nothing.
+/// The next term with its scope and its own continuation, or `None` at the end.
 type Continuation = Option<(TermId, ScopeId, ContinuationId)>;
 
-/// What is done in a position.
+/// The behavior at a position.
 #[derive(Clone, Debug)]
 pub(crate) enum Kind {
-    /// Nothing: it has terminated.
+    /// The agent or operand has terminated.
     End,
     /// One of these actions, each with an id of its own.
     Act(Vec<(LabelId, PositionId)>),
-    /// What one of these positions does, at least two.
+    /// A choice between at least two positions.
     Choice(Vec<PositionId>),
-    /// What operands do side by side, then, joined, what the position behind does.
+    /// Parallel operands, followed by a join.
     Parallel {
-        /// How they synchronize.
-        synchronization: SynchronisationId,
-        /// Where each operand begins; `None` if it has terminated.
+        /// Their synchronization operator.
+        synchronization: SynchronizationId,
+        /// The scope and initial position of each operand, or `None` if it has terminated.
         operands: Vec<Option<(ScopeId, PositionId)>>,
-        /// Where the join goes.
+        /// The position after the join.
         next: PositionId,
     },
 }
@@ -79,20 +77,20 @@ pub(crate) enum Kind {
 /// A position.
 #[derive(Debug)]
 pub(crate) struct Position {
-    /// What is at it.
+    /// The counter that holds this position.
     pub(crate) counter: CounterId,
-    /// What is done in it.
+    /// The behavior.
     pub(crate) kind: Kind,
     /// [`Kind::Act`]: one per action. [`Kind::Parallel`]: the id of the composition. [`Kind::End`] of an
     /// operand: the id for "has terminated".
     pub(crate) offers: Vec<OfferId>,
     /// Whether it is an alternative of a choice.
     pub(crate) is_alternative: bool,
-    /// Of a parallel composition that is an alternative: the copies of its initial triples.
+    /// For a parallel composition that is an alternative, the ids of the copies of its initial triples.
     pub(crate) copies: Vec<OfferId>,
-    /// For its name: the term that it was first reached by.
+    /// The term through which it was first reached, used for naming.
     pub(crate) term: TermId,
-    /// For its name: what came after that term.
+    /// The continuation of that term, used for naming.
     pub(crate) continuation: ContinuationId,
 }
 
@@ -103,7 +101,7 @@ pub(crate) struct CounterDraft {
     pub(crate) agent: u32,
     /// The counter of the parallel composition that it is an operand of; `None` for an agent's own.
     pub(crate) parent: Option<CounterId>,
-    /// Where it has terminated.
+    /// The position after termination.
     pub(crate) end: PositionId,
 }
 
@@ -112,10 +110,10 @@ pub(crate) struct Positions<'a> {
     /// The process.
     pub(crate) system: &'a System,
     is_terminated: &'a IndexVec<TermId, bool>,
-    /// All of them.
+    /// The positions.
     pub(crate) positions: IndexVec<PositionId, Position>,
     ids: FxHashMap<(TermId, ScopeId, ContinuationId), PositionId>,
-    /// What each position is, until it is looked at.
+    /// The term, scope and continuation of each position; `None` for end positions.
     keys: IndexVec<PositionId, Option<(TermId, ScopeId, ContinuationId)>>,
     /// All scopes, outer ones first.
     pub(crate) scopes: IndexVec<ScopeId, Scope>,
@@ -125,12 +123,12 @@ pub(crate) struct Positions<'a> {
     continuation_ids: FxHashMap<(TermId, ScopeId, ContinuationId), ContinuationId>,
     /// The program counter.
     pub(crate) counters: IndexVec<CounterId, CounterDraft>,
-    /// How many ids there are.
+    /// The number of ids allocated.
     offers: u32,
 }
 
 impl<'a> Positions<'a> {
-    /// None yet. `is_terminated` is about the terms of `system`.
+    /// Creates an empty set of positions. `is_terminated` is indexed by the terms of `system`.
     pub(crate) fn new(system: &'a System, is_terminated: &'a IndexVec<TermId, bool>) -> Self {
         Positions {
             system,
@@ -153,7 +151,7 @@ impl<'a> Positions<'a> {
         OfferId(self.offers)
     }
 
-    /// All positions of an agent: its scope, and where it begins.
+    /// Adds all positions of an agent. Returns its scope and its initial position.
     pub(crate) fn agent(
         &mut self,
         agent: u32,
@@ -170,7 +168,7 @@ impl<'a> Positions<'a> {
         Ok((scope, first))
     }
 
-    /// A new counter and the scope of what it counts.
+    /// Adds a counter, and returns its scope.
     fn operand(
         &mut self,
         agent: u32,
@@ -233,7 +231,8 @@ impl<'a> Positions<'a> {
         Ok(id)
     }
 
-    /// Goes on to what acts, branches or runs side by side; or to the end, which has no term.
+    /// Descends to the next action, choice or parallel composition. The returned term is `None` on
+    /// termination.
     fn walk(
         &mut self,
         mut term: TermId,
@@ -245,7 +244,7 @@ impl<'a> Positions<'a> {
         loop {
             work.step()?;
             if self.is_terminated[term] {
-                // What has terminated hands over at once.
+                // A terminated term continues immediately with its continuation.
                 match self.continuations[next] {
                     None => return Ok((None, scope, next)),
                     Some(after) => (term, scope, next) = after,
@@ -270,7 +269,7 @@ impl<'a> Positions<'a> {
                     term = *inside;
                 }
                 Term::Choice(parts) => {
-                    // A terminated operand is no alternative.
+                    // A terminated operand is not an alternative.
                     let mut alive = parts.iter().filter(|part| !self.is_terminated[**part]);
                     match (alive.next(), alive.next()) {
                         (Some(only), None) => term = *only,
@@ -323,7 +322,7 @@ impl<'a> Positions<'a> {
         Ok(id)
     }
 
-    /// Finds out what a position does.
+    /// Computes the behavior and the offers of a position.
     fn expand(&mut self, id: PositionId, agent: u32, work: &mut Work<'_>) -> Result<(), NotEncoded> {
         let Some((term, scope, next)) = self.keys[id] else { return Ok(()) };
         let system = self.system;
@@ -360,7 +359,7 @@ impl<'a> Positions<'a> {
                 }
                 Kind::Parallel { synchronization: *synchronization, operands, next }
             }
-            // A position is of no other term.
+            // `walk` never stops at these terms.
             Term::Nil | Term::Constant(_) | Term::Sequence(..) | Term::Restrict(..) | Term::Relabel(..) => {
                 Kind::End
             }
@@ -376,7 +375,7 @@ impl<'a> Positions<'a> {
         Ok(())
     }
 
-    /// The positions that a choice is between; choices between choices are one.
+    /// Returns the alternatives of a choice, with nested choices flattened.
     fn alternatives(
         &mut self,
         term: TermId,
@@ -386,7 +385,7 @@ impl<'a> Positions<'a> {
     ) -> Result<Vec<PositionId>, NotEncoded> {
         let system = self.system;
         let mut found = Vec::new();
-        // An alternative twice is one; without this, constants that double each other would be unfolded.
+        // Skip duplicates, or constants that double each other would unfold exponentially.
         let mut seen = FxHashSet::default();
         let mut todo = vec![(term, scope, next)];
         while let Some((term, scope, next)) = todo.pop() {
@@ -410,7 +409,7 @@ impl<'a> Positions<'a> {
 }
 
 impl Positions<'_> {
-    /// What the counter of a position offers in it, ascending.
+    /// Returns the ids offered at a position, ascending.
     pub(crate) fn own_offers(&self, id: PositionId) -> Vec<OfferId> {
         let position = &self.positions[id];
         let Kind::Choice(alternatives) = &position.kind else { return position.offers.clone() };
@@ -430,7 +429,7 @@ impl Positions<'_> {
         offers
     }
 
-    /// Where the operands begin that are started when a position is reached.
+    /// Iterates over the initial positions of the operands that a position starts.
     pub(crate) fn started_by(&self, id: PositionId) -> impl Iterator<Item = PositionId> + '_ {
         let operands = match &self.positions[id].kind {
             Kind::Parallel { operands, .. } => operands.as_slice(),

@@ -16,7 +16,7 @@ impl<'a> Work<'a> {
         Work { budget, steps: 0, triples: 0, conditions: 0 }
     }
 
-    /// A step of work.
+    /// Counts a unit of work.
     pub(crate) fn step(&mut self) -> Result<(), NotEncoded> {
         self.steps += 1;
         if self.steps.is_multiple_of(1024) {
@@ -25,15 +25,15 @@ impl<'a> Work<'a> {
         Ok(())
     }
 
-    /// One more triple.
+    /// Counts a triple.
     pub(crate) fn triple(&mut self) -> Result<(), NotEncoded> {
         self.step()?;
         self.triples += 1;
         if self.triples > MAX_TRIPLES { Err(NotEncoded::Triples) } else { Ok(()) }
     }
 
-    /// More ids in conditions. (Positions, scopes and counters are counted with them: each is for at least
-    /// one.)
+    /// Counts ids in conditions. Positions, scopes and counters count too, because each needs at least one
+    /// id.
     pub(crate) fn conditions(&mut self, count: usize) -> Result<(), NotEncoded> {
         self.step()?;
         self.conditions += count;

@@ -107,7 +107,7 @@ pub fn program(
         }
         "c-standalone" => in_c(Target::Standalone, Liveness::Termination),
         "chc" => {
-            let encoding = chc::Encoding::quickest(&program.query.demand);
+            let encoding = chc::Encoding::fastest(&program.query.demand);
             chc::chc(program, chc::Options { encoding, with_proof: false }, budget)
         }
         "promela" => promela::promela(program, budget),

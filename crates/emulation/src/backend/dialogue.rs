@@ -7,50 +7,51 @@ use crate::program::Program;
 use crate::replay::Counterexample;
 use crate::writers::NotWritable;
 
-/// A verifier that can be queried about programs.
+/// An external verifier that checks programs.
 pub trait Backend: std::fmt::Debug + Sync {
-    /// What it is.
+    /// Describes the back end.
     fn about(&self) -> About;
 
-    /// What to do next, where `done` are the outputs of all jobs so far, in order. Once `budget` ends, the
-    /// answer is that it did.
+    /// Returns the next job or the result, given the outputs `done` of all previous jobs, in order. Reports
+    /// [`Unknown::Stopped`] if `budget` is exhausted.
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next;
 }
 
-/// What a back end is.
+/// The description of a back end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct About {
-    /// What it is called in the call of `verify`: lower-case letters and digits.
+    /// The name that selects it, in lowercase letters and digits.
     pub name: &'static str,
-    /// What its makers call it.
+    /// The tool's official name.
     pub title: &'static str,
-    /// How it decides, in a few words.
+    /// Its verification technique, in a few words.
     pub(crate) technique: &'static str,
-    /// The programs that it needs; all of them.
+    /// The executables that it requires.
     pub tools: &'static [Tool],
-    /// Whether it was tested here. If not, it follows the tool's documentation only.
+    /// Whether it was tested with the real tool. If not, it is based on the tool's documentation only.
     pub is_tested: bool,
 }
 
 /// A program that has to be installed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tool {
-    /// The names it may have, the preferred one first. Jobs call it by the first one, whichever is found.
+    /// Its possible names, in order of preference. Jobs always refer to it by the first name.
     pub names: &'static [&'static str],
-    /// How to get it: `Debian package spin`.
+    /// An installation hint, such as `Debian package spin`.
     pub package: &'static str,
 }
 
-/// A command to run, in a scratch folder that all jobs of one dialogue share and that is removed after it.
+/// A command to run in a scratch directory. All jobs of one check share the directory, which is removed
+/// afterward.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Job {
-    /// Files that are written into the folder before: their names and texts.
+    /// The names and contents of the files to write before the command runs.
     pub files: Vec<(String, String)>,
-    /// What is run.
+    /// The executable.
     pub command: Command,
-    /// Its arguments. The folder is the current one, and nothing is on standard input.
+    /// The arguments. The command runs in the scratch directory, with empty standard input.
     pub arguments: Vec<String>,
-    /// The file that it leaves in the folder when all is well, if the next job needs one.
+    /// The file that a successful run creates, if the next job needs one.
     pub makes: Option<&'static str>,
 }
 
@@ -76,22 +77,22 @@ impl Job {
     }
 }
 
-/// What a job runs.
+/// The executable of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command {
     /// The tool at this position of [`About::tools`].
     Tool(usize),
-    /// A program in the scratch folder that an earlier job made, by its file name.
+    /// The file name of an executable that an earlier job built in the scratch directory.
     Made(&'static str),
 }
 
-/// What a job wrote and how it ended. Jobs that were ended from outside (a limit, Ctrl-C) have no output: the
-/// dialogue is over then.
+/// The output and exit status of a job. A job that is interrupted (by a limit or Ctrl-C) has no output, and
+/// ends the check.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Output {
-    /// The exit code; `None` where a signal ended it.
+    /// The exit code, or `None` if a signal killed the job.
     pub code: Option<i32>,
-    /// The number of the signal that ended it, where one did and the system reports which.
+    /// The signal that killed the job, if known.
     pub signal: Option<i32>,
     /// Standard output.
     pub stdout: String,
@@ -100,7 +101,7 @@ pub struct Output {
 }
 
 impl Output {
-    /// How it ended: `exit code 1`, `ended by signal 9`.
+    /// Describes the exit status, as in `exit code 1` or `ended by signal 9`.
     pub fn end(&self) -> String {
         match (self.code, self.signal) {
             (Some(code), _) => format!("exit code {code}"),
@@ -109,14 +110,14 @@ impl Output {
         }
     }
 
-    /// The whole lines of standard output: what comes after the last line's end was cut off.
+    /// Returns the complete lines of standard output. An unterminated last line was truncated, and is
+    /// dropped.
     pub(crate) fn whole_lines(&self) -> impl Iterator<Item = &str> {
         whole_lines(&self.stdout)
     }
 
-    /// The last lines that are not blank, to give as a reason: those of standard error, or else of standard
-    /// output.
-    pub(crate) fn last_words(&self) -> String {
+    /// Returns the last nonblank lines of standard error, or else of standard output, for an error message.
+    pub(crate) fn last_lines(&self) -> String {
         const LINES: usize = 3;
         const MAX_SHOWN: usize = 300;
         let of = |text: &str| {
@@ -130,49 +131,49 @@ impl Output {
         }
     }
 
-    /// A reason for giving up where `what` was to be done and this came out of it.
+    /// Returns a failure with the description `what`, the exit status and the last lines of output.
     pub fn failure(&self, what: &str) -> CheckResult {
         let end = self.end();
-        let words = self.last_words();
+        let words = self.last_lines();
         let words = if words.is_empty() { "it says nothing".to_owned() } else { words };
         CheckResult::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
     }
 }
 
-/// The lines that end as lines do, without the ends.
+/// Returns the newline-terminated lines, without their terminators.
 pub(super) fn whole_lines(text: &str) -> impl Iterator<Item = &str> {
     text.split_inclusive('\n').filter_map(|line| line.strip_suffix('\n')).map(str::trim_end)
 }
 
-/// What to do next.
+/// The next move of a back end.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next {
-    /// Run this and call again, with its output added.
+    /// Run this job, append its output, and call again.
     Run(Job),
-    /// The dialogue is over.
+    /// The check is finished.
     CheckResult(CheckResult),
 }
 
-/// What a back end answers to the question of a program.
+/// A back end's result for the property of a program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CheckResult {
-    /// The back end reports that what is demanded holds.
+    /// The back end reports that the property holds.
     Proved,
-    /// It does not, and perhaps this shows it; to be replayed. `None` from tools that give none.
+    /// The back end reports a violation. The counterexample, if the tool prints one, must still be replayed.
     Violated(Option<Counterexample>),
-    /// There is no answer.
+    /// The back end reaches no verdict.
     Unknown(Unknown),
 }
 
-/// Why a back end has no answer.
+/// The reason why a back end reaches no verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unknown {
-    /// It can't decide this program, such as that it knows no fairness. Nothing is run then.
+    /// It does not support this program, for example because of fairness. Nothing was run.
     Rejected(String),
-    /// It gave up in an orderly way: a bound, or its own "unknown".
+    /// It reached a bound, or reported "unknown".
     Inconclusive(String),
-    /// It failed, or its output is not understood.
+    /// It failed, or its output could not be parsed.
     Failed(String),
-    /// The budget ended.
+    /// The budget is exhausted.
     Stopped(Stop),
 }

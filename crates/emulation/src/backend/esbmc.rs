@@ -1,5 +1,5 @@
-//! ESBMC, by [`induction`]. (Its own `--k-induction` proves no emulation program, since it forgets the values of
-//! variables before a loop.)
+//! The ESBMC back end, based on [`induction`]. ESBMC's own `--k-induction` cannot prove emulation programs,
+//! because it forgets the values that variables have before a loop.
 
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -11,7 +11,7 @@ use crate::replay::{Counterexample, replay};
 use crate::triple::TripleId;
 use crate::writers::c::{CHOICE, SAVES, Verifier};
 
-/// The fastest solver here, and no checks other than ours.
+/// Selects the fastest solver for these programs, and disables the built-in checks.
 const SETTINGS: &str = "--boolector --no-bounds-check --no-pointer-check --no-div-by-zero-check";
 
 /// The back end.
@@ -41,17 +41,17 @@ impl Backend for Esbmc {
     }
 }
 
-/// Whether no error is reached; `None` where the output does not show it.
+/// Whether the error is unreachable, or `None` if the output has no verdict.
 fn verdict(output: &Output) -> Option<bool> {
     induction::verdict(output.whole_lines().chain(whole_lines(&output.stderr)), output.code, 1)
 }
 
-/// The steps of a trace: what was assigned to `choice`, and when a state was saved. (Both are free values:
-/// the trace does not show what is computed from constants.)
+/// Reads the steps of a trace from the assignments to `choice` and `saves`. Both are nondeterministic, which
+/// matters because the trace omits values computed from constants.
 fn counterexample(program: &Program<'_>, trace: &Output, budget: &Budget) -> Option<Counterexample> {
     let mut steps = Vec::new();
     let mut saved = None;
-    // It prints both here and there.
+    // ESBMC prints to both streams.
     for line in trace.stdout.lines().chain(trace.stderr.lines()) {
         let Some((name, value)) = line.trim().split_once(" = ") else { continue };
         let value = value.split_whitespace().next().unwrap_or_default();

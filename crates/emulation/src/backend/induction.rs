@@ -1,8 +1,9 @@
-//! The dialogue with a bounded model checker for C: k-induction, by programs without loops.
+//! k-induction with a bounded model checker for C.
 //!
-//! For growing numbers of steps, the tool gets two programs in turn (see [`writers::c`](crate::writers::c)). The
-//! base case starts in an initial state, and the inductive step in any state. If neither reaches an error, the
-//! property holds. "Eventually" becomes the reachability of a lasso.
+//! For increasing bounds, the tool checks two bounded programs in turn (see
+//! [`writers::c`](crate::writers::c)). The base case starts in an initial state, and the inductive step in
+//! any state. If neither reaches an error, the property holds. "Eventually" is reduced to the reachability of
+//! a lasso.
 
 use paramcheck_text::limits::Budget;
 
@@ -12,13 +13,13 @@ use crate::replay::Counterexample;
 use crate::writers::NotWritable;
 use crate::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
 
-/// The numbers of steps that are tried.
+/// The bounds to try, in steps.
 pub(super) const STEPS: [u32; 6] = [2, 4, 8, 16, 32, 64];
 
-/// The next move, after the outputs `done` of the tool `title`.
+/// Returns the next move, given the outputs `done` of the tool `title`.
 ///
-/// `is_safe` reads whether no error is reached, and `trace` reads a counterexample. `job` starts the next program,
-/// and gets a name for its file.
+/// `is_safe` parses the verdict, and `trace` parses a counterexample. `job` builds the next job from a shape
+/// and a file name.
 pub(super) fn next(
     title: &str,
     done: &[Output],
@@ -46,7 +47,7 @@ pub(super) fn next(
     }
 }
 
-/// The program in C, as a problem of reachability.
+/// Writes the program in C, as a reachability problem.
 pub(super) fn text(
     program: &Program<'_>,
     verifier: Verifier,
@@ -56,7 +57,8 @@ pub(super) fn text(
     c(program, Options { target: Target::Verifier(verifier), shape, liveness: Liveness::Safety }, budget)
 }
 
-/// Whether no error is reached, if the tool's `lines` and its exit code agree. A violation has the code `failure`.
+/// Whether the error is unreachable, or `None` unless the tool's `lines` agree with its exit code. The exit
+/// code for a violation is `failure`.
 pub(super) fn verdict<'a>(
     lines: impl Iterator<Item = &'a str>,
     code: Option<i32>,

@@ -1,4 +1,4 @@
-//! NuSMV: sets of states as decision diagrams. Knows fairness.
+//! The NuSMV back end: symbolic model checking with BDDs. It supports fairness.
 
 use crate::program::Program;
 use crate::query::Demand;
@@ -38,7 +38,7 @@ impl Backend for NuSmv {
             Demand::Recoverable { .. } => "check_ctlspec",
         };
         let Some(output) = done.first() else {
-            // Traces have all values in every state, so nothing has to be carried over.
+            // This trace plugin prints every value in every state, so the parser need not track changes.
             let commands = format!(
                 "set on_failure_script_quits 1\nset default_trace_plugin 1\nread_model -i {FILE}\ngo\n\
                  {check} -P {PROPERTY}\nquit\n"
@@ -67,7 +67,7 @@ fn result(structure: &Structure, output: &Output) -> CheckResult {
     }
 }
 
-/// The run that is printed: states, and inputs between them.
+/// Parses a trace, in which states alternate with inputs.
 fn run(structure: &Structure, output: &str) -> Option<Counterexample> {
     let mut run = Counterexample::default();
     let mut states = 0;

@@ -1,9 +1,9 @@
-//! Spin: explicit states, by the verifier that it writes in C.
+//! The Spin back end: explicit-state model checking with the C verifier that Spin generates.
 //!
-//! *Never* is searched breadth first, which finds a shortest run and needs no bound on its length;
-//! *eventually* depth first for an acceptance cycle, deeper where the first bound was not enough. The run is
-//! then printed by Spin itself from the trail. Fairness is refused: Spin's own is about processes, and there
-//! is only one.
+//! *Never* uses breadth-first search, which finds a shortest counterexample and needs no depth bound.
+//! *Eventually* uses depth-first search for an acceptance cycle, and retries with a larger bound if
+//! necessary. Spin then prints the counterexample from its trail. Fairness is rejected, because Spin's
+//! fairness applies to processes and the program has only one.
 
 use crate::program::Program;
 use crate::query::Demand;
@@ -21,14 +21,14 @@ pub struct Spin;
 
 const TOOLS: &[Tool] = &[
     Tool { names: &["spin"], package: "Debian package spin" },
-    // tcc takes a twentieth of gcc's time for a verifier, and most searches are short.
+    // tcc compiles a verifier 20 times faster than gcc, and most searches are short.
     Tool { names: &["tcc", "cc", "gcc", "clang"], package: "Debian package tcc or gcc" },
 ];
 
 const FILE: &str = "program.pml";
 const VERIFIER: &str = "verifier";
 
-/// How many steps deep it looks, one bound after the other.
+/// The depth bounds to try, in steps.
 const DEPTHS: [u32; 2] = [100_000, 10_000_000];
 
 impl Backend for Spin {
@@ -60,7 +60,7 @@ impl Backend for Spin {
         if written.code != Some(0) || compiled.code != Some(0) {
             return Next::CheckResult(compiled.failure("the verifier does not compile"));
         }
-        // Searches, then the trail.
+        // The remaining outputs are the searches, followed by the trail.
         for (position, output) in searches.iter().enumerate() {
             match read(output) {
                 Search::Clean if is_live || position == 0 => return Next::CheckResult(CheckResult::Proved),
@@ -83,16 +83,16 @@ impl Backend for Spin {
     }
 }
 
-/// What a search reports.
+/// The outcome of a search.
 enum Search {
-    /// All states were looked at, without error.
+    /// The search was exhaustive and found no error.
     Clean,
     Violated,
     TooDeep,
     Failed,
 }
 
-/// Only a report that is whole counts.
+/// Parses the report of a search. A truncated report proves nothing.
 fn read(output: &Output) -> Search {
     let text = &output.stdout;
     let errors = text.lines().find_map(|line| line.split("errors: ").nth(1)?.trim().parse::<u64>().ok());
@@ -109,7 +109,7 @@ fn read(output: &Output) -> Search {
     }
 }
 
-/// The run that Spin prints from a trail.
+/// Parses the counterexample that Spin prints from a trail.
 fn run(trail: &Output) -> CheckResult {
     let mut run = Counterexample::default();
     let mut has_ended = false;

@@ -1,9 +1,9 @@
-//! Verifiers of C that were never run here, since they have no package: CBMC, CPAchecker, 2LS. The templates
-//! follow the tools' documentation only, and are marked *untested* wherever they are listed.
+//! Back ends for CBMC, CPAchecker and 2LS. No package of these C verifiers was available for testing, so the
+//! code follows their documentation only, and listings label them *untested*.
 //!
-//! All get the programs of [`writers::c`](crate::writers::c), and "eventually" as reachability of a lasso.
-//! CBMC is queried as ESBMC is, by induction over programs without loops; CPAchecker and 2LS get the program
-//! that goes on forever, and prove it by their own means. A run is read from CBMC's trace only.
+//! They all check the programs of [`writers::c`](crate::writers::c), with "eventually" reduced to the
+//! reachability of a lasso. CBMC uses k-induction over bounded programs, like ESBMC. CPAchecker and 2LS apply
+//! their own techniques to the unbounded program. Counterexamples are parsed for CBMC only.
 
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
@@ -29,7 +29,7 @@ pub(crate) struct CpaChecker;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TwoLs;
 
-/// A call of the tool on [`FILE`].
+/// Returns a job that runs the tool on [`FILE`].
 fn job(options: &str) -> Job {
     Job::new(Command::Tool(0), &format!("{options} {FILE}"))
 }
@@ -58,7 +58,7 @@ impl Backend for Cbmc {
     }
 }
 
-/// The steps of a trace of CBMC: lines like `choice=3u (00000000 …)`.
+/// Parses the steps of a CBMC trace, from lines such as `choice=3u (00000000 …)`.
 fn trace(output: &Output) -> Option<Counterexample> {
     let mut run = Counterexample::default();
     for line in output.stdout.lines().map(str::trim) {
@@ -96,7 +96,7 @@ impl Backend for CpaChecker {
         Next::CheckResult(match (word, last.code) {
             (Some("TRUE"), Some(0)) => CheckResult::Proved,
             (Some("FALSE"), Some(0)) => CheckResult::Violated(None),
-            (Some("UNKNOWN"), _) => CheckResult::Unknown(Unknown::Inconclusive(last.last_words())),
+            (Some("UNKNOWN"), _) => CheckResult::Unknown(Unknown::Inconclusive(last.last_lines())),
             _ => last.failure("CPAchecker gives no verdict"),
         })
     }
@@ -122,7 +122,7 @@ impl Backend for TwoLs {
             Some(true) => CheckResult::Proved,
             Some(false) => CheckResult::Violated(None),
             None if last.whole_lines().any(|line| line.trim() == "VERIFICATION INCONCLUSIVE") => {
-                CheckResult::Unknown(Unknown::Inconclusive(last.last_words()))
+                CheckResult::Unknown(Unknown::Inconclusive(last.last_lines()))
             }
             None => last.failure("2LS gives no verdict"),
         })

@@ -1,7 +1,8 @@
-//! Z3: Spacer looks for an invariant of constrained Horn clauses (see [`writers::chc`](crate::writers::chc)).
+//! The Z3 back end: Spacer searches for an inductive invariant of constrained Horn clauses (see
+//! [`writers::chc`](crate::writers::chc)).
 //!
-//! Its refutation has the states on the way to the error, in no order that can be relied on. The steps are
-//! found again by a search among these states.
+//! A refutation contains the states of a counterexample, in no reliable order. A search among these states
+//! recovers the steps.
 
 use std::collections::BTreeSet;
 
@@ -16,19 +17,19 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::dialogue::{About, Backend, CheckResult, Command, Job, Next, Output, Tool, Unknown};
 
-/// What helps Spacer with these clauses, and keeps it from rewriting them before it begins: the states in its
-/// refutation are those of the clauses then.
+/// Tunes Spacer and disables its preprocessing, so that a refutation refers to the states of the original
+/// clauses.
 const SETTINGS: &str = "fp.engine=spacer fp.spacer.push_pob=true fp.xform.slice=false \
                         fp.xform.inline_linear=false fp.xform.inline_eager=false fp.xform.subsumption_checker=false";
 
 const FILE: &str = "program.smt2";
 
-/// How often Spacer is run. It depends on luck whether it needs a second for a question or many: of forty
-/// hard ones, each seed answers all but two to six in two seconds, and not the same ones.
+/// The maximum number of Spacer runs. Its running time depends heavily on the seed: of 40 hard properties,
+/// each seed decides all but two to six within two seconds, and different seeds miss different properties.
 const ATTEMPTS: usize = 7;
-/// What the first attempt may do, in Z3's own measure (nine millions are a second, about).
+/// The resource limit of the first attempt, in Z3's `rlimit` units (about nine million per second).
 const FIRST_WORK: u64 = 20_000_000;
-/// And how many seconds, for there is work that it does not count.
+/// The time limit of the first attempt, in seconds. It is needed because `rlimit` does not count all work.
 const FIRST_SECONDS: u64 = 10;
 
 /// The back end.
@@ -48,12 +49,12 @@ impl Backend for Z3 {
 
     fn next(&self, program: &Program<'_>, done: &[Output], budget: &Budget) -> Next {
         let Some(output) = done.last() else {
-            let encoding = Encoding::quickest(&program.query.demand);
+            let encoding = Encoding::fastest(&program.query.demand);
             return attempt(0)
                 .with_program(FILE, chc(program, Options { encoding, with_proof: true }, budget));
         };
         Next::CheckResult(match output.whole_lines().next().map(str::trim) {
-            Some("sat") if is_orderly(output) => CheckResult::Proved,
+            Some("sat") if is_clean_sat(output) => CheckResult::Proved,
             Some("unsat") => match counterexample(program, &output.stdout, &budget.for_evidence()) {
                 Ok(run) => CheckResult::Violated(run),
                 Err(stop) => CheckResult::Unknown(Unknown::Stopped(stop)),
@@ -67,40 +68,40 @@ impl Backend for Z3 {
     }
 }
 
-/// The call of Z3 after this many that were not answered: by another seed, and all but the last within limits
-/// that double.
+/// Returns the job that follows `number` inconclusive attempts. Each attempt has a new seed and doubles the
+/// limits; the last has no limits.
 fn attempt(number: usize) -> Job {
     let limits = format!("rlimit={} -T:{}", FIRST_WORK << number, FIRST_SECONDS << number);
     let limits = if number + 1 < ATTEMPTS { &limits } else { "" };
     Job::new(Command::Tool(0), &format!("{SETTINGS} fp.spacer.random_seed={number} {limits} {FILE}"))
 }
 
-/// Whether this is all that Z3 outputs for clauses that hold, and it ends as it does then: there is no
-/// refutation to be printed, which it calls an error, and an error gives exit code 1. Any other error may
-/// have come before the answer was found, whatever the first line is.
-fn is_orderly(output: &Output) -> bool {
+/// Whether the output and exit code are exactly those of satisfiable clauses. Z3 then has no refutation to
+/// print, reports that as an error, and exits with 1. Any other error may have preceded the verdict, so it
+/// invalidates the first line.
+fn is_clean_sat(output: &Output) -> bool {
     let is_no_proof = |line: &str| {
         let place = line.strip_prefix("(error \"line ");
         place.is_some_and(|rest| rest.ends_with(": proof is not available\")"))
     };
     let lines: Vec<&str> = output.whole_lines().collect();
-    let is_said = matches!(lines.as_slice(), [_, error] if is_no_proof(error));
-    is_said && output.stdout.ends_with('\n') && output.code == Some(1)
+    let is_expected = matches!(lines.as_slice(), [_, error] if is_no_proof(error));
+    is_expected && output.stdout.ends_with('\n') && output.code == Some(1)
 }
 
-/// A moment of the search, as far as what comes after depends on it.
+/// A search node: the state, the turn, and the label of the last step.
 type Moment = (State, u32, Option<LabelId>);
 
-/// A violation through states that are in the refutation.
+/// Searches for a counterexample among the states of the refutation.
 fn counterexample(
     program: &Program<'_>,
     refutation: &str,
     budget: &Budget,
 ) -> Result<Option<Counterexample>, Stop> {
-    let facts = match facts(program, Encoding::quickest(&program.query.demand), refutation, budget) {
+    let facts = match facts(program, Encoding::fastest(&program.query.demand), refutation, budget) {
         Ok(facts) => facts,
         Err(NotWritable::Stopped(stop)) => return Err(stop),
-        // Then nothing was queried.
+        // The clauses cannot be written, so Z3 was never run.
         Err(_) => return Ok(None),
     };
     let known: BTreeSet<(Vec<LocationId>, Vec<i64>)> =
@@ -109,8 +110,8 @@ fn counterexample(
     let is_known = |state: &State| known.contains(&(state.counters.clone(), state.values.clone()));
     let mut seen: BTreeSet<Moment> = BTreeSet::new();
     for initial in evolution.initial().into_iter().filter(|initial| is_known(initial)) {
-        // Depth first: the moments on the way, and what is left to be tried of each.
-        let mut way: Vec<Moment> = Vec::new();
+        // Depth-first search: the nodes on the current path, and the untried successors of each.
+        let mut path: Vec<Moment> = Vec::new();
         let mut steps: Vec<TripleId> = Vec::new();
         let mut open: Vec<Vec<(TripleId, Moment)>> = Vec::new();
         let mut next = Some((initial, 0, None));
@@ -123,9 +124,9 @@ fn counterexample(
                     Err(Mismatch::NotReached | Mismatch::Open) => {
                         let (state, turn, _) = &moment;
                         open.push(successors(program, &evolution, state, *turn));
-                        way.push(moment);
+                        path.push(moment);
                     }
-                    // The step is not allowed, or the condition holds.
+                    // The step is not allowed, or the liveness goal is reached.
                     Err(_) => {
                         steps.pop();
                     }
@@ -134,14 +135,14 @@ fn counterexample(
             let Some(left) = open.last_mut() else { break };
             let Some((id, moment)) = left.pop() else {
                 open.pop();
-                way.pop();
+                path.pop();
                 steps.pop();
                 continue;
             };
             if !is_known(&moment.0) {
                 continue;
             }
-            if let Some(start) = way.iter().position(|before| (&before.0, before.1) == (&moment.0, moment.1))
+            if let Some(start) = path.iter().position(|before| (&before.0, before.1) == (&moment.0, moment.1))
             {
                 let mut steps = steps.clone();
                 steps.push(id);
@@ -161,7 +162,7 @@ fn counterexample(
     Ok(None)
 }
 
-/// Where the steps lead, whose turn it is then.
+/// Returns the enabled steps, each with the search node that it leads to.
 fn successors(
     program: &Program<'_>,
     evolution: &Evolution<'_>,

@@ -1,4 +1,4 @@
-//! Definitions: what is large and used more than once gets a name.
+//! Names for large shared subexpressions.
 
 use paramcheck_text::index::{Idx, IndexVec};
 use rustc_hash::FxHashMap;
@@ -11,18 +11,18 @@ use crate::triple::Structure;
 #[derive(Clone, Copy, Debug)]
 pub struct TooLarge;
 
-/// From how many parts on an expression gets a name.
+/// The size, in subexpressions, from which an expression is named.
 const LARGE: usize = 16;
-/// The most definitions.
+/// The maximum number of definitions.
 const MAX_DEFINITIONS: usize = 20_000;
-/// The most parts of all of them together.
+/// The maximum total size of all definitions, in subexpressions.
 const MAX_PARTS: usize = 2_000_000;
 
-/// The definitions of a structure in the making.
+/// A builder for the definitions of a structure.
 pub struct Definitions {
-    /// The structure: its variables and arrays are all there.
+    /// The structure, with all its variables and arrays already declared.
     pub structure: Structure,
-    /// Whether nothing gets a name.
+    /// Whether all expressions stay inline.
     is_inlined: bool,
     known: FxHashMap<Expression, DefinitionId>,
     parts: usize,

@@ -11,10 +11,10 @@ use crate::triple::{CounterId, LocationId, OfferId, Structure, Triple};
 pub struct Linked<'a> {
     structure: &'a Structure,
     silent: Vec<&'a Triple>,
-    /// The positions of those with this offer in their entry condition.
+    /// For each offer, the positions in `silent` of the triples that require it.
     waiting: FxHashMap<OfferId, Vec<usize>>,
-    /// Of those with an offer of this location in their entry condition; filled on first use, for many
-    /// triples lead to the same location, and it may have many offers.
+    /// For each location, the positions of the triples that require one of its offers. This is cached because
+    /// many triples lead to the same location, which may have many offers.
     at: FxHashMap<(CounterId, LocationId), Rc<[usize]>>,
 }
 

@@ -1,4 +1,4 @@
-//! How the states of a structure are stored: a bit field for each counter, and one for whose turn it is.
+//! The storage of states: a bit field for each counter, and one for the round-robin turn.
 
 use paramcheck_explore::pack::{FieldId, Layout, Value};
 use paramcheck_explore::system::State;
@@ -7,7 +7,7 @@ use paramcheck_text::index::Idx;
 use crate::evolution;
 use crate::triple::{CounterId, LocationId, Structure};
 
-/// The packed form of the states of a structure without variables. It knows nothing of steps.
+/// The state layout of a structure without variables. It does not depend on the steps.
 #[derive(Debug)]
 pub struct Packing {
     pub(super) layout: Layout,
@@ -25,12 +25,12 @@ impl Packing {
         Packing { layout, counters, turn: takes_turns.then(|| FieldId::new(counters)) }
     }
 
-    /// The words that a state takes.
+    /// Returns the size of a state, in words.
     pub fn words(&self) -> usize {
         self.layout.words()
     }
 
-    /// A state of the structure, with whose turn it is where agents take turns.
+    /// Packs a state and, under round-robin, the turn.
     pub fn pack<S: State>(&self, state: &evolution::State, turn: Option<u32>) -> S {
         let mut result = S::zero(self.words());
         for (counter, location) in state.counters.iter().enumerate() {
@@ -47,7 +47,7 @@ impl Packing {
         }
     }
 
-    /// Reads a packed state into `state`. Gives whose turn it is, where agents take turns.
+    /// Unpacks into `state`. Returns the turn under round-robin.
     pub fn unpack_into<S: State>(&self, packed: &S, state: &mut evolution::State) -> Option<u32> {
         state.values.clear();
         state.counters.clear();
@@ -55,7 +55,7 @@ impl Packing {
         self.turn(packed)
     }
 
-    /// Whether a packed state is read as this one, with this turn.
+    /// Whether `packed` unpacks to `state` and `turn`.
     pub fn stands_for<S: State>(&self, packed: &S, state: &evolution::State, turn: Option<u32>) -> bool {
         state.values.is_empty()
             && self.turn(packed) == turn
@@ -63,7 +63,7 @@ impl Packing {
             && self.locations(packed).zip(&state.counters).all(|(read, at)| read == *at)
     }
 
-    /// Whose turn it is at first, where agents take turns.
+    /// Returns the initial turn under round-robin.
     pub fn first_turn(&self) -> Option<u32> {
         self.turn.map(|_| 0)
     }

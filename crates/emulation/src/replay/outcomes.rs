@@ -1,4 +1,5 @@
-//! Runs whose triples have several outcomes. A back end names the triples only, so the outcomes are searched.
+//! Replay of triples with several outcomes. A back end reports only the triples, so a search finds the
+//! outcomes.
 
 use rustc_hash::FxHashSet;
 
@@ -10,7 +11,7 @@ use crate::program::Program;
 use crate::query::Condition;
 use crate::triple::TripleId;
 
-/// A run from `initial` by `steps`, or the first of them, to where `condition` holds. Depth first.
+/// Searches depth first for a run from `initial` that follows a prefix of `steps` and reaches `condition`.
 pub(super) fn search(
     program: &Program<'_>,
     evolution: &Evolution<'_>,
@@ -21,22 +22,22 @@ pub(super) fn search(
 ) -> Result<Replayed, Mismatch> {
     let structure = program.structure;
     let mut seen = FxHashSet::default();
-    // Per step taken: the state before it, the turn after it, and the outcomes that were not tried.
-    let mut way = Vec::new();
+    // For each step taken: the state before it, the turn after it, and its untried outcomes.
+    let mut path = Vec::new();
     let mut moment = Moment::new(program, evolution, initial, None, 0);
     let mut furthest = 0;
     while !moment.holds(structure, condition) {
-        if let Some(&step) = steps.get(way.len())
+        if let Some(&step) = steps.get(path.len())
             && moment.successors.iter().any(|(id, _)| *id == step)
             && let Some(turn) = moment.turn_after(structure, step)
         {
-            way.push((moment.state.clone(), turn, evolution.outcomes(moment.state, step)));
+            path.push((moment.state.clone(), turn, evolution.outcomes(moment.state, step)));
         }
-        furthest = furthest.max(way.len());
+        furthest = furthest.max(path.len());
         moment = loop {
             budget.check().map_err(Mismatch::Stopped)?;
-            let taken = way.len();
-            let Some((_, turn, outcomes)) = way.last_mut() else {
+            let taken = path.len();
+            let Some((_, turn, outcomes)) = path.last_mut() else {
                 return Err(if furthest < steps.len() {
                     Mismatch::Impossible(furthest + 1)
                 } else {
@@ -44,7 +45,7 @@ pub(super) fn search(
                 });
             };
             let Some(next) = outcomes.next() else {
-                way.pop();
+                path.pop();
                 continue;
             };
             if seen.insert((taken, *turn, next.clone())) {
@@ -53,7 +54,7 @@ pub(super) fn search(
             }
         };
     }
-    let steps = steps[..way.len()].to_vec();
-    let states = way.into_iter().map(|(state, ..)| state).chain([moment.state]).collect();
+    let steps = steps[..path.len()].to_vec();
+    let states = path.into_iter().map(|(state, ..)| state).chain([moment.state]).collect();
     Ok(Replayed { states, steps, loop_start: None })
 }

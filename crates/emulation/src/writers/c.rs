@@ -1,24 +1,21 @@
-//! Emulation programs in C, as in Listing 1 of the paper: a function per triple with the entry condition as
-//! an assumption and the exit condition as assignments, `init`, `next`, `check`, and a `main` that goes
-//! round.
+//! Emulation programs in C, as in Listing 1 of the paper. Each triple is a function that assumes its entry
+//! condition and assigns its exit condition. A loop in `main` calls `init`, `next` and `check`.
 //!
-//! A triple's function is guarded by another, `may_…`, for whether the triple may be taken; both are named
-//! after the label, with the triple's number. Start and join triples are taken by `settle` after every step.
-//! The variable `choice` is the number of the triple that is taken, so that a verifier's counterexample can
-//! be read back.
+//! A second function, `may_…`, tests whether the triple is enabled. Both are named after the triple's label
+//! and number. `settle` takes start and join triples after every step. The variable `choice` holds the number
+//! of the current triple, so that a verifier's counterexample can be parsed.
 //!
-//! What `main` is depends on the [`Shape`] and the question:
+//! `main` depends on the [`Shape`] and the property:
 //!
-//! - *never*: `check` calls `reach_error` where the condition holds. What is not enabled is pruned by
-//!   assumptions, which takes no state away.
-//! - *eventually*, as termination ([`Liveness::Termination`]): the program ends exactly when the condition
-//!   holds. Nothing is pruned: a choice that is not possible becomes the first that is, and a run that is
-//!   stuck loops.
-//! - *eventually*, as reachability ([`Liveness::Safety`]): at some moment the state is saved; that it comes
-//!   back, or that nothing is possible, before the condition ever holds, is the error. (Biere, Artho,
-//!   Schuppan, *Liveness Checking as Safety Checking*, 2002.) Only this can count fair runs only.
-//! - [`Shape::Base`] and [`Shape::Step`] are the halves of a proof by induction over that many steps.
-//! - [`Target::Standalone`] runs: one random schedule, printed.
+//! - *Never*: `check` calls `reach_error` if the condition holds. Assumptions prune disabled steps, which
+//!   removes no state.
+//! - *Eventually*, as termination ([`Liveness::Termination`]): the program ends exactly when the condition
+//!   holds. Nothing is pruned: a disabled choice is replaced by the first enabled one, and a stuck run loops.
+//! - *Eventually*, as reachability ([`Liveness::Safety`]): the program saves the state at a nondeterministic
+//!   point. It is an error if that state recurs, or the run gets stuck, before the condition holds (Biere,
+//!   Artho and Schuppan, *Liveness Checking as Safety Checking*, 2002). Only this encoding supports fairness.
+//! - [`Shape::Base`] and [`Shape::Step`] are the two halves of k-induction.
+//! - [`Target::Standalone`] simulates and prints one random run.
 
 use std::fmt::Write as _;
 
@@ -44,10 +41,10 @@ mod standalone;
 mod state;
 mod step;
 
-/// Who reads the program.
+/// The tool that reads the program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// A compiler for C11: the program runs by itself.
+    /// A C11 compiler. The program is a standalone simulator.
     Standalone,
     /// A verifier.
     Verifier(Verifier),
@@ -66,50 +63,50 @@ pub enum Verifier {
     Symbiotic,
 }
 
-/// How far the program goes.
+/// The runs that the program covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
-    /// Forever.
+    /// Unbounded runs.
     Loop,
-    /// This many steps from the initial state, none of which violates the question. Together with
-    /// [`Shape::Step`] of as many it is a proof; alone it is bounded model checking.
+    /// This many steps from the initial state. Alone, this is bounded model checking; with a [`Shape::Step`]
+    /// of the same bound, it is a proof.
     Base(u32),
-    /// From any state within ranges this many steps, at least one: if the states before the last are all
-    /// different and do not violate the question, neither does the last.
+    /// This many steps (at least one) from any in-range state. If all states before the last are distinct and
+    /// safe, the last must be safe too.
     Step(u32),
 }
 
-/// What becomes of "eventually".
+/// The encoding of "eventually".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Liveness {
-    /// A question of termination. Only as [`Shape::Loop`].
+    /// A termination problem. Requires [`Shape::Loop`].
     Termination,
-    /// A question of reachability.
+    /// A reachability problem.
     Safety,
 }
 
-/// How a program is written.
+/// The options of the C writer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// For whom.
+    /// The tool that reads the program.
     pub target: Target,
-    /// How far it goes. (A program that stands alone always is a loop.)
+    /// The runs to cover. A standalone program is always a loop.
     pub shape: Shape,
-    /// What becomes of "eventually".
+    /// The encoding of "eventually".
     pub liveness: Liveness,
 }
 
 /// The name of the variable that holds the number of the triple that is taken.
 pub(crate) const CHOICE: &str = "choice";
 
-/// The name of the variable whose first 1 means that the state is saved before the next step, which is where
-/// the loop of an infinite run begins.
+/// The name of the variable that saves the state before the next step when it first becomes 1. The cycle of a
+/// lasso starts there.
 pub(crate) const SAVES: &str = "saves";
 
-/// The program in C.
+/// Writes the program in C.
 ///
 /// # Errors
-/// What C can't express, or `budget` ended.
+/// C cannot express the program, or `budget` is exhausted.
 pub fn c(program: &Program<'_>, options: Options, budget: &Budget) -> Result<String, NotWritable> {
     let writer = Writer::new(program, options, budget)?;
     let mut text = writer.heading();
@@ -130,20 +127,20 @@ pub fn c(program: &Program<'_>, options: Options, budget: &Budget) -> Result<Str
     Ok(text)
 }
 
-/// What the program does about its question.
+/// The way in which the program checks its property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Mode {
-    /// Runs by itself.
+    /// Simulates one random run.
     Standalone,
-    /// Reaches an error where a condition holds.
+    /// Reaches an error if the condition holds.
     Never,
-    /// Ends where a condition holds.
+    /// Terminates when the condition holds.
     Termination,
-    /// Reaches an error where a state comes back, or nothing is possible, before a condition holds.
+    /// Reaches an error if a state recurs, or the run gets stuck, before the condition holds.
     Lasso,
 }
 
-/// The names of everything, chosen before anything is written.
+/// The writer, with all identifiers chosen in advance.
 struct Writer<'a> {
     program: &'a Program<'a>,
     options: Options,
@@ -155,14 +152,13 @@ struct Writer<'a> {
     arrays: Vec<String>,
     /// The functions of definitions.
     definitions: Vec<String>,
-    /// The functions of triples: what takes it, and whether it may be taken.
+    /// The two functions of each triple: its effect and its guard.
     triples: IndexVec<TripleId, [String; 2]>,
     offers: Offers<'a>,
     budget: &'a Budget,
 }
 
-/// What a name must not be: words of C up to C23, what compilers define beside them, and those that the
-/// program itself uses.
+/// The reserved words: C keywords up to C23, predefined macros, and the program's own identifiers.
 #[rustfmt::skip]
 pub(crate) const KEYWORDS: &[&str] = &[
     "auto", "break", "case", "char", "const", "continue", "default", "do", "double", "else", "enum", "extern",
@@ -217,7 +213,7 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// That a counter is at one of these locations.
+    /// Returns the condition that a counter is at one of these locations.
     fn is_at(&self, counter: CounterId, locations: impl IntoIterator<Item = LocationId>) -> super::Infix {
         Ranges::at(self.program.structure, counter, locations).infix(&self.counters[counter], &SYNTAX)
     }

@@ -1,17 +1,17 @@
 //! Constrained Horn clauses in SMT-LIB 2, for Z3 (Spacer).
 //!
-//! One predicate, `reach`, over the program counters, the variables and what the question needs beside them:
-//! the last step, whose turn it is, a saved state. Three clauses: the initial states, a step, an error that
-//! implies `false`. So `sat` means that the question holds (there is an invariant), `unsat` that it is
+//! One predicate, `reach`, ranges over the program counters, the variables and any auxiliary state: the last
+//! step, the turn and a saved state. There are three clauses: the initial states, a step, and an error that
+//! implies `false`. Thus `sat` means that an invariant proves the property, and `unsat` means that it is
 //! violated.
 //!
-//! The step is one clause for all triples, with a variable `choice` for the triple that is taken: linear in
-//! the size of the structure, where a clause per triple would state for every other counter that it stays;
-//! and Spacer is quicker with it. So it is with a Boolean per location, of which the clauses assume and prove
-//! that one is true (see `docs/reference/backends.md`). Start and join triples are choices too; steps wait
-//! until none is enabled. Passing a turn is the choice behind the last triple.
+//! A single clause covers all triples, and the variable `choice` selects one. This is linear in the size of
+//! the structure, whereas a clause per triple would need a frame condition for every other counter. Spacer is
+//! also faster with this form, and with a one-hot encoding of locations (see `docs/reference/backends.md`).
+//! Start and join triples are choices too, and steps wait until none is enabled. The choice after the last
+//! triple passes the turn.
 //!
-//! "Eventually" is reachability here: some state is saved, comes back, and the condition never holds (see
+//! "Eventually" is reduced to reachability: a saved state recurs although the condition never holds (see
 //! [`c`](super::c)).
 
 use std::fmt::Write as _;
@@ -36,20 +36,20 @@ mod clauses;
 mod condition;
 mod expression;
 
-/// How counters are written. (Variables are integers always.)
+/// The encoding of counters. Variables are always integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
     /// As integers.
     Integers,
-    /// As Booleans, one per location, where there are at most 16 locations; the clauses assume, and prove,
-    /// that one of them is true.
+    /// As one Boolean per location, for up to 16 locations. The clauses assume and prove that exactly one is
+    /// true.
     OneHot,
 }
 
 impl Encoding {
-    /// What Spacer is quickest with, for most questions of a kind (see `docs/reference/backends.md`): for an
-    /// "eventually", which has every counter twice, integers.
-    pub fn quickest(demand: &Demand) -> Encoding {
+    /// Returns the encoding that is usually fastest for this kind of property (see
+    /// `docs/reference/backends.md`). Liveness duplicates every counter, which favors integers.
+    pub fn fastest(demand: &Demand) -> Encoding {
         match demand {
             Demand::Never(_) => Encoding::OneHot,
             Demand::Eventually(_) | Demand::Recoverable { .. } => Encoding::Integers,
@@ -57,40 +57,40 @@ impl Encoding {
     }
 }
 
-/// How clauses are written.
+/// The options of the clause writer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// How counters are written.
+    /// The encoding of counters.
     pub encoding: Encoding,
-    /// Whether Z3 shall output a proof where the answer is `unsat`: it has the states on the way.
+    /// Whether Z3 prints a refutation after `unsat`. It contains the states of a counterexample.
     pub with_proof: bool,
 }
 
-/// The program as clauses.
+/// Writes the program as clauses.
 ///
 /// # Errors
-/// What clauses can't express, or `budget` ended.
+/// Clauses cannot express the program, or `budget` is exhausted.
 pub fn chc(program: &Program<'_>, options: Options, budget: &Budget) -> Result<String, NotWritable> {
     Writer::new(program, options.encoding, budget)?.text(options)
 }
 
-/// A state of the clauses: what is known of a fact `reach`.
+/// A state, decoded from a ground `reach` fact.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Fact {
-    /// Where each counter is.
+    /// The location of each counter.
     pub(crate) counters: Vec<LocationId>,
     /// The value of each variable.
     pub(crate) values: Vec<i64>,
-    /// Who has the turn, where turns are taken.
+    /// The agent that has the turn, under round-robin.
     pub(crate) agent: Option<u32>,
-    /// Whether a state is saved, where that is done.
+    /// Whether a state has been saved, for a liveness property.
     pub(crate) is_saved: bool,
 }
 
-/// The facts that are in an answer of Z3 to the clauses of a program, in any order: those without variables.
+/// Extracts the ground facts from Z3's output for the clauses of a program, in no meaningful order.
 ///
 /// # Errors
-/// What clauses can't express, or `budget` ended.
+/// Clauses cannot express the program, or `budget` is exhausted.
 pub(crate) fn facts(
     program: &Program<'_>,
     encoding: Encoding,
@@ -109,17 +109,17 @@ pub(crate) fn facts(
     Ok(found)
 }
 
-/// What the clauses are about, chosen before anything is written.
+/// The writer, with all variables of the clauses chosen in advance.
 struct Writer<'a> {
     program: &'a Program<'a>,
     /// Counters, then variables.
     places: Vec<Cell>,
-    /// Who has the turn.
+    /// The round-robin turn.
     agent: Option<Cell>,
     did: Option<Cell>,
-    /// Whether a state is saved, and which: as `places` and `agent`.
+    /// The flag that a state is saved, and the saved copies of `places` and `agent`.
     saved: Option<(Cell, Vec<Cell>)>,
-    /// Per agent what fairness is about.
+    /// The fairness flags of each agent.
     flags: Vec<[Cell; 2]>,
     choice: Cell,
     offers: Offers<'a>,
@@ -171,7 +171,7 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// Everything that `reach` is about, in its order.
+    /// Returns the arguments of `reach`, in order.
     fn cells(&self) -> Vec<&Cell> {
         let mut cells: Vec<&Cell> = self.places.iter().chain(&self.agent).chain(&self.did).collect();
         if let Some((flag, copies)) = &self.saved {
@@ -190,12 +190,12 @@ impl<'a> Writer<'a> {
         &self.places[self.program.structure.counters.len() + variable.index()]
     }
 
-    /// That a counter is at one of these locations (ascending).
+    /// Returns the condition that a counter is at one of these locations (ascending).
     fn is_at(&self, counter: CounterId, locations: impl IntoIterator<Item = LocationId>) -> String {
         self.counter(counter).is_in(&Ranges::at(self.program.structure, counter, locations))
     }
 
-    /// The name of the condition that a triple may be taken, in whatever turn.
+    /// Returns the name of the condition that a triple is enabled, regardless of the turn.
     fn may(id: TripleId) -> String {
         format!("may{}", id.index())
     }
@@ -205,7 +205,7 @@ impl<'a> Writer<'a> {
         self.agent.is_some() && triple.label().is_some() && !triple.agents.is_empty()
     }
 
-    /// That a fact is about these values.
+    /// Decodes the arguments of a fact.
     fn fact(&self, values: &[cell::Value]) -> Option<Fact> {
         let mut rest = values.iter();
         let mut fact = Fact::default();

@@ -31,7 +31,8 @@ pub(super) fn data_guard(
     parts
 }
 
-/// More operands are grouped by parentheses: Spin and NuSMV recurse along a chain, and crash at some thousands.
+/// The maximum number of operands without parentheses. Spin and NuSMV recurse along a chain, and crash after
+/// a few thousand.
 const MAX_CHAIN: usize = 512;
 
 /// Prints a condition with infix connectives. Recursion is bounded by the parsers' limit on nesting.

@@ -1,4 +1,4 @@
-//! Where counters make offers.
+//! The locations at which counters make each offer.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,8 @@ use super::Ranges;
 use crate::triple::{CounterId, OfferId, Structure};
 use paramcheck_text::index::Idx;
 
-/// The locations of all offers. All at once: looking through a counter's locations for each triple would take
-/// the square of its size.
+/// An index of the locations of all offers. Scanning a counter's locations for each triple would take
+/// quadratic time.
 pub(super) struct Offers<'a> {
     structure: &'a Structure,
     ranges: FxHashMap<(CounterId, OfferId), Ranges>,
@@ -31,7 +31,7 @@ impl<'a> Offers<'a> {
         Offers { structure, ranges, names: BTreeMap::new() }
     }
 
-    /// Where a counter makes an offer.
+    /// Returns the locations at which a counter makes an offer.
     pub(super) fn of(&self, counter: CounterId, offer: OfferId) -> Ranges {
         let found = self.ranges.get(&(counter, offer)).cloned();
         found.unwrap_or_else(|| Ranges::at(self.structure, counter, []))

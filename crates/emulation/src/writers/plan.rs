@@ -1,4 +1,5 @@
-//! What the texts for Spin and NuSMV have in common: what is written, and what of it is evaluated when.
+//! The analysis shared by the Spin and NuSMV writers: which parts the program needs, and when they are
+//! evaluated.
 
 use rustc_hash::FxHashMap;
 
@@ -13,49 +14,50 @@ use paramcheck_text::index::IndexVec;
 
 use super::{Legend, Needs, NotWritable, extent};
 
-/// Integers of Spin and NuSMV, but for the least one, which has no literal.
+/// The largest integer magnitude in Spin and NuSMV. The minimum is excluded because it has no literal.
 const MAX_NUMBER: i64 = i32::MAX as i64;
 
-/// What is written, and what is known of it before.
+/// The input of a writer, with precomputed facts about it.
 pub(crate) struct Plan<'a> {
     pub(super) structure: &'a Structure,
-    /// One for a back end, any number of an instance.
+    /// One property for a back end, or any number for an instance.
     pub(super) queries: &'a [Query],
     pub(super) schedule: Schedule,
-    /// What the text begins with, without marks of comments.
+    /// The header, without comment delimiters.
     pub(super) heading: String,
-    /// What an instance is described by; `None` in programs for back ends.
+    /// The annotations of an instance, or `None` in programs for back ends.
     pub(super) legend: Option<&'a Legend>,
-    /// Of all questions.
+    /// The combined needs of all properties.
     pub(super) needs: Needs,
-    /// Whether agents take turns: with one there is nothing to take.
+    /// Whether several agents are scheduled round-robin.
     pub(super) takes_turns: bool,
-    /// The start and join triples that may ever have to be taken: none, if all there is to start is started.
+    /// The start and join triples that the program must contain. Empty if none can be enabled after the
+    /// initial state.
     pub(super) silent: Vec<TripleId>,
-    /// What wakes them.
+    /// The locations that may enable start and join triples.
     wakers: Wakers,
-    /// Whether some variable has a choice at first.
+    /// Whether the variables are initialized at run time, because there are arrays or several initial values.
     pub(super) has_choice: bool,
-    /// Where counters are at first; start triples are taken unless there is a choice.
+    /// The initial locations: after the start triples, unless `has_choice` is set.
     pub(super) initial: Vec<LocationId>,
     /// The numbers of the labels that `did` distinguishes: all others are 0.
     pub(super) did: FxHashMap<LabelId, usize>,
 }
 
 impl<'a> Plan<'a> {
-    /// A program for a back end.
+    /// Plans a program for a back end.
     ///
     /// # Errors
-    /// A number that languages with 32 bits can't hold.
+    /// A number may exceed 32 bits.
     pub(super) fn of_program(program: &Program<'a>) -> Result<Self, NotWritable> {
         let Program { structure, query, schedule, .. } = *program;
         Plan::new(structure, std::slice::from_ref(query), schedule, program.heading(), None)
     }
 
-    /// An instance for people, with `questions` of reachability.
+    /// Plans an annotated instance with the safety properties `queries`.
     ///
     /// # Errors
-    /// As of programs.
+    /// A number may exceed 32 bits.
     pub(crate) fn of_instance(
         structure: &'a Structure,
         queries: &'a [Query],
@@ -74,7 +76,7 @@ impl<'a> Plan<'a> {
         if !is_within(extent(structure)?, (-MAX_NUMBER, MAX_NUMBER)) {
             return Err(NotWritable::Narrow);
         }
-        // Arrays get their initial values as those that are chosen do.
+        // Arrays are initialized in the same phase as nondeterministic values.
         let has_choice = !structure.arrays.is_empty() || structure.has_choice();
         // Without an initial state, the text's assumption excludes every run, wherever the counters are.
         let started = if has_choice { None } else { Evolution::new(structure).each_initial().next() };
@@ -106,14 +108,14 @@ impl<'a> Plan<'a> {
         })
     }
 
-    /// Whether fairness is demanded and makes a difference: it takes nothing away from what is reached.
+    /// Whether fairness is assumed and matters. It does not affect reachability.
     pub(super) fn is_fair(&self) -> bool {
         let is_about_runs = |query: &Query| matches!(query.demand, Demand::Eventually(_));
         matches!(self.schedule, Schedule::WeaklyFair | Schedule::StronglyFair)
             && self.queries.iter().any(is_about_runs)
     }
 
-    /// What a triple does, in words.
+    /// Describes a triple.
     pub(super) fn words(&self, id: TripleId, triple: &Triple) -> String {
         let what = self.structure.action_words(triple);
         match self.legend {
@@ -140,11 +142,11 @@ impl<'a> Plan<'a> {
     }
 }
 
-/// Where start and join triples may become possible.
+/// The changes that may enable start and join triples.
 struct Wakers {
-    /// The locations that offer what one of them requires.
+    /// The locations that offer an id that a start or join triple requires.
     places: IndexVec<CounterId, IndexVec<LocationId, bool>>,
-    /// Whether one of them is guarded: then assignments matter too.
+    /// Whether a start or join triple has a guard, so that assignments may enable it too.
     is_guarded: bool,
 }
 
@@ -170,11 +172,10 @@ impl Wakers {
     }
 }
 
-/// The weights and the bound of a count, as numbers of 32 bits: what is above the bound decides like anything
-/// else above it.
+/// Caps the weights and the bound of a count to fit in 32 bits. All weights above the bound are equivalent.
 ///
 /// # Errors
-/// The sum may be too large all the same.
+/// The sum may still be too large.
 pub(super) fn counted(terms: &[Term], bound: u64) -> Result<(Vec<u64>, u64), NotWritable> {
     let cap = bound.saturating_add(1);
     let weights: Vec<u64> = terms.iter().map(|term| term.weight.min(cap)).collect();
@@ -189,7 +190,7 @@ pub(super) fn counted(terms: &[Term], bound: u64) -> Result<(Vec<u64>, u64), Not
     }
     let most =
         most.values().filter_map(|own| own.values().max()).fold(0, |sum: u64, own| sum.saturating_add(*own));
-    // No sum comes to what is beyond the most.
+    // All bounds above the largest sum are equivalent.
     let bound = bound.min(most.saturating_add(1));
     if most.max(bound) > MAX_NUMBER as u64 { Err(NotWritable::Sum) } else { Ok((weights, bound)) }
 }

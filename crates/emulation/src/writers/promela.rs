@@ -1,24 +1,23 @@
 //! Programs for Spin: one process that takes one triple per step.
 //!
-//! A step is one option of the only loop, a `d_step`, which leaves no state behind in the middle; it prints
-//! the number of its triple, so the steps of a trail can be read back. In a state without steps the loop goes
-//! round without a change. So Spin's states are those of the structure, except that
+//! Each step is an option of the only loop. It is a `d_step`, so it has no intermediate states, and it prints
+//! the number of its triple, so that a trail can be parsed. A state without steps stutters. Spin's states are
+//! therefore those of the structure, with two exceptions:
 //!
-//! - `did` is a variable, of the labels that questions refer to, where they do;
-//! - where triples wake start and join triples, and where agents take turns, there is a `phase` in between,
-//!   in which these are taken and turns passed on; the claim does not look at such states.
+//! - If a property refers to the last step, the variable `did` records the relevant labels.
+//! - Start and join triples and round-robin turns are handled in an intermediate `phase`, which claims
+//!   ignore.
 //!
-//! Questions are never claims, of which a run of Spin checks one: *never* ends, and so is violated, as soon
-//! as the condition holds; *eventually* is violated by a run that forever avoids it. Rejected: assertions in
-//! the process, which would be copied to every step or be steps of their own; and LTL formulas, whose text
-//! Spin copies around in buffers of fixed size.
+//! Properties are never claims, and each run of Spin checks one. The claim for *never* ends, and thus reports
+//! a violation, as soon as the condition holds. The claim for *eventually* accepts the runs that avoid the
+//! condition forever. Assertions are not used, because they would be copied into every step or be steps
+//! themselves. LTL formulas are not used, because Spin copies them into fixed-size buffers.
 //!
-//! The program for a back end has one question, and deadlock is a condition like any other. The text of an
-//! instance is for people who run Spin themselves: locations have the names of states, there is a claim per
-//! question, and a deadlock is what Spin calls an *invalid end state*, where no option can be chosen: instead
-//! of the option that is always possible there is one that changes nothing where every component is in a
-//! final state. Its states in Spin are exactly the markings, as long as all are looked at (`-DNOREDUCE`) and
-//! no claim beside them (`-noclaim`).
+//! A program for a back end has one property, and treats deadlock like any other condition. An instance is
+//! written for users who run Spin themselves: locations have state names, each property has a claim, and a
+//! deadlock is an *invalid end state*. For that purpose, the stuttering option is enabled only if every
+//! component is in a final state. With `-DNOREDUCE` and `-noclaim`, Spin's states are exactly those of the
+//! instance.
 
 use std::fmt::Write as _;
 
@@ -39,7 +38,7 @@ mod claim;
 mod declare;
 mod process;
 
-/// What a name must not be: words of Promela, of its formulas, and of the C that they become.
+/// The reserved words of Promela, of its LTL formulas, and of the C code that Spin generates.
 #[rustfmt::skip]
 pub const KEYWORDS: &[&str] = &[
     "accept", "active", "always", "assert", "atomic", "bit", "bool", "break", "byte", "c_code", "c_decl", "c_expr",
@@ -59,16 +58,16 @@ const SYNTAX: Syntax = Syntax {
     ..Syntax::INFIX
 };
 
-/// What begins the line that Spin prints for a step; the number of its triple and a colon follow.
+/// The prefix of the line that Spin prints for a step. The number of the triple and a colon follow.
 pub(crate) const STEP: &str = "step ";
 
 /// The name of the claim for *never* and for *eventually*.
 pub(crate) const CLAIMS: [&str; 2] = ["reaches", "avoids"];
 
-/// The program in Promela.
+/// Writes the program in Promela.
 ///
 /// # Errors
-/// What Promela can't express, or `budget` ended.
+/// Promela cannot express the program, or `budget` is exhausted.
 pub fn promela(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable> {
     write(Plan::of_program(program)?, budget)
 }
@@ -94,21 +93,21 @@ fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
     Ok(text)
 }
 
-/// The bytes that a state may take in Spin.
+/// Returns an upper bound on the size of Spin's state vector, in bytes.
 pub(crate) fn vector_bytes(structure: &Structure) -> usize {
-    // Rounded up: a word per counter and variable, and what Spin needs for the process and the claim.
+    // One word per counter and variable, plus Spin's overhead for the process and the claim.
     (structure.counters.len() + structure.variables.len()) * 4 + 256
 }
 
-/// The names of everything, chosen before anything is written.
+/// The writer, with all identifiers chosen in advance.
 struct Writer<'a> {
     terms: Terms<'a>,
-    /// Per triple the macro for whether it may be taken; only where more than its own option needs it.
+    /// The macro for each triple's guard, if the guard is needed outside the triple's own option.
     may: IndexVec<TripleId, Option<String>>,
     /// Whether there are phases between steps.
     has_phase: bool,
     phase: String,
-    /// Per question its claim.
+    /// The name of each property's claim.
     claims: Vec<String>,
     process: String,
 }
@@ -122,7 +121,7 @@ impl<'a> Writer<'a> {
         if !structure.counters.iter().all(|counter| i32::try_from(counter.locations.len()).is_ok()) {
             return Err(NotWritable::Narrow);
         }
-        // Where all have terminated, an instance has no invalid end state.
+        // An instance needs `terminated`, because termination is not an invalid end state.
         plan.needs.terminated |= plan.legend.is_some();
         let mut names = Names::new(KEYWORDS);
         let claim = |query: &Query| match (&query.demand, plan.legend) {
@@ -136,9 +135,9 @@ impl<'a> Writer<'a> {
         };
         let terms = Terms::new(plan, &mut names, &DIALECT, macros);
         let plan = &terms.plan;
-        let asks_all = plan.needs.can || plan.needs.stuck || plan.takes_turns;
+        let needs_all_guards = plan.needs.can || plan.needs.stuck || plan.takes_turns;
         let may = structure.triples.enumerate().map(|(id, triple)| {
-            (asks_all && triple.label().is_some()).then(|| names.take(&format!("may_{}", id.index())))
+            (needs_all_guards && triple.label().is_some()).then(|| names.take(&format!("may_{}", id.index())))
         });
         let may = may.collect();
         let has_phase = !plan.silent.is_empty() || plan.has_choice || plan.takes_turns;
@@ -177,12 +176,12 @@ impl<'a> Writer<'a> {
         comment::block(&text) + "\n"
     }
 
-    /// That a triple may be taken, whoever has the turn.
+    /// Returns the condition that a triple is enabled, regardless of the turn.
     fn guard(&self, triple: &Triple) -> String {
         SYNTAX.all(&self.terms.guard(triple))
     }
 
-    /// That a step may be taken now.
+    /// Returns the condition that a step is enabled and the scheduler allows it.
     fn takes(&self, id: TripleId, triple: &Triple) -> String {
         let may = self.may[id].clone().unwrap_or_else(|| self.guard(triple));
         if !self.terms.plan.takes_turns {

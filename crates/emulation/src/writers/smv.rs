@@ -1,27 +1,26 @@
 //! Programs for NuSMV: one module that takes one triple per step.
 //!
-//! Counters and variables are variables; an input variable selects the triple that is taken, and may only
-//! select one that can be. Where nothing is possible it selects none, and the state stays: NuSMV wants a next
-//! state everywhere. So the states are those of the structure, except that
+//! Counters and variables are state variables, and an input variable selects an enabled triple. If none is
+//! enabled, the state stutters, because NuSMV needs a total transition relation. The states are therefore
+//! those of the structure, with three exceptions:
 //!
-//! - `did` is a variable, of the labels that questions refer to, where they do, and so is the turn;
-//! - start and join triples are steps of their own that go first, one after the other in their order: the
-//!   question does not look at states in between, and `did` and turns stay as they are;
-//! - for fairness a variable records which agents took part in the last step.
+//! - The last label (`did`) and the turn are variables if they are needed.
+//! - Start and join triples are separate transitions that have priority, in their given order. They leave
+//!   `did` and the turn unchanged, and properties ignore the intermediate states.
+//! - Under fairness, a variable records the participants of the last step.
 //!
-//! *Never* is an invariant, *eventually* a formula of LTL. Weak fairness is a `JUSTICE` per agent: again and
-//! again it can't act, or acts. For strong fairness each agent has a variable that may become true at any
-//! moment and then stays so, and from then on the agent must never be able to act: again and again it acts,
-//! or that is true. (Rejected: `COMPASSION`, for which NuSMV 2.6 leaves out runs that end in a state where no
-//! agent can act; and a premise of the formula, which is too much for it.) Fairness takes nothing away from
-//! what is reached, so invariants go without.
+//! *Never* is an invariant, and *eventually* is an LTL formula. Weak fairness is one `JUSTICE` constraint per
+//! agent: infinitely often, the agent is disabled or acts. For strong fairness, each agent has a flag that
+//! may be set permanently at any time, after which the agent must stay disabled. Infinitely often, the agent
+//! must act or have its flag set. `COMPASSION` is not used, because NuSMV 2.6 then omits runs that end with
+//! no enabled agent, and a fairness premise in the formula is too expensive. Invariants need no fairness,
+//! which does not affect reachability.
 //!
-//! Each triple is mentioned once per counter or variable that it changes, so the text is linear. Rejected: a
-//! disjunction of triples, each of which would state for every other counter that it stays.
+//! Each triple appears once per counter or variable that it changes, so the text is linear. A disjunction of
+//! triples would instead need a frame condition for every other counter.
 //!
-//! The program for a back end has one property, with a fixed name. The text of an instance is for people who
-//! run NuSMV themselves: locations have the names of states, and there is an invariant per question, of its
-//! name.
+//! A program for a back end has one property with a fixed name. An instance is written for users who run
+//! NuSMV themselves: locations have state names, and each property is a named invariant.
 
 use itertools::Itertools;
 
@@ -46,7 +45,7 @@ mod declare;
 mod define;
 mod query;
 
-/// What a name must not be: the words of NuSMV 2.6, and those of nuXmv.
+/// The reserved words of NuSMV 2.6 and nuXmv.
 #[rustfmt::skip]
 pub const KEYWORDS: &[&str] = &[
     "A", "ABF", "ABG", "abs", "AF", "AG", "array", "ASSIGN", "AX", "bool", "boolean", "BU", "case", "COMPASSION",
@@ -79,8 +78,8 @@ const SYNTAX: Syntax = Syntax {
     ..Syntax::INFIX
 };
 
-/// The input variable that selects the triple that is taken, and what its values begin with; the number of
-/// the triple follows.
+/// The input variable that selects a triple, and the prefix of its values. The number of the triple follows
+/// the prefix.
 pub(crate) const STEP: [&str; 2] = ["step", "t"];
 
 /// The value of the input variable where no step is possible.
@@ -89,10 +88,10 @@ const NO_STEP: &str = "none";
 /// The name of the property in a program for a back end.
 pub(crate) const PROPERTY: &str = "question";
 
-/// The program for NuSMV.
+/// Writes the program for NuSMV.
 ///
 /// # Errors
-/// What NuSMV can't express, or `budget` ended.
+/// NuSMV cannot express the program, or `budget` is exhausted.
 pub fn smv(program: &Program<'_>, budget: &Budget) -> Result<String, NotWritable> {
     write(Plan::of_program(program)?, budget)
 }
@@ -120,18 +119,18 @@ fn write(plan: Plan<'_>, budget: &Budget) -> Result<String, NotWritable> {
     Ok(text)
 }
 
-/// The names of everything, chosen before anything is written.
+/// The writer, with all identifiers chosen in advance.
 struct Writer<'a> {
     terms: Terms<'a>,
-    /// Per question its property.
+    /// The name of each property.
     properties: Vec<String>,
-    /// Per triple the definition of whether it may be taken, whoever has the turn.
+    /// The name of each triple's guard, which ignores the turn.
     may: IndexVec<TripleId, String>,
-    /// Per agent that it will never be able to act again; only for strong fairness.
+    /// Under strong fairness, each agent's flag that it stays disabled forever.
     out: Vec<String>,
-    /// Who may take part in a step, all different; only where fairness is demanded.
+    /// Under fairness, the distinct sets of participants of steps.
     sets: Vec<Vec<u32>>,
-    /// Whether fairness is demanded and makes a difference.
+    /// Whether fairness is assumed and matters.
     is_fair: bool,
     actor: String,
     actors: String,
@@ -142,7 +141,7 @@ impl<'a> Writer<'a> {
     fn new(plan: Plan<'a>) -> Self {
         let structure = plan.structure;
         let (is_fair, schedule) = (plan.is_fair(), plan.schedule);
-        // Properties have names of their own, which may be those of variables.
+        // Properties have their own namespace.
         let mut properties = Names::new(KEYWORDS);
         let property =
             |query: &Query| properties.take(if plan.legend.is_some() { &query.name } else { PROPERTY });
@@ -153,7 +152,7 @@ impl<'a> Writer<'a> {
         for id in structure.triples.indices() {
             names.take(&value(id));
         }
-        // States of one name are one value.
+        // States with the same name share one symbolic value.
         let mut values: FxHashMap<String, String> = FxHashMap::default();
         let states = |names: &mut Names, _: &str, counter: &Counter| {
             let states = counter.locations.iter().map(|state| &state.name);
@@ -195,12 +194,13 @@ impl<'a> Writer<'a> {
         all.filter(|(_, triple)| triple.label().is_some() || !self.terms.plan.silent.is_empty())
     }
 
-    /// Whether a counter has more than one location; NuSMV takes a variable of one value for a constant.
+    /// Whether a counter has more than one location. NuSMV treats a single-valued variable as a constant.
     fn varies(&self, counter: CounterId) -> bool {
         self.terms.structure().counters[counter].locations.len() > 1
     }
 
-    /// Whether agents take part in steps at all: the variable would have one value otherwise, too.
+    /// Whether the program records the participants of steps. Without steps, that variable would be a
+    /// constant.
     fn has_actors(&self) -> bool {
         self.is_fair && !self.sets.is_empty()
     }
@@ -209,7 +209,7 @@ impl<'a> Writer<'a> {
         self.terms.plan.needs.did && !self.terms.plan.did.is_empty()
     }
 
-    /// That a step may be taken now.
+    /// Returns the condition that a step is enabled and the scheduler allows it.
     fn takes(&self, id: TripleId, triple: &Triple) -> String {
         if !self.terms.plan.takes_turns {
             return self.may[id].clone();
@@ -245,7 +245,7 @@ fn sum(parts: Vec<(String, u64)>) -> String {
     groups.into_iter().sorted().map(count).join(" + ")
 }
 
-/// That `name` is one of these numbers; holds together in any place.
+/// Returns the condition that `name` is one of these numbers. It needs no further parentheses.
 fn is_one_of(name: &str, numbers: &Ranges) -> String {
     if numbers.ranges == [numbers.whole] {
         return "TRUE".to_owned();

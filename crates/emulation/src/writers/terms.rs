@@ -1,8 +1,7 @@
-//! The names of counters, locations and variables in a text for Spin or NuSMV, and the conditions over them:
-//! where counters are, and when a triple may be taken.
+//! The identifiers of counters, locations and variables for Spin and NuSMV, and the conditions on them.
 //!
-//! In programs for back ends locations are numbers, and many of them are intervals; in texts of instances
-//! they have the names of states, which are listed.
+//! Programs for back ends number their locations and test them by intervals. Instances name their locations
+//! after states and list them.
 
 use crate::expression::Reference;
 use crate::query::Condition;
@@ -22,11 +21,11 @@ pub(super) struct Terms<'a> {
     pub(super) plan: Plan<'a>,
     pub(super) counters: IndexVec<CounterId, String>,
     pub(super) variables: Vec<String>,
-    /// The names of arrays; none, where the language has no arrays that can be indexed.
+    /// The names of arrays. Empty if the language cannot index arrays.
     pub(super) arrays: Vec<String>,
     /// The names of definitions.
     pub(super) definitions: Vec<String>,
-    /// Per type of a legend what its locations are called; none without a legend.
+    /// The location names of each component type. Empty without a legend.
     pub(super) states: Vec<Vec<String>>,
     /// Per agent, whether it can act. Empty unless agents take turns or fairness matters.
     pub(super) able: Vec<String>,
@@ -54,8 +53,8 @@ pub(super) struct Dialect {
 }
 
 impl<'a> Terms<'a> {
-    /// The names of counters and variables are taken from `names`, those of locations by `name_states`, which
-    /// gets a type's name and one of its counters.
+    /// Takes the identifiers of counters and variables from `names`. `name_states` names the locations, given
+    /// a type's name and one of its counters.
     pub(super) fn new(
         plan: Plan<'a>,
         names: &mut Names,
@@ -109,7 +108,7 @@ impl<'a> Terms<'a> {
         self.definitions.iter().zip(values).chain(offers)
     }
 
-    /// Each location of a counter in words.
+    /// Describes each location of a counter.
     pub(super) fn locations(&self, counter: CounterId) -> impl Iterator<Item = String> {
         self.structure().counters[counter].locations.enumerate().map(|(id, location)| {
             let offers = itertools::join(location.offers.iter().map(|offer| offer.0), " ");
@@ -120,7 +119,7 @@ impl<'a> Terms<'a> {
         })
     }
 
-    /// The names of a counter's locations; `None` where they are numbers.
+    /// Returns the names of a counter's locations, or `None` if they are numbered.
     pub(super) fn states_of(&self, counter: CounterId) -> Option<&[String]> {
         Some(&self.states[*self.plan.legend?.type_of.get(counter)?])
     }
@@ -133,17 +132,17 @@ impl<'a> Terms<'a> {
         }
     }
 
-    /// Where a counter is at first.
+    /// Returns the initial location of a counter.
     pub(super) fn initial(&self, counter: CounterId) -> String {
         self.location(counter, self.plan.initial[counter.index()])
     }
 
-    /// That a counter is at one of these locations (ascending).
+    /// Returns the condition that a counter is at one of these locations (ascending).
     pub(super) fn at(&self, counter: CounterId, locations: impl IntoIterator<Item = LocationId>) -> String {
         self.is_within(counter, &Ranges::at(self.structure(), counter, locations))
     }
 
-    /// That a counter is at one of these locations.
+    /// Returns the condition that a counter's location is in `ranges`.
     fn is_within(&self, counter: CounterId, ranges: &Ranges) -> String {
         let name = &self.counters[counter];
         match self.states_of(counter) {
@@ -164,7 +163,7 @@ impl<'a> Terms<'a> {
         self.syntax().all(&each.collect::<Vec<_>>())
     }
 
-    /// That it is the turn of an agent that takes part in a triple, where `turn` has the number.
+    /// Returns the condition that the variable `turn` names a participant of a triple.
     pub(super) fn is_turn(&self, turn: &str, triple: &Triple) -> String {
         (self.dialect.of_numbers)(turn, &Ranges::agents(self.structure(), triple))
     }

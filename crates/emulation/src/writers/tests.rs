@@ -5,7 +5,7 @@ use proptest::prelude::{Strategy, prop, prop_assert, prop_assert_eq, proptest};
 use super::{Ranges, c, promela, smv};
 use paramcheck_text::names::Names;
 
-/// Names as models have them, those that are easily confused among them.
+/// Generates model identifiers, including keywords and names that collide easily.
 fn names() -> impl Strategy<Value = Vec<String>> {
     let words: Vec<String> = promela::KEYWORDS
         .iter()

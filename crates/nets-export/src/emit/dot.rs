@@ -1,17 +1,17 @@
-//! Instances for Graphviz: the Petri net as it is, a cluster per component.
+//! The Petri net of an instance for Graphviz, with one cluster per component.
 //!
-//! Places are circles, initial tokens dots in them, transitions boxes. It is a picture for small instances;
-//! Graphviz does not care how large they are, people do.
+//! Places are circles, initial tokens are dots, and transitions are boxes. The drawing is readable only for
+//! small instances.
 
 use crate::emit::{Instance, NotEmitted};
 use paramcheck_nets::instance::net::NetTransitionId;
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::Idx;
 
-/// The net in the language of Graphviz.
+/// Writes the net in DOT.
 ///
 /// # Errors
-/// Its collectives have too many choices.
+/// The quantified interactions have too many choices.
 pub fn dot(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let net = instance.expanded()?;
     Ok(write(&Instance { net: &net, ..*instance }))
@@ -89,7 +89,7 @@ fn write(instance: &Instance<'_>) -> String {
     graph.finish()
 }
 
-/// The ports of a transition: whose they are is to be seen. Internal transitions have none.
+/// Lists the ports of a transition; the edges show their components. Internal transitions have no ports.
 fn label(instance: &Instance<'_>, transition: NetTransitionId) -> String {
     let Instance { system, net, .. } = *instance;
     let ports = net.transitions()[transition].moves.iter().filter_map(|m| {

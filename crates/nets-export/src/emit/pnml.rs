@@ -1,9 +1,8 @@
-//! Instances as PNML, the way the Model Checking Contest has its place/transition nets: one net of one
-//! page; one place per state of a component, each with the tokens it holds at first if there are any; arcs
-//! without weights, since all are 1.
+//! Instances as PNML place/transition nets, in the format of the Model Checking Contest. The net has one page
+//! and one place per component state. Arc weights are all 1, so they are omitted.
 //!
-//! The net declares, in the contest's vocabulary of nested units (NUPN), that each component is a unit:
-//! at most one of its places is marked. Tools that know this need fewer bits per marking.
+//! Each component is declared as a unit of a nested-unit Petri net (NUPN): at most one of its places is
+//! marked. Tools can use this to store markings in fewer bits.
 
 use std::fmt::Write as _;
 
@@ -14,10 +13,10 @@ use paramcheck_text::comment::in_xml;
 use paramcheck_text::index::Idx;
 use paramcheck_text::names::Names;
 
-/// The net in PNML.
+/// Writes the net in PNML.
 ///
 /// # Errors
-/// Its collectives have too many choices.
+/// The quantified interactions have too many choices.
 pub fn pnml(instance: &Instance<'_>) -> Result<String, NotEmitted> {
     let net = instance.expanded()?;
     Ok(write(&Instance { net: &net, ..*instance }))
@@ -27,7 +26,7 @@ fn write(instance: &Instance<'_>) -> String {
     let Instance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let mut names = Names::new(&[]);
-    // Per place its id; of one component after the other, as places are numbered.
+    // The id of each place, in the net's order: component by component.
     let places: Vec<String> = net
         .components()
         .iter()

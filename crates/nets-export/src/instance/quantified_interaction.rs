@@ -1,7 +1,7 @@
-//! Collectives as triples: one for each way to pick, however many components take part.
+//! Quantified interactions as triples: one triple per choice of participants, however many there are.
 //!
-//! What a participant may do is not multiplied out. The entry condition asks it for an id that all states with
-//! the port offer, and [`Cases`] say where it goes from each.
+//! The moves of the participants are not multiplied out. The entry condition requires an id that all states
+//! with the port offer, and [`Cases`] give the targets from each state.
 
 use itertools::Itertools;
 use rustc_hash::FxHashMap;
@@ -17,12 +17,12 @@ use paramcheck_text::index::Idx;
 
 use super::{counter, step};
 
-/// Per triple of a collective, in their order: the collective, and who takes part.
+/// Iterates over the quantified interaction and the participants of each triple, in order.
 pub(crate) fn parties(net: &Net) -> impl Iterator<Item = (&QuantifiedInteraction, Vec<&Menu>)> {
     net.quantified_interactions().iter().flat_map(|one| one.parties().map(move |party| (one, party)))
 }
 
-/// Adds the triples of all collectives. Ids from `next_offer` on are free.
+/// Adds the triples of all quantified interactions. Ids from `next_offer` on must be unused.
 pub(super) fn add(
     system: &System,
     net: &Net,
@@ -32,7 +32,7 @@ pub(super) fn add(
     check_size(net)?;
     let mut offers = Offers { known: FxHashMap::default(), next: next_offer };
     for (quantified_interaction, mut party) in parties(net) {
-        // All choices of a party have one name.
+        // All moves of the same participants share one name.
         let QuantifiedInteraction { node, rule, interaction, .. } = *quantified_interaction;
         let moves = party.iter().map(|menu| menu.moves[0]).collect();
         let first = NetTransition { node, rule, interaction: Some(interaction), moves };
@@ -56,7 +56,7 @@ pub(super) fn add(
     Ok(())
 }
 
-/// Refuses a net whose collectives may have too many ways to pick.
+/// Rejects a net whose quantified interactions may have too many choices of participants.
 fn check_size(net: &Net) -> Result<(), NotEncoded> {
     let (mut triples, mut conditions) = (0_usize, 0_usize);
     for quantified_interaction in net.quantified_interactions() {
@@ -74,7 +74,7 @@ fn check_size(net: &Net) -> Result<(), NotEncoded> {
     if conditions > MAX_CONDITIONS { Err(NotEncoded::Conditions) } else { Ok(()) }
 }
 
-/// All moves of a menu, by where they begin.
+/// Groups the moves of a menu by source location.
 fn cases(menu: &Menu) -> Cases {
     let moves = menu.moves.iter().map(|one| [one.from, one.to].map(|state| LocationId::new(state.index())));
     let moves: Vec<_> = moves.sorted().dedup().collect();

@@ -17,7 +17,7 @@ fn system(text: &str) -> System {
     loaded.system.unwrap_or_else(|| panic!("{:#?}", loaded.diagnostics))
 }
 
-/// Whether a marking is in a condition, by the plainest reading of it.
+/// Evaluates a condition naively on a marking.
 fn holds(condition: &Condition, net: &Net, is_final: bool, marking: &[StateId]) -> bool {
     let at = |counter: CounterId, locations: &[LocationId]| {
         locations.iter().any(|location| location.index() == marking[counter.index()].index())
@@ -38,8 +38,8 @@ fn holds(condition: &Condition, net: &Net, is_final: bool, marking: &[StateId]) 
     }
 }
 
-/// Holds the condition of a formula against [`ErrorCheck`] in all markings of small instances, reachable or
-/// not; how many are in it.
+/// Compares the translation of a formula with [`ErrorCheck`] on all markings of small instances, reachable or
+/// not. Returns the number that satisfy it.
 fn compare(system: &System, formula: &ErrorFormula, sizes: std::ops::RangeInclusive<usize>) -> usize {
     let mut count = 0;
     for tree in sizes.flat_map(|size| trees(system, size)) {
@@ -70,7 +70,7 @@ const CHAIN: &str = "
 ";
 
 #[test]
-fn conditions_are_what_errors_are() {
+fn conditions_agree_with_error_checks() {
     let errors = "
         error counts = #a + #b + #b >= 3 | #C.c == 1 & !(#e < 1);
         error sums = #a + #f + #a + #d + #d + #d + #d + #d + #d <= 5;

@@ -3,13 +3,13 @@ use paramcheck_emulation::triple::Action;
 use paramcheck_process::model::{LabelId, Synchronization, System, tau};
 use paramcheck_process::{Language, load, show};
 
-/// The label that is written so.
+/// Looks up the label that is printed as `text`.
 fn label(system: &System, text: &str) -> Action {
     let is_it = |id: &LabelId| show::label(system, *id) == text;
     Action::Step(system.labels.indices().find(is_it).unwrap())
 }
 
-/// Whatever the algebra: σ is symmetric, λ goes alone and with nothing, `tau` goes with nothing.
+/// Checks the laws of every algebra: σ is symmetric, and λ and `tau` occur only alone.
 fn check_laws(system: &System) {
     let complements = system.complements();
     for kind in &system.synchronizations {
@@ -45,7 +45,7 @@ fn actions_and_co_actions_meet_in_ccs() {
 }
 
 #[test]
-fn hoare_has_all_take_what_is_listed_as_it_is_written() {
+fn hoare_synchronizes_all_operands_on_listed_labels() {
     let system = load("system a.'a.0 |[a]| a.b.0;", Language::Ccs).system.unwrap();
     check_laws(&system);
     let complements = system.complements();
@@ -73,7 +73,7 @@ fn peers_meet_in_communications_only() {
 }
 
 impl Algebra<'_> {
-    /// σ(μ, μ'): what two actions are together; `None` for ⊥, as with λ.
+    /// Returns σ(μ, μ'), the joint action, or `None` for ⊥.
     fn together(&self, one: Action, other: Action) -> Option<Action> {
         let (Action::Step(one), Action::Step(other)) = (one, other) else { return None };
         let (partner, result) = self.partner(one)?;

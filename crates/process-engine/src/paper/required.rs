@@ -1,4 +1,4 @@
-//! What exit conditions should offer, to show where those of the paper's Table 6 lose what follows.
+//! Correct exit conditions, which show where the paper's Table 6 loses a continuation.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +8,8 @@ use paramcheck_process::model::{System, Term, TermId, tau, terminated};
 use paramcheck_text::index::{Idx, IndexVec};
 
 impl Encoder<'_> {
-    /// The exit condition of going to `whole`, after which comes what `next` offers, and whether something is
-    /// lost.
+    /// Returns the exit condition that enters `whole`, whose continuation offers `next`. It has a remark if
+    /// the continuation is lost.
     pub(crate) fn going_to(
         &mut self,
         whole: OccurrenceId,
@@ -27,8 +27,8 @@ impl Encoder<'_> {
         Ok(Printed { exit, required, remarks })
     }
 
-    /// What going to `whole` should offer, and whether it comes to a constant whose triples go on to
-    /// something else than what comes after it here. Unlike [`Self::enabler`], it passes what has terminated.
+    /// Returns the correct offers on entering `whole`, and whether it reaches a constant that was translated
+    /// with a different continuation. Unlike [`Self::enabler`], it skips terminated terms.
     fn required(
         &mut self,
         whole: OccurrenceId,
@@ -38,7 +38,7 @@ impl Encoder<'_> {
     ) -> Result<(Exit, bool), NotPrinted> {
         let mut required = Exit::new();
         let mut is_elsewhere = false;
-        // What is to be looked at, and what comes after it; within a constant that is not needed.
+        // The occurrences to visit, each with its continuation, which is not needed inside a constant.
         let mut todo: Vec<(OccurrenceId, CounterId, Option<Exit>)> =
             vec![(whole, counter, Some(next.clone()))];
         if self.is_nothing[whole] {
@@ -69,8 +69,8 @@ impl Encoder<'_> {
                         todo.push((second, counter, next));
                         continue;
                     }
-                    let is_asked = matches!(self.occurrences[first], Occurrence::Constant(_));
-                    let between = match next.filter(|_| is_asked) {
+                    let is_constant = matches!(self.occurrences[first], Occurrence::Constant(_));
+                    let between = match next.filter(|_| is_constant) {
                         Some(next) => Some(self.required(second, counter, &next, work)?.0),
                         None => None,
                     };
@@ -93,7 +93,8 @@ impl Encoder<'_> {
     }
 }
 
-/// Which terms have terminated without a join: where parallel compositions have, it hands over what follows.
+/// Returns the terms that have terminated without a join. Parallel compositions are excluded, because their
+/// join enables the continuation.
 pub(crate) fn nothing(system: &System) -> IndexVec<TermId, bool> {
     let terms = system.terms.iter().map(|term| match term {
         Term::Parallel(..) => Term::Prefix(tau(), TermId::new(0)),

@@ -1,4 +1,4 @@
-//! What back ends make of the output of tools, without the tools: only a whole and orderly report counts.
+//! Tests of the back ends on canned tool output. Only a complete report with the expected exit status counts.
 
 use crate::encode;
 use crate::query::query_of_check;
@@ -12,7 +12,7 @@ use paramcheck_process::{Language, load};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Queries the check `name` of a system: `a` forever, or `b` once.
+/// Calls `work` on the program for the property `name` of a system that repeats `a` or stops after `b`.
 fn with<T>(name: &str, schedule: Schedule, work: impl FnOnce(&Program<'_>) -> T) -> T {
     let text = "A = a.A + b.0; system A; check never = always !did b; check comes = eventually did b;";
     let system = load(text, Language::Ccs).system.unwrap();
@@ -25,7 +25,7 @@ fn output(code: i32, stdout: &str) -> Output {
     Output { code: Some(code), stdout: stdout.to_owned(), ..Output::default() }
 }
 
-/// The answer after these outputs; each but the last must lead to another job.
+/// Returns the result after these outputs. Each output except the last must lead to another job.
 fn result(backend: &str, check: &str, outputs: &[Output]) -> CheckResult {
     let backend = named(backend).unwrap();
     with(check, Schedule::Any, |program| {
@@ -45,7 +45,7 @@ fn has_failed(result: &CheckResult) -> bool {
 }
 
 #[test]
-fn names_are_words_of_their_own() {
+fn names_are_unique_words() {
     let names: std::collections::BTreeSet<_> = ALL.iter().map(|backend| backend.about().name).collect();
     assert_eq!(names.len(), ALL.len());
     for backend in ALL {
@@ -65,7 +65,7 @@ fn dialogues_are_functions_of_outputs() {
             assert_eq!(first, backend.next(program, &[], &Budget::unlimited()), "{backend:?}");
             let Next::Run(job) = first else { panic!("{backend:?}: {first:?}") };
             assert!(matches!(job.command, Command::Tool(0)), "{backend:?}");
-            // Whatever comes out of it, there is a next move.
+            // Garbage output must not produce a verdict.
             for output in [Output::default(), output(0, "\u{0}garbage"), output(1, "")] {
                 assert!(!matches!(
                     backend.next(program, &[output], &Budget::unlimited()),
@@ -86,21 +86,21 @@ fn spin_is_read() {
         result("spin", check, &[&[ok.clone(), ok.clone()], outputs].concat())
     };
     assert_eq!(of("never", &[output(0, CLEAN)]), CheckResult::Proved);
-    // Cut off, ended early, ended badly, or of no search at all.
+    // Truncated output, an incomplete search, a bad exit status, or no search at all.
     let early = CLEAN.replace("\n\nFull", "\nWarning: Search not completed\n\nFull");
-    for wrong in [&CLEAN[..100], &early, "errors: 0\n", "", &CLEAN.replace("errors: 0", "errors: none")] {
-        assert!(has_failed(&of("never", &[output(0, wrong)])), "{wrong}");
+    for invalid in [&CLEAN[..100], &early, "errors: 0\n", "", &CLEAN.replace("errors: 0", "errors: none")] {
+        assert!(has_failed(&of("never", &[output(0, invalid)])), "{invalid}");
     }
     assert!(has_failed(&of("never", &[output(1, CLEAN)])));
     assert!(has_failed(&of("never", &[Output { code: None, ..output(0, CLEAN) }])));
     assert!(has_failed(&result("spin", "never", &[output(1, "spin: syntax error")])));
     assert!(has_failed(&result("spin", "never", &[ok.clone(), output(1, "")])));
-    // Deeper, and then too deep.
+    // The depth bound increases, and is then exceeded.
     let deep = format!("error: max search depth too small\n{CLEAN}");
     assert_eq!(of("comes", &[output(0, &deep), output(0, CLEAN)]), CheckResult::Proved);
     let too_deep = of("comes", &[output(0, &deep), output(0, &deep)]);
     assert!(matches!(too_deep, CheckResult::Unknown(Unknown::Inconclusive(_))), "{too_deep:?}");
-    // A run.
+    // A counterexample.
     let found =
         output(0, &format!("pan: wrote program.pml.trail\n{}", CLEAN.replace("errors: 0", "errors: 1")));
     let run = |trail: &str| of("comes", &[found.clone(), output(0, trail)]);
@@ -116,7 +116,7 @@ fn spin_is_read() {
     assert!(has_failed(&run("step 1: b")) && has_failed(&run("step one: b\nspin: trail ends after 1 steps")));
 }
 
-/// Per back end the outputs that make a proof.
+/// Returns the outputs that constitute a proof for each back end.
 fn proofs() -> Vec<(&'static str, Vec<Output>)> {
     let success = output(0, "VERIFICATION SUCCESSFUL\n");
     let no_proof = "sat\n(error \"line 40 column 10: proof is not available\")\n";
@@ -131,9 +131,9 @@ fn proofs() -> Vec<(&'static str, Vec<Output>)> {
     ]
 }
 
-/// A tool that crashes may do so anywhere, also behind its verdict; then the verdict is worth nothing.
+/// A crash invalidates the verdict, even if the verdict was printed first.
 #[test]
-fn only_an_orderly_end_proves() {
+fn only_a_clean_exit_proves() {
     let proofs = proofs();
     assert_eq!(proofs.len(), ALL.len());
     for (name, outputs) in proofs {
@@ -149,7 +149,7 @@ fn only_an_orderly_end_proves() {
                 rejected(Output { code: Some(code), ..last.clone() });
             }
         }
-        // Cut off at any letter, with whatever exit code goes with that.
+        // Truncate the output at every position, with either exit code.
         for end in 0..last.stdout.len() {
             for code in [0, 1] {
                 rejected(Output { code: Some(code), ..output(0, &last.stdout[..end]) });
@@ -172,7 +172,7 @@ fn nothing_is_written_once_the_budget_has_ended() {
 }
 
 #[test]
-fn how_it_ended_is_told() {
+fn failures_report_the_exit_status() {
     let words = |output: Output| match output.failure("it failed") {
         CheckResult::Unknown(Unknown::Failed(words)) => words,
         other => panic!("{other:?}"),
@@ -223,11 +223,11 @@ fn verifiers_of_c_are_read() {
         result("2ls", "never", &[output(5, "VERIFICATION INCONCLUSIVE\n")]),
         CheckResult::Unknown(Unknown::Inconclusive(_))
     ));
-    let says = |word: &str| {
+    let reports = |word: &str| {
         result("cpachecker", "never", &[output(0, &format!("Verification result: {word}. More words.\n"))])
     };
-    assert_eq!(says("TRUE"), CheckResult::Proved);
-    assert_eq!(says("FALSE"), CheckResult::Violated(None));
-    assert!(matches!(says("UNKNOWN"), CheckResult::Unknown(Unknown::Inconclusive(_))));
-    assert!(has_failed(&says("TRUEISH")));
+    assert_eq!(reports("TRUE"), CheckResult::Proved);
+    assert_eq!(reports("FALSE"), CheckResult::Violated(None));
+    assert!(matches!(reports("UNKNOWN"), CheckResult::Unknown(Unknown::Inconclusive(_))));
+    assert!(has_failed(&reports("TRUEISH")));
 }

@@ -1,5 +1,5 @@
-//! How much work preparing is, and that it ends with the budget. What is prepared is held against the
-//! definition by `tests/suite/processes/triples.rs`.
+//! Tests of the cost of packing triples, and of its budget. `tests/suite/processes/triples.rs` compares the
+//! result with the reference semantics.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::structure;
 
-/// How often links are looked at for all steps of a structure.
+/// Counts the links that are examined for all steps of a structure.
 fn looks(structure: &Structure) -> usize {
     let mut count = 0;
     let mut linked = Linked::new(structure, structure.silent().map(|(_, triple)| triple).collect());
@@ -29,9 +29,9 @@ fn looks(structure: &Structure) -> usize {
     count
 }
 
-/// Each of n alternatives leads back to where all n are offered.
+/// Each of n alternatives returns to the location that offers all n.
 #[test]
-fn alternatives_are_not_looked_at_for_each_other() {
+fn linking_takes_linear_time() {
     let sum = |count: usize| {
         let parts: Vec<String> = (0..count).map(|number| format!("a{number}.P")).collect();
         structure(&format!("P = {};\nsystem P;", parts.join(" + ")))

@@ -11,7 +11,7 @@ use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-/// One agent that goes round three places.
+/// Returns one agent that cycles through three locations.
 pub(in crate::backend) fn round() -> Structure {
     let mut structure = Structure::default();
     structure.labels.push("tau".to_owned());
@@ -42,7 +42,8 @@ pub(in crate::backend) fn round() -> Structure {
     structure
 }
 
-/// That it never, or always some time, comes to the last place.
+/// Returns the property that `location` is unreachable if `is_never`, and otherwise an unsatisfiable liveness
+/// property.
 pub(in crate::backend) fn query(is_never: bool, location: usize) -> Query {
     let at = Condition::At(CounterId::new(0), vec![LocationId::new(location)]);
     let demand = if is_never {
@@ -71,7 +72,7 @@ fn result(query: &Query, done: &[Output]) -> Next {
 const SUCCESS: &str =
     "Runtime decision procedure: 0.002s\n** 0 of 1 properties failed, 1 passed\n\nVERIFICATION SUCCESSFUL\n";
 
-/// As ESBMC 8.4.0 prints it.
+/// Output of ESBMC 8.4.0.
 const TRACE: &str = "[Counterexample]
 
 State 1 file base2.c line 101 column 5 function next thread 0
@@ -104,7 +105,7 @@ fn base_and_step_together_are_a_proof() {
         result(&never, &[printed(SUCCESS, 0), printed(SUCCESS, 0)]),
         Next::CheckResult(CheckResult::Proved)
     );
-    // No induction yet: more steps.
+    // The inductive step fails, so the bound increases.
     let Next::Run(more) = result(&never, &[printed(SUCCESS, 0), printed(TRACE, 1)]) else { panic!() };
     assert_eq!(more.arguments[0], "base4.c");
 }
@@ -134,7 +135,7 @@ fn traces_are_read() {
 }
 
 #[test]
-fn what_is_no_verdict_is_none() {
+fn output_without_a_verdict_is_unknown() {
     let never = query(true, 2);
     for (words, code) in [
         ("error: unknown type name\nERROR: PARSING ERROR\n", 6),

@@ -9,10 +9,10 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 fn result(query: &Query, stdout: &str) -> Next {
-    result_ending(query, stdout, 0)
+    result_with_code(query, stdout, 0)
 }
 
-fn result_ending(query: &Query, stdout: &str, code: i32) -> Next {
+fn result_with_code(query: &Query, stdout: &str, code: i32) -> Next {
     let structure = round();
     let program = Program { model: "round", structure: &structure, query, schedule: Schedule::Any };
     let Next::Run(job) = Z3.next(&program, &[], &Budget::unlimited()) else { panic!() };
@@ -21,7 +21,7 @@ fn result_ending(query: &Query, stdout: &str, code: i32) -> Next {
     Z3.next(&program, &[output], &Budget::unlimited())
 }
 
-/// As Z3 4.8.12 prints it, in the order in which it does.
+/// Output of Z3 4.8.12, in its original order.
 const REFUTATION: &str = "unsat
 ((set-logic HORN)
 (declare-fun query!0 (Int) Bool)
@@ -39,7 +39,7 @@ fn refutations_are_read() {
     let steps = [0, 1].map(TripleId::new).to_vec();
     let expected = CheckResult::Violated(Some(Counterexample { steps, loop_start: None }));
     assert_eq!(result(&query(true, 2), REFUTATION), Next::CheckResult(expected));
-    // A loop is found among the states, too.
+    // The search also recovers a lasso.
     let states =
         "unsat\n(reach 1 false 0) (reach 0 false 0) (reach 2 true 1) (reach 0 true 1) (reach 1 true 1)";
     let steps = [0, 1, 2].map(TripleId::new).to_vec();
@@ -50,7 +50,7 @@ fn refutations_are_read() {
         "unsat\n",
         "unsat\n(reach A B C)\n(reach true false",
         "unsat\n(reach true false false) (reach false false true)",
-        // No number, or two: no state.
+        // A one-hot encoding with zero or two true bits is not a state.
         "unsat\n(reach true false false) (reach false false false) (reach true true false) (reach false false true)",
     ] {
         assert_eq!(result(&query(true, 2), text), Next::CheckResult(CheckResult::Violated(None)), "{text}");
@@ -61,9 +61,9 @@ fn refutations_are_read() {
 fn verdicts_are_read() {
     let never = query(true, 2);
     let proof = "sat\n(error \"line 40 column 10: proof is not available\")\n";
-    assert_eq!(result_ending(&never, proof, 1), Next::CheckResult(CheckResult::Proved));
-    // What else Z3 may have called an error, before the answer or after it.
-    for wrong in [
+    assert_eq!(result_with_code(&never, proof, 1), Next::CheckResult(CheckResult::Proved));
+    // Any other error, before or after the verdict, invalidates it.
+    for invalid in [
         "sat\n",
         "sat\n(error \"out of memory\")\n",
         "sat\n(error \"line 40 column 10: out of memory\")\n",
@@ -71,10 +71,10 @@ fn verdicts_are_read() {
         &format!("(error \"line 3 column 1: overflow\")\n{proof}"),
     ] {
         for code in [0, 1] {
-            let result = result_ending(&never, wrong, code);
+            let result = result_with_code(&never, invalid, code);
             assert!(
                 matches!(result, Next::CheckResult(CheckResult::Unknown(Unknown::Failed(_)))),
-                "{wrong}: {result:?}"
+                "{invalid}: {result:?}"
             );
         }
     }
@@ -85,7 +85,7 @@ fn verdicts_are_read() {
 }
 
 #[test]
-fn what_is_not_decided_is_asked_again_by_another_seed() {
+fn inconclusive_runs_are_retried_with_another_seed() {
     let (structure, query) = (round(), query(true, 2));
     let program = Program { model: "round", structure: &structure, query: &query, schedule: Schedule::Any };
     let printed = |stdout: &str| Output { code: Some(1), stdout: stdout.to_owned(), ..Output::default() };
@@ -95,7 +95,7 @@ fn what_is_not_decided_is_asked_again_by_another_seed() {
         let Next::Run(job) = Z3.next(&program, &done, &Budget::unlimited()) else { panic!("{done:?}") };
         let has = |word: &str| job.arguments.iter().any(|argument| argument.starts_with(word));
         assert!(has(&format!("fp.spacer.random_seed={number}")), "{job:?}");
-        // Nothing but the caller's budget ends the last.
+        // Only the caller's budget limits the last attempt.
         assert_eq!((has("rlimit="), has("-T:")), (number + 1 < ATTEMPTS, number + 1 < ATTEMPTS), "{job:?}");
         assert_eq!(job.files.is_empty(), number > 0);
         done.push(if number % 2 == 0 { unknown.clone() } else { printed("timeout\n") });
@@ -105,7 +105,7 @@ fn what_is_not_decided_is_asked_again_by_another_seed() {
         matches!(given_up, Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(_)))),
         "{given_up:?}"
     );
-    // The last answer counts.
+    // The result of the last attempt counts.
     done[ATTEMPTS - 1] = printed("sat\n(error \"line 40 column 10: proof is not available\")\n");
     assert_eq!(Z3.next(&program, &done, &Budget::unlimited()), Next::CheckResult(CheckResult::Proved));
 }

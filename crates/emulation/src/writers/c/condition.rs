@@ -1,4 +1,4 @@
-//! The question in C: `holds`, and what it calls; `check`.
+//! The property in C: `holds`, its helpers, and `check`.
 
 use std::fmt::Write as _;
 
@@ -15,7 +15,7 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 impl Writer<'_> {
-    /// `holds`, `check` and all they call.
+    /// Writes `holds`, `check` and their helpers.
     pub(super) fn query(&self, text: &mut String) -> Result<(), NotWritable> {
         let structure = self.program.structure;
         if self.needs.stuck {
@@ -53,7 +53,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// `save` and `violated`, where the question is whether a state comes back.
+    /// Writes `save` and `violated`, which detect a lasso.
     fn lasso(&self, text: &mut String) {
         let places = self.places();
         let mut same: Vec<String> = vec!["is_saved == 1".to_owned()];
@@ -121,11 +121,11 @@ impl Writer<'_> {
     }
 
     fn count(&self, terms: &[Term], comparison: Comparison, bound: u64) -> Result<String, NotWritable> {
-        // A weight above the bound decides like any other above it.
+        // All weights above the bound are equivalent.
         let cap = bound.saturating_add(1);
         let most = terms.iter().try_fold(0_u64, |sum, term| sum.checked_add(term.weight.min(cap)));
         let most = most.filter(|most| *most < u64::MAX).ok_or(NotWritable::Sum)?;
-        // No sum comes to this, whatever is beyond it.
+        // All bounds above the largest sum are equivalent.
         let bound = bound.min(most + 1);
         let suffix = if most < i32::MAX as u64 { "" } else { "ULL" };
         let parts = terms.iter().map(|term| {

@@ -10,17 +10,17 @@ pub(super) const SYNTAX: Syntax = Syntax {
     ..Syntax::INFIX
 };
 
-/// How integers are written.
+/// The C type of integers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Width {
-    /// `int`, of at least 32 bits where the program runs.
+    /// `int`, which is assumed to have at least 32 bits.
     Int,
     /// `long long`
     Long,
 }
 
 impl Width {
-    /// The smaller one that has all these numbers.
+    /// Returns the narrowest type that covers `bounds`.
     pub(super) fn of(bounds: Bounds) -> Width {
         if is_within(bounds, (i32::MIN.into(), i32::MAX.into())) { Width::Int } else { Width::Long }
     }
@@ -33,7 +33,7 @@ impl Width {
         }
     }
 
-    /// A number. (The least one of a type has no literal.)
+    /// Prints a number. The minimum of a type has no literal, so it becomes a subtraction.
     pub(super) fn literal(self, number: i64) -> String {
         let suffix = if self == Width::Int { "" } else { "LL" };
         match number {

@@ -1,4 +1,4 @@
-//! What a program needs from its reader: nondeterministic values, assumptions, errors.
+//! Verifier-specific declarations: nondeterministic values, assumptions and errors.
 
 use std::fmt::Write as _;
 
@@ -14,7 +14,7 @@ impl Verifier {
         }
     }
 
-    /// How it is called for reachability, and for termination.
+    /// Returns the command lines for reachability and for termination.
     fn calls(self) -> [&'static str; 2] {
         match self {
             Verifier::Esbmc => {
@@ -31,7 +31,7 @@ impl Verifier {
         }
     }
 
-    /// The function that gives any value of a type.
+    /// Returns the function that yields a nondeterministic value of a type.
     fn any(self, kind: &str) -> String {
         let short = match kind {
             "unsigned" => "uint",
@@ -48,7 +48,7 @@ impl Verifier {
 }
 
 impl Writer<'_> {
-    /// How the text is to be read and called.
+    /// Explains how to run the program and interpret the result.
     pub(super) fn usage(&self) -> String {
         let name = &self.program.query.name;
         let what = match (self.mode, self.options.shape) {
@@ -118,7 +118,7 @@ impl Writer<'_> {
         let _ = write!(text, "{assume}\n{error}");
     }
 
-    /// A value of some type that may be any.
+    /// Returns an expression for a nondeterministic value of a type.
     pub(super) fn any(&self, kind: &str) -> String {
         match self.options.target {
             Target::Verifier(verifier) => format!("{}()", verifier.any(kind)),
@@ -126,7 +126,7 @@ impl Writer<'_> {
         }
     }
 
-    /// `assume(…);`, where anything is assumed at all.
+    /// Returns `assume(…);`, or nothing if this mode uses no assumptions.
     pub(super) fn assume(&self, what: &str) -> String {
         match self.mode {
             Mode::Never | Mode::Lasso => format!("    assume({what});\n"),

@@ -1,4 +1,4 @@
-//! Programs that run by themselves: one random schedule, every enabled step as likely as the others.
+//! Standalone programs, which simulate one run by choosing uniformly among the enabled steps.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,7 @@ use super::{CHOICE, Writer, function};
 use crate::query::{Condition, Demand};
 use paramcheck_text::index::Idx;
 
-/// The longest label that is printed, in bytes as C has them. (C promises literals of 4,095 characters.)
+/// The maximum length of a printed label, in bytes of C source. C guarantees literals of 4,095 characters.
 const MAX_LINE_LENGTH: usize = 3_000;
 
 impl Writer<'_> {
@@ -21,7 +21,7 @@ impl Writer<'_> {
         let structure = self.program.structure;
         let is_chosen = structure.steps().next().is_some()
             || structure.variables.iter().any(|variable| variable.initial.len() > 1);
-        // Compilers complain of functions that are never called.
+        // Compilers warn about unused functions.
         if is_chosen {
             text.push_str(
                 "static unsigned below(unsigned bound)\n{\n    return (unsigned)((random_number() >> 16) % \
@@ -30,7 +30,8 @@ impl Writer<'_> {
         }
     }
 
-    /// `next`, which reports how many steps are possible and chooses one; the names of the steps.
+    /// Writes `next`, which chooses an enabled step and returns their count, and `words`, which names the
+    /// step.
     pub(super) fn random_choice(&self, text: &mut String) {
         let structure = self.program.structure;
         let mut body = "    unsigned count = 0;\n".to_owned();
@@ -56,7 +57,8 @@ impl Writer<'_> {
         function(text, "const char *", "words", &body);
     }
 
-    /// `show`, which prints the variables, and its call; nothing where there are none.
+    /// Writes `show`, which prints the variables, and returns its call. Both are empty if there are no
+    /// variables.
     fn show(&self, text: &mut String) -> &'static str {
         if self.variables.is_empty() {
             return "";
@@ -152,7 +154,7 @@ int main(int count, char **arguments)
     }
 }
 
-/// Text in a literal of C: ASCII, the rest by numbers; cut where it is very long.
+/// Escapes text for a C string literal, and truncates very long text.
 fn literal(text: &str) -> String {
     let mut literal = String::new();
     for byte in text.bytes() {

@@ -1,4 +1,4 @@
-//! The variables of a program, their first values, any values, and copies of them.
+//! The variables of a C program: declarations, initial values, arbitrary values and saved copies.
 
 use std::fmt::Write as _;
 
@@ -12,16 +12,16 @@ use paramcheck_text::index::Idx;
 /// A variable that is part of the state.
 pub(super) struct Cell {
     pub(super) name: String,
-    /// What is declared for it: nothing, where the first element of its array declares all.
+    /// The declarator. It is `None` for array elements after the first, which declares the whole array.
     declared: Option<String>,
     pub(super) kind: &'static str,
-    /// The least value, where that is not the type's.
+    /// The least value, if it differs from the type's minimum.
     least: Option<String>,
     /// The greatest value.
     greatest: String,
 }
 
-/// The smallest type for numbers up to one.
+/// Returns the smallest unsigned type that holds `greatest`.
 pub(super) fn unsigned(greatest: usize) -> &'static str {
     match greatest {
         0..=0xff => "unsigned char",
@@ -63,7 +63,7 @@ impl Writer<'_> {
         cells
     }
 
-    /// What is declared for a variable: nothing, where the first element of its array declares all.
+    /// Returns the declarator of a variable, or `None` for array elements after the first.
     fn declared(&self, variable: VariableId) -> Option<String> {
         let arrays = self.arrays.iter().zip(&self.program.structure.arrays);
         let mut found = arrays.filter_map(|(name, array)| Some((name, array, array.position(variable)?)));
@@ -74,7 +74,7 @@ impl Writer<'_> {
         }
     }
 
-    /// What else the future depends on: what was last done, what is saved.
+    /// Returns the auxiliary state: the last label, the saved state and the fairness flags.
     pub(super) fn memory(&self) -> Vec<Cell> {
         let mut cells = Vec::new();
         if self.needs.did {
@@ -92,7 +92,7 @@ impl Writer<'_> {
         cells
     }
 
-    /// Of each agent what fairness is about, since the state was saved.
+    /// Returns the fairness flags of all agents, which cover the steps since the state was saved.
     pub(super) fn flags(&self) -> impl Iterator<Item = String> + use<> {
         let kinds: &[&str] = match self.program.schedule {
             _ if self.mode != Mode::Lasso => &[],
@@ -157,7 +157,7 @@ impl Writer<'_> {
         }
     }
 
-    /// How many states are remembered, if any.
+    /// Returns the number of past states that the inductive step records, if any.
     pub(super) fn remembered(&self) -> Option<u32> {
         match self.options.shape {
             Shape::Step(steps) if steps > 1 && self.mode != Mode::Standalone => Some(steps),
@@ -165,7 +165,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The first state, start triples taken.
+    /// Writes `init`, which sets the initial state and takes the start triples.
     pub(super) fn init(&self, text: &mut String) {
         let structure = self.program.structure;
         if self.is_step() {
@@ -207,7 +207,8 @@ impl Writer<'_> {
         function(text, "void", "init", &body);
     }
 
-    /// Gives a variable one of some values, ascending from `first`; several, so that the type is no matter.
+    /// Assigns one of `values`, which ascend from `first`. A `switch` makes this independent of the
+    /// variable's type.
     fn one_of(&self, name: &str, first: i64, values: impl Iterator<Item = String>) -> String {
         let values: Vec<String> = values.collect();
         let count = values.len();
@@ -227,7 +228,7 @@ impl Writer<'_> {
         body
     }
 
-    /// Any state within ranges in which no start or join triple is enabled.
+    /// Writes an `init` that picks any in-range state with no enabled start or join triple.
     fn any_state(&self, text: &mut String) {
         let mut body = String::new();
         for cell in self.places().iter().chain(&self.memory()) {
@@ -249,7 +250,7 @@ impl Writer<'_> {
         function(text, "void", "init", &body);
     }
 
-    /// `remember` and `differs`, which keep the states before and compare with them.
+    /// Writes `remember` and `differs`, which record past states and compare with them.
     pub(super) fn past(&self, text: &mut String) {
         if self.remembered().is_none() {
             return;
@@ -271,17 +272,17 @@ impl Writer<'_> {
     }
 }
 
-/// The variable that has the saved value of another.
+/// Returns the name of a variable's saved copy.
 pub(super) fn saved(name: &str) -> String {
     format!("saved_{name}")
 }
 
-/// The array that has the values before.
+/// Returns the name of the array of a variable's past values.
 fn past(name: &str) -> String {
     format!("past_{name}")
 }
 
-/// A disjunction, a line for each.
+/// Prints a disjunction with one operand per line.
 pub(super) fn any_of(parts: &[String]) -> String {
     if parts.is_empty() { "0".to_owned() } else { parts.join("\n        || ") }
 }

@@ -1,4 +1,4 @@
-//! The functions of triples, and what goes on around them: start and join triples, turns, choices.
+//! The C functions for triples and for scheduling: start and join triples, turns and choices.
 
 use std::fmt::Write as _;
 
@@ -62,14 +62,14 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// The triple as a comment: who does what, from where to where.
+    /// Describes a triple in a comment: its action, participants, entry and exit.
     fn explanation(&self, id: TripleId, triple: &Triple) -> String {
         let structure = self.program.structure;
         let entry = triple.entry.iter().map(|(counter, offer)| {
             let first =
                 self.offers.of(*counter, *offer).ranges.first().map(|(first, _)| LocationId::new(*first));
             let from = first.and_then(|first| structure.counters[*counter].locations.get(first));
-            // One of them is enough to know the place again; all of them are in the condition.
+            // One location is enough to orient the reader; the condition lists them all.
             in_block(&format!(
                 "{} offers {} (as at {})",
                 structure.counters[*counter].name,
@@ -96,7 +96,7 @@ impl Writer<'_> {
         format!("/* {} */\n", text)
     }
 
-    /// What taking a triple does.
+    /// Returns the statements that execute a triple.
     fn body(&self, id: TripleId, triple: &Triple) -> String {
         let structure = self.program.structure;
         let mut body = String::new();
@@ -154,13 +154,13 @@ impl Writer<'_> {
         body
     }
 
-    /// Moves a counter by where it is.
+    /// Writes the move of a counter that depends on its current location.
     fn cases(&self, cases: &Cases, body: &mut String) {
         let name = &self.counters[cases.counter];
         let _ = writeln!(body, "    switch ({name}) {{");
         for (from, to) in &cases.targets {
             let _ = writeln!(body, "    case {}:\n        {name} = {};", from.index(), to[0].index());
-            // With random numbers, each outcome is as likely as the others.
+            // In a simulation, this makes all outcomes equally likely.
             for (count, other) in (2..).zip(&to[1..]) {
                 let _ = writeln!(body, "        if ({} % {count} == 0) {{", self.any("unsigned"));
                 let _ = writeln!(body, "            {name} = {};\n        }}", other.index());
@@ -188,7 +188,7 @@ impl Writer<'_> {
         }
     }
 
-    /// What comes after a step, and after the first state is set.
+    /// Returns the calls that follow each step and the initialization.
     pub(super) fn afterwards(&self) -> String {
         let mut body = String::new();
         if self.program.structure.silent().next().is_some() {
@@ -204,8 +204,8 @@ impl Writer<'_> {
     pub(super) fn turns(&self, text: &mut String) {
         let structure = self.program.structure;
         let is_round_robin = self.program.is_round_robin();
-        let asks_fairness = self.program.is_fair() && self.mode == Mode::Lasso;
-        if !(is_round_robin || asks_fairness) {
+        let needs_fairness = self.program.is_fair() && self.mode == Mode::Lasso;
+        if !(is_round_robin || needs_fairness) {
             return;
         }
         for (agent, steps) in structure.steps_by_agent().into_iter().enumerate() {
@@ -247,7 +247,7 @@ impl Writer<'_> {
         }
     }
 
-    /// `next`: which triple is taken.
+    /// Writes `next`, which chooses a triple.
     pub(super) fn choose(&self, text: &mut String) {
         let structure = self.program.structure;
         match self.mode {
@@ -278,7 +278,7 @@ impl Writer<'_> {
         }
     }
 
-    /// `step`: takes the triple that is chosen.
+    /// Writes `step`, which executes the chosen triple.
     pub(super) fn step(&self, text: &mut String) {
         let mut body = format!("    switch ({CHOICE}) {{\n");
         for (id, _) in self.program.structure.steps() {

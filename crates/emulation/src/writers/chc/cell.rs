@@ -1,5 +1,4 @@
-//! What a predicate is about: numbers from 0 up to some number, integers, truth values; how they are written
-//! and read.
+//! The arguments of the predicate (finite ranges, integers and Booleans), and how to print and parse them.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -23,17 +22,17 @@ enum Kind {
     Integer,
     /// 0 or 1, as a Boolean.
     Boolean,
-    /// A number below this, as that many Booleans of which one is true; none for the number 0 alone.
+    /// A number below this bound, encoded one-hot. The constant 0 needs no Booleans.
     OneOf(usize),
 }
 
-/// Parts of a state with more values are integers: that no two of some Booleans are true takes as many words
-/// as there are pairs.
+/// The maximum number of values in a one-hot encoding, whose mutual exclusion constraint is quadratic. Larger
+/// ranges use integers.
 const MAX_BOOLEANS: usize = 16;
-/// What is taken, if it is one of more than this many triples, likewise.
+/// The maximum number of triples for which `choice` is one-hot.
 const MAX_CHOICES: usize = 64;
 
-/// A value in an answer of Z3.
+/// A value in Z3's output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Value {
     Boolean(bool),
@@ -49,12 +48,12 @@ impl Cell {
         Cell { name: name.to_owned(), kind: Kind::Boolean }
     }
 
-    /// A number from 0 on, one of `count`, that is part of the state.
+    /// Creates a state variable with values in `0..count`.
     pub(super) fn finite(name: &str, count: usize, encoding: Encoding) -> Cell {
         Self::one_of(name, count, MAX_BOOLEANS, encoding)
     }
 
-    /// Which triple is taken, one of `count`.
+    /// Creates the variable that selects one of `count` triples.
     pub(super) fn choice(count: usize, encoding: Encoding) -> Cell {
         Self::one_of("choice", count, MAX_CHOICES, encoding)
     }
@@ -73,19 +72,19 @@ impl Cell {
         &self.name
     }
 
-    /// That of its Booleans exactly one is true, if there are such; by the functions that [`functions`]
-    /// defines.
+    /// For a one-hot cell, returns the condition that exactly one Boolean is true. It uses the definitions of
+    /// [`functions`].
     pub(super) fn is_one(&self) -> Option<String> {
         self.count().map(|count| format!("(one_of_{count} {})", self.variables().0.join(" ")))
     }
 
-    /// That of its Booleans at most one is true, if there are such; by the function that [`functions`]
-    /// defines.
+    /// For a one-hot cell, returns the condition that at most one Boolean is true. It uses the definitions of
+    /// [`functions`].
     pub(super) fn is_at_most_one(&self) -> Option<String> {
         self.count().map(|count| format!("(at_most_one_of_{count} {})", self.variables().0.join(" ")))
     }
 
-    /// Of how many Booleans one is true, where Booleans encode it.
+    /// Returns the number of Booleans, if the cell is one-hot.
     fn count(&self) -> Option<usize> {
         match self.kind {
             Kind::OneOf(count) if count > 0 => Some(count),
@@ -93,12 +92,12 @@ impl Cell {
         }
     }
 
-    /// The one that has its saved value.
+    /// Returns the cell for the saved value.
     pub(super) fn saved(&self) -> Cell {
         Cell { name: format!("saved_{}", self.name), kind: self.kind }
     }
 
-    /// The one that has its next value.
+    /// Returns the cell for the value after a step.
     pub(super) fn next(&self) -> Cell {
         Cell { name: format!("next_{}", self.name), kind: self.kind }
     }
@@ -112,12 +111,12 @@ impl Cell {
         }
     }
 
-    /// The Boolean for whether it has a value.
+    /// Returns the Boolean that encodes `number`.
     fn boolean_of(&self, number: usize) -> String {
         format!("{}.{number}", self.name)
     }
 
-    /// A number, one text for each variable.
+    /// Encodes a number as one literal per variable.
     pub(super) fn literal(&self, number: i64) -> Vec<String> {
         match self.kind {
             Kind::Integer => vec![integer(number)],
@@ -126,7 +125,7 @@ impl Cell {
         }
     }
 
-    /// That it has a value.
+    /// Returns the condition that the cell equals `number`.
     pub(super) fn is(&self, number: usize) -> String {
         match self.kind {
             Kind::Integer => format!("(= {} {number})", self.name),
@@ -137,7 +136,7 @@ impl Cell {
         }
     }
 
-    /// How a legend writes that it has a value.
+    /// Prints that the cell equals `number`, for the legend.
     pub(super) fn equation(&self, number: usize) -> String {
         match self.count() {
             Some(_) => self.boolean_of(number),
@@ -145,7 +144,7 @@ impl Cell {
         }
     }
 
-    /// That it has a value and, where Booleans encode it, that none of the others is true.
+    /// Like [`Cell::is`], but also requires all other Booleans to be false.
     pub(super) fn is_only(&self, number: usize) -> String {
         let Some(count) = self.count() else { return self.is(number) };
         let literal = |one: usize| {
@@ -155,7 +154,7 @@ impl Cell {
         all_of(&(0..count).map(literal).collect::<Vec<_>>())
     }
 
-    /// That it has one of these values.
+    /// Returns the condition that the cell has one of these values.
     pub(super) fn is_in(&self, values: &Ranges) -> String {
         if values.ranges.as_slice() == [values.whole] {
             return "true".to_owned();
@@ -170,13 +169,13 @@ impl Cell {
         any_of(&parts.collect::<Vec<_>>())
     }
 
-    /// That it has the value of another of the same kind.
+    /// Returns the condition that the cell equals another of the same kind.
     pub(super) fn equals(&self, other: &Cell) -> String {
         let pairs = self.variables().0.into_iter().zip(other.variables().0);
         all_of(&pairs.map(|(own, other)| format!("(= {own} {other})")).collect::<Vec<_>>())
     }
 
-    /// Its value among those of a fact.
+    /// Reads the cell's value from the arguments of a fact.
     pub(super) fn read<'v>(&self, values: &mut impl Iterator<Item = &'v Value>) -> Option<i64> {
         match self.kind {
             Kind::Integer => match values.next()? {
@@ -194,7 +193,7 @@ impl Cell {
                     match (values.next()?, found) {
                         (Value::Boolean(false), _) => {}
                         (Value::Boolean(true), None) => found = Some(number as i64),
-                        // Not a number.
+                        // Not a valid one-hot encoding.
                         _ => return None,
                     }
                 }
@@ -204,7 +203,7 @@ impl Cell {
     }
 }
 
-/// Defines what [`Cell::is_one`] uses, and [`Cell::is_at_most_one`] of `choice`.
+/// Defines the functions for [`Cell::is_one`], and for [`Cell::is_at_most_one`] of `choice`.
 pub(super) fn functions<'c>(cells: impl IntoIterator<Item = &'c Cell>, choice: &Cell) -> String {
     let counts: BTreeSet<usize> = cells.into_iter().filter_map(Cell::count).collect();
     let some = counts.into_iter().map(|count| ("one_of", count, true));
@@ -225,7 +224,7 @@ pub(super) fn integer(number: i64) -> String {
     if number < 0 { format!("(- {})", number.unsigned_abs()) } else { number.to_string() }
 }
 
-/// The values up to the next `)`; `None` where there are other things among them.
+/// Parses the values up to the next `)`. Returns `None` if an argument is not a literal.
 pub(super) fn values(text: &str) -> Option<Vec<Value>> {
     let mut found = Vec::new();
     let mut rest = text;

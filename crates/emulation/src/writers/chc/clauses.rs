@@ -1,4 +1,4 @@
-//! The clauses.
+//! The three clauses: initial states, step and error.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -13,7 +13,7 @@ use crate::writers::notation::Notation;
 use paramcheck_reference::Schedule;
 use paramcheck_text::index::Idx;
 
-/// The triples by number, and what each makes of something.
+/// The triples that change a cell, by number, each with the new value.
 type Changes = Vec<(usize, Vec<String>)>;
 
 impl Writer<'_> {
@@ -51,7 +51,8 @@ impl Writer<'_> {
     fn reach<'c>(cells: impl IntoIterator<Item = &'c Cell>) -> String {
         let names = cells.into_iter().flat_map(|cell| cell.variables().0);
         let names = itertools::join(names, " ");
-        // Where every counter has one location there is no argument, and SMT-LIB then has no parentheses.
+        // If every counter has a single location, `reach` has no arguments, and SMT-LIB forbids the
+        // parentheses.
         if names.is_empty() { "reach".to_owned() } else { format!("(reach {names})") }
     }
 
@@ -86,15 +87,15 @@ impl Writer<'_> {
         parts.extend(self.agent.iter().chain(&self.did).map(|cell| cell.is_only(0)));
         if let Some((flag, copies)) = &self.saved {
             parts.push(flag.is_only(0));
-            // Of no meaning yet; what is fixed need not be found out.
+            // The copies are unused until a state is saved, and fixing their values saves the solver work.
             parts.extend(copies.iter().map(|cell| cell.is_only(0)));
         }
         parts.extend(self.flags.iter().flatten().map(|cell| cell.is_only(0)));
         Self::clause(cells.iter().copied(), &all_of(&parts), &Self::reach(cells.iter().copied()), text);
     }
 
-    /// Opens a `let` for which triples may be taken, and what follows from that; how many parentheses
-    /// have to close it.
+    /// Opens the `let` bindings for the enabled triples and derived conditions. Returns the number of
+    /// parentheses to close.
     fn definitions(&self, inner: &mut String) -> Result<usize, NotWritable> {
         let structure = self.program.structure;
         for (id, definition) in structure.definitions.enumerate() {
@@ -145,7 +146,7 @@ impl Writer<'_> {
         triple.entry.iter().map(offered).chain(data).collect()
     }
 
-    /// That the condition of an "eventually" does not hold; `None` for other questions.
+    /// Returns the negated goal of an "eventually", or `None` for other properties.
     fn avoids(&self) -> Result<Option<String>, NotWritable> {
         match &self.program.query.demand {
             Demand::Never(_) | Demand::Recoverable { .. } => Ok(None),
@@ -191,7 +192,7 @@ impl Writer<'_> {
             [vec![format!("(stepping {})", all_of(&step))], moves].concat().join("\n    ")
         );
         let mut inner = vec![any_of(&enabled)];
-        // Not that one is: with that, Z3 4.8.12 does not end on some of the smallest systems.
+        // At most one rather than exactly one, which makes Z3 4.8.12 diverge on some very small systems.
         inner.extend(self.choice.is_at_most_one());
         let next: Vec<Cell> = cells.iter().map(|cell| cell.next()).collect();
         if let Some((flag, _)) = &self.saved {
@@ -210,14 +211,14 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// What steps assume of every state, and the error proves: that one of some Booleans is true, and which
-    /// values variables have.
+    /// Returns the invariants that the step clause assumes and the error clause proves: one-hot constraints
+    /// and the values of variables.
     fn invariants(&self, cells: &[&Cell]) -> Vec<String> {
         let of_variables = self.program.structure.invariants.iter().map(|one| self.condition(one));
         cells.iter().filter_map(|cell| cell.is_one()).chain(of_variables).collect()
     }
 
-    /// Per counter and variable, what it becomes by which triples.
+    /// Collects the changes to each counter and variable.
     fn changes(&self) -> Vec<Changes> {
         let structure = self.program.structure;
         let mut changes: Vec<Changes> = vec![Vec::new(); self.places.len()];
@@ -234,8 +235,8 @@ impl Writer<'_> {
         changes
     }
 
-    /// What the variables of each cell are after a step, in the order of [`Writer::cells`]; what is to be
-    /// defined for that is added to `moves`.
+    /// Returns the values of each cell's variables after a step, in the order of [`Writer::cells`]. Adds the
+    /// required bindings to `moves`.
     fn next_values(&self, save: &Cell, moves: &mut Vec<String>) -> Vec<Vec<String>> {
         let mut values: Vec<Vec<String>> = Vec::new();
         for (place, changes) in self.places.iter().zip(self.changes()) {
@@ -268,8 +269,8 @@ impl Writer<'_> {
         values
     }
 
-    /// Adds to the next `values` of counters where they go by where they are. Gives the free Booleans that
-    /// select one of several outcomes.
+    /// Adds location-dependent moves to the next `values` of counters. Returns the free Booleans that select
+    /// an outcome.
     fn add_cases(&self, values: &mut [Vec<String>]) -> Vec<Cell> {
         let mut free = BTreeSet::new();
         for (counter, own) in self.program.structure.cases_by_counter().enumerate() {
@@ -290,19 +291,18 @@ impl Writer<'_> {
         free.iter().map(|name| Cell::boolean(name)).collect()
     }
 
-    /// That one of these is chosen.
+    /// Returns the condition that one of these triples is chosen.
     fn chosen<'i>(&self, ids: impl IntoIterator<Item = &'i usize>) -> String {
         any_of(&ids.into_iter().map(|id| self.choice.is(*id)).collect::<Vec<_>>())
     }
 
-    /// What the variables of a cell are after a step, by what is chosen; what is to be defined for that is
-    /// added to `moves`.
+    /// Returns the values of a cell's variables after the chosen step. Adds the required bindings to `moves`.
     fn changed(&self, cell: &Cell, changes: Changes, moves: &mut Vec<String>) -> Vec<String> {
         if changes.is_empty() {
             return cell.variables().0;
         }
         if cell.is_one().is_some() {
-            // Where it comes to, and where it stays: in as many words as there are changes.
+            // A shared binding keeps the text linear in the number of changes.
             let name = format!("moves_{}", cell.name());
             moves.push(format!("({name} {})", self.chosen(changes.iter().map(|(id, _)| id))));
             let mut entering: Vec<Vec<usize>> = vec![Vec::new(); cell.variables().0.len()];
@@ -314,7 +314,7 @@ impl Writer<'_> {
             let next = |(ids, own): (&Vec<usize>, String)| format!("(ite {name} {} {own})", self.chosen(ids));
             return entering.iter().zip(cell.variables().0).map(next).collect();
         }
-        // What it becomes, by the numbers of triples.
+        // Group the triples by the new value.
         let mut by_value: BTreeMap<Vec<String>, Vec<usize>> = BTreeMap::new();
         for (id, value) in changes {
             by_value.entry(value).or_default().push(id);
@@ -323,7 +323,7 @@ impl Writer<'_> {
         by_case(cases.collect(), cell.variables().0)
     }
 
-    /// After a step the turn is with the next one, as after passing.
+    /// Returns the next turn. Both a step and a pass advance it by one.
     fn next_turn(&self, agent: &Cell) -> Vec<String> {
         let structure = self.program.structure;
         let agents = structure.agents.len();
@@ -336,7 +336,7 @@ impl Writer<'_> {
         by_case(vec![(chosen, next)], agent.variables().0)
     }
 
-    /// What is known of an agent since the state was saved: what was, or is news.
+    /// Returns the next value of a fairness flag, which `news` sets and saving the state resets.
     fn next_flag(flag: &Cell, news: &str, save: &Cell) -> String {
         format!("(or (and {} (not {})) {news})", flag.name(), save.name())
     }
@@ -363,8 +363,8 @@ impl Writer<'_> {
             _ => inner.push(self.holds(self.program.query.demand.condition())?),
         }
         let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
-        // What steps rely on is proved together with the question: so nothing is trusted, and Spacer is much
-        // quicker than with a clause for each (see `docs/reference/backends.md`).
+        // The invariants are proved together with the property. Nothing is trusted, and Spacer is much faster
+        // than with a clause per invariant (see `docs/reference/backends.md`).
         let ones = self.invariants(cells);
         let is_broken = (!ones.is_empty()).then(|| format!("(not {})", all_of(&ones)));
         parts.push(any_of(&[body].into_iter().chain(is_broken).collect::<Vec<_>>()));
@@ -373,8 +373,8 @@ impl Writer<'_> {
     }
 }
 
-/// Values of several variables by case: of the last case that is so, else `otherwise`. Written from the
-/// outside in, each text once.
+/// Selects the values of the last case that holds, or else `otherwise`. The text is built from the outside in
+/// to avoid copying.
 fn by_case(cases: Vec<(String, Vec<String>)>, otherwise: Vec<String>) -> Vec<String> {
     let nested = |(position, otherwise): (usize, String)| {
         let mut text = String::new();

@@ -1,4 +1,4 @@
-//! Conditions in SMT-LIB, about the state and the names of a clause.
+//! Conditions in SMT-LIB, over the state and the bindings of a clause.
 
 use super::{Writer, all_of, any_of};
 use crate::query::{Condition, Term};
@@ -9,10 +9,10 @@ use paramcheck_text::comparison::Comparison;
 use paramcheck_text::index::Idx;
 
 impl Writer<'_> {
-    /// A condition; recursion is bounded by what parsers allow.
+    /// Prints a condition. Recursion is bounded by the parsers' limit on nesting.
     ///
     /// # Errors
-    /// A sum that may be too large.
+    /// A sum may be too large.
     pub(super) fn holds(&self, condition: &Condition) -> Result<String, NotWritable> {
         let all = |parts: &[Condition]| -> Result<Vec<String>, NotWritable> {
             parts.iter().map(|part| self.holds(part)).collect()
@@ -43,7 +43,7 @@ impl Writer<'_> {
         })
     }
 
-    /// The condition that a step may be taken now, by whom the scheduler lets act.
+    /// Returns the condition that a step is enabled and the scheduler allows it.
     pub(super) fn may_now(&self, id: TripleId) -> String {
         let triple = &self.program.structure.triples[id];
         match &self.agent {

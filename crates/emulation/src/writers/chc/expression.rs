@@ -1,4 +1,4 @@
-//! Guards and assignments in SMT-LIB: integers without bounds, so arithmetic is exact as it stands.
+//! Guards and assignments in SMT-LIB. Its integers are unbounded, so arithmetic is exact.
 
 use paramcheck_text::index::Idx;
 
@@ -7,8 +7,7 @@ use super::cell::integer;
 use crate::expression::{Expression, Operator, Reference};
 use crate::writers::notation::{Notation, Syntax};
 
-/// Division as processors do it, rounding towards zero. (SMT-LIB's leaves a remainder that is never
-/// negative.)
+/// Division that rounds toward zero. SMT-LIB's own division always has a nonnegative remainder.
 pub(super) const DIVISION: &str = "\
 (define-fun quotient ((a Int) (b Int)) Int
   (ite (= (>= a 0) (>= b 0)) (div (ite (>= a 0) a (- a)) (ite (>= b 0) b (- b)))

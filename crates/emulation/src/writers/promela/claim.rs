@@ -1,4 +1,4 @@
-//! Questions in Promela: never claims.
+//! Properties as Promela never claims.
 
 use std::fmt::Write as _;
 
@@ -10,7 +10,7 @@ use paramcheck_text::comment::remark;
 impl Writer<'_> {
     pub(super) fn claims(&self, text: &mut String) -> Result<(), NotWritable> {
         let now = if self.has_phase { format!("{} == 0 && ", self.phase) } else { String::new() };
-        // Initial values that the assumption does not allow begin no run.
+        // Exclude the initial values that violate the assumption.
         let is_run = match self.terms.structure().assumption {
             Some(_) if self.terms.plan.has_choice => format!(" && {} != 3", self.phase),
             _ => String::new(),

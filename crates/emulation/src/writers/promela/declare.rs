@@ -73,7 +73,7 @@ impl Writer<'_> {
         text.push('\n');
     }
 
-    /// The macros for states, of each type of a legend.
+    /// Writes the macros for the states of each component type in the legend.
     fn states(&self, text: &mut String) {
         let Some(legend) = self.terms.plan.legend else { return };
         let mut is_written = vec![false; legend.types.len()];
@@ -115,7 +115,7 @@ impl Writer<'_> {
     }
 }
 
-/// The smallest type with these numbers.
+/// Returns the smallest type that covers this range.
 fn kind(least: i64, greatest: i64) -> &'static str {
     match (least, greatest) {
         (0.., ..=1) => "bit",

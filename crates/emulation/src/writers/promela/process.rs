@@ -1,4 +1,4 @@
-//! The process in Promela: an option per step, and what happens between steps.
+//! The Promela process: one option per step, and the phases between steps.
 
 use std::fmt::Write as _;
 
@@ -25,7 +25,7 @@ impl Writer<'_> {
                 let _ = write!(text, "{} = {}; ", self.terms.did, self.terms.plan.did_after(triple));
             }
             if self.terms.plan.takes_turns {
-                // Whoever took it.
+                // The turn advances by one, whichever agents took part.
                 let agents = structure.agents.len();
                 let _ = write!(text, "{} = ({} + 1) % {agents}; ", self.terms.turn, self.terms.turn);
             }
@@ -46,7 +46,7 @@ impl Writer<'_> {
         text.push_str("  od\n}\n");
     }
 
-    /// What happens between steps.
+    /// Writes the phases between steps.
     fn between(&self, text: &mut String) {
         let structure = self.terms.structure();
         let phase = &self.phase;
@@ -68,8 +68,7 @@ impl Writer<'_> {
             }
             let (mut next, mut end) = (format!("{phase} = 1"), String::new());
             if let Some(assumption) = &structure.assumption {
-                // Values that are not allowed are those of no run: what comes then is in no state of
-                // interest.
+                // Values that violate the assumption lead to phase 3, which claims ignore.
                 let allowed = self.terms.condition(assumption);
                 next = format!("if :: {allowed} -> {phase} = 1 :: else -> {phase} = 3 fi");
                 end = format!("  /* not allowed */\n  :: {phase} == 3 -> break\n");
@@ -90,7 +89,7 @@ impl Writer<'_> {
         }
         if self.terms.plan.takes_turns {
             let agents = structure.agents.len();
-            // Passing twice around is enough; where no agent can act it ends with the first.
+            // Two rounds of passing suffice. If no agent is enabled, the turn ends at the first agent.
             for agent in (0..agents).chain(0..agents) {
                 let next = (agent + 1) % agents;
                 let _ = writeln!(
@@ -104,7 +103,7 @@ impl Writer<'_> {
         let _ = writeln!(text, "       {phase} = 0 }}");
     }
 
-    /// What a triple does to counters and variables.
+    /// Returns the statements that update counters and variables.
     fn effect(&self, triple: &Triple) -> String {
         let mut text = String::new();
         match triple.assignments.as_slice() {
@@ -128,7 +127,7 @@ impl Writer<'_> {
                         self.terms.variables[one.variable.index()]
                     );
                 }
-                // So that states do not differ in what is over.
+                // Reset the temporaries, so that they do not distinguish states.
                 for number in 0..several.len() {
                     let _ = write!(text, "next_value_{number} = 0; ");
                 }
@@ -157,11 +156,10 @@ impl Writer<'_> {
     }
 }
 
-/// How many letters of what a step does are printed. Spin writes past its buffer where a string has 2,048
-/// bytes.
+/// The maximum number of characters printed for a step. Spin overflows a buffer on strings of 2,048 bytes.
 const MAX_PRINTED_LETTERS: usize = 400;
 
-/// Text that is nothing but text in a string of `printf`.
+/// Sanitizes and truncates text for a `printf` format string.
 fn printable(text: &str) -> String {
     let harmless = |letter: char| {
         if matches!(letter, '"' | '\\' | '%') || paramcheck_text::printable::is_control(letter) {

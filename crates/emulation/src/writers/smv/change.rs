@@ -1,4 +1,4 @@
-//! Steps for NuSMV: what the input variable may be, and what changes by it.
+//! Steps for NuSMV: the constraints on the input variable, and the next-state assignments.
 
 use std::fmt::Write as _;
 
@@ -10,7 +10,7 @@ use crate::writers::notation::Notation;
 use paramcheck_text::index::{Idx, IndexVec};
 
 impl Writer<'_> {
-    /// What each value of the input variable demands.
+    /// Writes the guard for each value of the input variable.
     pub(super) fn steps(&self, text: &mut String) {
         text.push('\n');
         for (id, triple) in self.taken() {
@@ -21,7 +21,8 @@ impl Writer<'_> {
         let _ = writeln!(text, "TRANS {} = {NO_STEP} -> {}", STEP[0], self.terms.stuck);
     }
 
-    /// Where a counter goes by where it is; of a set NuSMV takes any.
+    /// Returns the location-dependent moves of a counter. NuSMV chooses nondeterministically from a set of
+    /// targets.
     fn cases(&self, counter: CounterId, cases: &TriplesByCase<'_>) -> impl Iterator<Item = String> {
         cases.iter().map(move |((from, to), triples)| {
             let steps = is_step(&triples.iter().copied().map(value).collect_vec());
@@ -30,7 +31,7 @@ impl Writer<'_> {
         })
     }
 
-    /// What each step changes.
+    /// Writes the initial and next values of all variables.
     pub(super) fn changes(&self, text: &mut String) {
         let structure = self.terms.structure();
         let mut counters: IndexVec<CounterId, Vec<(LocationId, TripleId)>> =
@@ -66,10 +67,10 @@ impl Writer<'_> {
             let cases: Vec<String> = own
                 .into_iter()
                 .map(|(id, position)| {
-                    // Only where it may be taken is the value one of the variable's.
+                    // The value is in range only if the triple is enabled.
                     let assignment = &structure.triples[id].assignments[position];
                     let result = self.terms.number(&assignment.value);
-                    // Of unreachable states NuSMV does not know that.
+                    // NuSMV also checks ranges in unreachable states, where annotated bounds may fail.
                     let room = match assignment.value.is_known() {
                         true => {
                             format!(" & {result} >= {} & {result} <= {}", variable.least, variable.greatest)
@@ -84,7 +85,7 @@ impl Writer<'_> {
         if let Some(assumption) = &structure.assumption {
             let _ = writeln!(text, "INIT {};", self.terms.condition(assumption));
         }
-        // What is known of the last step stays as it is where there is none.
+        // Transitions that are not steps preserve the record of the last step.
         let mut still: Vec<String> = self.terms.plan.silent().map(|(id, _)| value(id)).collect();
         still.push(NO_STEP.to_owned());
         let still = is_step(&still);
@@ -110,14 +111,14 @@ impl Writer<'_> {
             let mut cases = Vec::new();
             let mut by_set = vec![Vec::new(); self.sets.len()];
             for (id, triple) in structure.steps() {
-                // They are sorted, and all there.
+                // `sets` is sorted and contains the participants of every step.
                 let position = self.sets.partition_point(|set| *set < triple.agents);
                 by_set[position].push(value(id));
             }
             for (position, values) in by_set.iter().enumerate() {
                 cases.push(format!("{} : {}", is_step(values), position + 1));
             }
-            // Start and join triples belong to the step before; a step that changes nothing is no agent's.
+            // Start and join triples belong to the previous step, and stuttering has no participants.
             cases.push(format!("{} = {NO_STEP} : 0", STEP[0]));
             assign(text, &self.actors, "0", &cases, &self.actors);
         }
@@ -127,7 +128,7 @@ impl Writer<'_> {
     }
 }
 
-/// That one of these is taken.
+/// Returns the condition that one of these triples is selected.
 fn is_step(values: &[String]) -> String {
     match values {
         [one] => format!("{} = {one}", STEP[0]),

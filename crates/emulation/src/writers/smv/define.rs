@@ -1,4 +1,4 @@
-//! Definitions for NuSMV: when triples may be taken, who can act, whose turn it is.
+//! Definitions for NuSMV: the enabled triples, the enabled agents and the scheduled agent.
 
 use std::fmt::Write as _;
 
@@ -13,8 +13,7 @@ impl Writer<'_> {
         for (name, meaning) in self.terms.meanings() {
             let _ = writeln!(text, "  {name} := {meaning};");
         }
-        // Start and join triples in their order: one that is possible keeps the later ones and all steps
-        // back.
+        // An enabled start or join triple disables all later ones and all steps.
         let mut earlier: Option<String> = None;
         for (id, triple) in self.terms.plan.silent() {
             let may = &self.may[id];

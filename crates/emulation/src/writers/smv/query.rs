@@ -1,4 +1,4 @@
-//! Questions for NuSMV: their properties, and what makes runs fair.
+//! Properties and fairness constraints for NuSMV.
 
 use std::fmt::Write as _;
 
@@ -33,7 +33,7 @@ impl Writer<'_> {
         Ok(())
     }
 
-    /// The condition that no start or join triple is to be taken; `None` where there is none.
+    /// Returns the condition that no start or join triple is enabled, or `None` if the program has none.
     pub(super) fn settled(&self) -> Option<String> {
         (!self.terms.plan.silent.is_empty()).then(|| self.settled.clone())
     }
