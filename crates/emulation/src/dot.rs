@@ -101,13 +101,11 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
             cluster_of(from) == cluster_of(to) && cluster_of(from) < structure.agents.len()
         });
     }
-    let mut heading =
-        "A box is a triple: what its counters must offer, what is done, what they offer then.\n\
+    let mut heading = "A box is a triple: the required offers, the action, and the new offers.\n\
                        An edge leads to a triple that may be enabled by this one.\n"
-            .to_owned();
+        .to_owned();
     if is_thinned {
-        heading
-            .push_str("Edges from and to what several agents do together are left out: they are too many.\n");
+        heading.push_str("There are too many edges, so those of joint steps are omitted.\n");
     }
     let mut drawing = Drawing::new(name, &heading);
     let mut counters =
@@ -196,19 +194,19 @@ fn reached(structure: &Structure, mut wanting: Wanting) -> IndexVec<TripleId, bo
 /// Adds a node that explains the numbers in the boxes.
 fn legend(structure: &Structure, graph: &mut Graph, is_all_reached: bool) {
     let mut lines = vec![
-        "a box: what its counters must offer | what is done | what they offer then".to_owned(),
+        "box: required offers | action | new offers".to_owned(),
         "a list is a set, all offered; 0: terminated; -: stuck; ·: not constrained".to_owned(),
-        "an edge: may be enabled by this one; λ goes first and is no step".to_owned(),
+        "edge: may enable; λ has priority and is not a step".to_owned(),
     ];
     if !is_all_reached {
-        lines.push("gray letters: never enabled".to_owned());
+        lines.push("gray text: never enabled".to_owned());
     }
     let total: usize = structure.counters.iter().map(|counter| counter.locations.len() + 1).sum();
     if total > MAX_LOCATIONS {
-        lines.push("what counters and ids are: `--as triples`".to_owned());
+        lines.push("to list counters and ids, use `--as triples`".to_owned());
     } else {
         lines.push(
-            "positions are counters from the left: of an agent its own, in “together” all; more than 8 are named: pcK=…".to_owned(),
+            "vectors list the agent's counters (all counters in “together”); more than 8 are shown by name: pcK=…".to_owned(),
         );
         for (id, counter) in structure.counters.enumerate() {
             lines.push(format!("pc{}: {}", id.index(), counter.name));

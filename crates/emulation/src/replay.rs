@@ -60,19 +60,19 @@ pub enum Mismatch {
     #[error("step {0} is taken out of turn")]
     OutOfTurn(usize),
     /// The run does not reach the error condition.
-    #[error("it does not reach what it should")]
+    #[error("it does not reach the error condition")]
     NotReached,
     /// The run reaches the liveness goal.
-    #[error("what is demanded holds after step {0}")]
+    #[error("the liveness goal holds after step {0}")]
     Holds(usize),
     /// The run ends although a step is enabled.
-    #[error("it could go on")]
+    #[error("it ends although a step is enabled")]
     Open,
     /// The cycle does not return to its first state.
-    #[error("its loop is open")]
+    #[error("its cycle does not return to its first state")]
     OpenLoop,
     /// The cycle is unfair to some agent.
-    #[error("its loop is not fair")]
+    #[error("its cycle is not fair")]
     Unfair,
     /// The budget is exhausted.
     #[error("{0}")]

@@ -114,13 +114,13 @@ fn counted(structure: &Structure) -> String {
 /// Explains the notation, which differs from the paper's.
 fn key(has_silent: bool, has_joins: bool) -> String {
     let mut text = String::from(
-        "a list is a set of ids, all offered, none chosen yet; an entry k asks that k is offered; \
+        "a list is a set of ids, all offered, none chosen yet; an entry k requires that k is offered; \
          0: terminated, -: stuck\n",
     );
     if has_silent {
-        text.push_str("λ goes first, is no step and takes no turn");
+        text.push_str("λ has priority, is not a step and takes no turn");
         if has_joins {
-            text.push_str("; a join asks for the parallel composition's id, and that its operands are at 0");
+            text.push_str("; a join requires the parallel composition's id, with all operands at 0");
         }
         text.push('\n');
     }

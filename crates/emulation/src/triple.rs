@@ -40,7 +40,7 @@ pub enum NotEncoded {
     #[error("more than {MAX_TRIPLES} triples would be needed")]
     Triples,
     /// Their conditions would be too long.
-    #[error("conditions of triples would be made of more than {MAX_CONDITIONS} ids")]
+    #[error("the conditions of the triples would contain more than {MAX_CONDITIONS} ids")]
     Conditions,
 }
 

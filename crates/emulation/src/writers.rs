@@ -37,24 +37,22 @@ mod terms;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotWritable {
     /// A number may be too large.
-    #[error("an expression of triple {} may leave the integers of 64 bits", .0.index())]
+    #[error("an expression of triple {} may overflow 64 bits", .0.index())]
     Overflow(TripleId),
     /// A number may be too large for the target.
-    #[error("numbers may leave the integers of 32 bits")]
+    #[error("numbers may overflow 32 bits")]
     Narrow,
     /// Spin's fairness applies only to processes.
-    #[error("Spin knows no fairness between the agents of one process")]
+    #[error("Spin does not support fairness between agents within one process")]
     OneProcess,
     /// A sum may be too large.
-    #[error("a sum of the question may leave the integers of 64 bits")]
+    #[error("a sum in the property may overflow 64 bits")]
     Sum,
     /// The encoding as a termination problem cannot express fairness.
-    #[error("whether a program ends does not depend on fair runs only: ask for a lasso instead")]
+    #[error("a termination check cannot express fairness; use the lasso encoding instead")]
     Fairness,
     /// The property needs CTL, which only NuSMV supports.
-    #[error(
-        "what can still be reached is a question about trees of runs: of these languages only NuSMV's has it"
-    )]
+    #[error("this is a branching-time (CTL) property, which only the NuSMV format can express")]
     Branching,
     /// The budget is exhausted.
     #[error("{0}")]
@@ -285,14 +283,14 @@ impl Program<'_> {
             Demand::Never(_) => format!("{name}: a condition that must never hold"),
             Demand::Eventually(_) => format!("{name}: a condition that every run must reach"),
             Demand::Recoverable { is_always: true, .. } => {
-                format!("{name}: a condition that every state can still reach")
+                format!("{name}: a condition that must remain reachable from every state")
             }
             Demand::Recoverable { is_always: false, .. } => {
-                format!("{name}: a condition that every state that is reached without it can still reach")
+                format!("{name}: a condition that must remain reachable until it holds")
             }
         };
         format!(
-            "model:     {}\nprogram:   {}, {}, {}, {}\nquestion:  {query}\nschedule:  {}\n",
+            "model:     {}\nprogram:   {}, {}, {}, {}\nproperty:  {query}\nschedule:  {}\n",
             self.model,
             plural(structure.agents.len(), "agent"),
             plural(structure.counters.len(), "program counter"),

@@ -48,7 +48,7 @@ pub enum NotEmitted {
     Error(usize, NoCondition),
     /// The quantified interactions have more than [`MAX_EXPANDED`] choices. This interaction has the most at
     /// one node.
-    #[error("its collectives are more than {MAX_EXPANDED} transitions")]
+    #[error("its quantified interactions expand to more than {MAX_EXPANDED} transitions")]
     Choices(RuleId, InteractionId),
     /// It has too many triples.
     #[error("{0}")]
@@ -136,7 +136,8 @@ impl Instance<'_> {
         let net = self.net;
         let mut transitions = plural(net.transitions().len(), "transition");
         if !net.quantified_interactions().is_empty() {
-            transitions += &format!(", {}", plural(net.quantified_interactions().len(), "collective"));
+            transitions +=
+                &format!(", {}", plural(net.quantified_interactions().len(), "quantified interaction"));
         }
         format!(
             "model:     {}, system {}\ninstance:  {}, {}, {}; {}\n",

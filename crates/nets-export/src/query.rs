@@ -26,10 +26,10 @@ mod tests;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoCondition {
     /// A formula over components is not a small combination of counts, even in this instance.
-    #[error("{0}, and so it is in this instance")]
+    #[error("{0}, even in this instance")]
     Components(NotCounting),
     /// A sum exceeds 2³¹ - 1, the limit of Spin and NuSMV.
-    #[error("it counts beyond 2^31 - 1")]
+    #[error("its sums can exceed 2^31 - 1")]
     Sum,
     /// A structural formula is too large once its quantifiers are written out.
     #[error("its quantifiers have too many cases in this instance")]

@@ -67,13 +67,13 @@ struct Printed {
 }
 
 /// The remark for a join, which does not require its composition to be running and so can fire again.
-const UNGUARDED: &str = "asks nothing of the parent: it fires again, what follows can repeat";
+const UNGUARDED: &str = "ignores the parent: it can fire again and repeat the continuation";
 /// The remark for an exit that chooses an id before it is known which can proceed.
 const EARLY: &str = "chooses too early";
 /// The remark for an exit that does not enable the continuation. ◁[0] is pc = 0 regardless of the inherited
 /// exit condition, and ◁[P; Q] is ◁[P] even if P has terminated. A constant also keeps the continuation of
 /// its first occurrence.
-const LOST: &str = "what follows is lost";
+const LOST: &str = "the continuation is lost";
 
 paramcheck_text::define_index! {
     /// An occurrence of a term.
@@ -399,10 +399,10 @@ impl Encoder<'_> {
             sections[section].rows.push(self.row(draft));
         }
         let mut text = format!(
-            "{} {} as the paper prints them (Tables 5 and 6, Algorithm 1), not as they are used: beside them stands \
-             what is wrong\n\
-             here a list means one of these ids, chosen on exit; an entry k asks that the counter is k; 0: terminated; \
-             λ goes first\n",
+            "{} {} as the paper prints them (Tables 5 and 6, Algorithm 1), not as paramcheck uses them; remarks show \
+             their defects\n\
+             here a list means one of these ids, chosen on exit; an entry k requires that the counter is k; 0: terminated; \
+             λ has priority\n",
             drafts.len(),
             if drafts.len() == 1 { "triple" } else { "triples" },
         );

@@ -107,7 +107,7 @@ fn a_missing_output_file_is_reported() {
     let folder = fake("spin", "touch pan.c");
     add_fake(&folder, "tcc", "exit 0");
     let words = unknown_in(&folder, "spin", "exit 0");
-    assert!(words.contains("tcc writes no verifier: exit code 0: it says nothing"), "{words}");
+    assert!(words.contains("tcc writes no verifier: exit code 0: no output"), "{words}");
 }
 
 /// What NuSMV would say of a run with these steps.

@@ -111,7 +111,7 @@ fn the_papers_triples_are_printed_with_their_faults() {
     // The lines that lose what follows.
     let losing = |text: &str| {
         let output = paper(text).output_of(0);
-        let lines = output.lines().filter(|line| line.contains("what follows is lost"));
+        let lines = output.lines().filter(|line| line.contains("the continuation is lost"));
         lines.map(|line| line.split("  ").nth(2).unwrap_or_default().to_owned()).collect::<Vec<_>>()
     };
     assert_eq!(losing("system 0; a.0;"), ["λ start"]);

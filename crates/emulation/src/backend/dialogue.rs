@@ -135,7 +135,7 @@ impl Output {
     pub fn failure(&self, what: &str) -> CheckResult {
         let end = self.end();
         let words = self.last_lines();
-        let words = if words.is_empty() { "it says nothing".to_owned() } else { words };
+        let words = if words.is_empty() { "no output".to_owned() } else { words };
         CheckResult::Unknown(Unknown::Failed(format!("{what}: {end}: {words}")))
     }
 }

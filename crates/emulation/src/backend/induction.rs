@@ -41,7 +41,8 @@ pub(super) fn next(
         Some(&steps) => job(Shape::Base(steps), &format!("base{steps}.c")),
         None => {
             let most = STEPS[STEPS.len() - 1];
-            let reason = format!("no error within {most} steps, and no proof by induction over as many");
+            let reason =
+                format!("no error within {most} steps, and k-induction up to that bound found no proof");
             Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)))
         }
     }

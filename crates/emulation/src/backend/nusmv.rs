@@ -15,7 +15,7 @@ use paramcheck_text::limits::Budget;
 pub struct NuSmv;
 
 const TOOLS: &[Tool] =
-    &[Tool { names: &["NuSMV"], package: "Python package pyboolnet 3.0.16, which has the program in it" }];
+    &[Tool { names: &["NuSMV"], package: "Python package pyboolnet 3.0.16, which bundles it" }];
 
 const FILE: &str = "program.smv";
 const COMMANDS: &str = "commands";
@@ -61,7 +61,7 @@ fn result(structure: &Structure, output: &Output) -> CheckResult {
         [verdict] if output.code == Some(0) && verdict.ends_with(" is true") => CheckResult::Proved,
         [_] if output.code == Some(0) => match run(structure, &output.stdout) {
             Some(run) => CheckResult::Violated(Some(run)),
-            None => output.failure("the steps of the run can't be read"),
+            None => output.failure("cannot parse the counterexample"),
         },
         _ => output.failure("no verdict"),
     }

@@ -50,7 +50,7 @@ impl Backend for Spin {
                 return job.with_program(FILE, promela(program, budget));
             };
             if written.code != Some(0) {
-                return Next::CheckResult(written.failure("Spin does not read the program"));
+                return Next::CheckResult(written.failure("Spin rejects the program"));
             }
             let vector = vector_bytes(program.structure).div_ceil(64) * 64;
             let kind = if is_live { "" } else { "-DSAFETY -DBFS " };
@@ -75,7 +75,9 @@ impl Backend for Spin {
                     let reason = format!("some runs are longer than {} steps", DEPTHS[DEPTHS.len() - 1]);
                     return Next::CheckResult(CheckResult::Unknown(Unknown::Inconclusive(reason)));
                 }
-                Search::Clean | Search::Failed => return Next::CheckResult(output.failure("the search")),
+                Search::Clean | Search::Failed => {
+                    return Next::CheckResult(output.failure("the search failed"));
+                }
             }
         }
         let kind = if is_live { format!("-a -m{}", DEPTHS[searches.len()]) } else { String::new() };
@@ -118,14 +120,14 @@ fn run(trail: &Output) -> CheckResult {
             run.loop_start = Some(run.steps.len());
         } else if let Some(step) = line.strip_prefix(STEP) {
             let number = step.split(':').next().and_then(|number| number.parse::<u32>().ok());
-            let Some(number) = number else { return trail.failure("the steps of the run can't be read") };
+            let Some(number) = number else { return trail.failure("cannot parse the counterexample") };
             run.steps.push(TripleId::new(number as usize));
         } else if line.starts_with("spin: trail ends after ") {
             has_ended = true;
         }
     }
     if !has_ended {
-        return trail.failure("the steps of the run can't be read");
+        return trail.failure("cannot parse the counterexample");
     }
     CheckResult::Violated(Some(run.without_empty_loop()))
 }

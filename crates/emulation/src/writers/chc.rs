@@ -236,7 +236,7 @@ impl<'a> Writer<'a> {
         let name = &self.program.query.name;
         let _ = writeln!(text, "\nsat: {name} holds; unsat: it is violated.\n  z3 FILE\n");
         for (id, counter) in structure.counters.enumerate() {
-            let _ = writeln!(text, "pc{}: where {} is", id.index(), counter.name);
+            let _ = writeln!(text, "pc{}: the location of {}", id.index(), counter.name);
             for (location, what) in counter.locations.enumerate() {
                 let is_final = if what.is_final { " (final)" } else { "" };
                 let value = self.counter(id).equation(location.index());

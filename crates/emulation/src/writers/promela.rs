@@ -154,25 +154,26 @@ impl<'a> Writer<'a> {
         if plan.legend.is_some() {
             let _ = write!(
                 text,
-                "\nIts states in Spin are its reachable markings, and its invalid end states the deadlocks:\n  \
+                "\nTo explore all reachable states and report deadlocks (as invalid end states):\n  \
                  spin -search -DNOREDUCE {vector}-m1000000 -noclaim FILE\n"
             );
             for (query, claim) in plan.queries.iter().zip(&self.claims) {
-                let _ = writeln!(text, "Whether it reaches `{}`:", query.name);
+                let _ = writeln!(text, "To check whether `{}` is reachable:", query.name);
                 let _ = writeln!(text, "  spin -search -DNOREDUCE {vector}-m1000000 -ltl {claim} FILE");
             }
-            text += "-m is how many steps deep Spin looks; it reports if that is not enough.\n";
+            text += "-m sets the maximum search depth; Spin reports if it is too small.\n";
         }
         for query in plan.queries.iter().filter(|_| plan.legend.is_none()) {
             let (how, kind) = match query.demand {
-                Demand::Never(_) => ("-bfs -DSAFETY", "the condition is reached, on a shortest way"),
+                Demand::Never(_) => ("-bfs -DSAFETY", "the condition is reachable (finds a shortest path)"),
                 Demand::Eventually(_) | Demand::Recoverable { .. } => {
                     ("-a -m1000000", "a run avoids the condition forever")
                 }
             };
-            let _ = write!(text, "\nWhether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n");
+            let _ =
+                write!(text, "\nTo check whether {kind}:\n  spin -search {how} -DNOREDUCE {vector}FILE\n");
         }
-        text += "The steps found, by the numbers of triples:\n  spin -t FILE\n";
+        text += "To print the counterexample as triple numbers:\n  spin -t FILE\n";
         comment::block(&text) + "\n"
     }
 

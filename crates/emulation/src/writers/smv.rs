@@ -86,7 +86,7 @@ pub(crate) const STEP: [&str; 2] = ["step", "t"];
 const NO_STEP: &str = "none";
 
 /// The name of the property in a program for a back end.
-pub(crate) const PROPERTY: &str = "question";
+pub(crate) const PROPERTY: &str = "checked";
 
 /// Writes the program for NuSMV.
 ///
@@ -179,10 +179,10 @@ impl<'a> Writer<'a> {
     fn heading(&self) -> String {
         let plan = &self.terms.plan;
         let usage = if plan.legend.is_some() {
-            "Each error is an invariant that is false where it is reached. NuSMV says which, how, and with -r how\n\
-             many states are reachable: as many as markings.\n  NuSMV -r FILE\n"
+            "Each error condition is a negated invariant. NuSMV prints a counterexample if it is reachable.\n\
+             With -r, it also counts the reachable states of the instance.\n  NuSMV -r FILE\n"
         } else {
-            "The property is false where the question is answered by a violation; the steps are the values of\n\
+            "If the property is violated, NuSMV prints a counterexample. Its steps are the values of\n\
              `step`.\n  NuSMV FILE\n"
         };
         comment::lines("-- ", &format!("{}\n{usage}\n", plan.heading))

@@ -21,8 +21,8 @@ fn write(instance: &Instance<'_>) -> String {
     let Instance { system, net, .. } = *instance;
     let preorder = instance.preorder();
     let heading = instance.heading()
-        + "\nA circle is a state of a component, a dot in it where the component starts, a box a transition.\n  \
-         fdp -Tsvg FILE -o net.svg   (neighbors close together; or dot: in layers)\n";
+        + "\nCircles are component states, dots mark the initial states, and boxes are transitions.\n  \
+         fdp -Tsvg FILE -o net.svg   (keeps neighbors close; use dot for a layered layout)\n";
     let mut graph = Graph::directed(system.name(), &heading);
     let fonts = [("fontname", "Helvetica"), ("fontsize", "12")];
     graph.defaults(

@@ -179,7 +179,7 @@ fn failures_report_the_exit_status() {
     };
     assert_eq!(words(output(7, "no license")), "it failed: exit code 7: no license");
     let killed = Output { signal: Some(9), ..Output::default() };
-    assert_eq!(words(killed), "it failed: ended by signal 9: it says nothing");
+    assert_eq!(words(killed), "it failed: ended by signal 9: no output");
 }
 
 #[test]

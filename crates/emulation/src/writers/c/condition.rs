@@ -71,7 +71,7 @@ impl Writer<'_> {
             );
         }
         let body = format!("    return stuck()\n        || ({});\n", same.join("\n        && "));
-        text.push_str("\n/* nothing is possible, or the saved state comes back */");
+        text.push_str("\n/* no step is enabled, or the saved state recurs */");
         function(text, "int", "violated", &body);
         let mut body = format!(
             "    {SAVES} = {};\n    if (is_saved == 0 && {SAVES} == 1) {{\n        is_saved = 1;\n",

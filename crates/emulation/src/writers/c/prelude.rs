@@ -54,18 +54,20 @@ impl Writer<'_> {
         let what = match (self.mode, self.options.shape) {
             (Mode::Standalone, _) => {
                 return "Runs one random schedule and prints it:\n  gcc -std=c11 -Wall -Wextra -Wpedantic FILE -o \
-                        prog\n  ./prog [SEED [STEPS]]\nExit code 0, or 1 where the question is violated.\n"
+                        prog\n  ./prog [SEED [STEPS]]\nExits with 1 if the property is violated, and with 0 otherwise.\n"
                     .to_owned();
             }
             (_, Shape::Base(steps)) => {
-                format!("An error is reached exactly if {name} is violated within {steps} steps.")
+                format!("An error is reachable if and only if {name} is violated within {steps} steps.")
             }
             (_, Shape::Step(steps)) => format!(
-                "If no error is reached, neither here nor in the program of {steps} steps from the initial \
+                "If no error is reached here or in the base case of {steps} steps from the initial \
                  state, {name} holds."
             ),
-            (Mode::Termination, Shape::Loop) => format!("It always ends exactly if {name} holds."),
-            (_, Shape::Loop) => format!("An error is reached exactly if {name} is violated."),
+            (Mode::Termination, Shape::Loop) => {
+                format!("The program always terminates if and only if {name} holds.")
+            }
+            (_, Shape::Loop) => format!("An error is reachable if and only if {name} is violated."),
         };
         let Target::Verifier(verifier) = self.options.target else { return what };
         let [reach, end] = verifier.calls();

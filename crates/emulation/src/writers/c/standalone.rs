@@ -44,7 +44,7 @@ impl Writer<'_> {
             );
         }
         body.push_str("    return count;\n");
-        text.push_str("\n/* how many steps are possible; chooses one of them */");
+        text.push_str("\n/* chooses an enabled step; returns the number of enabled steps */");
         function(text, "unsigned", "next", &body);
         let mut body = format!("    switch ({CHOICE}) {{\n");
         for (id, triple) in structure.steps() {

@@ -110,7 +110,7 @@ impl Writer<'_> {
             let _ = writeln!(text, "{}", remark(&format!("agent {agent}: {name}")));
         }
         for (id, counter) in structure.counters.enumerate() {
-            let _ = write!(text, "\n/* where {} is:\n", in_block(&counter.name));
+            let _ = write!(text, "\n/* locations of {}:\n", in_block(&counter.name));
             for (location, what) in counter.locations.enumerate() {
                 let is_final = if what.is_final { " (final)" } else { "" };
                 let _ = writeln!(text, " *   {} = {}{is_final}", location.index(), in_block(&what.name));
@@ -128,17 +128,17 @@ impl Writer<'_> {
         let _ = writeln!(text, "\n/* the triple that is taken */\nstatic unsigned {CHOICE};");
         if self.needs.did {
             let kind = unsigned(structure.labels.len());
-            text.push_str("/* what the last step did: the number of a label, and 1; 0 before the first */\n");
+            text.push_str("/* the label number of the last step, plus 1; initially 0 */\n");
             let _ = writeln!(text, "static {kind} did;");
         }
         if self.program.is_round_robin() {
             let kind = unsigned(structure.agents.len().saturating_sub(1));
-            let _ = writeln!(text, "/* who has the turn */\nstatic {kind} agent;");
+            let _ = writeln!(text, "/* the agent that has the turn */\nstatic {kind} agent;");
         }
         if self.mode == Mode::Lasso {
             let _ = writeln!(
                 text,
-                "\n/* 1 where the state is to be saved, if none is */\nstatic unsigned {SAVES};"
+                "\n/* 1 saves the state, unless one is already saved */\nstatic unsigned {SAVES};"
             );
             text.push_str("\n/* the saved state */\n");
             for cell in self.memory().iter().filter(|cell| cell.name != "did") {
@@ -148,7 +148,7 @@ impl Writer<'_> {
             }
         }
         if let Some(steps) = self.remembered() {
-            text.push_str("\n/* the states before */\n");
+            text.push_str("\n/* the previous states */\n");
             for cell in self.places().iter().chain(&self.memory()) {
                 if let Some(declared) = &cell.declared {
                     let _ = writeln!(text, "static {} {}[{steps}];", cell.kind, past(declared));
@@ -196,7 +196,7 @@ impl Writer<'_> {
         }
         if let Some(assumption) = &structure.assumption {
             let allowed = format!("    return {};\n", self.condition(assumption));
-            text.push_str("\n/* what is assumed of initial values */");
+            text.push_str("\n/* the assumption on initial values */");
             function(text, "int", "allowed", &allowed);
             match self.mode {
                 Mode::Standalone => body = format!("    do {{\n{body}    }} while (!allowed());\n"),

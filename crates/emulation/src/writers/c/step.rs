@@ -83,7 +83,7 @@ impl Writer<'_> {
             in_block(&format!("{} at {to}", counter.name))
         });
         let by_cases = triple.cases.iter().map(|cases| &structure.counters[cases.counter].name);
-        let exit = exit.chain(by_cases.map(|name| in_block(&format!("{name} by where it is"))));
+        let exit = exit.chain(by_cases.map(|name| in_block(&format!("{name} depending on its location"))));
         let agents = in_block(&structure.agent_words(triple));
         let text = format!(
             "{}: {}{}{agents}\n *   entry: {}\n *   exit:  {}",
@@ -183,7 +183,7 @@ impl Writer<'_> {
             let _ = writeln!(body, "    if ({may}()) {{\n        {name}();\n    }}");
         }
         if !body.is_empty() {
-            text.push_str("\n/* start and join triples go first, and are no steps */");
+            text.push_str("\n/* start and join triples have priority, and are not steps */");
             function(text, "void", "settle", &body);
         }
     }
@@ -228,7 +228,7 @@ impl Writer<'_> {
         for agent in 0..structure.agents.len() {
             let _ = write!(body, "    if (can_{agent}) {{\n{}", give(agent));
         }
-        text.push_str("\n/* whoever cannot act passes */");
+        text.push_str("\n/* disabled agents pass the turn */");
         function(text, "void", "pass", &body);
     }
 
@@ -268,7 +268,7 @@ impl Writer<'_> {
                 first.push_str("    return 0;\n");
                 function(text, "int", "may", &may);
                 function(text, "unsigned", "first", &first);
-                text.push_str("\n/* a choice that is not possible becomes the first that is */");
+                text.push_str("\n/* a disabled choice is replaced by the first enabled step */");
                 let body = format!(
                     "    {CHOICE} = {};\n    if (!may()) {{\n        {CHOICE} = first();\n    }}\n",
                     self.any("unsigned")

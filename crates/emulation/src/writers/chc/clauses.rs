@@ -33,7 +33,7 @@ impl Writer<'_> {
             names.into_iter().map(move |_| sort)
         });
         let _ = writeln!(text, "(declare-fun reach ({}) Bool)", itertools::join(sorts, " "));
-        text.push_str("\n; at first\n");
+        text.push_str("\n; initial states\n");
         self.initial(&cells, &mut text);
         text.push_str("\n; a step\n");
         self.step(&cells, &mut text)?;

@@ -43,13 +43,13 @@ impl Writer<'_> {
             let kind = kind(0, self.terms.plan.did.len() as i64);
             let _ = writeln!(
                 text,
-                "{kind} {} = 0;  /* what the last step did, as far as claims refer to it */",
+                "{kind} {} = 0;  /* the label of the last step, if a claim refers to it */",
                 self.terms.did
             );
         }
         if self.terms.plan.takes_turns {
             let kind = kind(0, structure.agents.len() as i64 - 1);
-            let _ = writeln!(text, "{kind} {} = 0;  /* whose turn it is */", self.terms.turn);
+            let _ = writeln!(text, "{kind} {} = 0;  /* the agent that has the turn */", self.terms.turn);
         }
         if self.has_phase {
             let first = match (self.terms.plan.has_choice, self.terms.plan.takes_turns) {

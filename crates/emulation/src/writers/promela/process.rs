@@ -41,7 +41,7 @@ impl Writer<'_> {
             let _ =
                 writeln!(text, "  /* termination */\n  :: d_step {{ {} -> skip }}", self.terms.terminated);
         } else {
-            text.push_str("  /* nothing is possible */\n  :: else -> skip\n");
+            text.push_str("  /* no step is enabled */\n  :: else -> skip\n");
         }
         text.push_str("  od\n}\n");
     }

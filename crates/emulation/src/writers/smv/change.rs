@@ -17,7 +17,7 @@ impl Writer<'_> {
             let takes = if triple.label().is_some() { self.takes(id, triple) } else { self.may[id].clone() };
             let _ = writeln!(text, "TRANS {} = {} -> {takes}", STEP[0], value(id));
         }
-        text.push_str("-- a step that changes nothing where nothing is possible\n");
+        text.push_str("-- stutter if no step is enabled\n");
         let _ = writeln!(text, "TRANS {} = {NO_STEP} -> {}", STEP[0], self.terms.stuck);
     }
 

@@ -36,20 +36,20 @@ impl Writer<'_> {
         if self.has_did() {
             let _ = writeln!(
                 text,
-                "  {} : 0..{};  -- what the last step did",
+                "  {} : 0..{};  -- the label of the last step",
                 self.terms.did,
                 self.terms.plan.did.len()
             );
         }
         if self.terms.plan.takes_turns {
             let last = structure.agents.len() - 1;
-            let _ = writeln!(text, "  {} : 0..{last};  -- whose turn it is", self.terms.turn);
+            let _ = writeln!(text, "  {} : 0..{last};  -- the agent that has the turn", self.terms.turn);
         }
         if self.has_actors() {
             // 0: none yet.
             let _ = writeln!(
                 text,
-                "  {} : 0..{};  -- who took part in the last step",
+                "  {} : 0..{};  -- the participants of the last step",
                 self.actors,
                 self.sets.len()
             );

@@ -46,7 +46,11 @@ impl Writer<'_> {
             let _ = writeln!(text, "  {name} := {};", SYNTAX.any(&parts));
         }
         if self.terms.plan.takes_turns {
-            let _ = write!(text, "  -- the first from the turn on that can act\n  {} := case", self.actor);
+            let _ = write!(
+                text,
+                "  -- the first enabled agent, starting from the turn\n  {} := case",
+                self.actor
+            );
             for (agent, able) in self.terms.able.iter().enumerate() {
                 let _ = write!(text, "\n      {} <= {agent} & {able} : {agent};", self.terms.turn);
             }
