@@ -5,6 +5,9 @@
 //! any lines, and `…` at the end of a line matches its rest. In `tests/transcripts`, a last line `[exit N]` gives an
 //! exit code other than 0.
 //!
+//! A page may ask its reader to type a model. If the paragraph before a code block ends with one of the
+//! [`INSTRUCTIONS`], the block is written to the scratch folder before the next command runs.
+//!
 //! `PARAMCHECK_UPDATE=FILE` rewrites the output in that file wherever it differs, and `PARAMCHECK_ONLY=FILE` checks
 //! one file; the end of its path suffices. The other tests here compare the models shown in the documents with their files.
 
@@ -166,12 +169,43 @@ fn lines_of(page: &str) -> Vec<String> {
     fs::read_to_string(root().join(page)).unwrap().lines().map(str::to_owned).collect()
 }
 
+/// A function that computes the new text of a file from its old text and a code block.
+type Edit = fn(&str, &str) -> String;
+
+/// The phrases that ask the reader to edit a file. Each is followed by the file's name in backquotes and a colon.
+const INSTRUCTIONS: [(&str, Edit); 3] = [
+    ("Save this as", |_, block| block.to_owned()),
+    ("Append this to", |old, block| format!("{old}\n{block}")),
+    ("Use this as the component in", |old, block| {
+        let (before, rest) = old.split_once("component ").expect("the model has a component");
+        let (_, after) = rest.split_once("\n}\n").expect("the component ends with a line `}`");
+        format!("{before}{block}{after}")
+    }),
+];
+
+/// Applies the edits that the given lines of a page ask for to the files in `place`.
+fn apply_edits(lines: &[String], place: &Path) {
+    for (number, window) in lines.windows(3).enumerate() {
+        let instruction = window[0].strip_suffix("`:").and_then(|start| start.rsplit_once(" `"));
+        let Some((phrase, name)) = instruction.filter(|_| window[2].starts_with("```")) else { continue };
+        if let Some((_, edit)) = INSTRUCTIONS.iter().find(|(known, _)| phrase.ends_with(known)) {
+            let inside = lines[number + 3..].iter().take_while(|line| !line.starts_with("```"));
+            let block = inside.fold(String::new(), |text, line| text + line + "\n");
+            let path = place.join(name);
+            let old = fs::read_to_string(&path).unwrap_or_default();
+            fs::write(path, edit(&old, &block)).unwrap();
+        }
+    }
+}
+
 /// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
 fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
     let (place, is_test) = (workplace(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
     let lines = lines_of(page);
-    let mut found = Vec::new();
+    let (mut found, mut next_line) = (Vec::new(), 0);
     for call in calls(&lines) {
+        apply_edits(&lines[next_line..call.output.start], &place);
+        next_line = call.output.end;
         let is_slow = SLOW.iter().any(|part| call.command.contains(part));
         if (is_test || is_ours(&call.command)) && (with_slow || !is_slow) {
             let printed = execute(&call.command, &place, is_test);
@@ -266,8 +300,8 @@ fn body(text: &str) -> Vec<String> {
     lines.map(str::to_owned).collect()
 }
 
-/// Every model of the page is shown as it stands in its file: a part of it, and all but its header where
-/// `whole`. The models shown.
+/// Checks that each `text` block of the page is an excerpt of its model or, if `whole`, the entire model
+/// without its header. Returns the paths of the models.
 fn models_shown(page: &str, whole: bool) -> BTreeSet<String> {
     let mut shown = BTreeSet::new();
     for block in blocks(page).iter().filter(|block| block.word == "text") {
