@@ -21,7 +21,7 @@ fn a_pick_among_thousands_ends() {
     let rejected = run(&["check", &path, "n=10000"]).output_of(3);
     assert!(rejected.contains("too large to be explored"), "{rejected}");
     let program = run(&["emit", &path, "n=1000", "--as", "c"]).errors_of(2);
-    assert!(program.contains("ways to choose"), "{program}");
+    assert!(program.contains("combinations of choices"), "{program}");
     let agents = format!("n={}", scale::count(20, 1000));
     let shown = run_with(&["step", &path, &agents], "").output_of(0);
     assert!(!shown.contains("deadlock"), "{shown}");

@@ -126,7 +126,7 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
                 continue;
             }
             // An observation of a send guard that divides has no program.
-            if matches!(theirs, Status::Unknown(why) if why.text.ends_with("may have no value")) {
+            if matches!(theirs, Status::Unknown(why) if why.text.ends_with("may cause a runtime error")) {
                 continue;
             }
             assert_eq!(holds(theirs), ours[at], "{text}\n{at}, {fairness:?}: {theirs:?}");
