@@ -1,9 +1,8 @@
-//! This program against other verifiers on the same questions:
-//! `cargo bench -p paramcheck-bench --bench backends [-- SECONDS]`.
+//! Compares paramcheck with other verifiers: `cargo bench -p paramcheck-bench --bench backends [-- SECONDS]`.
 //!
-//! Each installed back end gets each question by itself, one after the other, within that many seconds (20 by
-//! default). The table has the milliseconds of all that was done for the answer, compiling included, and how
-//! many times as long that is as the engine `explicit` takes.
+//! Each installed back end checks each property separately, with a time limit of SECONDS (default 20). The
+//! table gives the total time in milliseconds, including compilation, and its ratio to the time of the engine
+//! `explicit`.
 
 #![allow(
     clippy::expect_used,
@@ -21,7 +20,7 @@ use std::process::{Command, Stdio};
 use paramcheck_emulation::backend::ALL;
 use serde_json::Value;
 
-/// The JSON document of a command on a text; `None` if the command is rejected.
+/// Runs a command on `text` and returns its JSON output; `None` if the command is rejected.
 fn document(command: &str, text: &str, arguments: &[&str]) -> Option<Value> {
     let own = measure::root().join("target/tools");
     let mut child = Command::new(measure::program())
@@ -48,13 +47,13 @@ fn rows(name: &str, text: &str, arguments: &[&str], others: &[&str], seconds: &s
         println!("{name}: cannot be read");
         return;
     };
-    let said: Vec<Option<Value>> = others.iter().map(|engine| check(engine)).collect();
+    let reported: Vec<Option<Value>> = others.iter().map(|engine| check(engine)).collect();
     let states = explored["state_spaces"][0]["states"].as_str().unwrap_or("?");
     for (position, result) in own["results"].as_array().into_iter().flatten().enumerate() {
         let check = result["property"].as_str().unwrap_or("");
         let time = result["time_ms"].as_f64().unwrap_or(0.0);
         print!("{name:<24} {check:<14} {states:>8} {:<8} {time:>9.1}", word(result));
-        for document in &said {
+        for document in &reported {
             let one = document.as_ref().map_or(&Value::Null, |document| &document["results"][position]);
             match (one["verdict"].as_str(), one["unknown"]["reason"].as_str()) {
                 (Some("unknown"), Some(code)) => print!("  {code:>19}"),
@@ -63,7 +62,7 @@ fn rows(name: &str, text: &str, arguments: &[&str], others: &[&str], seconds: &s
                     let ratio = other / time.max(0.01);
                     let differs = word(result) != "unknown" && one["verdict"] != result["verdict"];
                     assert!(!differs, "{name}, {check}: {one}");
-                    // What takes less is mostly the start of a process.
+                    // Shorter times are dominated by process startup.
                     let ratio = match ratio {
                         _ if other < MIN_COMPARED => String::new(),
                         ratio if ratio < 9.95 => format!("×{ratio:.1}"),
@@ -99,7 +98,7 @@ fn main() {
     println!();
     let folder = measure::root();
     let read = |name: &str| fs::read_to_string(folder.join(name)).expect("a model");
-    // The paper's own.
+    // The examples from the paper.
     for (name, language) in [
         ("examples/ccs/2pc.ccs", "ccs"),
         ("examples/ccs/2pc-unrestricted.ccs", "ccs"),

@@ -1,10 +1,10 @@
-//! Tables of whole-process times: of the questions of a folder of cases, and of a family that grows.
+//! Tables of whole-process times, for a folder of test cases and for a growing family of models.
 
 use std::fs;
 
 use crate::measure;
 
-/// Prints the median time of each question of a folder of `tests/cases`.
+/// Prints the median time of each property in a folder of `tests/cases`.
 pub fn queries(folder: &str) {
     let folder = measure::root().join("tests/cases").join(folder);
     let expected = measure::expected(&folder);

@@ -1,8 +1,8 @@
-//! Deadlock of processes, by each method of the explicit engine:
+//! Deadlock checking for processes, with each method of the explicit engine:
 //! `cargo bench -p paramcheck-bench --bench emulation`.
 //!
-//! The model is Milner's scheduler with a number of cells. What is measured is a whole verdict, from the
-//! resolved model to the recheck of the proof: by the rules, and from triples.
+//! The model is Milner's scheduler. The time covers a whole verdict, from the resolved model to the recheck
+//! of the proof, once with the reference semantics and once with triples.
 
 #![allow(
     clippy::expect_used,
@@ -50,14 +50,14 @@ fn emulation(criterion: &mut Criterion) {
             let options = Options { threads, ..Options::default() };
             ProcessChecker::new(process, Schedule::Any, &options, &budget)
         };
-        let ways = [
+        let methods = [
             ("rules", with(1), true),
             ("triples, engine, threads: 1", with(1), false),
             ("triples, engine, threads: 2", with(2), false),
         ];
-        let states = decide(&ways[0].1, true);
+        let states = decide(&methods[0].1, true);
         println!("{cells} cells: {states} states");
-        for (name, checker, by_rules) in ways {
+        for (name, checker, by_rules) in methods {
             group.bench_function(BenchmarkId::new(name, cells), |bencher| {
                 bencher.iter(|| assert_eq!(decide(&checker, by_rules), states));
             });

@@ -1,4 +1,4 @@
-//! The engine alone, without process and files: `cargo bench -p paramcheck-bench --bench engine`.
+//! The engine alone, without process startup or I/O: `cargo bench -p paramcheck-bench --bench engine`.
 
 #![allow(
     clippy::expect_used,

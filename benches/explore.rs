@@ -1,13 +1,13 @@
-//! The explorer against Spin's compiled verifier and the crate `stateright`:
+//! Compares the explorer with Spin's compiled verifier and the crate `stateright`:
 //! `cargo bench -p paramcheck-bench --bench explore`.
 //!
-//! The same nets, whole state spaces, one thread each, and the same number of states, which is checked. Spin
-//! (Debian packages `spin` and `gcc`; left out where they are missing) gets one process whose options are the
-//! transitions, each one `d_step`; once with a byte per component and once with as many bits as it needs, and
-//! the quicker one counts. `stateright` gets the packed state in one word. What is reported is processor
-//! time, for the machine may be shared: the least of several runs, taken in turns (what is short is run more
-//! often, for ours and `stateright` alike). `EXPLORE_LARGEST=1` also looks for the largest philosophers that
-//! fit in 8 GiB.
+//! Each tool explores the whole state space of the same nets on one thread, and the state counts must agree.
+//! Spin (Debian packages `spin` and `gcc`; skipped if missing) gets one process with a `d_step` option for
+//! each transition. It runs once with a byte for each component and once with packed bits, and the faster run
+//! counts. `stateright` gets the state packed into one word. Because the machine may be shared, the table
+//! reports the minimum CPU time of several interleaved runs (short runs of the explorer and of `stateright`
+//! are repeated more often). With `EXPLORE_LARGEST=1`, it also finds the largest number of philosophers that
+//! fits in 8 GiB.
 
 #![allow(
     clippy::expect_used,
@@ -36,12 +36,11 @@ use rustix::time::{ClockId, clock_gettime};
 use stateright::{Checker, Model, Property};
 
 const RUNS: usize = 5;
-/// What takes less time than this, in seconds, is run several times each turn.
+/// Runs shorter than this, in seconds, are repeated in each round.
 const SHORT: f64 = 0.01;
-/// Spin's runs that take less time than this, in seconds, are mostly the start of a process: no ratio is
-/// printed.
+/// Spin's runs shorter than this, in seconds, are dominated by process startup, so no ratio is printed.
 const MIN_COMPARED: f64 = 0.5;
-/// Larger state spaces are not given to the others.
+/// The other tools skip larger state spaces.
 const MAX_STATES_FURTHER: usize = 2_000_000;
 
 const PHILOSOPHERS: &str = include_str!("../examples/philosophers/alt-philo-sym.rws");
@@ -122,7 +121,7 @@ fn explore(system: &System, net: &Net, max_states: usize) -> NetExploration {
     )
 }
 
-/// The least of one or several runs.
+/// Returns the minimum time of one or more runs.
 fn least_time(work: impl Fn()) -> f64 {
     let (mut least, mut all) = (f64::MAX, 0.0);
     while all < SHORT {
@@ -133,7 +132,7 @@ fn least_time(work: impl Fn()) -> f64 {
     least
 }
 
-/// Processor time of this process, all its threads, in seconds, that `work` takes.
+/// Returns the CPU time of `work` in seconds, over all threads of this process.
 fn cpu_time(work: impl FnOnce()) -> f64 {
     let used = || {
         let time = clock_gettime(ClockId::ProcessCPUTime);
@@ -147,7 +146,7 @@ fn cpu_time(work: impl FnOnce()) -> f64 {
 /// A net for `stateright`: all components in one word.
 struct Packed {
     initial: u64,
-    /// Mask, value, what changes.
+    /// The mask, the required value, and the bits to flip.
     transitions: Vec<(u64, u64, u64)>,
 }
 
@@ -230,8 +229,8 @@ impl Spin {
 
     /// The number of states stored, and the processor time.
     fn run(&self, states: usize) -> (usize, f64) {
-        // Dead states are looked for but do not end the search. The table and the stack are large enough at
-        // once and no larger, so that what is measured is the search.
+        // Dead states are detected but do not end the search. The hash table and the stack are sized to fit
+        // from the start, so that only the search is measured.
         let lines = (2 * states).next_power_of_two().ilog2().max(10);
         let script = format!("TIMEFORMAT='%3U %3S'; time ./pan -E -m{} -w{lines}", states + 10);
         let output = Command::new("bash").args(["-c", &script]).current_dir(&self.folder).output();
@@ -274,7 +273,7 @@ fn promela(net: &Net, packs: bool) -> String {
     text + "  od\n}\n"
 }
 
-/// The most philosophers whose states fit in 8 GiB.
+/// Finds the largest number of philosophers whose states fit in 8 GiB.
 fn largest() {
     let system = load(PHILOSOPHERS).system.expect("the model is valid");
     for count in 21.. {

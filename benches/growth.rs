@@ -1,6 +1,6 @@
-//! How far each direction of growth goes in 60 s and 8 GiB: `cargo bench -p paramcheck-bench --bench growth`.
+//! Scalability within 60 s and 8 GiB: `cargo bench -p paramcheck-bench --bench growth`.
 //!
-//! Each family is doubled (locks: one more) until a question takes too long or too much.
+//! The size of each family is doubled (the number of locks is incremented) until a property exceeds a limit.
 
 #![allow(
     clippy::expect_used,

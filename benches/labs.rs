@@ -1,6 +1,6 @@
-//! Agents: every row of the papers' tables at its published parameters, and hand-written searches of two models:
-//! `cargo bench -p paramcheck-bench --bench labs [-- ROW]`, ROW being a part of a line. The hand-written ones
-//! (`peers/*.cpp`) need `c++`.
+//! LAbS: every row of the papers' tables with its published parameters, and a comparison with hand-written
+//! searches for two models: `cargo bench -p paramcheck-bench --bench labs [-- ROW]`. ROW selects the rows
+//! that contain it. The hand-written searches (`peers/*.cpp`) need `c++`.
 
 #![allow(
     clippy::expect_used,
@@ -15,10 +15,10 @@ use std::process::{Command, Stdio};
 use paramcheck_bench::measure::{self, Limits, Run};
 use serde_json::Value;
 
-/// Quick runs are measured so often, and the quickest counts.
+/// The number of repetitions of a short run. The fastest counts.
 const REPEATS: usize = 3;
-/// What takes longer is measured once.
-const QUICK_SECONDS: f64 = 2.0;
+/// Runs longer than this are measured once.
+const SHORT_SECONDS: f64 = 2.0;
 const LIMITS: Limits = Limits { time: std::time::Duration::from_secs(600), memory_kib: 16 << 20 };
 
 fn main() {
@@ -46,7 +46,7 @@ fn rows(wanted: &str) {
         }
         let title = format!("| {name} {shown}, {schedule} | `{property}` |");
         if title.contains(wanted) {
-            let run = quickest(&mut || {
+            let run = fastest(&mut || {
                 let mut command = Command::new(measure::program());
                 command.args(&words);
                 command
@@ -60,7 +60,7 @@ fn path(path: &Path) -> String {
     path.to_str().expect("the path is UTF-8").to_owned()
 }
 
-/// The best of the times that another tool is said to have taken to an answer.
+/// Returns the best published time of any other tool.
 fn best(times: &Value) -> String {
     let factor = if times["unit"] == "min" { 60.0 } else { 1.0 };
     let tools = times.as_object().into_iter().flatten().filter(|(tool, _)| *tool != "KiB");
@@ -71,15 +71,15 @@ fn best(times: &Value) -> String {
     numbers.reduce(f64::min).map_or_else(String::new, |best| format!("{:.1} s", best * factor))
 }
 
-/// The quickest of some runs, if they are quick.
-fn quickest(command: &mut dyn FnMut() -> Command) -> Run {
+/// Runs a command, repeats it if it is short, and returns the fastest run.
+fn fastest(command: &mut dyn FnMut() -> Command) -> Run {
     let mut once = || {
         let mut command = command();
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         measure::watch(&mut command, "", Some(LIMITS))
     };
     let mut best = once();
-    if best.time.as_secs_f64() < QUICK_SECONDS {
+    if best.time.as_secs_f64() < SHORT_SECONDS {
         for _ in 1..REPEATS {
             let run = once();
             best = if run.time < best.time { run } else { best };
@@ -92,7 +92,7 @@ fn cells(run: Run) -> String {
     format!("{} | {:.2} | {} |", run.code, run.time.as_secs_f64(), run.peak_kib / 1024)
 }
 
-/// All states, by this program and by a search that was written by hand for the model.
+/// Compares exhaustive exploration with a search written by hand for the model.
 fn peers(wanted: &str) {
     println!("\n| all states of | by hand, s | MiB | here, s | MiB |");
     println!("| --- | ---: | ---: | ---: | ---: |");
@@ -111,13 +111,13 @@ fn peers(wanted: &str) {
             println!("{title} no `c++` here |");
             continue;
         };
-        let by_hand = quickest(&mut || {
+        let by_hand = fastest(&mut || {
             let mut command = Command::new(&program);
             command.args(numbers);
             command
         });
         let file = path(&measure::root().join(format!("tests/cases/labs/examples/{name}.labs")));
-        let here = quickest(&mut || {
+        let here = fastest(&mut || {
             let mut command = Command::new(measure::program());
             command.args(["explore", &file]).args(parameters);
             command.args(["--quiet", "--threads", "1", "--max-states", "1000000000"]);
@@ -129,7 +129,7 @@ fn peers(wanted: &str) {
     }
 }
 
-/// The program of a hand-written search; none, if there is no compiler.
+/// Compiles a hand-written search; `None` if that fails or there is no compiler.
 fn compiled(name: &str) -> Option<PathBuf> {
     let source = measure::root().join(format!("benches/peers/{name}.cpp"));
     let program = std::env::temp_dir().join(format!("paramcheck-peer-{name}"));

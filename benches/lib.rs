@@ -1,5 +1,5 @@
-//! What the benchmarks share: runs of the whole program ([`measure`]), tables of them ([`cases`]), and
-//! systems that grow ([`families`]).
+//! Shared code of the benchmarks: whole-process runs ([`measure`]), tables of runs ([`cases`]) and growing
+//! families of models ([`families`]).
 
 #![allow(
     clippy::expect_used,

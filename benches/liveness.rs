@@ -1,12 +1,13 @@
 //! Liveness: `cargo bench -p paramcheck-bench --bench liveness`.
 //!
-//! Every property of the cases as a whole process, and growth in the states of a component.
+//! Measures the whole-process time of every property of the test cases, and scaling with the states of a
+//! component.
 
 #![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a standalone program")]
 
 use paramcheck_bench::{cases, measure};
 
-/// A token ring whose stations have `n` states. Who has the token may skip a state, or go back to the first.
+/// A token ring whose stations have `n` states. The token holder may skip a state or return to the first.
 fn ring(n: usize) -> String {
     let states: String = (1..n).map(|k| format!(", s{k}")).collect();
     let steps: String = (2..n).map(|k| format!("s{} -> s{k};", k - 1)).collect();

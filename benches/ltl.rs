@@ -1,8 +1,8 @@
-//! Temporal formulas against Spin: `cargo bench -p paramcheck-bench --bench ltl`. Needs `spin` and `gcc`.
+//! Compares LTL checking with Spin: `cargo bench -p paramcheck-bench --bench ltl`. Needs `spin` and `gcc`.
 //!
-//! Milner's scheduler in CCS and the leader election in LAbS, against the same models written by hand in Promela
-//! (`peers/`). All formulas hold, so both search everything. Times are CPU seconds of whole processes, as Linux
-//! counts them; Spin's are those of making its verifier, and of the verifier alone.
+//! Milner's scheduler in CCS and leader election in LAbS are compared with hand-written Promela models
+//! (`peers/`). All formulas hold, so both tools search exhaustively. Times are whole-process CPU seconds as
+//! reported by Linux. Spin's time is given with and without building its verifier.
 
 #![allow(
     clippy::expect_used,
@@ -18,7 +18,7 @@ use std::process::Command;
 use paramcheck_bench::families::scheduler;
 use paramcheck_bench::measure::{program, root, time_of_children};
 
-/// The CPU seconds of a command that must succeed, and what it prints.
+/// Runs a command that must succeed, and returns its CPU seconds and its output.
 fn timed(folder: &Path, program: impl AsRef<Path>, arguments: &[&str]) -> (f64, String) {
     let before = time_of_children();
     let output =
@@ -27,18 +27,22 @@ fn timed(folder: &Path, program: impl AsRef<Path>, arguments: &[&str]) -> (f64, 
     ((time_of_children() - before).as_secs_f64(), String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
-/// A row: our call, against the peer of this name and size. Spin's stack has room for `depth` steps.
+/// Prints a row that compares `call` with the Promela model of this name and size. `depth` is Spin's stack
+/// size.
 fn row(folder: &Path, (name, size): (&str, usize), depth: usize, call: &[&str]) {
     let (ours, _) = timed(folder, program(), call);
     fs::copy(root().join(format!("benches/peers/{name}.pml")), folder.join("peer.pml")).expect("a model");
     let (written, _) = timed(folder, "spin", &[&format!("-DN={size}"), "-a", "peer.pml"]);
     let (compiled, _) = timed(folder, "gcc", &["-O2", "-w", "-DNOFAIR", "-o", "pan", "pan.c"]);
-    let (alone, said) = timed(folder, folder.join("pan"), &["-a", "-n", &format!("-m{depth}")]);
+    let (alone, reported) = timed(folder, folder.join("pan"), &["-a", "-n", &format!("-m{depth}")]);
     assert!(
-        said.contains("errors: 0") && !said.contains("too small") && !said.contains("not completed"),
-        "{said}"
+        reported.contains("errors: 0")
+            && !reported.contains("too small")
+            && !reported.contains("not completed"),
+        "{reported}"
     );
-    let stored = said.lines().find_map(|line| line.split_once("states, stored")).expect("a count").0.trim();
+    let stored =
+        reported.lines().find_map(|line| line.split_once("states, stored")).expect("a count").0.trim();
     let all = written + compiled + alone;
     let [to_all, to_alone] = [all, alone].map(|time| time / ours.max(0.01));
     println!(

@@ -16,13 +16,13 @@ use paramcheck::cli::expected::{Case, FILE_NAME, read};
 pub struct Run {
     /// From start to exit.
     pub time: Duration,
-    /// The largest resident memory seen, in KiB; 0 where the system doesn't say.
+    /// The peak resident memory in KiB; 0 if the operating system does not report it.
     pub peak_kib: u64,
     /// The exit code.
     pub code: i32,
 }
 
-/// What ends a run early.
+/// The limits at which a run is killed.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     /// Time from the start.
@@ -36,7 +36,7 @@ pub fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the benchmarks are inside the project")
 }
 
-/// The program that is measured, built as the benchmarks are: it lies beside their folder `deps`.
+/// Returns the path of `paramcheck`, built with the benchmarks' profile. It is next to their folder `deps`.
 pub fn program() -> PathBuf {
     let own = std::env::current_exe().expect("a benchmark has a path");
     let folder = own.parent().and_then(Path::parent).expect("the benchmark is in target/release/deps");
@@ -52,8 +52,8 @@ pub fn run(arguments: &[&str], text: &str) -> Run {
     watch(&mut command, text, None)
 }
 
-/// Runs a command whose streams are set up, `text` on its standard input if that is piped. A run that
-/// reaches a limit is ended and has the code -1.
+/// Runs a command whose streams are configured, and writes `text` to its standard input if that is piped. A
+/// run that reaches a limit is killed and has the exit code -1.
 pub fn watch(command: &mut Command, text: &str, limits: Option<Limits>) -> Run {
     let start = Instant::now();
     let mut child = command.spawn().expect("the program starts");
@@ -61,7 +61,7 @@ pub fn watch(command: &mut Command, text: &str, limits: Option<Limits>) -> Run {
     if let Some(mut input) = child.stdin.take() {
         input.write_all(text.as_bytes()).expect("the program reads its input");
     }
-    // Another thread looks at it from time to time, so that its end is seen at once.
+    // A separate thread polls the process, so that this thread notices its exit immediately.
     let is_over = Arc::new(AtomicBool::new(false));
     let watched = Arc::clone(&is_over);
     let watcher = std::thread::spawn(move || {

@@ -1,9 +1,10 @@
-//! The program against the stand-alone program `mona`, whole processes on the same questions:
-//! `cargo bench -p paramcheck-bench --bench mona`. It needs `mona` (Debian package `mona`), not the feature.
+//! Compares whole-process times with the standalone program `mona`:
+//! `cargo bench -p paramcheck-bench --bench mona`. It needs the Debian package `mona`, but not the Cargo
+//! feature.
 //!
-//! `mona` reads the formula as `paramcheck emit` writes it, by traps and mutexes (the paper's method), and
-//! by the kinds that the direct engine's proof names. The machine may be shared: what is reported is the
-//! quickest of several runs, taken in turns.
+//! `mona` reads the formula that `paramcheck emit` writes, once with trap and mutex invariants (the paper's
+//! method) and once with the kinds of invariants in the direct engine's proof. Because the machine may be
+//! shared, the table reports the fastest of several interleaved runs.
 
 #![allow(
     clippy::expect_used,
@@ -26,14 +27,15 @@ use paramcheck_wsks::emit;
 use paramcheck_wsks::query::{Goal, query};
 
 const LIMITS: Limits = Limits { time: Duration::from_secs(60), memory_kib: 4 << 20 };
-/// Runs of a question that is quick, and what quick is.
+/// The number of runs, and the time above which `mona` runs only once.
 const RUNS: usize = 9;
-const QUICK: Duration = Duration::from_secs(1);
+const SHORT: Duration = Duration::from_secs(1);
 
-/// Times of one question.
+/// The times for one property.
 struct Measured {
     direct: Duration,
-    /// By traps and mutexes, and by the kinds that the proof names; how it ended instead.
+    /// MONA's time with traps and mutexes, and with the proof's kinds of invariants; or the reason why it
+    /// failed.
     mona: [Result<Duration, String>; 2],
     is_proved: bool,
 }
@@ -55,7 +57,7 @@ fn table1(folder: &Path) {
     for (model, errors) in &expected {
         let text = fs::read_to_string(cases.join(model)).expect("a model");
         for error in errors {
-            let measured = ask(folder, &text, error);
+            let measured = compare(folder, &text, error);
             let result = if measured.is_proved { "proved" } else { "violated" };
             println!("| {} | {error} | {result} {}", model.trim_end_matches(".rs"), columns(&measured));
             all.push(measured);
@@ -118,7 +120,7 @@ fn growth(folder: &Path) {
     println!("| --- | ---: | --- | ---: | ---: | ---: | ---: | ---: |");
     for (name, family, error, sizes) in families {
         for &n in sizes {
-            let measured = ask(folder, &family(n), error);
+            let measured = compare(folder, &family(n), error);
             println!("| {name} | {n} | {error} {}", columns(&measured));
             if measured.mona.iter().all(Result::is_err) {
                 break;
@@ -142,8 +144,8 @@ fn columns(measured: &Measured) -> String {
     text
 }
 
-/// Puts the same question to all of them.
-fn ask(folder: &Path, text: &str, error: &str) -> Measured {
+/// Checks one property with the direct engine and with MONA.
+fn compare(folder: &Path, text: &str, error: &str) -> Measured {
     let system = load(text).system.expect("the model is valid");
     let named = system.error_named(error).expect("the model has the error");
     let verdict = decide(&system, &named, &Tuning::default()).expect("no bug");
@@ -170,14 +172,14 @@ fn ask(folder: &Path, text: &str, error: &str) -> Measured {
         assert_eq!(run.code, i32::from(!is_proved), "{error}");
         direct = direct.min(run.time);
         for ((result, file), is_pair) in mona.iter_mut().zip(&files).zip([true, false]) {
-            let is_quick = result.as_ref().is_ok_and(|time| *time < QUICK);
-            if turn > 0 && !is_quick {
+            let is_short = result.as_ref().is_ok_and(|time| *time < SHORT);
+            if turn > 0 && !is_short {
                 continue;
             }
-            let result = file.clone().and_then(|file| run_mona(folder, &file));
-            match (result, result.as_ref().ok()) {
+            let outcome = file.clone().and_then(|file| run_mona(folder, &file));
+            match (outcome, result.as_ref().ok()) {
                 (Ok((time, is_unsatisfiable)), before) => {
-                    // The pair may prove less than what the proof uses.
+                    // Traps and mutexes may be weaker than the invariants of the proof.
                     assert!(if is_pair {
                         is_proved || !is_unsatisfiable
                     } else {
@@ -192,7 +194,7 @@ fn ask(folder: &Path, text: &str, error: &str) -> Measured {
     Measured { direct, mona, is_proved }
 }
 
-/// How long `mona` takes for a file, and whether it finds it unsatisfiable.
+/// Runs `mona` on a file. Returns its time and whether the formula is unsatisfiable.
 fn run_mona(folder: &Path, file: &Path) -> Result<(Duration, bool), String> {
     let output = folder.join("output");
     let stream = || fs::File::create(&output).expect("the file can be written");
@@ -204,7 +206,7 @@ fn run_mona(folder: &Path, file: &Path) -> Result<(Duration, bool), String> {
         0 => Ok((run.time, text.contains("Formula is unsatisfiable"))),
         _ if run.time > LIMITS.time => Err("over 60 s".to_owned()),
         _ if run.peak_kib > LIMITS.memory_kib => Err("over 4 GiB".to_owned()),
-        // Its own limit: 2^24 nodes in a diagram.
+        // MONA's own limit: 2^24 nodes in a decision diagram.
         _ => Err(format!("fails after {:.1} s", run.time.as_secs_f64())),
     }
 }

@@ -1,7 +1,8 @@
-//! Collectives: `cargo bench -p paramcheck-bench --bench collectives`.
+//! Quantified interactions: `cargo bench -p paramcheck-bench --bench quantified_interactions`.
 //!
-//! Every question of their cases as a whole process; those of Table 1, which have none, for comparison; and growth
-//! in states, terms and participants.
+//! Measures the whole-process time of every property of their test cases and, for comparison, of Table 1,
+//! which has no quantified interactions. It also measures scaling with the number of states, terms and
+//! participants.
 
 #![allow(clippy::print_stdout, missing_docs, reason = "a benchmark is a standalone program")]
 
@@ -20,7 +21,7 @@ fn each(n: usize, text: impl Fn(usize) -> String) -> String {
     (1..=n).map(text).collect()
 }
 
-/// A process goes through `n` states before it asks that nobody is inside.
+/// A process passes through `n` states before it checks that no other process is inside.
 fn states(n: usize) -> String {
     let (more, way) = (each(n, |k| format!(", s{k}")), each(n - 1, |k| format!("s{k} -> s{};", k + 1)));
     room(
@@ -36,7 +37,7 @@ fn terms(n: usize) -> String {
     room("", &doors, &each(n, |k| format!("+ enter{k}(x) all away{k} "))[1..])
 }
 
-/// Who enters needs `n` witnesses.
+/// A process needs `n` witnesses to enter.
 fn participants(n: usize) -> String {
     room("", "out -enter-> inside; guard away: out;", &format!("enter(x) {}all away", "some away ".repeat(n)))
 }

@@ -1,8 +1,9 @@
-//! R-CHECK: each property of the authors' files and of growing versions of them, by this program and by NuSMV on our
-//! translation: `cargo bench -p paramcheck-bench --bench rcheck [-- MODEL…]`.
+//! Compares paramcheck with NuSMV (on our translation), for each property of the R-CHECK authors' models and
+//! of scaled versions: `cargo bench -p paramcheck-bench --bench rcheck [-- MODEL…]`.
 //!
-//! MODEL is a file of `tests/cases/rcheck` without its ending, or a family and its number of agents: `clients:64`,
-//! `allocation:13`, `paxos:32`. `RCHECK_NUSMV_SECONDS` limits each run of NuSMV (default 10; 0 leaves it out).
+//! MODEL is a file in `tests/cases/rcheck` without its extension, or a family with a number of agents:
+//! `clients:64`, `allocation:13`, `paxos:32`. `RCHECK_NUSMV_SECONDS` limits each run of NuSMV (default 10; 0
+//! skips NuSMV).
 
 #![allow(
     clippy::expect_used,
@@ -44,7 +45,7 @@ fn main() {
     fs::remove_dir_all(&folder).expect("it is removed");
 }
 
-/// Both programs on the model in a folder. Their verdicts must be the same.
+/// Runs both tools on the model in `folder`. Their verdicts must agree.
 fn row(folder: &Path, time: Duration) -> String {
     let own = measured(&measure::program(), "model.rcp --quiet --max-states 4000000000", folder, LIMITS);
     let verdict = match own.code {
@@ -62,13 +63,17 @@ fn row(folder: &Path, time: Duration) -> String {
     assert!(written.is_ok_and(|written| written.status.success()), "the model is written for NuSMV");
     let installed = measure::root().join("target/tools/NuSMV");
     let nusmv = if installed.is_file() { &installed } else { Path::new("NuSMV") };
-    // It makes no counterexample, leaves the invariant out, and reorders its variables.
+    // NuSMV generates no counterexample, skips the invariant, and reorders its variables dynamically.
     let theirs = measured(nusmv, "-dcx -ii -dynamic model.smv", folder, Limits { time, ..LIMITS });
     let output = fs::read_to_string(folder.join("output")).expect("what it printed");
-    let said = output.lines().find(|line| line.starts_with("-- specification"));
-    assert!(theirs.code == -1 || said.is_some(), "NuSMV fails: {output}");
-    if let (Some(said), 0, 0 | 1) = (said, theirs.code, own.code) {
-        assert_eq!(said.trim_end().ends_with("is true"), own.code == 0, "the verdicts differ: {said}");
+    let reported = output.lines().find(|line| line.starts_with("-- specification"));
+    assert!(theirs.code == -1 || reported.is_some(), "NuSMV fails: {output}");
+    if let (Some(reported), 0, 0 | 1) = (reported, theirs.code, own.code) {
+        assert_eq!(
+            reported.trim_end().ends_with("is true"),
+            own.code == 0,
+            "the verdicts differ: {reported}"
+        );
     }
     // A signal long before the limit is a crash.
     if theirs.code == -1 && theirs.time < time.mul_f64(0.7) {
@@ -82,8 +87,8 @@ fn row(folder: &Path, time: Duration) -> String {
     )
 }
 
-/// A program in a folder, printing to the file `output`. Time and its limit are those of the processor, which a busy
-/// machine changes least. It is counted in hundredths of a second, so quick runs are repeated and averaged.
+/// Runs a program in `folder`, with its output in the file `output`. The time and its limit are CPU time,
+/// which is least affected by load. It has a resolution of 10 ms, so short runs are repeated and averaged.
 fn measured(program: &Path, arguments: &str, folder: &Path, limits: Limits) -> Run {
     // NuSMV overflows the usual stack on large models.
     let script = format!(
@@ -135,7 +140,7 @@ fn allocation(clients: usize, machines: usize) -> String {
     with_system(&text, clients.chain(["Manager(manager, true)".to_owned()]).chain(machines))
 }
 
-/// A model with other instances.
+/// Replaces the instances of a model.
 fn with_system(text: &str, instances: impl Iterator<Item = String>) -> String {
     let (agents, rest) = text.split_once("\nsystem =").expect("it has a system");
     let (_, specs) = rest.split_once("\nSPEC").expect("it has properties");

@@ -1,8 +1,8 @@
-//! What simplification saves MONA, and what it takes: `cargo bench --features mona --bench simplify`.
+//! The cost of simplification and its benefit for MONA: `cargo bench --features mona --bench simplify`.
 //!
-//! Each formula is decided as it is, simplified as questions usually are (not at all, where that is not
-//! expected to pay), and with every piece simplified. Times are the quickest of several runs, taken in
-//! turns, for the machine may be shared; sizes of automata are the same in every run.
+//! Each formula is decided three times: unchanged, with the default simplification (none if it is not
+//! expected to pay off), and fully simplified. Because the machine may be shared, times are the fastest of
+//! several interleaved runs. The sizes of the automata are deterministic.
 
 #![allow(
     clippy::expect_used,
@@ -35,8 +35,8 @@ mod flow;
 use flow::Flow;
 
 const RUNS: usize = 7;
-/// What takes longer is run once.
-const QUICK: Duration = Duration::from_secs(1);
+/// Runs longer than this are not repeated.
+const SHORT: Duration = Duration::from_secs(1);
 
 /// A formula to be decided.
 struct Task {
@@ -46,15 +46,15 @@ struct Task {
     kappa: u8,
 }
 
-/// What it took.
+/// The cost of deciding a formula.
 #[derive(Clone, Copy)]
 struct Measured {
     simplification: Duration,
     mona: Duration,
-    /// Of the largest automaton.
+    /// The size of the largest automaton.
     states: u32,
     nodes: u32,
-    /// Over all automata.
+    /// The total over all automata.
     all_nodes: u64,
     steps: usize,
 }
@@ -124,7 +124,7 @@ fn paper() -> Vec<Task> {
     tasks
 }
 
-/// Errors as somebody might write them; A and B stand for states, T for a type.
+/// Error conditions as a user might write them. A and B stand for states, and T for a type.
 const WRITTEN: [&str; 12] = [
     "ex1 x, y, z: x in A & y in A & z in A & x != y & y != z & x != z",
     "!(all1 x: !(x in A & all1 y: !(y in B)))",
@@ -161,14 +161,14 @@ fn written() -> Vec<Task> {
     tasks
 }
 
-/// Decides a formula with each effort, in turns.
+/// Decides a formula with each effort, in interleaved runs.
 fn measure(task: &Task, efforts: &[Option<Effort>], runs: usize) -> Vec<Measured> {
     let means =
         Means { worker: Worker { program: measure::program() }, budget: Budget::unlimited(), memory: None };
     let mut all: Vec<Option<Measured>> = vec![None; efforts.len()];
     for _ in 0..runs {
         for (effort, best) in efforts.iter().zip(&mut all) {
-            if best.is_some_and(|best| best.mona > QUICK) {
+            if best.is_some_and(|best| best.mona > SHORT) {
                 continue;
             }
             let mut store = task.store.clone();
@@ -218,7 +218,7 @@ fn millis(time: Duration) -> f64 {
     time.as_secs_f64() * 1e3
 }
 
-/// One row per formula: as it is, as usual, everything.
+/// Prints one row for each formula: unchanged, with default simplification, and fully simplified.
 fn rows(title: &str, tasks: &[Task]) {
     println!("\n{title}\n");
     println!(
@@ -255,7 +255,7 @@ fn rows(title: &str, tasks: &[Task]) {
     }
 }
 
-/// What is lost without each rule: nodes of all automata, compared with no simplification.
+/// Measures the effect of omitting each rule: the nodes of all automata, relative to no simplification.
 fn rules(title: &str, tasks: &[Task]) {
     println!("\n{title}, everything simplified but without one rule: nodes of all automata");
     let mut efforts = vec![None, Some(Effort { rules: Rule::ALL.to_vec(), ..most() })];

@@ -1,4 +1,4 @@
-//! Whole-process time of each question of the paper's Table 1:
+//! The whole-process time of each property in the paper's Table 1:
 //! `cargo bench -p paramcheck-bench --bench table1`.
 
 #![allow(

@@ -1,9 +1,9 @@
-//! Temporal formulas on a system without a language, so that the engine alone is measured:
+//! LTL checking on a hand-coded system, which measures the engine alone:
 //! `cargo bench -p paramcheck-bench --bench temporal`.
 //!
-//! Counters run round side by side, as packed states; the formulas are a safety property, a response, a
-//! recurrence under both kinds of fairness, and one that is violated; then the automaton of a long formula
-//! alone.
+//! The system consists of independent cyclic counters in a packed state. The formulas are a safety property,
+//! a response property, a recurrence property under weak and strong fairness, and a violated property. The
+//! last benchmark only builds the automaton of a long formula.
 
 #![allow(clippy::expect_used, missing_docs, reason = "a benchmark is a standalone program")]
 
@@ -20,8 +20,8 @@ use paramcheck_temporal::formula::{Atom, Formula};
 use paramcheck_temporal::system::{Fairness, Kind};
 use paramcheck_text::limits::Budget;
 
-/// Counters of four bits, side by side in a word. Atom 0: the first is at 0. Atom 1: it moves. Atom 2: it has
-/// moved.
+/// Four-bit counters packed into one word. The atoms state that the first counter is 0 (atom 0), moves
+/// (atom 1) and has just moved (atom 2).
 struct Counters {
     count: u32,
     fairness: Fairness,
@@ -97,7 +97,7 @@ fn p(atom: u32) -> Formula<Atom> {
 fn temporal(criterion: &mut Criterion) {
     let implies = |left, right| Formula::Implies(Box::new(left), Box::new(right));
     let rows = [
-        // Behind each step of the first counter it has moved.
+        // After each step of the first counter, it has just moved.
         ("safety", implies(p(1), p(2).next()).globally(), Fairness::None),
         ("recurrence, weak", p(0).finally().globally(), Fairness::Weak),
         ("recurrence, strong", p(0).finally().globally(), Fairness::Strong),

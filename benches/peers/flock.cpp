@@ -1,5 +1,5 @@
-// All states of flock.labs with three birds that take turns, by the papers' rules, as one writes it by hand for this
-// model: a peer of `explore`. Usage: flock GRID DELTA. Prints how many states and transitions there are.
+// A hand-written exhaustive search of flock.labs (three birds, round-robin, the papers' semantics), for comparison
+// with `explore`. Usage: flock GRID DELTA. Prints the number of states and transitions.
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>

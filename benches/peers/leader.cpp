@@ -1,5 +1,5 @@
-// All states of leader.labs by the papers' rules, as one writes it by hand for this model: a peer of `explore`.
-// Usage: leader N. Prints how many states and transitions there are.
+// A hand-written exhaustive search of leader.labs with the papers' semantics, for comparison with `explore`.
+// Usage: leader N. Prints the number of states and transitions.
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>

@@ -3,7 +3,7 @@
 
 byte leader[N] = N, rank[N];
 bit confirm[N], propagate[N];
-byte agreed; /* how many have 0 as their leader */
+byte agreed; /* the number of nodes whose leader is 0 */
 hidden byte i, own, newest, shared;
 
 inline follow(node, value) {
@@ -23,7 +23,7 @@ inline act() {
     confirm[me] = 1; propagate[me] = 1
 }
 
-/* Everybody hears it, so nobody is older than the sender afterwards. */
+/* Every node receives the message, so afterwards no copy is older than the sender's. */
 inline send(asks) {
     own = rank[me];
     for (i : 0 .. N - 1) {

@@ -56,7 +56,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     if names.is_empty() {
         println!("{:?}", engine.explore(None, &limits)?);
     }
-    for property in system.properties.iter().filter(|one| names.contains(&one.name)) {
+    for property in system.properties.iter().filter(|property| names.contains(&property.name)) {
         let what = match engine.decide(property, reductions, &limits)? {
             Outcome::Holds(states) => format!("holds, {states} states"),
             Outcome::Within(states) => format!("not violated within the bound, {states} states"),

@@ -1,11 +1,12 @@
-//! Which values a cell may have in reachable states: abstract interpretation with sets of few intervals.
+//! Value analysis: an abstract interpretation that computes the possible values of each cell, as unions of
+//! intervals.
 //!
-//! There is one set for each variable of the environment, each attribute of a kind, and each variable of a
-//! stigmergy. All actions are carried out on these sets, under their guards, until nothing is new. After a few
-//! rounds a set that still grows grows to the end of the integers ([`Width`]); what that takes too much is taken
-//! back by carrying out all again from what was found. Sources: Cousot and Cousot 1977 (widening and narrowing).
+//! There is one set for each environment variable, each attribute of a kind, and each stigmergic variable.
+//! All actions are executed on these sets, under their guards, until a fixpoint is reached. After a few
+//! rounds, a set that still grows is widened to the bounds of the integer type ([`Width`]). Further rounds
+//! then narrow the result. Source: Cousot and Cousot 1977 (widening and narrowing).
 //!
-//! The result may be trusted to be too large only; packing checks every value all the same.
+//! The result is an overapproximation. Packing nevertheless checks every value.
 
 use paramcheck_labs::model::{Initial, KindId, System};
 use paramcheck_labs::number::Width;
@@ -21,15 +22,15 @@ mod refine;
 mod run;
 mod variables;
 
-/// After so many rounds sets that grow are widened.
+/// The number of rounds before widening starts.
 const ROUNDS: usize = 12;
-/// How often all is carried out again afterwards.
-const AGAIN: usize = 4;
+/// The maximum number of narrowing rounds.
+const NARROWING_ROUNDS: usize = 4;
 
-/// Per cell of a system the values it may have.
+/// Computes the possible values of each cell of `system`.
 ///
 /// # Errors
-/// A limit was reached.
+/// The budget is exhausted.
 pub fn analyze(
     system: &System,
     triples: &IndexVec<KindId, Structure>,
@@ -56,7 +57,7 @@ pub fn analyze(
             break;
         }
     }
-    for _ in 0..AGAIN {
+    for _ in 0..NARROWING_ROUNDS {
         let mut made = round(&values)?;
         for (made, initial) in made.iter_mut().zip(&initial) {
             made.join(initial);
@@ -78,7 +79,7 @@ pub fn analyze(
     Ok(variables.cells.iter().zip(&system.initial).map(of_cell).collect())
 }
 
-/// A set that grew once more grows to where it can't any more.
+/// Widens each bound that has moved since `before` to the corresponding bound of `width`.
 fn widen(values: &mut Values, before: &Values, width: Width) {
     let (least, greatest) = width.bounds();
     let (Some((low, high)), old) = (values.bounds(), before.bounds().unwrap_or((0, 0))) else { return };
@@ -87,7 +88,7 @@ fn widen(values: &mut Values, before: &Values, width: Width) {
     values.add(low, high);
 }
 
-/// What variables are at first.
+/// Returns the initial values of each variable.
 fn initial_values(variables: &Variables<'_>) -> Vec<Values> {
     let mut values = vec![Values::none(); variables.count];
     for (var, initial) in variables.cells.iter().zip(&variables.system.initial) {

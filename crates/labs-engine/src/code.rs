@@ -1,7 +1,8 @@
-//! Expressions with every agent, quantifier and place of a variable resolved, and their evaluation.
+//! Compiled expressions, in which agents, quantifiers and variable addresses are resolved, and their
+//! evaluation.
 //!
-//! In: the words of all cells ([`Cells`]: unpacked, or read from a packed state), locals, choices. Out: a word.
-//! The rules are those of `paramcheck_labs::semantics::evaluate`.
+//! Evaluation reads cells ([`Cells`], unpacked or packed), locals and choices, and returns a word. It follows
+//! `paramcheck_labs::semantics::evaluate`.
 
 use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
@@ -14,7 +15,7 @@ use super::word::{
     FOREIGN, INDEX, NO_AGENT, NO_CHOICE, UNDEFINED, and, fault, fit, is_halt, is_number, is_true, operate, or,
 };
 
-/// Where the words of cells are.
+/// Read access to the cells of a state.
 pub(crate) trait Cells {
     /// The word of a cell.
     fn cell(&self, at: FieldId) -> i64;
@@ -37,14 +38,14 @@ pub(crate) struct Array {
 /// An expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Code {
-    /// A word, known beforehand.
+    /// A constant word.
     Word(i64),
     /// A cell. The cells are the first fields of a state.
     Cell(FieldId),
     Element(Array, Box<[Code]>),
-    /// A variable of an agent that is computed; per agent where it is.
+    /// A variable of an agent whose id is computed, with the variable's address in each agent.
     Of(Box<Code>, std::sync::Arc<[Option<Array>]>, Box<[Code]>),
-    /// The number, if there are more agents than that.
+    /// An agent id, which must be less than the given number of agents.
     Agent(Box<Code>, usize),
     Local(usize),
     /// One of the `count` locals from `first` on.
@@ -66,18 +67,18 @@ pub(crate) enum Code {
     Forall(Box<[Code]>),
     Exists(Box<[Code]>),
     Count(Box<[Code]>),
-    /// What was computed beforehand, and the expression itself.
+    /// A lookup table, and the original expression as a fallback.
     Table(Box<Table>, Box<Code>),
     Foreign,
 }
 
-/// The choices made in a step; [`Choices::next`] goes on to the next combination.
+/// The nondeterministic choices of a step. [`Choices::next`] advances to the next combination.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Choices {
     made: Vec<Choice>,
     at: usize,
-    /// What chooses, if it is chance.
-    chance: Option<Random>,
+    /// The random number generator, if choices are random.
+    rng: Option<Random>,
 }
 
 /// A choice among `of` alternatives.
@@ -88,33 +89,33 @@ struct Choice {
 }
 
 impl Choices {
-    /// Begins with the first combination.
+    /// Restarts at the first combination.
     pub(crate) fn reset(&mut self) {
         self.made.clear();
         self.at = 0;
     }
 
-    /// One of so many, at least one.
+    /// Chooses a number below `of`, which must be at least 1.
     pub(crate) fn choose(&mut self, of: u64) -> u64 {
         self.at += 1;
         if let Some(Choice { chosen, .. }) = self.made.get(self.at - 1) {
             return *chosen;
         }
-        let chosen = self.chance.as_mut().map_or(0, |chance| chance.below(of));
+        let chosen = self.rng.as_mut().map_or(0, |rng| rng.below(of));
         self.made.push(Choice { chosen, of });
         chosen
     }
 
-    /// Begins with a combination by chance; there is no next one.
-    pub(crate) fn by_chance(&mut self, seed: u64) {
+    /// Starts a random combination, which has no successor.
+    pub(crate) fn randomize(&mut self, seed: u64) {
         self.reset();
-        self.chance = Some(Random::new(seed));
+        self.rng = Some(Random::new(seed));
     }
 
-    /// Begins with the first combination, and goes on in order.
+    /// Starts enumerating the combinations in order.
     pub(crate) fn in_order(&mut self) {
         self.reset();
-        self.chance = None;
+        self.rng = None;
     }
 
     /// The choices that repeat the current combination.
@@ -122,7 +123,7 @@ impl Choices {
         Choices { at: 0, ..self.clone() }
     }
 
-    /// Goes on to the next combination, if there is one.
+    /// Advances to the next combination. Returns `false` if there is none.
     pub(crate) fn next(&mut self) -> bool {
         self.made.truncate(self.at);
         self.at = 0;
@@ -136,7 +137,7 @@ impl Choices {
     }
 }
 
-/// What an expression is evaluated with.
+/// The context in which an expression is evaluated.
 pub(crate) struct Context<'a, C: ?Sized> {
     pub(crate) cells: &'a C,
     pub(crate) locals: &'a [i64],
@@ -144,13 +145,14 @@ pub(crate) struct Context<'a, C: ?Sized> {
     pub(crate) width: Width,
 }
 
-/// The operands of a [`Code`] as a slice: `single` makes one of a single operand, and `mut` makes it mutable.
+/// The operands of a [`Code`] as a slice. `single` turns one operand into a slice; `mut` makes the slice
+/// mutable.
 macro_rules! operands {
     ($code:expr, $single:path $(, $mutable:tt)?) => {
         match $code {
             Code::Word(_) | Code::Cell(_) | Code::Local(_) | Code::Foreign => &$($mutable)? [],
             Code::Element(_, parts) | Code::Forall(parts) | Code::Exists(parts) | Code::Count(parts) => parts,
-            // The agent is not among them; callers that need it handle it themselves.
+            // The agent expression is not included; callers that need it handle it themselves.
             Code::Of(_, _, parts) => parts,
             Code::Agent(part, _)
             | Code::Table(_, part)
@@ -170,13 +172,13 @@ macro_rules! operands {
 }
 
 impl Code {
-    /// The word of an expression without locals and choices: a formula or a link.
+    /// Evaluates an expression without locals and choices: a formula or a link predicate.
     #[inline]
     pub(crate) fn in_store<C: Cells + ?Sized>(&self, cells: &C, width: Width) -> i64 {
         self.word(&mut Context { cells, locals: &[], choices: &mut Choices::default(), width })
     }
 
-    /// The word of an expression.
+    /// Evaluates the expression.
     pub(crate) fn word<C: Cells + ?Sized>(&self, context: &mut Context<'_, C>) -> i64 {
         match self {
             Code::Word(word) => *word,
@@ -247,15 +249,15 @@ impl Code {
         }
     }
 
-    /// The same for what is rare.
+    /// Evaluates the less common kinds of expression.
     fn rare<C: Cells + ?Sized>(&self, context: &mut Context<'_, C>) -> i64 {
         match self {
-            Code::Of(who, places, indices) => {
-                let who = who.word(context);
-                if !is_number(who) {
-                    return who;
+            Code::Of(owner, places, indices) => {
+                let owner = owner.word(context);
+                if !is_number(owner) {
+                    return owner;
                 }
-                let Some(place) = usize::try_from(who).ok().and_then(|who| places.get(who)) else {
+                let Some(place) = usize::try_from(owner).ok().and_then(|owner| places.get(owner)) else {
                     return NO_AGENT;
                 };
                 place.as_ref().map_or(UNDEFINED, |array| array.word(indices, context))
@@ -310,12 +312,12 @@ impl Code {
                 }
                 if is_number(count) { fit(count, context.width) } else { count }
             }
-            // Those above.
+            // `word` handles the remaining variants, except `Foreign`.
             _ => FOREIGN,
         }
     }
 
-    /// The word, if it needs neither cells nor locals nor choices.
+    /// Returns the word if the expression is a constant.
     pub(crate) fn constant(&self) -> Option<i64> {
         match self {
             Code::Word(word) => Some(*word),
@@ -333,20 +335,20 @@ impl Code {
         operands!(self, std::slice::from_mut, mut)
     }
 
-    /// Whether its word depends on nothing but its parts.
+    /// Whether the value depends only on the operands.
     pub(crate) fn is_pure(&self) -> bool {
         let is_read = matches!(self, Code::Cell(_) | Code::Element(..) | Code::Of(..) | Code::Table(..));
         !is_read && !matches!(self, Code::Local(_) | Code::Picked { .. } | Code::AnyOf(_) | Code::Foreign)
     }
 
-    /// Whether something is chosen in it.
+    /// Whether the expression makes a nondeterministic choice.
     pub(crate) fn chooses(&self) -> bool {
-        let whose = matches!(self, Code::Of(who, ..) if who.chooses());
-        whose || matches!(self, Code::AnyOf(_)) || self.parts().iter().any(Code::chooses)
+        let owner_chooses = matches!(self, Code::Of(owner, ..) if owner.chooses());
+        owner_chooses || matches!(self, Code::AnyOf(_)) || self.parts().iter().any(Code::chooses)
     }
 }
 
-/// `and`: what stands behind a false left side causes no fault.
+/// Evaluates `and`. If the left operand is false, a runtime error in the right operand is ignored.
 #[inline]
 fn conjunction<C: Cells + ?Sized>(left: &Code, right: &Code, context: &mut Context<'_, C>) -> i64 {
     let left = left.word(context);
@@ -372,10 +374,10 @@ impl Array {
         self.cell(indices, context).map_or_else(|word| word, |cell| context.cells.cell(cell))
     }
 
-    /// The cell of an element.
+    /// Returns the cell of an element.
     ///
     /// # Errors
-    /// The word instead: undefined, or a halt.
+    /// An index is not a valid number. The error is the resulting word: undefined or a halt.
     #[inline]
     pub(crate) fn cell<C: Cells + ?Sized>(
         &self,

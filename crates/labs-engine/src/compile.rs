@@ -1,7 +1,7 @@
-//! Expressions and actions of a system as code, for one agent at a time.
+//! Compiles the expressions and actions of a system, for one agent at a time.
 //!
-//! Who acts, sends, receives, or is bound by a quantifier is known then, so variables become cells and
-//! quantifiers become lists. What is constant is computed.
+//! The acting, sending, receiving and quantified agents are then known, so variables become cells and
+//! quantifiers become lists. Constants are folded.
 
 use std::sync::Arc;
 
@@ -19,12 +19,12 @@ use super::Unsupported;
 use super::code::{Array, Code};
 use super::word::{self, NO_AGENT, UNDEFINED, fit, is_number};
 
-/// The most parts of all code together.
+/// The maximum total number of parts (operators and operands) in all code.
 pub(crate) const MAX_CODE: usize = 4_000_000;
 /// The number of parts between two checks of the budget.
 const PARTS_PER_CHECK: usize = 1 << 14;
 
-/// What an agent does in one step.
+/// A compiled action: one step of an agent.
 #[derive(Clone, Debug)]
 pub(crate) struct ActionCode {
     pub(crate) statements: Vec<StatementCode>,
@@ -32,7 +32,7 @@ pub(crate) struct ActionCode {
 }
 
 impl ActionCode {
-    /// Whether something is chosen in it.
+    /// Whether the action makes a nondeterministic choice.
     pub(crate) fn chooses(&self) -> bool {
         self.statements.iter().any(|statement| match statement {
             StatementCode::Pick { .. } => true,
@@ -47,37 +47,37 @@ impl ActionCode {
 /// A statement.
 #[derive(Clone, Debug)]
 pub(crate) enum StatementCode {
-    /// All places and words are computed, then all are assigned.
+    /// A simultaneous assignment: all targets and values are computed before any is assigned.
     Assign(Vec<(PlaceCode, Code)>),
-    /// Distinct agents, into locals from the first on.
+    /// Picks `count` distinct agents and stores them in the locals from `local` on.
     Pick {
         local: usize,
         count: usize,
-        /// Who may be picked, and when.
+        /// The agents that can be picked, each with its condition.
         candidates: Vec<(i64, Option<Code>)>,
     },
 }
 
-/// Where a word goes.
+/// The target of an assignment.
 #[derive(Clone, Debug)]
 pub(crate) enum PlaceCode {
     Cell(FieldId),
     Element(Array, Vec<Code>),
     Local(usize),
-    /// Nowhere: the kind doesn't have the variable.
+    /// The agent's kind does not have the variable.
     Nowhere,
 }
 
-/// Makes code.
+/// The compiler for expressions and actions.
 pub(crate) struct Compiler<'a> {
     system: &'a System,
     width: Width,
     first: Option<AgentId>,
     second: Option<AgentId>,
     bound: Vec<AgentId>,
-    /// Per variable where each agent has it: one list for all who ask.
+    /// For each variable, its address in each agent. All uses share one list.
     arrays: FxHashMap<NameId, Arc<[Option<Array>]>>,
-    /// How many parts were made.
+    /// The number of parts compiled so far.
     pub(crate) parts: usize,
     budget: Budget,
     stop: Option<Stop>,
@@ -101,12 +101,12 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// Makes it give up when `budget` is exhausted; [`Compiler::check`] reports that.
+    /// Makes compilation stop when `budget` is exhausted, which [`Compiler::check`] reports.
     pub(crate) fn within(self, budget: &Budget) -> Self {
         Compiler { budget: budget.clone(), ..self }
     }
 
-    /// Whether there is more code than is allowed, or the budget is exhausted; what was made then is of no use.
+    /// Whether the size limit is exceeded or the budget is exhausted. The compiled code is then unusable.
     fn is_too_large(&self) -> bool {
         self.parts > MAX_CODE || self.stop.is_some()
     }
@@ -129,13 +129,13 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// An expression about the store alone.
+    /// Compiles an expression that refers only to the store.
     pub(crate) fn formula(&mut self, expr: &Expr) -> Code {
         (self.first, self.second) = (None, None);
         self.expr(expr)
     }
 
-    /// The same inside of quantifiers that stand for these agents.
+    /// Like [`Compiler::formula`], with the enclosing quantified variables bound to the agents in `bound`.
     pub(crate) fn bound_formula(&mut self, expr: &Expr, bound: &[AgentId]) -> Code {
         self.bound = bound.to_vec();
         let code = self.formula(expr);
@@ -143,19 +143,19 @@ impl<'a> Compiler<'a> {
         code
     }
 
-    /// An expression of an agent that acts.
+    /// Compiles an expression of the acting agent.
     pub(crate) fn own(&mut self, agent: AgentId, expr: &Expr) -> Code {
         (self.first, self.second) = (Some(agent), None);
         self.expr(expr)
     }
 
-    /// An expression of two agents.
+    /// Compiles an expression over two agents.
     pub(crate) fn pair(&mut self, first: AgentId, second: AgentId, expr: &Expr) -> Code {
         (self.first, self.second) = (Some(first), Some(second));
         self.expr(expr)
     }
 
-    /// An action of an agent.
+    /// Compiles an action of `agent`.
     pub(crate) fn action(&mut self, agent: AgentId, action: &Action) -> ActionCode {
         let statements = action.statements.iter().map(|one| self.statement(agent, one)).collect();
         ActionCode { statements, locals: action.locals }
@@ -231,14 +231,14 @@ impl<'a> Compiler<'a> {
         }
         let code = match expr {
             Expr::Number(number) => Code::Word(fit(*number, self.width)),
-            Expr::Id(who) => self.who(who),
+            Expr::Id(owner) => self.owner(owner),
             Expr::Environment(at, indices) => {
                 element(environment(&self.system.environment[*at]), self.all(indices))
             }
-            Expr::Of(who, name, indices) => {
-                let who = self.who(who);
+            Expr::Of(owner, name, indices) => {
+                let owner = self.owner(owner);
                 let places = &self.system.names[*name].places;
-                if let Some(word) = who.constant() {
+                if let Some(word) = owner.constant() {
                     if !is_number(word) {
                         return Code::Word(word);
                     }
@@ -249,7 +249,7 @@ impl<'a> Compiler<'a> {
                     let array = self.array(agent, place);
                     element(array, self.all(indices))
                 } else {
-                    Code::Of(Box::new(who), self.arrays(*name), self.all(indices))
+                    Code::Of(Box::new(owner), self.arrays(*name), self.all(indices))
                 }
             }
             Expr::Local(at) => Code::Local(*at),
@@ -290,10 +290,10 @@ impl<'a> Compiler<'a> {
         parts.collect()
     }
 
-    /// The number of an agent, or a word that is none.
-    fn who(&mut self, who: &AgentRef) -> Code {
+    /// Compiles a reference to an agent. The code yields its id, or a word that is not a number.
+    fn owner(&mut self, owner: &AgentRef) -> Code {
         let known = |agent: Option<AgentId>| Code::Word(agent.map_or(NO_AGENT, word_of));
-        match who {
+        match owner {
             AgentRef::First => known(self.first),
             AgentRef::Second => known(self.second),
             AgentRef::Bound(at) => known(self.bound.get(*at).copied()),
@@ -304,7 +304,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// Replaces an operator on constants by its word.
+    /// Folds an operator whose operands are all constants.
     fn folded(&self, code: Code) -> Code {
         let is_constant = code.is_pure() && code.parts().iter().all(|part| part.constant().is_some());
         if is_constant { Code::Word(code.in_store::<[i64]>(&[], self.width)) } else { code }
@@ -320,7 +320,7 @@ fn environment(variable: &Variable) -> Array {
     Array { first: FieldId::new(variable.offset), extents: variable.extents.as_slice().into() }
 }
 
-/// The cell, if all indices are known and within the array.
+/// Returns the cell of an element if all indices are constants within bounds.
 fn known(array: &Array, indices: &[Code]) -> Option<FieldId> {
     let mut flat = 0;
     for (extent, index) in array.extents.iter().zip(indices) {

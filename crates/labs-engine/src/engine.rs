@@ -37,11 +37,12 @@ const MAX_SHORTENED: usize = 1 << 20;
 /// The verdict on a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It holds in all runs. The number is that of the states explored.
+    /// The property holds in all runs. Carries the number of states explored.
     Holds(u64),
-    /// No run within the bound violates it, but there may be longer ones. The number is that of the states explored.
+    /// No run within the step bound violates the property, but a longer run might. Carries the number of
+    /// states explored.
     Within(u64),
-    /// It is violated.
+    /// The property is violated.
     Violated(Evidence),
     /// A step or a condition of the property causes a runtime error.
     Fault(Fault, Evidence),
@@ -55,15 +56,15 @@ pub struct Engine<'a> {
     triples: IndexVec<KindId, Structure>,
     values: Vec<Values>,
     machine: Machine<'a>,
-    /// Bounds the compilation of formulas and of further machines.
+    /// The budget for compiling formulas and additional machines.
     budget: Budget,
 }
 
 impl<'a> Engine<'a> {
-    /// Prepares a system for runs by these rules.
+    /// Prepares `system` for exploration under `rules`.
     ///
     /// # Errors
-    /// It cannot be explored.
+    /// The system is too large or calls a C function, or the budget is exhausted.
     pub fn new(system: &'a System, rules: Rules, budget: &Budget) -> Result<Engine<'a>, Unsupported> {
         let triples = encode(system, budget)?;
         let values = analysis::analyze(system, &triples, rules.width, budget)?;
@@ -150,7 +151,8 @@ impl<'a> Engine<'a> {
             Ok(found @ (Outcome::Violated(_) | Outcome::Fault(..))) => found,
             other => return other,
         };
-        // Only the whole state space has the shortest counterexamples. A limit in that search takes nothing away.
+        // Only the unreduced state space yields shortest counterexamples. If that search hits a limit, keep
+        // the one found.
         let most = if property.modality == Modality::Always { usize::MAX } else { MAX_SHORTENED };
         Ok(match (&found, unreduced(&Limits { max_states: limits.max_states.min(most), ..*limits })) {
             (Outcome::Violated(_), Ok(shorter @ Outcome::Violated(_)))

@@ -1,4 +1,4 @@
-//! Evidence: steps and stores of a run, as the rules on process terms have them.
+//! Counterexamples: the steps and stores of a run, in the terms of the reference semantics.
 
 use paramcheck_labs::number::Fault;
 use paramcheck_labs::semantics::step::Label;
@@ -11,33 +11,33 @@ use crate::word::{UNDEFINED, index};
 /// A step of a run, and the store after it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// What happens; nothing before the first store.
+    /// The label of the step; `None` for the initial store.
     pub label: Option<Label>,
     /// The store.
     pub store: Store,
 }
 
-/// A run that shows a violation.
+/// A counterexample, or a run that ends in a runtime error.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
     /// The steps; the first one is an initial store.
     pub steps: Vec<Step>,
-    /// The position of the step to whose state the last one comes back.
+    /// For a lasso, the position of the step whose state the last step returns to.
     pub cycle: Option<usize>,
-    /// The step after these by which the run leaves the language, and how.
+    /// A final step that causes a runtime error, with that error.
     pub leaves: Option<(Label, Fault)>,
-    /// How many states were searched behind the last one, the last one among them, without one that fulfils the
+    /// The number of states reachable from the last state (inclusive) that were searched. None satisfies the
     /// formula.
     pub searched: Option<u64>,
 }
 
 impl Evidence {
-    /// How many steps the run has.
+    /// Returns the number of steps.
     pub fn len(&self) -> usize {
         self.steps.len().saturating_sub(1) + usize::from(self.leaves.is_some())
     }
 
-    /// Whether nothing happens: what is shown is an initial store.
+    /// Whether the run consists only of an initial store.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

@@ -1,7 +1,7 @@
-//! A system prepared to run: its triples compiled for each agent, and the fields of its states.
+//! A compiled system: the triples of each agent as code, and the layout of states.
 //!
-//! In: a system, its triples, the rules of a run, and the values of its cells. Out: what [`step`](super::step)
-//! needs to make successors without looking anything up by name.
+//! A machine is built from a system, its triples, the rules of a run and the value sets of its cells. It lets
+//! [`step`](super::step) compute successors without any lookup by name.
 
 use std::sync::Arc;
 
@@ -28,15 +28,16 @@ define_index! {
     pub(crate) struct CopyId;
 }
 
-/// The most members of a set that is kept as bits of a word: the tuples of an agent, and who hears an agent.
+/// The maximum size of a set that is stored as a bit mask: the tuples of an agent, or the receivers of a
+/// message.
 const MAX_BITS: usize = 60;
-/// The most triples of all agents together.
+/// The maximum total number of triples of all agents.
 const MAX_TRIPLES: usize = 1 << 20;
-/// With more fields than these, a step or a formula takes longer than a look at the budget.
-const MAX_QUICK_FIELDS: usize = 256;
-/// The same for the parts of the code of all agents, and for those of a formula.
-const MAX_QUICK_CODE: usize = 1 << 18;
-pub(crate) const MAX_QUICK_FORMULA: usize = 1 << 12;
+/// Above this number of fields, a step or a formula takes longer than a budget check.
+const MAX_CHEAP_FIELDS: usize = 256;
+/// The corresponding thresholds for the size of all agents' code and for the size of a formula.
+const MAX_CHEAP_CODE: usize = 1 << 18;
+pub(crate) const MAX_CHEAP_FORMULA: usize = 1 << 12;
 
 /// A prepared system.
 #[derive(Debug)]
@@ -51,16 +52,16 @@ pub(crate) struct Machine<'a> {
     /// The fields of the program counters.
     pub(crate) counters: std::ops::Range<FieldId>,
     pub(crate) assumptions: Vec<Code>,
-    /// The cells that are not left out, if some are.
+    /// For each cell, whether slicing keeps it; `None` if the machine is not sliced.
     pub(crate) kept: Option<Vec<bool>>,
-    /// Whether the budget is checked for each step and each formula, not once in many.
+    /// Whether the budget is checked at every step and formula instead of periodically.
     pub(crate) is_large: bool,
 }
 
 /// An agent.
 #[derive(Debug)]
 pub(crate) struct Agent {
-    /// The fields of its pending messages: bits of its tuples, in their order.
+    /// The fields of its pending messages: bit masks with one bit for each of its tuples.
     pub(crate) confirm: FieldId,
     pub(crate) propagate: FieldId,
     /// The field of its first component.
@@ -69,7 +70,7 @@ pub(crate) struct Agent {
     pub(crate) triples: IndexVec<TripleId, Prepared>,
     /// Its copies of tuples.
     pub(crate) held: Vec<Held>,
-    /// Where it is at first.
+    /// The initial location.
     pub(crate) initial: LocationId,
 }
 
@@ -96,7 +97,7 @@ impl Agent {
         }
     }
 
-    /// Whether it has messages to send.
+    /// Whether the agent has messages to send.
     #[inline]
     pub(crate) fn is_pending(&self, fields: &[i64]) -> bool {
         fields[self.confirm.index()] | fields[self.propagate.index()] != 0
@@ -106,7 +107,7 @@ impl Agent {
 /// The kind of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Message {
-    /// A query whether a copy is up to date.
+    /// A request to confirm that a copy is up to date.
     Confirm,
     /// A new value.
     Propagate,
@@ -133,7 +134,7 @@ pub(crate) struct Prepared {
     pub(crate) exit: Vec<(ComponentId, LocationId)>,
     /// The component that acts, if it is an operand.
     pub(crate) operand: Option<ComponentId>,
-    /// The bits of the tuples to be propagated, and to be confirmed.
+    /// Bit masks of the tuples that the step schedules for propagation and for confirmation.
     pub(crate) propagates: i64,
     pub(crate) confirms: i64,
     pub(crate) chooses: bool,
@@ -143,18 +144,18 @@ pub(crate) struct Prepared {
 #[derive(Debug)]
 pub(crate) struct Tuple {
     pub(crate) copies: IndexVec<CopyId, Copy>,
-    /// The first field of their ranks, which follow one another.
+    /// The first of the consecutive fields that hold the ranks of the copies.
     pub(crate) ranks: FieldId,
-    /// Whether the second hears the first, by the positions of their copies, by rows.
+    /// The link predicates as a row-major matrix, indexed by the sender's and the receiver's copy.
     pub(crate) links: Vec<Code>,
-    /// Per copy, as bits, the copies whose agents always hear its agent, and those that it depends on.
-    /// Empty, if the tuple [is wide](Tuple::is_wide).
-    pub(crate) hearers: Vec<Hearers>,
+    /// For each copy, the copies that always receive its messages and those that do so depending on the
+    /// state. Empty if the tuple [is wide](Tuple::is_wide).
+    pub(crate) receivers: Vec<Receivers>,
 }
 
-/// The copies whose agents hear an agent, as bits.
+/// The copies that receive an agent's messages, as bit masks.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Hearers {
+pub(crate) struct Receivers {
     pub(crate) always: u64,
     pub(crate) sometimes: u64,
 }
@@ -163,21 +164,22 @@ impl Tuple {
     fn new(copies: IndexVec<CopyId, Copy>, ranks: FieldId, links: Vec<Code>) -> Tuple {
         let row = |from: usize| &links[from * copies.len()..(from + 1) * copies.len()];
         let of = |from: usize| {
-            let mut hearers = Hearers { always: 0, sometimes: 0 };
+            let mut receivers = Receivers { always: 0, sometimes: 0 };
             for (to, link) in row(from).iter().enumerate().filter(|(to, _)| *to != from) {
                 match link.constant() {
-                    Some(word) if is_true(word) => hearers.always |= 1 << to,
+                    Some(word) if is_true(word) => receivers.always |= 1 << to,
                     Some(word) if !is_halt(word) => {}
-                    _ => hearers.sometimes |= 1 << to,
+                    _ => receivers.sometimes |= 1 << to,
                 }
             }
-            hearers
+            receivers
         };
-        let hearers = if copies.len() > MAX_BITS { Vec::new() } else { (0..copies.len()).map(of).collect() };
-        Tuple { copies, ranks, links, hearers }
+        let receivers =
+            if copies.len() > MAX_BITS { Vec::new() } else { (0..copies.len()).map(of).collect() };
+        Tuple { copies, ranks, links, receivers }
     }
 
-    /// Whether it has more copies than a word has bits for.
+    /// Whether there are too many copies for a bit mask.
     #[inline]
     pub(crate) fn is_wide(&self) -> bool {
         self.copies.len() > MAX_BITS
@@ -316,13 +318,14 @@ impl<'a> Machine<'a> {
                 });
             }
         }
-        let assumptions = system.assumptions.iter().map(|one| compiler.formula(&one.formula)).collect();
+        let assumptions =
+            system.assumptions.iter().map(|assumption| compiler.formula(&assumption.formula)).collect();
         compiler.check(Unsupported::TooLarge)?;
-        let formulas = system.properties.iter().map(|one| &one.formula);
-        let mut formulas = formulas.chain(system.assumptions.iter().map(|one| &one.formula));
-        let is_large = fields.len() > MAX_QUICK_FIELDS
-            || compiler.parts > MAX_QUICK_CODE
-            || formulas.any(|formula| system.size(formula) > MAX_QUICK_FORMULA as u64);
+        let formulas = system.properties.iter().map(|property| &property.formula);
+        let mut formulas = formulas.chain(system.assumptions.iter().map(|assumption| &assumption.formula));
+        let is_large = fields.len() > MAX_CHEAP_FIELDS
+            || compiler.parts > MAX_CHEAP_CODE
+            || formulas.any(|formula| system.size(formula) > MAX_CHEAP_FORMULA as u64);
         let layout = Layout::new(fields.iter().map(value_set));
         let kept = kept.map(<[bool]>::to_vec);
         Ok(Machine { system, rules, layout, agents, tuples, turn, counters, assumptions, kept, is_large })

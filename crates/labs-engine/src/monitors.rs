@@ -7,7 +7,7 @@ use paramcheck_temporal::letter::holds;
 
 use super::atoms::{CLOSES, CONDITION, FIRST, HOLDS, OPENS};
 
-/// The atom that holds in states without steps. It is computed only where the end of a bounded run is judged.
+/// The atom that holds in states without steps. It is computed only to check the end of a bounded run.
 pub(crate) const DEAD: Atom = Atom(4);
 
 /// The atom that holds in states where a condition causes a runtime error. A search that observes it ends there.
@@ -20,7 +20,7 @@ pub(crate) enum Phase {
     Outside,
     /// Closing the scope now would violate the property.
     Unsatisfied,
-    /// Closing the scope now would not.
+    /// Closing the scope now would satisfy the property.
     Satisfied,
     /// The first condition of `precedes` has held, so nothing can violate this scope.
     Settled,
@@ -32,7 +32,7 @@ const PHASES: [Phase; 4] = [Phase::Outside, Phase::Unsatisfied, Phase::Satisfied
 /// The monitor of a property about scopes. It recognizes the violations that a finite run can show.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scope<'a> {
-    /// Whether a scope that never closes is judged too.
+    /// Whether the property also applies to a scope that never closes.
     pub(crate) is_open: bool,
     pub(crate) within: &'a Within,
 }

@@ -1,24 +1,25 @@
-//! A system of agents and one question about it as a [`Program`](paramcheck_emulation::program::Program), for other
-//! verifiers.
+//! Translates a system of agents and one property into a [`Program`](paramcheck_emulation::program::Program)
+//! for other verifiers.
 //!
-//! In: a system, the rules of a run, a property (or whether a fault is reached), and perhaps a bound on
-//! steps. Out: a [`Structure`] and a [`Query`](paramcheck_emulation::query::Query), as processes and instances have them, which every writer
-//! writes and every back end reads; and what leads back from its states and triples to runs of the system
+//! The input is a system, the rules of a run, a goal (a property, or the absence of runtime errors) and an
+//! optional step bound. The output is a [`Structure`] and a [`Query`](paramcheck_emulation::query::Query),
+//! the form that all writers and back ends accept, with a mapping back to runs of the system
 //! ([`AgentProgram::run`]).
 //!
-//! - Cells, pending messages (a bit each), ranks and the turn are variables; program counters are counters.
-//! - An agent's triple is one for each way to choose in it (`[lo..hi]`, `pick`), so a run is a list of
-//!   triples.
-//! - A message is a triple without program counter for each agent, tuple and kind. With `--sync` messages go
-//!   before acts, and questions do not look at the states between.
-//! - What leaves the language, or the values that analysis found ([`analysis`](super::analysis)), leads to a
-//!   state in which `fault` is set and nothing is possible. So what analysis says is assumed nowhere: where
-//!   no fault is reached, it is true.
-//! - A question about bounded runs is one about reachability: `steps` are counted, and the end of a run is a
-//!   state in which nothing is possible.
+//! - Cells, pending messages (one bit each), ranks and the turn become variables. Program counters become
+//!   counters.
+//! - An agent's triple is copied for each combination of its choices (`[lo..hi]`, `pick`), so a list of
+//!   triples determines a run.
+//! - Each agent, tuple and kind of message has a triple without a program counter. With `--sync`, messages
+//!   take priority over actions, and properties ignore the intermediate states.
+//! - A runtime error, or a value outside the sets computed by [`analysis`](super::analysis), leads to a
+//!   terminal state in which `fault` is set. So the analysis is not trusted: if no fault is reachable, its
+//!   result is correct.
+//! - A property of bounded runs becomes a reachability query: `steps` counts the steps, and a run ends in a
+//!   state without successors.
 //!
-//! Expressions are made of code (`super::code`), whose rules they repeat; tests hold their states against the
-//! rules of the language.
+//! Expressions are translated from compiled code (`super::code`) and reimplement its semantics. Tests compare
+//! the resulting states with the reference semantics.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::define::Definitions;
@@ -49,10 +50,10 @@ use query::Needed;
 pub use query::{FAULT, Goal};
 use shared::Shared;
 
-/// The program of a question; `text` is what the system was read from, for comments.
+/// Builds the program for `goal`. `text` is the source of the system, which is quoted in comments.
 ///
 /// # Errors
-/// Why there is none.
+/// The system or the property cannot be translated, or the budget is exhausted.
 pub fn program(
     system: &System,
     text: &str,
@@ -63,7 +64,7 @@ pub fn program(
 ) -> Result<AgentProgram, Unsupported> {
     let engine = Engine::new(system, rules, budget)?;
     let (kinds, machine) = (engine.triples(), engine.machine());
-    // Each message is written out for all copies, and each new rank for all others.
+    // Each message is expanded for all copies, and each new rank for all other copies.
     if machine.tuples.iter().any(Tuple::is_wide) {
         return Err(Unsupported::TooLarge);
     }

@@ -1,14 +1,14 @@
-//! States that say the same about every property, of which one stands for all.
+//! State space reductions, which replace equivalent states by one representative.
 //!
-//! In: a prepared system. Out: what becomes of a state's fields ([`Reduction::settle`]). A run of the states that
-//! are left is made one of the system again by [`unfold`].
+//! [`Reduction::settle`] maps the fields of a state to those of its representative. [`unfold`] turns a run of
+//! representatives back into a run of the system.
 //!
-//! - *Idle messages* ([`messages`]): what is to be sent, and changes nothing whenever it is sent, counts as sent.
-//! - *Symmetry* ([`symmetry`]): states that differ by an exchange of agents.
+//! - *Idle messages* ([`messages`]): a pending message that can never have an effect counts as already sent.
+//! - *Symmetry* ([`symmetry`]): states that differ by a permutation of agents are merged.
 //!
-//! Neither changes what formulas say of a store, what comes after it but for such messages, or whether a run ends.
-//! Runs are counted without idle messages, so where steps count nothing is reduced; nor where runs are to be fair,
-//! for a message is a step of its agent.
+//! Both preserve the truth of formulas, the successors up to idle messages, and whether a run ends. Reduced
+//! runs omit idle messages, so no reduction applies if steps are counted. None applies under fairness either,
+//! because a message is a step of its agent.
 
 use paramcheck_labs::semantics::step::Fairness;
 
@@ -21,17 +21,17 @@ mod messages;
 pub mod symmetry;
 pub(crate) mod unfold;
 
-/// Which states may be left out.
+/// The enabled reductions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Reductions {
-    /// Those that differ by messages that change nothing.
+    /// Merges states that differ only in idle messages.
     pub messages: bool,
-    /// Those that differ by an exchange of agents, where agents are alike.
+    /// Merges states that differ by a permutation of interchangeable agents.
     pub symmetry: bool,
 }
 
 impl Reductions {
-    /// None.
+    /// No reduction.
     pub const NONE: Reductions = Reductions { messages: false, symmetry: false };
 }
 
@@ -41,16 +41,17 @@ impl Default for Reductions {
     }
 }
 
-/// Which state stands for a state.
+/// The mapping from states to their representatives.
 pub(crate) struct Reduction {
     messages: Option<Messages>,
     symmetry: Option<Symmetry>,
 }
 
 impl Reduction {
-    /// None, if nothing would be left out.
+    /// Returns `None` if no reduction applies.
     pub(crate) fn new(machine: &Machine<'_>, reductions: Reductions) -> Option<Reduction> {
-        // A message is a step of its agent, and an exchanged agent is another.
+        // Both reductions break fairness: a message is a step of its agent, and a permutation changes which
+        // agent moves.
         if machine.rules.fairness != Fairness::None {
             return None;
         }
@@ -59,7 +60,7 @@ impl Reduction {
         (messages.is_some() || symmetry.is_some()).then_some(Reduction { messages, symmetry })
     }
 
-    /// Makes the fields those of the state that stands for theirs.
+    /// Replaces the state in `scratch` by its representative.
     #[inline]
     pub(crate) fn settle(&self, machine: &Machine<'_>, scratch: &mut Scratch) {
         if let Some(messages) = &self.messages {

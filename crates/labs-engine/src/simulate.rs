@@ -1,9 +1,9 @@
-//! Runs by chance, and whether properties hold in them.
+//! Random simulation, which checks properties on individual runs.
 //!
-//! In: a prepared system, properties, the most steps of a run, a seed. Out: per number of a run what it comes to
-//! ([`Simulator::judge`]), or its steps ([`Simulator::record`]). A run depends on the seed and its number alone,
-//! so runs can be made by several threads, and made again. In each state every step of an agent that is
-//! possible and every message are equally likely, then each of the step's choices. States are not packed.
+//! The input is a compiled system, properties, a step bound and a seed. [`Simulator::judge`] returns the
+//! result of a run, and [`Simulator::record`] its steps. A run depends only on the seed and its number, so
+//! runs can be generated in parallel and reproduced. Each step is drawn uniformly from the enabled actions
+//! and messages, and then its choices are drawn uniformly. States are not packed.
 
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
@@ -20,51 +20,52 @@ use super::Unsupported;
 use super::atoms::{Atoms, CONDITION};
 use super::engine::Engine;
 use super::evidence::{Evidence, Step, store_of};
-use super::machine::{MAX_QUICK_FORMULA, Machine};
+use super::machine::{MAX_CHEAP_FORMULA, Machine};
 use super::monitors::{Phase, Scope};
 use super::step::Scratch;
-use begin::Beginnings;
+use begin::InitialSampler;
 pub use walk::End;
 use walk::Walker;
 
 mod begin;
 mod walk;
 
-/// How many steps of a run lie between two looks at the budget.
+/// The number of steps between two budget checks.
 const PACE: u64 = 1 << 10;
 
-/// The most values that the stores of a recorded run have together.
+/// The maximum total number of values in the stores of a recorded run.
 const MAX_RECORDED: usize = 1 << 25;
 
-/// What a run comes to.
+/// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judged {
-    /// How many steps it has.
+    /// The number of steps.
     pub steps: u64,
-    /// How it ends.
+    /// The reason why the run ends.
     pub end: End,
-    /// Per property: whether it is violated, and after how many steps that is known.
+    /// For each property, the number of steps after which it is known to be violated, if it is.
     pub violated: Vec<Option<u64>>,
-    /// The first state in which a formula has no value: after how many steps, of which property, and why.
+    /// The first runtime error in a formula: the number of steps, the position of the property, and the
+    /// error.
     pub without_value: Option<(u64, usize, Fault)>,
 }
 
-/// Makes runs of a system.
+/// A generator of random runs.
 #[derive(Debug)]
 pub struct Simulator<'e, 'a> {
     machine: &'e Machine<'a>,
     judges: Vec<Judge>,
     /// Whether the budget is checked at every step.
     is_large: bool,
-    beginnings: Beginnings,
+    sampler: InitialSampler,
     steps: u64,
     seed: u64,
     budget: Budget,
-    /// For runs that are made again after the budget has ended.
+    /// The budget for reproducing runs after the main budget is exhausted.
     late: OnceLock<Budget>,
 }
 
-/// A property about runs.
+/// A monitor for one property.
 #[derive(Debug)]
 struct Judge {
     atoms: Atoms,
@@ -78,7 +79,7 @@ enum Standing {
     Open(Phase),
     /// The run does not violate the property, whatever follows.
     Settled,
-    /// The run has violated it after this number of steps.
+    /// The run violates the property after this number of steps.
     Violated(u64),
 }
 
@@ -92,7 +93,7 @@ impl Judge {
         let condition = || letter().map(|letter| holds(&letter, CONDITION));
         let (open, violated) = (Standing::Open(phase), Standing::Violated(step));
         Ok(match (&self.modality, end) {
-            // A run that a runtime error cuts off is judged as far as it goes.
+            // A run that ends in a runtime error is checked only up to that error.
             (_, Some(End::Leaves(..))) => open,
             (Modality::Always, None) if !condition()? => violated,
             (Modality::Eventually { is_finally: false }, None) if condition()? => Standing::Settled,
@@ -101,7 +102,7 @@ impl Judge {
                 let scope = Scope { is_open: *is_open, within };
                 match end {
                     None => scope.next(phase, &letter()?).map_or(violated, Standing::Open),
-                    // A scope that is still open at the bound is not judged.
+                    // A scope that is still open at the step bound is not a violation.
                     Some(End::Stuck) if phase == Phase::Unsatisfied && scope.is_liveness() => violated,
                     Some(_) => open,
                 }
@@ -112,11 +113,11 @@ impl Judge {
 }
 
 impl<'a> Engine<'a> {
-    /// Prepares runs of at most so many steps. Properties about what can still be reached
-    /// ([`Modality::Fairly`]) are no questions about runs.
+    /// Prepares a simulator for runs of at most `steps` steps.
     ///
     /// # Errors
-    /// There is no initial state, or a property that is no question about runs.
+    /// There is no initial state, or a property is not defined for bounded runs (such as
+    /// [`Modality::Fairly`]).
     pub fn simulator<'e>(
         &'e self,
         properties: &[Property],
@@ -128,9 +129,9 @@ impl<'a> Engine<'a> {
         let judges: Vec<Judge> = judges.collect::<Result<_, _>>()?;
         let machine = self.machine();
         let parts: usize = judges.iter().map(|judge| judge.atoms.size()).sum();
-        let is_large = machine.is_large || parts > MAX_QUICK_FORMULA;
-        let (beginnings, budget) = (Beginnings::new(machine, budget)?, budget.clone());
-        Ok(Simulator { machine, judges, is_large, beginnings, steps, seed, budget, late: OnceLock::new() })
+        let is_large = machine.is_large || parts > MAX_CHEAP_FORMULA;
+        let (sampler, budget) = (InitialSampler::new(machine, budget)?, budget.clone());
+        Ok(Simulator { machine, judges, is_large, sampler, steps, seed, budget, late: OnceLock::new() })
     }
 
     fn judge(&self, property: &Property) -> Result<Judge, Unsupported> {
@@ -142,7 +143,7 @@ impl<'a> Engine<'a> {
 }
 
 impl Simulator<'_, '_> {
-    /// Makes the run of this number, and judges it.
+    /// Generates the run with this `number` and checks the properties on it.
     ///
     /// # Errors
     /// No initial state was found, or a limit was reached.
@@ -170,18 +171,18 @@ impl Simulator<'_, '_> {
         Ok(Judged { steps, end, violated: violated.collect(), without_value })
     }
 
-    /// Makes the run of this number again, with its steps.
+    /// Reproduces the run with this `number` and records its steps.
     ///
     /// # Errors
-    /// As [`Simulator::judge`].
+    /// As for [`Simulator::judge`], or the stores are too large to keep.
     pub fn record(&self, number: u64) -> Result<(Evidence, End), Unsupported> {
         self.record_first(number, self.steps)
     }
 
-    /// The same for its first steps alone.
+    /// Like [`Simulator::record`], but stops after `steps` steps.
     ///
     /// # Errors
-    /// As [`Simulator::judge`]; or its stores are too large to be kept.
+    /// As for [`Simulator::judge`], or the stores are too large to keep.
     pub fn record_first(&self, number: u64, steps: u64) -> Result<(Evidence, End), Unsupported> {
         let most = (MAX_RECORDED / Store::size(self.machine.system).max(1)) as u64;
         let budget = match self.budget.check() {
@@ -207,16 +208,16 @@ impl Simulator<'_, '_> {
         budget: &Budget,
         each: &mut impl FnMut(u64, Option<Label>, &[i64]),
     ) -> Result<(End, Scratch), Unsupported> {
-        // Seeds that follow one another give runs that have nothing to do with one another.
-        let mut chance = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
-        let fields = self.beginnings.choose(self.machine, &mut chance, budget)?;
+        // Scramble the seed and the number, so that consecutive seeds give unrelated runs.
+        let mut rng = Random::new(Random::new(self.seed).number() ^ Random::new(!number).number());
+        let fields = self.sampler.choose(self.machine, &mut rng, budget)?;
         let mut walker = Walker::new(self.machine, fields, budget);
         each(0, None, &walker.scratch.fields);
         for step in 1..=steps {
             if step % PACE == 0 || self.is_large {
                 budget.check()?;
             }
-            match walker.step(&mut chance)? {
+            match walker.step(&mut rng)? {
                 ControlFlow::Continue(label) => each(step, Some(label), &walker.scratch.fields),
                 ControlFlow::Break(end) => return Ok((end, walker.scratch)),
             }

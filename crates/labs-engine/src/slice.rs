@@ -1,10 +1,11 @@
-//! What a question does not depend on: cells that no guard, link, assumption or formula reads, not even through
-//! other cells (the *cone of influence*: Kurshan, *Computer-aided verification of coordinating processes*, 1994).
+//! Slicing, which removes the cells that no guard, link, assumption or formula reads, directly or indirectly
+//! (*cone of influence* reduction: Kurshan, *Computer-aided verification of coordinating processes*, 1994).
 //!
-//! In: a prepared system, the values of its cells, the formulas of a question. Out: the cells to be kept. A step
-//! that assigns others is made all the same, but what it assigns is left out, and they stay as in the beginning; so
-//! all states that differ in them alone become one. An assignment can be left out if it always has a value:
-//! else it would decide whether the step is possible. [`unfold`](crate::reduce::unfold) restores them in a run.
+//! The input is a compiled system, the value sets of its cells and the formulas of a property. The output is
+//! the set of cells to keep. The other cells keep their initial values, so states that differ only in them
+//! are merged. Steps are still taken, but without their assignments to these cells. An assignment can be
+//! dropped only if its value is always defined; otherwise it affects whether the step is enabled.
+//! [`unfold`](crate::reduce::unfold) restores the removed cells in a counterexample.
 
 use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::ast::Operator;
@@ -17,11 +18,11 @@ use super::machine::Machine;
 use super::values::{Values, product};
 use super::word::is_number;
 
-/// The cells to be kept; none, if it is all of them.
+/// Returns, for each cell, whether it must be kept; `None` if all cells must be.
 pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) -> Option<Vec<bool>> {
     let system = machine.system;
     let mut kept = vec![false; system.initial.len()];
-    // What is received comes from elsewhere.
+    // Stigmergic cells receive values from other agents, so they are always kept.
     let copies = machine.tuples.iter().flat_map(|tuple| &tuple.copies);
     for cell in copies.flat_map(|copy| &copy.cells) {
         kept[cell.index()] = true;
@@ -32,7 +33,7 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
     reads_all(links.chain(guards).chain(&machine.assumptions).chain(formulas), &mut kept);
     let mut open: Vec<(FieldId, &Code)> = Vec::new();
     for action in triples().filter_map(|triple| triple.action.as_ref()) {
-        // Only a single statement reads nothing but the store before the step.
+        // In an action with several statements, a statement may read the results of earlier ones.
         let is_single = action.statements.len() == 1;
         for statement in &action.statements {
             match statement {
@@ -65,7 +66,7 @@ pub(crate) fn kept(machine: &Machine<'_>, values: &[Values], formulas: &[Code]) 
     kept.contains(&false).then_some(kept)
 }
 
-/// Leaves out what is assigned to cells that are not kept.
+/// Removes the assignments to cells that are not kept.
 pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
     if let [StatementCode::Assign(all)] = action.statements.as_mut_slice() {
         all.retain(|(place, _)| !matches!(place, PlaceCode::Cell(cell) if !kept[cell.index()]));
@@ -75,7 +76,7 @@ pub(crate) fn leave_out(action: &mut ActionCode, kept: &[bool]) {
     }
 }
 
-/// Keeps what an assignment reads, and where it goes.
+/// Keeps the cells that an assignment reads or writes.
 fn assignment_reads(place: &PlaceCode, code: &Code, kept: &mut [bool]) {
     reads(code, kept);
     match place {
@@ -93,8 +94,8 @@ pub(crate) fn reads(code: &Code, kept: &mut [bool]) {
     match code {
         Code::Cell(cell) => kept[cell.index()] = true,
         Code::Element(array, _) => kept[array.cells()].fill(true),
-        Code::Of(who, places, _) => {
-            reads(who, kept);
+        Code::Of(owner, places, _) => {
+            reads(owner, kept);
             for array in places.iter().flatten() {
                 kept[array.cells()].fill(true);
             }
@@ -110,7 +111,7 @@ fn reads_all<'a>(codes: impl IntoIterator<Item = &'a Code>, kept: &mut [bool]) {
     }
 }
 
-/// Between what numbers an expression is, if it always is a number of the width; of expressions over cells alone.
+/// Returns the bounds of an expression over cells, if its value is always a number within `width`.
 fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
     let of = |code: &Code| bounds(code, values, width);
     let (low, high) = match code {
@@ -138,7 +139,7 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
         }
         Code::AnyOf(ends) => {
             let (low, high) = (of(&ends[0])?, of(&ends[1])?);
-            // There must be something to choose.
+            // The range of the choice must never be empty.
             if low.1 >= high.0 {
                 return None;
             }
@@ -151,7 +152,7 @@ fn bounds(code: &Code, values: &[Values], width: Width) -> Option<(i64, i64)> {
     (least <= low && high <= greatest).then_some((low, high))
 }
 
-/// Between what numbers the result of an operator is, if it always is one.
+/// Returns the bounds of the result of an operator, if it is always a number.
 fn operated(operator: Operator, left: (i64, i64), right: (i64, i64)) -> Option<(i64, i64)> {
     Some(match operator {
         Operator::Add => (left.0 + right.0, left.1 + right.1),
@@ -177,7 +178,7 @@ fn truth(is_always: bool, is_never: bool) -> (i64, i64) {
     (i64::from(is_always), i64::from(!is_never))
 }
 
-/// The expression, or its only value; of expressions about whole stores.
+/// Replaces an expression over the store by a constant if it has only one possible value.
 pub(crate) fn folded(code: Code, values: &[Values], width: Width) -> Code {
     match bounds(&code, values, width) {
         Some((low, high)) if low == high => Code::Word(low),

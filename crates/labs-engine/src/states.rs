@@ -1,8 +1,8 @@
-//! All states of a system of agents as a labeled transition system, by the rules on process terms.
+//! The state space of a system of agents as an [`Lts`], computed with the reference semantics.
 //!
-//! In: a system and the rules of a run. Out: an [`Lts`]. A label is what happens, with the values that change:
-//! `Node 0: leader = 0`. If there are several initial states, one more state comes first, and its steps choose
-//! the values. A step that leaves the language ends in a state of its own.
+//! A label names the step and the values that it changes, as in `Node 0: leader = 0`. If there are several
+//! initial states, an extra first state has a transition to each. A step that causes a runtime error leads to
+//! a special state.
 
 use paramcheck_labs::model::{AgentId, System};
 use paramcheck_labs::semantics::evaluate::Value;
@@ -24,14 +24,14 @@ enum Node {
     Begin,
     /// A state of the system.
     At(State),
-    /// Behind a step that leaves the language.
+    /// The state after a runtime error.
     Fault,
 }
 
-/// All states, or `max_states` where there are more.
+/// Explores the state space, up to `max_states` states.
 ///
 /// # Errors
-/// There is no initial state, or which ones there are is not known.
+/// There is no initial state, or the initial states cannot be computed.
 pub fn states(system: &System, rules: Rules, max_states: usize, budget: &Budget) -> Result<Lts, Unsupported> {
     budget.progress.enter(Phase::Exploring);
     let mut stepper = Stepper::limited(system, rules, max_states).within(budget);
@@ -100,7 +100,7 @@ fn unsupported(reason: NoSpace) -> Unsupported {
     }
 }
 
-/// Whether all agents have ended, and nothing is to be sent.
+/// Whether all agents have terminated and no message is pending.
 fn has_ended(system: &System, stepper: &mut Stepper<'_>, node: &Node) -> bool {
     let Node::At(state) = node else { return false };
     let is_done = |stepper: &mut Stepper<'_>, agent: AgentId| {
@@ -109,10 +109,11 @@ fn has_ended(system: &System, stepper: &mut Stepper<'_>, node: &Node) -> bool {
     system.agents.indices().all(|agent| is_done(stepper, agent))
 }
 
-/// What happens, with the values that change; those of the one who acts come without its name.
+/// Describes a step and the values that it changes. The acting agent's variables are not prefixed with its
+/// name.
 fn words(system: &System, before: &State, label: &Label, outcome: &Outcome) -> String {
     let name = system.agent_name(label.agent());
-    let who = match label {
+    let subject = match label {
         Label::Act(_) => name,
         Label::Propagate(_, sent) => format!("{name} propagates {}", system.tuple_names(*sent)),
         Label::Confirm(_, sent) => format!("{name} confirms {}", system.tuple_names(*sent)),
@@ -125,7 +126,7 @@ fn words(system: &System, before: &State, label: &Label, outcome: &Outcome) -> S
             itertools::join(changes, ", ")
         }
     };
-    if what.is_empty() { who } else { format!("{who}: {what}") }
+    if what.is_empty() { subject } else { format!("{subject}: {what}") }
 }
 
 fn cell(system: &System, actor: Option<AgentId>, at: usize, value: Value) -> String {
@@ -137,7 +138,7 @@ fn cell(system: &System, actor: Option<AgentId>, at: usize, value: Value) -> Str
     }
 }
 
-/// The initial values that are a choice.
+/// Describes the initial values of the cells that have several.
 fn chosen(system: &System, cells: &[Value]) -> String {
     let choices =
         system.initial.iter().zip(cells).enumerate().filter(|(_, (initial, _))| initial.count() > 1);

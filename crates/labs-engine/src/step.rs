@@ -1,7 +1,7 @@
-//! Steps of a prepared system, on unpacked fields: an agent acts, a message is sent.
+//! The steps of a compiled system on unpacked states: actions and messages.
 //!
-//! Each changes the fields in place and writes down what was there, so that a successor costs what it changes.
-//! The rules are those of `paramcheck_labs::semantics::step`.
+//! A step updates the fields in place and logs their old values, so its cost is proportional to the number of
+//! changes. The semantics is that of `paramcheck_labs::semantics::step`.
 
 use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_explore::system::{Packed, State};
@@ -14,15 +14,15 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::code::{Choices, Code, Context};
 use super::compile::{ActionCode, PlaceCode, StatementCode};
-use super::machine::{Agent, CopyId, Hearers, Held, Machine, Message, Pending, Prepared, Tuple};
+use super::machine::{Agent, CopyId, Held, Machine, Message, Pending, Prepared, Receivers, Tuple};
 use super::triples::ComponentId;
 use super::word::{fault, index, is_halt, is_number, is_true, number};
 
-/// An unpacked state, what it was before the step that is being made, and memory for that step.
+/// An unpacked state, with the undo log and the buffers of the current step.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Scratch {
     pub(crate) fields: Vec<i64>,
-    /// The fields changed, and their words before.
+    /// The undo log: the changed fields and their previous words.
     pub(crate) changed: Vec<(FieldId, i64)>,
     pub(crate) locals: Vec<i64>,
     pub(crate) choices: Choices,
@@ -40,7 +40,7 @@ enum Assigned {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Blocked {
     Disabled,
-    /// It is enabled, and causes a runtime error.
+    /// The step is enabled but causes a runtime error.
     Fault(Fault),
     /// The budget is exhausted.
     Stopped(Stop),
@@ -50,7 +50,7 @@ pub(crate) enum Blocked {
 pub(crate) type Fired = Result<(), Blocked>;
 
 impl Scratch {
-    /// These fields, unchanged.
+    /// Creates a scratch state with these fields and an empty undo log.
     pub(crate) fn of(fields: Vec<i64>) -> Scratch {
         Scratch { fields, ..Scratch::default() }
     }
@@ -83,7 +83,7 @@ impl Scratch {
         }
     }
 
-    /// Takes all changes back.
+    /// Undoes all changes.
     #[inline]
     pub(crate) fn undo(&mut self) {
         while let Some((field, before)) = self.changed.pop() {
@@ -111,7 +111,7 @@ impl Scratch {
     }
 }
 
-/// The receiver takes the values of the sender, and is no longer to be confirmed.
+/// Copies the sender's values to the receiver, and cancels the receiver's pending confirmation.
 #[inline]
 fn take_over(scratch: &mut Scratch, tuple: &Tuple, receiver: CopyId, sender: CopyId) {
     let receiver = &tuple.copies[receiver];
@@ -165,7 +165,7 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Continues after the compositions around the component `at` whose operands have all ended.
+    /// Joins the compositions that enclose the component `at`, as long as all their operands have terminated.
     fn join(&self, scratch: &mut Scratch, agent: &Agent, mut at: ComponentId) {
         while let Some(parent) = agent.components[at].parent {
             let component = &agent.components[parent];
@@ -300,21 +300,21 @@ impl Machine<'_> {
             Semantics::Paper => u64::MAX,
             Semantics::Sliver => older | newer,
         };
-        // Who hears it is known before anything is changed.
-        let Hearers { always, sometimes } = tuple.hearers[own.index()];
-        let mut hearing = may & always;
+        // Determine the receivers before changing anything.
+        let Receivers { always, sometimes } = tuple.receivers[own.index()];
+        let mut receiving = may & always;
         for at in ones(may & sometimes) {
             let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
-            hearing |= u64::from(is_true(word)) << at;
+            receiving |= u64::from(is_true(word)) << at;
         }
         let field = agent.pending(message);
         scratch.set(field, scratch.get(field) & !copy.bit);
-        for at in ones(hearing) {
+        for at in ones(receiving) {
             let receiver = &tuple.copies[CopyId::new(at)];
             scratch.set(receiver.propagate, scratch.get(receiver.propagate) | receiver.bit);
         }
-        let renewed = hearing & older;
+        let renewed = receiving & older;
         if renewed == 0 {
             return Ok(());
         }
@@ -326,7 +326,7 @@ impl Machine<'_> {
         for (at, before) in tuple.ranks_in(&scratch.fields).iter().enumerate() {
             used |= 1 << ranked(at, *before);
         }
-        // Where nobody is left of a rank, there would be a gap.
+        // If no gap arises between the ranks in use, no renumbering is needed.
         if used & (used + 1) == 0 {
             for at in ones(renewed) {
                 scratch.set(tuple.ranks.offset(at), rank);
@@ -344,7 +344,8 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// The same with lists in the place of bits, for any number of copies; `own` is the sender's.
+    /// Like [`Machine::send`], but uses lists instead of bit masks, for any number of copies. `own` is the
+    /// sender's copy.
     #[cold]
     fn send_wide(
         &self,
@@ -356,20 +357,20 @@ impl Machine<'_> {
         let copy = &tuple.copies[own];
         let mut ranks = tuple.ranks_in(&scratch.fields).to_vec();
         let rank = ranks[own.index()];
-        let results = |known: i64| {
+        let replies = |known: i64| {
             message == Message::Confirm && (known > rank || self.rules.semantics == Semantics::Paper)
         };
-        let mut hearing = Vec::new();
+        let mut receiving = Vec::new();
         for at in
-            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || results(ranks[*at])))
+            (0..ranks.len()).filter(|at| *at != own.index() && (ranks[*at] < rank || replies(ranks[*at])))
         {
             let word = tuple.link(own, CopyId::new(at)).in_store(scratch.fields.as_slice(), self.width());
             fault(word).map_or(Ok(()), Err)?;
-            hearing.extend(is_true(word).then_some(at));
+            receiving.extend(is_true(word).then_some(at));
         }
         let field = self.agents[copy.agent].pending(message);
         scratch.set(field, scratch.get(field) & !copy.bit);
-        for at in hearing {
+        for at in receiving {
             let receiver = &tuple.copies[CopyId::new(at)];
             scratch.set(receiver.propagate, scratch.get(receiver.propagate) | receiver.bit);
             if ranks[at] < rank {
@@ -387,7 +388,7 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Sends messages until none is pending: of the lowest agent first, its questions before what it propagates.
+    /// Sends messages until none is pending: lowest agent id first, and confirmations before propagations.
     fn deliver(&self, scratch: &mut Scratch, budget: &Budget) -> Fired {
         let mut sent: u8 = 0;
         while let Some((agent, own)) =

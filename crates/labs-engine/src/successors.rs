@@ -27,7 +27,7 @@ use super::word::is_true;
 /// The number of choices of a step between two checks of the budget.
 pub(crate) const CHOICES_PER_CHECK: usize = 1 << 10;
 
-/// The number by which searches know a runtime error.
+/// Returns the id under which searches report a runtime error.
 pub(crate) fn id_of(fault: Fault) -> FaultId {
     FaultId(fault as u32)
 }
@@ -43,7 +43,7 @@ pub(crate) type Target<'a> = Result<&'a Packed, Fault>;
 /// The states of a machine that are reachable from given ones.
 pub(crate) struct Space<'a> {
     pub(crate) machine: &'a Machine<'a>,
-    /// The words of the initial states, in a row. There may be as many as other states, and a [`Packed`] is large.
+    /// The words of the initial states, concatenated. There may be very many, and a [`Packed`] is large.
     pub(crate) initial: Vec<u64>,
     /// Whether initial states are missing, because there are more than the state limit allows.
     pub(crate) is_cut: bool,
@@ -53,7 +53,7 @@ pub(crate) struct Space<'a> {
     pub(crate) ends: Option<&'a Code>,
     atoms: Atoms,
     kinds: Vec<AtomKind>,
-    /// [`DEAD`] or [`FAULTY`], if it is computed beside the conditions.
+    /// [`DEAD`] or [`FAULTY`], if it is computed in addition to the conditions.
     observed: Option<Atom>,
     /// Bounds the work in one state, whose steps may have very many choices.
     pub(crate) budget: &'a Budget,

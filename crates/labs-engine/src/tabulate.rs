@@ -1,8 +1,8 @@
-//! Expressions over few cells with few values, computed beforehand.
+//! Lookup tables for expressions over a few small cells.
 //!
-//! A link, a guard or a formula is looked at very often, and mostly depends on a handful of small cells. Then it
-//! becomes a table of its words, one for each combination of values. Values that are not in the table (inside of a
-//! block there may be some) are computed as before.
+//! Links, guards and formulas are evaluated very often, and usually depend on only a few cells with few
+//! values. Such an expression is precomputed for each combination of values. Values outside the table, which
+//! can occur inside a block, fall back to ordinary evaluation.
 
 use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::number::Width;
@@ -12,14 +12,14 @@ use super::code::{Cells, Code};
 use super::values::Values;
 use super::word::UNDEFINED;
 
-/// The most words of a table.
+/// The maximum number of words in one table.
 const MAX_WORDS: u64 = 1 << 12;
-/// The most words of all tables together.
+/// The maximum total number of words in all tables.
 const MAX_ALL: u64 = 1 << 22;
 /// The maximum number of parts that are evaluated for all tables together.
 const MAX_EVALUATED: u64 = 1 << 26;
-/// Expressions with fewer parts are as quick themselves.
-const WORTH: usize = 4;
+/// The minimum size of an expression for which a table is faster than evaluation.
+const MIN_TABULATED_SIZE: usize = 4;
 
 /// The words of an expression, for each combination of values of some cells.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(crate) struct Table {
     words: Box<[i64]>,
 }
 
-/// A cell of a table: its first number, how many there are, and whether undefined comes after them.
+/// A dimension of a table: a cell, its least value, its number of values, and whether undefined follows them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct TableCell {
     cell: FieldId,
@@ -44,7 +44,7 @@ impl Table {
         let mut at = 0;
         for place in &self.cells {
             let word = cells.cell(place.cell);
-            // Below the first number it is far beyond the last.
+            // A word below `low` wraps around to an offset that is out of range.
             let mut own = word.wrapping_sub(place.low) as u64;
             if own >= place.size {
                 if word != UNDEFINED || !place.is_undefined {
@@ -73,9 +73,9 @@ impl<'a> Tabulator<'a> {
         Tabulator { values, width, cells, left: MAX_ALL, work_left: MAX_EVALUATED }
     }
 
-    /// The same expression, with tables where they help.
+    /// Replaces subexpressions by tables where that pays off.
     pub(crate) fn tabulated(&mut self, mut code: Code) -> Code {
-        if size(&code) < WORTH {
+        if size(&code) < MIN_TABULATED_SIZE {
             return code;
         }
         let mut cells = Vec::new();
@@ -98,7 +98,7 @@ impl<'a> Tabulator<'a> {
             let values = &self.values[cell.index()];
             let (low, high) = values.bounds().unwrap_or((0, 0));
             let size = high.abs_diff(low).checked_add(1)?;
-            // The place after all numbers is that of undefined.
+            // Undefined takes the position after all numbers.
             let places_of = size.checked_add(u64::from(values.is_undefined))?;
             count = count.checked_mul(places_of).filter(|count| *count <= MAX_WORDS)?;
             let is_undefined = values.is_undefined;
@@ -109,7 +109,7 @@ impl<'a> Tabulator<'a> {
         let mut words = Vec::new();
         for number in 0..count {
             let mut rest = number;
-            // The last cell is the fastest, as where it is looked up.
+            // The last cell varies fastest, as in the lookup.
             for place in places.iter().rev() {
                 let all = place.size + u64::from(place.is_undefined);
                 let at = rest % all;
@@ -136,7 +136,7 @@ fn gather(code: &Code, cells: &mut Vec<FieldId>) -> bool {
             if !cells.contains(cell) {
                 cells.push(*cell);
             }
-            // So many have too many values together, but for those that have one.
+            // More cells would make the table too large, unless they are constant.
             cells.len() <= 16
         }
         _ => code.is_pure() && code.parts().iter().all(|part| gather(part, cells)),

@@ -1,4 +1,4 @@
-//! What the parts of the engine promise.
+//! Unit tests of the engine.
 
 use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_explore::result::{Incomplete, Limits};
@@ -33,11 +33,11 @@ fn values_of(text: &str) -> Vec<(Vec<(i64, i64)>, bool)> {
     let system = system(text);
     let triples = encode(&system, &Budget::unlimited()).expect("it is small");
     let values = analyze(&system, &triples, Width::default(), &Budget::unlimited()).expect("no limit");
-    values.iter().map(|one| (one.intervals().to_vec(), one.is_undefined)).collect()
+    values.iter().map(|set| (set.intervals().to_vec(), set.is_undefined)).collect()
 }
 
 #[test]
-fn a_call_at_the_end_shares_the_triples_of_its_definition() {
+fn a_tail_call_shares_the_triples_of_its_definition() {
     let text = "system { spawn = A: 1 }
         agent A { interface = x: 0
           Behavior = (x = 0 -> x <- 1; Behavior) ++ (x = 1 -> x <- 0; Behavior) }";
@@ -45,13 +45,13 @@ fn a_call_at_the_end_shares_the_triples_of_its_definition() {
     let all = encode(&system, &Budget::unlimited()).expect("it is small");
     let structure = all.iter().next().expect("a kind");
     assert_eq!(structure.triples.len(), 2);
-    // The end, and where both are offered.
+    // The final location, and the location that offers both triples.
     assert_eq!(structure.components.iter().next().expect("a component").locations.len(), 2);
 }
 
 #[test]
 fn parallel_operands_do_not_multiply() {
-    // Eight operands of two steps each have 3^8 terms, and hardly more triples than steps.
+    // Eight operands of two steps each have 3^8 process terms, but only a few more triples than steps.
     let operand = |number: usize| format!("(x{number} <- 1; x{number} <- 2)");
     let operands: Vec<String> = (0..8).map(operand).collect();
     let attributes: Vec<String> = (0..8).map(|number| format!("x{number}: 0")).collect();
@@ -63,12 +63,12 @@ fn parallel_operands_do_not_multiply() {
     let system = system(&text);
     let all = encode(&system, &Budget::unlimited()).expect("it is small");
     let structure = all.iter().next().expect("a kind");
-    // Two per operand, and a copy of each first one that starts the others.
+    // Two triples for each operand, and a copy of its first triple that starts the other operands.
     assert_eq!((structure.triples.len(), structure.components.len()), (24, 9));
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
     let counts = engine.explore(None, &Limits::new(&Budget::unlimited())).expect("it has states");
-    // In each round all combinations of beginning, middle and end but for all at the end. The first round differs
-    // from others where an operand is at its beginning.
+    // Each round has all combinations of start, middle and end, except that of all operands at the end. The
+    // first round differs from later ones only in states where some operand is at its start.
     let round = 3u64.pow(8) - 1;
     assert_eq!((counts.states, counts.stuck_stores), (2 * round - (2u64.pow(8) - 1), 0));
 }
@@ -108,7 +108,7 @@ locations
 fn values_are_found_under_guards() {
     let counter = "system { spawn = A: 1 }
         agent A { interface = x: 0; y: undef  Behavior = x < 100 -> { x <- x + 1; y <- x % 7 - 20 }; Behavior }";
-    // Widened, and taken back by the guard.
+    // The set is widened, and then narrowed by the guard.
     assert_eq!(values_of(counter), [(vec![(0, 100)], false), (vec![(-20, -14)], true)]);
     let signs = "system { spawn = A: 2 }
         stigmergy S { link = true  d: [-1, 1] }
@@ -146,7 +146,7 @@ fn sets_of_values_have_few_intervals() {
 }
 
 #[test]
-fn states_are_packed_one_to_one_and_never_cut_short() {
+fn packing_is_injective_and_never_truncates() {
     let mut gaps = Values::one(-5);
     gaps.add(3, 4);
     gaps.add(1_000, 1_000);
@@ -176,7 +176,7 @@ fn tables_have_the_words_of_their_expressions() {
     let code = Compiler::new(&system, Width::default()).formula(&system.properties[0].formula);
     let tabulated = Tabulator::new(&values, Width::default()).tabulated(code.clone());
     assert!(matches!(tabulated, Code::Table(..)));
-    // What the table has, and what it has not.
+    // Values inside and outside the table.
     let all = [-3, -2, 0, 1, 3, 4, UNDEFINED];
     for number in 0..all.len().pow(4) {
         let cell = |at: u32| all[number / all.len().pow(at) % all.len()];
@@ -191,7 +191,7 @@ fn tables_have_the_words_of_their_expressions() {
 }
 
 #[test]
-fn limits_are_no_results() {
+fn reaching_a_limit_gives_unknown() {
     let text = "system { environment = e: 0  spawn = A: 2 }
         agent A { interface = x: 0  Behavior = e <-- (e + 1) % 20000; Behavior }
         check {
@@ -222,7 +222,7 @@ fn limits_are_no_results() {
 }
 
 #[test]
-fn what_happens_forever_is_shown_by_a_shortest_way_round() {
+fn liveness_counterexamples_are_shortest_lassos() {
     let text = "system { environment = e: 0  spawn = A: 1 }
         agent A { interface = x: 0  Behavior = e <-- if e < 5 then e + 1 else e - 2; Behavior }
         check { Nine = eventually e = 9  Zero = fairly_inf e = 0 }";
@@ -238,10 +238,10 @@ fn what_happens_forever_is_shown_by_a_shortest_way_round() {
     };
     let lasso = violated(0);
     let values = |position: usize| lasso.steps[position].store.cells[0];
-    // 3 4 5 3 is the cycle; the way to it is 0 1 2 3.
+    // The prefix is 0 1 2 3, and the cycle is 3 4 5 3.
     assert_eq!((lasso.len(), lasso.cycle, values(3), values(6)), (6, Some(3), Some(3), Some(3)));
     let never = violated(1);
-    // It never comes back from 1, and 5 values lie behind.
+    // From 1, five values are reachable, and 0 is not among them.
     assert_eq!((never.len(), never.searched), (1, Some(5)));
     assert_eq!(never.steps[0].label, None);
     assert_eq!(system.agents.indices().map(Idx::index).collect::<Vec<_>>(), [0]);
@@ -255,19 +255,19 @@ fn limits_hold_before_anything_is_explored() {
         alternatives.join(" ++ ")
     );
     let system = system(&text);
-    let (mut reasons, mut looks) = (Vec::new(), 0);
-    let budget = |looks| Budget::unlimited().with_work(looks);
-    while let Err(reason) = Engine::new(&system, Rules::default(), &budget(looks)) {
+    let (mut reasons, mut checks) = (Vec::new(), 0);
+    let budget = |checks| Budget::unlimited().with_work(checks);
+    while let Err(reason) = Engine::new(&system, Rules::default(), &budget(checks)) {
         reasons.push(reason);
-        looks += 1;
+        checks += 1;
     }
-    // Triples, locations, and values: each looks now and then.
+    // Computing triples, locations and values each checks the budget periodically.
     assert!(reasons.iter().all(|reason| *reason == Unsupported::Stopped(Stop::Work)), "{reasons:?}");
     assert!(reasons.len() > 10, "{}", reasons.len());
 }
 
 #[test]
-fn what_was_found_is_not_lost_when_no_shorter_run_can_be_looked_for() {
+fn a_counterexample_is_kept_when_shortening_hits_a_limit() {
     let text = "system { spawn = A: 3 }
         stigmergy S { link = true  s: 0 }
         agent A { stigmergies = S  Behavior = s < 3 -> s <~ s + 1; Behavior }
@@ -280,12 +280,12 @@ fn what_was_found_is_not_lost_when_no_shorter_run_can_be_looked_for() {
     let engine = Engine::new(&system, Rules::default(), &Budget::unlimited()).expect("it fits");
     for property in &system.properties {
         let (mut is_found, mut has_begun, mut were_open) = (false, false, 0);
-        for looks in 0..60 {
-            let budget = Budget::unlimited().with_work(looks);
+        for checks in 0..60 {
+            let budget = Budget::unlimited().with_work(checks);
             let outcome = engine.decide(property, Reductions::default(), &Limits::new(&budget));
             let is_violated = matches!(outcome, Ok(Outcome::Violated(_)));
             let is_lost = is_found && !is_violated || has_begun && outcome.is_err();
-            assert!(!is_lost, "{}, {looks} looks: {outcome:?}", property.name);
+            assert!(!is_lost, "{}, {checks} looks: {outcome:?}", property.name);
             has_begun |= outcome.is_ok();
             is_found = is_violated;
             were_open += usize::from(!is_found);
@@ -345,7 +345,7 @@ fn a_bounded_scope_holds_one_step_beyond_its_depth() {
 }
 
 #[test]
-fn what_is_proved_within_a_bound_holds_without_it() {
+fn a_bounded_proof_holds_without_the_bound() {
     let scopes = ["from (e = 1) until (e = 2)", "between (e = 1) and (e = 2)"];
     let scoped = ["always e < 2", "thereIs e = 3", "thereIs e = 1"];
     let scoped = scopes.iter().flat_map(|scope| scoped.map(|within| format!("{scope}, {within}")));

@@ -1,16 +1,18 @@
-//! Transition triples of a system of agents, kind by kind.
+//! The transition triples of each kind of agent.
 //!
-//! The program counter of an agent has an element for itself and one for each operand of `||` in it
-//! ([`Component`]). Each holds a *location*: the set of triples it offers, so that a choice is made by its first
-//! step, not before. A triple has the guards in front of it (those of choices, of the guarded process, of calls),
-//! an action, and an exit: where components are put. An operand that ends goes to the location 0; when all have,
-//! the component of the composition goes on, which is no step.
+//! An agent's program counter has one element ([`Component`]) for the agent and one for each operand of `||`.
+//! Each element holds a *location*: the set of triples that it offers. So a choice is resolved by its first
+//! step, not earlier. A triple has the guards that precede it (from choices, guarded processes and calls), an
+//! action, and an exit that assigns new locations. A terminated operand is at location 0. When all operands
+//! have terminated, their parent continues without taking a step.
 //!
-//! A call is what it calls: with the same continuation it has the same triples, so calls at the end share those of
-//! the definition. A composition is offered as copies of its operands' first triples, which start the other
-//! operands. There is one location for each place in the text, per component: `||` does not multiply them.
+//! Calls are inlined. The same continuation gives the same triples, so tail calls share the triples of the
+//! definition. A parallel composition offers copies of its operands' first triples, which also start the
+//! other operands. Each component has one location for each position in the source, so `||` does not multiply
+//! locations.
 //!
-//! `docs/reference/labs.md` says which rules of the papers are changed. Messages have no program counter and are not here.
+//! `docs/reference/labs.md` lists the differences from the papers' rules. Messages have no program counter
+//! and are not encoded here.
 
 use std::collections::BTreeSet;
 
@@ -33,13 +35,13 @@ pub use print::{Texts, counters, dot, table};
 define_index! {
     /// An element of an agent's program counter.
     pub struct ComponentId;
-    /// A location of a component; 0 is that nothing is left to do.
+    /// A location of a component. Location 0 means that the component has terminated.
     pub struct LocationId;
     /// A triple of a kind.
     pub struct TripleId;
 }
 
-/// The most triples of all kinds together, and the most locations.
+/// The maximum total number of triples of all kinds, and the maximum number of locations.
 pub const MAX_TRIPLES: usize = 1 << 18;
 
 /// The maximum work for one kind: processes visited, and entries of guards and exits. Triples alone do not bound it,
@@ -55,27 +57,27 @@ pub struct Structure {
     pub components: IndexVec<ComponentId, Component>,
     /// The triples.
     pub triples: IndexVec<TripleId, Triple>,
-    /// Where the agent itself is at first; all other components are at 0.
+    /// The initial location of the first component. All other components start at 0.
     pub initial: LocationId,
 }
 
 /// An element of the program counter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Component {
-    /// The component of the composition of which this one is an operand.
+    /// The component that runs the composition of which this component is an operand.
     pub parent: Option<ComponentId>,
     /// The operands of compositions in this component.
     pub children: Vec<ComponentId>,
-    /// What it may hold; the first one is that nothing is left to do.
+    /// The locations. The first is the final location.
     pub locations: IndexVec<LocationId, Location>,
 }
 
-/// What a component may hold.
+/// A value of a component of the program counter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Location {
     /// The triples offered, in the order of the text.
     pub offers: Vec<TripleId>,
-    /// Where the component goes when all its operands have ended; only while they run.
+    /// For a location that waits for operands, the next location once they have all terminated.
     pub joined: Option<LocationId>,
 }
 
@@ -84,13 +86,13 @@ pub struct Location {
 pub struct Triple {
     /// The component at which it is offered.
     pub component: ComponentId,
-    /// The component that acts: the one above, or the operand that it starts with this step.
+    /// The component that acts: `component` itself, or the operand that this step starts.
     pub acting: ComponentId,
-    /// The guards, outermost first, and whether each must be true or must not.
+    /// The guards, outermost first, each with whether it must hold or must not hold.
     pub guards: Vec<(GuardId, bool)>,
-    /// What is done; a step that takes the place of what a guard leaves out does nothing.
+    /// The action; `None` for the step that skips a conditional process whose guard does not hold.
     pub action: Option<ActionId>,
-    /// Where components are put; each at most once.
+    /// The new locations, at most one for each component.
     pub exit: Vec<(ComponentId, LocationId)>,
 }
 
@@ -121,10 +123,10 @@ impl Triple {
 /// A set that numbers its values in the order of insertion.
 type Numbering<T> = IndexSet<T, FxBuildHasher>;
 
-/// The triples of all kinds.
+/// Computes the triples of all kinds.
 ///
 /// # Errors
-/// There are too many, or a limit was reached.
+/// There are too many triples, or the budget is exhausted.
 pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Structure>, Unsupported> {
     let mut all = IndexVec::new();
     let mut left = MAX_TRIPLES;
@@ -151,11 +153,11 @@ pub fn encode(system: &System, budget: &Budget) -> Result<IndexVec<KindId, Struc
 /// The continuation of a process: a position in [`Encoder::rests`], or nothing.
 type Rest = Option<usize>;
 
-/// What is left to do in a component.
+/// The remaining behavior of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Key {
     At(ProcessId, Rest),
-    /// Operands run; then there.
+    /// Waits for the operands, then continues at this location.
     Waiting(LocationId),
 }
 
@@ -165,7 +167,7 @@ struct Encoder<'a> {
     /// A sequence, the position of its next part, and what comes after that.
     rests: Numbering<(ProcessId, usize, Rest)>,
     known: FxHashMap<(ComponentId, Key), LocationId>,
-    /// Locations whose offers are to be made.
+    /// The locations whose offers have not been computed yet.
     open: Vec<(ComponentId, LocationId, ProcessId, Rest)>,
     drafts: usize,
     left: usize,
@@ -227,7 +229,7 @@ impl Encoder<'_> {
         id
     }
 
-    /// Where a process begins: calls are what they call, sequences are their first part and the rest.
+    /// Returns the first location of a process, after inlining calls and splitting sequences.
     fn begin(&mut self, component: ComponentId, mut process: ProcessId, mut rest: Rest) -> LocationId {
         loop {
             match &self.system.processes[process] {
@@ -250,7 +252,7 @@ impl Encoder<'_> {
         Some(self.rests.insert_full((sequence, from, rest)).0)
     }
 
-    /// Where a component is after a process.
+    /// Returns the location of the continuation `rest`.
     fn after(&mut self, component: ComponentId, rest: Rest) -> LocationId {
         let Some(rest) = rest else { return LocationId::new(0) };
         let (sequence, from, rest) = self.rests[rest];

@@ -25,7 +25,7 @@ pub enum Unsupported {
     /// An assumption causes a runtime error.
     #[error("an assumption causes a runtime error: {0}")]
     Assumption(Fault),
-    /// This many random samples all violate an assumption.
+    /// This number of random samples was drawn, and each violated an assumption.
     #[error("none of {0} random initial states satisfies the assumptions")]
     NotFound(usize),
     /// The property has no meaning for bounded runs.

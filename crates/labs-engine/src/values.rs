@@ -2,30 +2,30 @@
 
 use super::word::{GREATEST, LEAST};
 
-/// The most intervals of a set.
+/// The maximum number of intervals in a set.
 pub const MAX_INTERVALS: usize = 8;
 
 /// A set of values.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Values {
-    /// Disjoint, not adjacent, ascending; both ends belong to them.
+    /// Closed intervals, in ascending order, neither overlapping nor adjacent.
     intervals: Vec<(i64, i64)>,
     /// Whether the value may be undefined.
     pub is_undefined: bool,
 }
 
 impl Values {
-    /// No value at all.
+    /// The empty set.
     pub fn none() -> Self {
         Values::default()
     }
 
-    /// Undefined alone.
+    /// The set that contains only undefined.
     pub fn undefined() -> Self {
         Values { intervals: Vec::new(), is_undefined: true }
     }
 
-    /// The numbers of an interval; none, if the first end is beyond the second.
+    /// The numbers from `low` to `high`, inclusive. Empty if `low > high`.
     pub fn between(low: i64, high: i64) -> Self {
         let intervals = if low <= high { vec![(low, high)] } else { Vec::new() };
         Values { intervals, is_undefined: false }
@@ -54,7 +54,7 @@ impl Values {
         values
     }
 
-    /// And undefined, if it may be.
+    /// Adds undefined if `is_undefined` is true.
     #[must_use]
     pub fn or_undefined(self, is_undefined: bool) -> Self {
         Values { is_undefined: self.is_undefined || is_undefined, ..self }
@@ -100,7 +100,7 @@ impl Values {
         }
     }
 
-    /// Adds all values of another set; whether that made a difference.
+    /// Adds all values of `other`. Returns whether the set changed.
     pub fn join(&mut self, other: &Values) -> bool {
         let before = self.clone();
         for (low, high) in &other.intervals {
@@ -110,7 +110,7 @@ impl Values {
         *self != before
     }
 
-    /// The numbers that are between two.
+    /// Removes the numbers outside `low..=high`.
     #[must_use]
     pub fn within(&self, low: i64, high: i64) -> Values {
         let mut within = Values { intervals: Vec::new(), is_undefined: self.is_undefined };
@@ -120,7 +120,7 @@ impl Values {
         within
     }
 
-    /// The numbers that belong to both.
+    /// Returns the numbers that are in both sets.
     #[must_use]
     pub fn meet(&self, other: &Values) -> Values {
         let mut both = Values::none();
@@ -132,7 +132,7 @@ impl Values {
         both
     }
 
-    /// All but one number.
+    /// Removes one number.
     #[must_use]
     pub fn without(&self, number: i64) -> Values {
         let mut rest = Values { intervals: Vec::new(), is_undefined: self.is_undefined };
@@ -147,13 +147,13 @@ impl Values {
         rest
     }
 
-    /// The numbers alone.
+    /// Removes undefined.
     #[must_use]
     pub fn defined(&self) -> Values {
         Values { intervals: self.intervals.clone(), is_undefined: false }
     }
 
-    /// What a function makes of each two intervals.
+    /// Applies `make` to each pair of intervals, and returns the union of the results.
     #[must_use]
     pub(crate) fn combine(
         &self,

@@ -1,22 +1,22 @@
-//! Values in one machine word: numbers, undefined, and why there is no value.
+//! Encodes a value in one machine word: a number, undefined, or a *halt* (the reason why there is no value).
 //!
-//! The least words are no numbers; so one comparison tells numbers from all others. What operators make of
-//! words is what `paramcheck_labs::semantics::evaluate` makes of values.
+//! The smallest words are reserved for non-numbers, so one comparison recognizes a number. The operators
+//! agree with `paramcheck_labs::semantics::evaluate`.
 
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::number::{Fault, Width, apply};
 
-/// No value is known.
+/// The undefined value.
 pub(crate) const UNDEFINED: i64 = i64::MIN;
-/// A number leaves its range.
+/// An integer overflow.
 pub(crate) const OVERFLOW: i64 = i64::MIN + 1;
 /// A divisor is 0.
 pub(crate) const ZERO_DIVISOR: i64 = i64::MIN + 2;
 /// An index is outside of its array.
 pub(crate) const INDEX: i64 = i64::MIN + 3;
-/// There is no agent of this number.
+/// An agent id is out of range.
 pub(crate) const NO_AGENT: i64 = i64::MIN + 4;
-/// There is nothing to choose.
+/// A nondeterministic choice is empty.
 pub(crate) const NO_CHOICE: i64 = i64::MIN + 5;
 /// A function of the C program.
 pub(crate) const FOREIGN: i64 = i64::MIN + 6;
@@ -44,7 +44,7 @@ pub(crate) fn is_true(word: i64) -> bool {
     is_number(word) && word != 0
 }
 
-/// A word that is a location, a rank or the number of an agent.
+/// Converts a location, a rank or an agent id to an index.
 #[inline]
 pub(crate) fn index(word: i64) -> usize {
     usize::try_from(word)
@@ -57,7 +57,7 @@ pub(crate) fn number(of: usize) -> i64 {
     i64::try_from(of).unwrap_or_else(|_| unreachable!("a count of objects in memory fits in an i64"))
 }
 
-/// The fault that a word is.
+/// Returns the runtime error that a word encodes, if any.
 pub(crate) fn fault(word: i64) -> Option<Fault> {
     Some(match word {
         OVERFLOW => Fault::Overflow,
@@ -78,18 +78,18 @@ pub(crate) fn of_fault(fault: Fault) -> i64 {
     }
 }
 
-/// The number as it is in this width.
+/// Fits a number to `width`, by wrapping around or by returning an overflow.
 #[inline]
 pub(crate) fn fit(number: i64, width: Width) -> i64 {
     let (low, high) = width.bounds();
     if low <= number && number <= high { number } else { width.fit(number).unwrap_or(OVERFLOW) }
 }
 
-/// What an operator makes of two words that have been computed; both sides of `and` and `or`.
+/// Applies an operator to two evaluated words. `and` and `or` do not short-circuit here.
 #[inline]
 pub(crate) fn operate(operator: Operator, left: i64, right: i64, width: Width) -> i64 {
     if !(is_number(left) && is_number(right)) {
-        // Conditions are decided by their callers; of the others, the left halt comes first.
+        // Callers handle the logical operators. For the others, a halt on the left takes precedence.
         return if is_halt(left) {
             left
         } else if is_halt(right) {

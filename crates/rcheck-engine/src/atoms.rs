@@ -22,7 +22,7 @@ use super::machine::CommandId;
 use super::observed::{Evaluation, Known, Observer, Producer, Scope, Seen};
 use super::successors::{self, is_enabled};
 
-/// The fault of a state in which a condition or an observation has no value.
+/// The fault of a state in which a condition or an observation causes a runtime error.
 pub const NO_VALUE: FaultId = FaultId(1);
 
 /// A formula over atoms.
@@ -39,7 +39,7 @@ pub(super) enum Meaning {
     /// The label of a send that is enabled.
     Enabled(CommandId),
     Progress,
-    /// An observation, by its place in the property.
+    /// An observation, by its position in the property.
     Observed(usize),
 }
 
@@ -88,12 +88,12 @@ impl<'a> Property<'a> {
         &self.formula
     }
 
-    /// A text that distinguishes it from all other properties of the system.
+    /// Returns a key that distinguishes this property from all other properties of the system.
     pub(super) fn identity(&self) -> String {
         format!("{:?} {:?}", self.source, self.observations)
     }
 
-    /// A condition: one atom if it is about the state alone; labels are atoms of their own.
+    /// Compiles a condition. A condition on the state alone becomes one atom; each label is a separate atom.
     fn condition(&mut self, engine: &Engine<'_>, term: &Term<StateAtom>) -> Ltl {
         let mut is_plain = true;
         term.atoms(&mut |atom| is_plain &= matches!(atom, StateAtom::Local(..) | StateAtom::Location(_)));
@@ -110,7 +110,7 @@ impl<'a> Property<'a> {
             Term::All(all) => Ltl::And(all.iter().map(part).collect()),
             Term::Any(all) => Ltl::Or(all.iter().map(part).collect()),
             Term::Implies(left, right) => Ltl::Implies(Box::new(part(left)), Box::new(part(right))),
-            // What compares a label compares truth values.
+            // A comparison that involves a label compares truth values.
             Term::Iff(left, right) | Term::Compare(Comparison::Equal, left, right) => {
                 Ltl::Iff(Box::new(part(left)), Box::new(part(right)))
             }
@@ -127,7 +127,7 @@ impl<'a> Property<'a> {
                 };
                 Ltl::Atom(self.atom(meaning))
             }
-            // Types rule out that labels are computed with.
+            // Type checking rules out arithmetic on labels.
             Term::Constant(_) | Term::Atom(_) | Term::Negative(_) | Term::Compare(..) | Term::Compute(..) => {
                 Ltl::Atom(self.atom(Meaning::State(Code::Nothing)))
             }
@@ -135,7 +135,7 @@ impl<'a> Property<'a> {
     }
 
     fn atom(&mut self, meaning: Meaning) -> Atom {
-        if let Some(known) = self.meanings.iter().position(|one| *one == meaning) {
+        if let Some(known) = self.meanings.iter().position(|known| *known == meaning) {
             return Atom(known as u32);
         }
         let atom = Atom(self.meanings.len() as u32);

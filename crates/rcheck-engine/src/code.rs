@@ -1,4 +1,4 @@
-//! Compiles terms of the model to expressions over places, folded as far as they are constant.
+//! Compiles terms of the model to expressions over places, and folds constants.
 
 use paramcheck_emulation::expression::{Expr, Operator};
 use paramcheck_rcheck::model::{Arithmetic, Comparison, Term};

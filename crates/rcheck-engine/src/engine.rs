@@ -29,9 +29,9 @@ pub type Trace = paramcheck_temporal::system::Run<State, Vec<Executed>>;
 pub struct Engine<'a> {
     pub(crate) system: &'a System,
     pub(crate) machine: Machine,
-    /// The instances that could be kept sorted.
+    /// The classes of interchangeable instances.
     pub(crate) alike: Classes,
-    /// The quotient that keeps no instances sorted.
+    /// The trivial quotient, without symmetry reduction.
     whole: Quotient,
 }
 
@@ -47,7 +47,7 @@ impl<'a> Engine<'a> {
     /// Compiles a system, and lists its initial states in at most `memory` bytes.
     ///
     /// # Errors
-    /// The initial states are not known.
+    /// The initial states cannot be computed, or a limit was reached.
     pub fn new(system: &'a System, memory: Option<usize>, budget: &Budget) -> Result<Engine<'a>, NoStart> {
         let machine = Machine::new(system);
         let states = initial_states(system, budget)?;
@@ -143,10 +143,10 @@ impl Space<'_> {
         &self.quotient.classes
     }
 
-    /// Computes the steps of a run again, to find the commands that they execute.
+    /// Recomputes the steps of a run to find the commands that they execute.
     ///
     /// # Errors
-    /// The steps of one of its states are not known.
+    /// The steps of one of its states cannot be computed.
     pub fn trace(&self, run: &Run) -> Result<Trace, Halt> {
         let executed = |command: &CommandId| self.engine.machine.locate(*command);
         let (mut positions, mut scratch) = (Vec::new(), Scratch::default());
@@ -171,7 +171,7 @@ impl TransitionSystem for Space<'_> {
         self.quotient.initial.chunks_exact(self.hints().words).map(Packed::from_words).collect()
     }
 
-    /// Gives every step, but counts those with the same target once: a transition is a pair of states.
+    /// Yields every step, but counts steps with the same target once: a transition is a pair of states.
     fn successors(
         &self,
         from: &Packed,

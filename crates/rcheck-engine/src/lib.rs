@@ -1,12 +1,13 @@
 //! R-CHECK on packed states, for the searches of the crate `explore`.
 //!
-//! An [`Engine`] is a compiled system, and its [`Space`] is a transition system. A [`Property`] is an LTOL formula
-//! whose atoms are conditions on states, labels and observations; with a space it forms a [`Checked`], which is a
-//! labeled system. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results against the
-//! reference semantics in `paramcheck_rcheck::semantics`.
+//! An [`Engine`] is a compiled system, and its [`Space`] is a transition system. A [`Property`] is an LTOL
+//! formula whose atoms are state conditions, labels and observations. A space and a property together form a
+//! labeled system, [`Checked`]. A [`Reducer`] searches up to symmetry. The crate `verdict` checks all results
+//! against the reference semantics in `paramcheck_rcheck::semantics`.
 //!
-//! For others: [`triples`] prints the structure automata, [`program`] makes the program of one question for all
-//! writers and back ends, and [`smv`] writes a system with all its properties in NuSMV's own LTL.
+//! There are three kinds of output: [`triples`] prints the structure automata, [`program`] translates a
+//! system and one property for all writers and back ends, and [`smv`] writes a system with all its properties
+//! in NuSMV's LTL.
 
 mod atoms;
 mod code;

@@ -1,8 +1,9 @@
-//! A system with everything compiled once that steps need: per kind of agents and location its commands, per
-//! pair of kinds the send guards with the receiver's relabels put in.
+//! A compiled system: the commands of each kind of agent by location, and the send guards of each pair of
+//! kinds with the receiver's relabelings substituted.
 //!
-//! In: the resolved model. Out: a [`Machine`], over places in the values of two agents, a message and a
-//! channel. The values of a state stand in one vector, per instance its location and then its locals.
+//! A [`Machine`] is built from the resolved model. Its expressions refer to the locals of two agents, a
+//! message and a channel. A state is one vector that holds, for each instance, its location followed by its
+//! locals.
 
 use std::ops::Range;
 
@@ -21,14 +22,14 @@ paramcheck_text::define_index! {
     pub(super) struct CommandId;
 }
 
-/// Where a value is.
+/// The address of a value in an expression.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Place {
     /// A local of the agent.
     Own(LocalId),
     /// A local of the agent that may be addressed.
     Other(LocalId),
-    /// What the message has.
+    /// A variable of the message.
     Sent(MessageId),
     Channel,
     Myself,
@@ -36,7 +37,7 @@ pub(super) enum Place {
     Yourself,
 }
 
-/// A value given to a local or a message variable.
+/// An assignment to a local or a message variable.
 #[derive(Clone, Debug)]
 pub(super) struct Assign<I> {
     pub(super) to: I,
@@ -46,7 +47,7 @@ pub(super) struct Assign<I> {
 /// A value that disables its command if it lies outside the bounds; see [`System::as_rcheck`].
 pub(super) type Limit = (Code<Place>, Bounds);
 
-/// What all commands have.
+/// The parts that all commands share.
 #[derive(Clone, Debug)]
 pub(super) struct Edge {
     /// Its position among the commands of the agent.
@@ -67,7 +68,7 @@ pub(super) struct Edge {
 pub(super) struct Send {
     pub(super) edge: Edge,
     pub(super) channel: Code<Place>,
-    /// Per kind whether an agent of it is addressed.
+    /// For each kind, the condition that an agent of that kind is addressed.
     pub(super) to: IndexVec<AgentId, Code<Place>>,
 }
 
@@ -83,21 +84,21 @@ pub(super) struct Supply {
     pub(super) is_myself: bool,
 }
 
-/// Whom a command gets from.
+/// The supplier that a `GET` asks for.
 #[derive(Clone, Debug)]
-pub(super) enum Whom {
+pub(super) enum Partner {
     Named(Code<Place>),
-    /// Per kind whether an agent of it is meant.
+    /// For each kind, the condition that an agent of that kind qualifies.
     Such(IndexVec<AgentId, Code<Place>>),
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Get {
     pub(super) edge: Edge,
-    pub(super) whom: Whom,
+    pub(super) partner: Partner,
 }
 
-/// The commands at a location, each kind in the order of the text.
+/// The commands at a location, by type, in source order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Commands {
     pub(super) sends: Vec<Send>,
@@ -110,7 +111,7 @@ pub(super) struct Commands {
 #[derive(Clone, Debug)]
 pub(super) struct Kind {
     pub(super) receive_guard: Code<Place>,
-    /// Per location.
+    /// The commands, by location.
     pub(super) at: Vec<Commands>,
 }
 
@@ -120,7 +121,7 @@ pub(super) struct Unit {
     pub(super) kind: AgentId,
     /// The field of its location. The fields of its locals follow.
     pub(super) base: FieldId,
-    /// How many locals it has.
+    /// The number of locals.
     pub(super) locals: usize,
     /// Its first command. The others follow.
     pub(super) first_command: CommandId,
@@ -159,13 +160,13 @@ pub(super) struct Machine {
     pub(super) kinds: IndexVec<AgentId, Kind>,
     pub(super) units: IndexVec<InstanceId, Unit>,
     pub(super) layout: Layout,
-    /// How many message variables there are.
+    /// The number of message variables.
     pub(super) messages: usize,
-    /// Whether all that decides who receives a message surely has a value.
+    /// Whether the expressions that determine the receivers of a message can never cause a runtime error.
     pub(super) are_roles_sure: bool,
-    /// Whether some step may be an error of the model.
+    /// Whether some step may cause a runtime error.
     pub(super) may_fail: bool,
-    /// How many commands all instances have.
+    /// The total number of commands of all instances.
     pub(super) commands: usize,
 }
 
@@ -229,8 +230,7 @@ fn of_type(system: &System, ty: Option<Type>) -> Bounds {
     ty.and_then(|ty| system.bounds(ty)).unwrap_or(ANY)
 }
 
-/// The code of a property variable of agents of a kind, if they have it, over places that `local` and
-/// `myself` give.
+/// Compiles a property variable of `agent`, if it has one. `local` and `myself` supply the places.
 pub(super) fn property<A: Copy + PartialEq>(
     system: &System,
     agent: &Agent,
@@ -245,7 +245,7 @@ pub(super) fn property<A: Copy + PartialEq>(
         Atom::Myself => myself.clone(),
         Atom::Message(_) | Atom::Property(_) | Atom::Channel => Code::Nothing,
     });
-    Some(code.within(system.properties.get(id).and_then(|one| system.bounds(one.ty)), bounds))
+    Some(code.within(system.properties.get(id).and_then(|property| system.bounds(property.ty)), bounds))
 }
 
 struct Compiler<'a> {
@@ -262,26 +262,26 @@ enum Purpose {
     Other,
 }
 
-/// What an expression may be about besides the agent's own locals.
+/// The names that an expression may use besides the agent's own locals.
 #[derive(Clone, Copy, Default)]
 struct Scope<'a> {
-    /// What was sent.
+    /// The message variables that were sent.
     sent: Option<&'a FixedBitSet>,
     has_channel: bool,
-    /// The kind of the agent whose property variables it is about.
+    /// The kind of the agent whose property variables are in scope.
     other: Option<AgentId>,
 }
 
 impl Compiler<'_> {
-    /// The bounds of a place, seen by an agent of a kind, and of another.
+    /// Returns the bounds of each place, for an agent of kind `own` and a partner of kind `other`.
     fn bounds(&self, own: AgentId, other: Option<AgentId>) -> impl Fn(Place) -> Bounds + '_ {
         let local = |agent: AgentId, at: LocalId| {
-            of_type(self.system, self.system.agents[agent].locals.get(at).map(|one| one.ty))
+            of_type(self.system, self.system.agents[agent].locals.get(at).map(|declared| declared.ty))
         };
         move |place| match place {
             Place::Own(at) => local(own, at),
             Place::Other(at) => other.map_or(ANY, |other| local(other, at)),
-            Place::Sent(at) => of_type(self.system, self.system.messages.get(at).map(|one| one.ty)),
+            Place::Sent(at) => of_type(self.system, self.system.messages.get(at).map(|declared| declared.ty)),
             Place::Channel => of_type(self.system, Some(Type::Channel)),
             Place::Myself | Place::Yourself => of_type(self.system, Some(Type::Location)),
         }
@@ -308,7 +308,7 @@ impl Compiler<'_> {
         })
     }
 
-    /// Notes whether a code surely has a value.
+    /// Records whether `code` may cause a runtime error.
     fn noted(
         &mut self,
         own: AgentId,
@@ -342,12 +342,12 @@ impl Compiler<'_> {
                     let channel = self.noted(id, None, channel, Purpose::Role);
                     commands.receives.push(Receive { edge, channel });
                 }
-                Action::GetFrom(whom) => {
-                    commands.gets.push(Get { edge, whom: Whom::Named(self.plain(id, whom)) });
+                Action::GetFrom(partner) => {
+                    commands.gets.push(Get { edge, partner: Partner::Named(self.plain(id, partner)) });
                 }
                 Action::GetBy(condition) => {
-                    let whom = Whom::Such(self.per_kind(id, condition, None));
-                    commands.gets.push(Get { edge, whom });
+                    let partner = Partner::Such(self.per_kind(id, condition, None));
+                    commands.gets.push(Get { edge, partner });
                 }
                 Action::Supply { is_myself } => {
                     commands.supplies.push(Supply { edge, is_myself: *is_myself });
@@ -375,7 +375,7 @@ impl Compiler<'_> {
         for other in kinds {
             let scope = Scope { sent, has_channel: sent.is_some(), other: Some(other) };
             let code = self.code(id, condition, scope);
-            // Of a kind without instances nobody is addressed.
+            // A kind without instances is never addressed.
             let is_there = self.system.instances.iter().any(|instance| instance.agent == other);
             codes.push(if is_there { self.noted(id, Some(other), code, purpose) } else { code });
         }
@@ -405,7 +405,7 @@ impl Compiler<'_> {
 
     fn edge(&mut self, id: AgentId, position: usize, command: &Command) -> Edge {
         let needs: FixedBitSet = command.needs().map(Idx::index).collect();
-        // What sends sees nothing of a message in its guard and its update.
+        // The guard and the update of a send cannot read message variables.
         let is_send = matches!(command.action, Action::Send { .. });
         let purpose =
             if matches!(command.action, Action::Receive { .. }) { Purpose::Role } else { Purpose::Other };
@@ -413,12 +413,12 @@ impl Compiler<'_> {
         let guard = self.code(id, &command.guard, scope);
         let guard = self.noted(id, None, guard, purpose);
         let data = command.data.iter().map(|(to, value)| {
-            let declared = self.system.messages.get(*to).map(|one| one.ty);
+            let declared = self.system.messages.get(*to).map(|declared| declared.ty);
             (*to, self.code(id, value, Scope::default()), declared)
         });
         let data: Vec<_> = data.collect();
         let update = command.update.iter().map(|(to, value)| {
-            let declared = self.system.agents[id].locals.get(*to).map(|one| one.ty);
+            let declared = self.system.agents[id].locals.get(*to).map(|declared| declared.ty);
             (*to, self.code(id, value, scope), declared)
         });
         let update: Vec<_> = update.collect();

@@ -1,9 +1,9 @@
-//! Observations of messages, per command that sends or supplies: who sends is known then, and so is what the
-//! message has.
+//! Compiles observations separately for each command that sends or supplies, so that the sender and the
+//! message variables are known.
 //!
-//! In: an observation and a command. Out: a code over fields of the state in which the message is sent, the
-//! getter, and whom a send guard addresses. The latter is found by going through all values of the property
-//! variables, once for all values of what it depends on.
+//! The result is code over the fields of the source state, the getter, and the quantifiers over the
+//! addressees of a send guard. A quantifier is evaluated by enumerating all values of the property variables,
+//! and cached by the fields that it reads.
 
 use paramcheck_explore::pack::{FieldId, Layout};
 use paramcheck_rcheck::model::{
@@ -38,7 +38,7 @@ pub(super) struct PropertyRange {
     pub(super) high: i64,
 }
 
-/// What an observation depends on.
+/// An input of an observation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Seen {
     /// A field of the state.
@@ -46,17 +46,17 @@ pub(super) enum Seen {
     Getter,
     /// A property variable, within a quantifier over them.
     Property(PropertyId),
-    /// Whether something holds of those addressed.
+    /// The value of a quantifier over the addressees.
     Addressed(AddressedId),
 }
 
-/// What holds of all, or of some, of those that a send guard addresses.
+/// A universal or existential quantifier over the addressees of a send guard.
 #[derive(Debug)]
 pub(super) struct Addressed {
     pub(super) is_universal: bool,
     pub(super) to: Code<Seen>,
     pub(super) body: Code<Seen>,
-    /// The values of the property variables that matter; none, if there are too many.
+    /// The ranges of the relevant property variables; `None` if there are too many combinations.
     pub(super) ranges: Option<Vec<PropertyRange>>,
     /// The fields that it depends on.
     fields: Vec<FieldId>,
@@ -65,7 +65,7 @@ pub(super) struct Addressed {
 /// The values of quantifiers, by the producer's command, the quantifier, and the values of its fields.
 pub(super) type Known = FxHashMap<(CommandId, AddressedId, Vec<i64>), Option<bool>>;
 
-/// Makes codes of observations and gives them their values.
+/// The compiler for observations. It holds their quantifiers.
 #[derive(Debug, Default)]
 pub(super) struct Observer {
     pub(super) addressed: IndexVec<AddressedId, Addressed>,
@@ -98,8 +98,8 @@ impl Producer<'_> {
         }
     }
 
-    /// An expression over its locals and what it sends; within a send guard, over the property variables of who
-    /// may be addressed.
+    /// Compiles an expression over the producer's locals and message. In a send guard, it may also read the
+    /// property variables of an addressee.
     fn own(self, expr: &Expr) -> Code<Seen> {
         compile(expr, &|atom| match atom {
             Atom::Local(at) => Code::Atom(Seen::Field(self.unit().local(*at))),
@@ -110,9 +110,9 @@ impl Producer<'_> {
         })
     }
 
-    /// What it sends; none, if it does not.
+    /// Compiles the value that the command sends in a message variable, if any.
     fn data(self, id: MessageId) -> Option<Code<Seen>> {
-        // Of two values for one message variable the last counts.
+        // If a message variable is assigned twice, the last value counts.
         self.command.data.iter().rfind(|(to, _)| *to == id).map(|(_, value)| self.own(value))
     }
 
@@ -130,7 +130,7 @@ impl Producer<'_> {
         property(self.system, agent, id, &|at| Seen::Field(self.unit().local(at)), &myself, &self.bounds())
     }
 
-    /// What an atom stands for; none, if the message lacks it.
+    /// Compiles an atom; `None` if the message lacks it.
     fn atom(self, atom: MessageAtom, scope: Scope) -> Option<Code<Seen>> {
         let (producer, is_send) = (Code::Constant(number(self.instance.index())), self.is_send());
         let is_addressed = scope == Scope::Addressed;
@@ -151,7 +151,7 @@ impl Producer<'_> {
 }
 
 impl Observer {
-    /// The code of an observation of what a command sends.
+    /// Compiles an observation of the message that `producer` sends.
     pub(super) fn code(
         &mut self,
         producer: Producer<'_>,
@@ -162,11 +162,11 @@ impl Observer {
             Observation::Truth(truth) => Code::Constant(i64::from(*truth)),
             Observation::Not(inner) => self.code(producer, inner, scope).negated(),
             Observation::All(all) => {
-                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, scope)).collect();
+                let parts: Vec<_> = all.iter().map(|part| self.code(producer, part, scope)).collect();
                 Code::all(parts)
             }
             Observation::Any(all) => {
-                let parts: Vec<_> = all.iter().map(|one| self.code(producer, one, scope)).collect();
+                let parts: Vec<_> = all.iter().map(|part| self.code(producer, part, scope)).collect();
                 Code::any(parts)
             }
             Observation::Iff(left, right) => {
@@ -182,7 +182,7 @@ impl Observer {
     }
 
     fn addressed(&mut self, producer: Producer<'_>, is_universal: bool, body: Code<Seen>) -> Code<Seen> {
-        // Point to point it is about the supplier's actual values.
+        // In a point-to-point exchange, the body refers to the supplier's actual values.
         let Action::Send { to, .. } = &producer.command.action else { return body };
         let to = producer.own(to);
         if to == Code::Constant(0) {
@@ -275,7 +275,7 @@ impl Evaluation<'_> {
     }
 }
 
-/// An atom of an observation is false if the message lacks something that it is about.
+/// Compiles an atomic observation, which is false if the message lacks a value that it mentions.
 fn atom(producer: Producer<'_>, term: &Term<MessageAtom>, scope: Scope) -> Code<Seen> {
     let mut is_lacking = false;
     term.atoms(&mut |atom| is_lacking |= producer.atom(atom, scope).is_none());

@@ -1,14 +1,16 @@
-//! A system and one question about it as a sequential [`Program`](paramcheck_emulation::program::Program), which every writer
-//! writes and every back end reads.
+//! Translates a system and one goal into a sequential [`Program`](paramcheck_emulation::program::Program),
+//! which all writers and back ends accept.
 //!
-//! In: an engine, for its compiled commands, and a [`Goal`]. Out: a [`Sequential`], and from a run of it the run of
-//! the system ([`Sequential::run`]).
+//! The input is an engine, which supplies the compiled commands, and a [`Goal`]. The output is a
+//! [`Sequential`], whose runs map back to runs of the system ([`Sequential::run`]).
 //!
-//! - Locations and locals are variables ([`fields`]): who receives depends on the state, and an exit condition can't.
-//! - A command that sends is one triple, with the receivers' updates as conditional assignments; a supply is one per
-//!   command that gets ([`steps`]).
-//! - In a state that shows an error of the model no step is taken.
-//! - Every question is one of reachability. The automaton of a property reads each step behind it ([`claim`]).
+//! - Locations become variables, like locals ([`fields`]), because the receivers depend on the state and an
+//!   exit condition cannot.
+//! - A send is one triple, with the receivers' updates as conditional assignments. A supply has one triple
+//!   for each `GET` ([`steps`]).
+//! - A state with a runtime error has no steps.
+//! - Every goal becomes a reachability query. After each step, the automaton of the property reads that step
+//!   ([`claim`]).
 
 use paramcheck_explore::pack::FieldId;
 use paramcheck_explore::result::Run;
@@ -32,22 +34,22 @@ mod claim;
 mod fields;
 mod steps;
 
-/// The most triples.
+/// The maximum number of triples.
 const MAX_TRIPLES: usize = 20_000;
 
-/// What a program is to decide.
+/// The goal that a program decides.
 #[derive(Clone, Copy, Debug)]
 pub enum Goal {
-    /// Whether the property at this position holds of the runs that count.
+    /// Whether the property at this position holds in all fair runs.
     Spec(usize, Fairness),
-    /// Whether a state without a step is reached.
+    /// Whether a deadlock is reachable.
     Deadlock,
-    /// Whether an error of the model is reached.
+    /// Whether a runtime error is reachable.
     Fault,
 }
 
 impl Goal {
-    /// What it is called in programs, and by who asks for one: `spec_3`, `deadlock`, `fault`.
+    /// Returns the name that identifies the goal in programs and requests: `spec_3`, `deadlock` or `fault`.
     pub fn name(self) -> String {
         match self {
             Goal::Spec(position, _) => super::smv::name_of(position),
@@ -57,13 +59,13 @@ impl Goal {
     }
 }
 
-/// Why a system or a question is no program.
+/// The reason why a system or a property cannot be translated to a program.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotProgrammed {
     /// A local may have infinitely many values.
     #[error("`{0}` is an unbounded `int`: give it a range, such as `0..9`")]
     Unbounded(String),
-    /// It has too many parts.
+    /// The program is too large.
     #[error("the program would be too large")]
     TooLarge,
     /// A number is too large.
@@ -72,26 +74,26 @@ pub enum NotProgrammed {
     /// The automaton of the property is too large.
     #[error("the automaton of the formula is too large")]
     Formula,
-    /// The property divides by what may be 0, or observes a property variable that may leave its range.
+    /// The property may divide by 0, or observes a property variable that may leave its range.
     #[error("a condition or an observation of the property may cause a runtime error")]
     NoValue,
-    /// A limit of the run was reached.
+    /// A limit was reached.
     #[error("{0}")]
     Stopped(Stop),
 }
 
 type Built<T> = Result<T, NotProgrammed>;
 
-/// What a triple is in the system.
+/// The meaning of a triple in the system.
 #[derive(Clone, Debug)]
 enum Meaning {
-    /// A step: commands, each with when it is executed.
+    /// A step: its commands, each with the condition that it is executed.
     Step(Vec<(CommandId, Expression)>),
     /// No step is possible, and the state repeats.
     Stutter,
     /// The loop of a run begins.
     Loop,
-    /// Nothing: a choice is made, or the automaton moves.
+    /// No step of the system: a choice is made, or the automaton moves.
     Nothing,
 }
 
@@ -104,7 +106,7 @@ struct Draft {
 }
 
 impl Draft {
-    /// The commands that it may execute, each with when it does; of the producer first.
+    /// Returns the commands that the triple may execute, each with its condition. The producer's comes first.
     fn commands(&self) -> &[(CommandId, Expression)] {
         match &self.meaning {
             Meaning::Step(commands) => commands,
@@ -113,25 +115,25 @@ impl Draft {
     }
 }
 
-/// A program, and what leads back from it.
+/// A program, with the mapping back to the system.
 #[derive(Clone, Debug)]
 pub struct Sequential {
-    /// What it does.
+    /// The variables and triples.
     pub structure: Structure,
-    /// The question about it.
+    /// The query to decide.
     pub query: Query,
-    /// Whether an error of the model can be reached, as far as is known without search.
+    /// Whether a runtime error may be reachable, according to static analysis.
     pub may_fail: bool,
     meanings: IndexVec<TripleId, Meaning>,
-    /// Per field of the engine's states its variable, or its only value.
+    /// For each field of the engine's states, its variable or its constant value.
     fields: IndexVec<FieldId, Expression>,
 }
 
 impl Sequential {
-    /// The program of a question about the system of an engine, which has an initial state.
+    /// Builds the program for `goal`. The system of `engine` must have an initial state.
     ///
     /// # Errors
-    /// Why there is none.
+    /// The system or the property cannot be translated, or the budget is exhausted.
     pub fn new(engine: &Engine<'_>, goal: Goal, budget: &Budget) -> Result<Sequential, NotProgrammed> {
         let claim = match goal {
             Goal::Spec(position, fairness) => {
@@ -161,7 +163,7 @@ impl Sequential {
         Ok(builder.finish(goal, bad, may_fail))
     }
 
-    /// A run of this program as one of the engine; `None` if the engine has no such run.
+    /// Maps a run of this program back to a run of the engine; `None` if the engine has no such run.
     pub fn run(&self, space: Space<'_>, replayed: &Replayed) -> Option<Run> {
         let pack = |state: &State| {
             let values = self.fields.iter().map(|field| self.structure.value(field, state));
@@ -197,12 +199,12 @@ impl Sequential {
     }
 }
 
-/// Where the one program counter is.
+/// The location of the single program counter.
 #[derive(Clone, Copy)]
 enum Phase {
     /// The system takes a step.
     Step,
-    /// The automaton reads it.
+    /// The automaton reads that step.
     Read,
 }
 
@@ -212,20 +214,20 @@ impl Phase {
     }
 }
 
-/// A program in the making.
+/// A program under construction.
 struct Builder<'e, 'a> {
     engine: &'e Engine<'a>,
     budget: &'e Budget,
     definitions: Definitions,
     meanings: IndexVec<TripleId, Meaning>,
     fields: IndexVec<FieldId, Expression>,
-    /// The values of variables that have few, ascending.
+    /// The possible values, in ascending order, of the variables that have only a few.
     values: rustc_hash::FxHashMap<VariableId, Vec<i64>>,
-    /// Where a loop is looked for: what it must come back to, each with the variable that remembers it.
+    /// For lasso detection, each state variable with the variable that saves its value.
     copies: Option<Vec<(VariableId, VariableId)>>,
-    /// Per instance which of several receives it prefers, if it ever has the choice.
+    /// For each instance, the variable that selects among its ready receives, if it ever has a choice.
     choices: IndexVec<InstanceId, Option<VariableId>>,
-    /// When a state shows an error of the model.
+    /// The conditions under which a state has a runtime error.
     faults: Vec<Expression>,
 }
 
@@ -265,12 +267,13 @@ impl<'e, 'a> Builder<'e, 'a> {
         self.definitions.structure.variables.push(Variable::shared(name, bounds, initial))
     }
 
-    /// A Boolean that is false at first.
+    /// Declares a Boolean that is initially false.
     fn flag(&mut self, name: String) -> VariableId {
         self.variable(name, (0, 1), vec![0])
     }
 
-    /// A variable that a loop must come back to. Its copy stands beside it, which keeps decision diagrams small.
+    /// Declares a variable that a loop must restore. Its saved copy comes next, which keeps decision diagrams
+    /// small.
     fn state_variable(&mut self, name: &str, bounds: (i64, i64), initial: Vec<i64>) -> VariableId {
         let own = self.variable(name.to_owned(), bounds, initial);
         if self.copies.is_some() {
@@ -280,14 +283,14 @@ impl<'e, 'a> Builder<'e, 'a> {
         own
     }
 
-    /// An expression by a name that begins with `what`.
+    /// Defines a name for `expression`, with the prefix `what`.
     fn named(&mut self, what: &str, expression: Expression) -> Built<Expression> {
         self.budget.check().map_err(NotProgrammed::Stopped)?;
         let name = format!("{what}_{}", self.definitions.structure.definitions.len());
         self.definitions.named(&name, expression).map_err(|_| NotProgrammed::TooLarge)
     }
 
-    /// A disjunction by a name.
+    /// Defines a name for a disjunction.
     fn any(&mut self, what: &str, parts: Vec<Expression>) -> Built<Expression> {
         self.named(what, fields::any(parts))
     }

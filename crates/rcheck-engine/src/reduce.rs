@@ -1,8 +1,9 @@
-//! Searches up to symmetry, for systems with many instances that are alike.
+//! Symmetry reduction, for systems with many interchangeable instances.
 //!
-//! A property is split into [`parts`]. Each is decided on the *quotient* in which the instances that it does not name
-//! are kept sorted ([`symmetry`](crate::symmetry)). A run of the quotient is lifted, so callers see only runs of the
-//! system. If that settles nothing (after a runtime error, or a run that is not fair), the system itself is searched.
+//! A property is split into [`parts`]. Each part is decided on the *quotient* in which the instances that it
+//! does not name are kept sorted ([`symmetry`](crate::symmetry)). A run of the quotient is lifted, so callers
+//! see only runs of the system. If this is inconclusive (after a runtime error or an unfair counterexample),
+//! the unreduced system is searched.
 
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::candidate::{is_fair, satisfies, step_letter};
@@ -21,13 +22,14 @@ use crate::symmetry::Classes;
 
 mod parts;
 
-/// The size of a class from which on quotients are used.
+/// The minimum class size for which quotients are used.
 const LEAST_ALIKE: usize = 4;
-/// A part that names more instances is first tried on random runs: its automaton may be exponential in them.
+/// A part that names more instances than this is first tried on random runs, because its automaton may be
+/// exponential in their number.
 const MAX_NAMED: usize = 3;
 /// The number of random runs that are tried.
 const RANDOM_RUNS: u64 = 8;
-/// The maximum number of bytes of stored steps. They pay where a large automaton meets few states.
+/// The maximum size of the step cache, in bytes. The cache pays off for a large automaton and few states.
 const MAX_STORED: usize = 16 << 20;
 
 /// The size of a state space.
@@ -95,12 +97,13 @@ pub struct Reducer<'a> {
     pub states: usize,
     /// An upper bound on the number of states in any search.
     pub most_states: usize,
-    /// Whether the latest [`check`](Reducer::check) took a search that a cluster cannot share.
+    /// Whether the latest [`check`](Reducer::check) needed a search that cannot be distributed over a
+    /// cluster.
     pub is_alone: bool,
 }
 
 impl<'a> Reducer<'a> {
-    /// A reducer that uses symmetry if at least [`LEAST_ALIKE`] instances can change places.
+    /// Creates a reducer that uses symmetry if at least [`LEAST_ALIKE`] instances are interchangeable.
     pub fn new(engine: &'a Engine<'a>) -> Reducer<'a> {
         let pays = engine.alike.members.iter().any(|class| class.len() >= LEAST_ALIKE);
         let classes = if pays { engine.alike.clone() } else { Classes::default() };
@@ -145,7 +148,7 @@ impl<'a> Reducer<'a> {
         report.result
     }
 
-    /// Returns `None` if symmetry does not settle it.
+    /// Decides the formula part by part. Returns `None` if the reduced searches are inconclusive.
     fn by_parts(
         &mut self,
         formula: &Formula,
@@ -184,8 +187,8 @@ impl<'a> Reducer<'a> {
             }
         }
         let quotient = &self.engine.quotient(self.classes.without(named), limits.budget).ok()?;
-        // Instances change places in a quotient, so it cannot show which one starves. But what holds of all runs
-        // holds of the fair ones.
+        // A quotient permutes instances, so it cannot show which one starves. But a property that holds in
+        // all runs also holds in the fair runs.
         let space = Space { quotient, ..checked.space };
         let reduced = Checked { space, fairness: Fairness::None, ..*checked };
         let run = match self.search(&reduced, limits) {

@@ -1,18 +1,19 @@
-//! R-CHECK for NuSMV: one module, whose transitions are the steps of the system.
+//! Translates R-CHECK to one NuSMV module, whose transitions are the steps of the system.
 //!
-//! Each instance has its locals and its location as variables. An input selects the step: a command that sends, a
-//! pair of a supplier and a getter, or, where nothing is possible, none. For each step and each instance there is one
-//! `TRANS` of what that instance does by the table of the rules (`docs/reference/rcheck.md`); NuSMV keeps them apart. (Rejected:
-//! one disjunction of the steps, which took NuSMV minutes where this takes a second.) What holds of a command in a state is a
-//! definition, so that the text grows with commands times instances. Receives are parenthesised, each with its own
-//! location. Observations and labels are bits of the next state ([`specs`]).
+//! The locals and the location of each instance become variables. An input variable selects the step: a send,
+//! a pair of a supplier and a getter, or a stutter if nothing is enabled. Each step has one `TRANS`
+//! constraint for each instance, following the rules in `docs/reference/rcheck.md`, and NuSMV keeps these
+//! constraints separate. (A single disjunction of all steps took NuSMV minutes instead of a second.) The
+//! conditions of each command are definitions, so the output grows with the number of commands times the
+//! number of instances. Each receive is parenthesized with its own location. Observations and labels are bits
+//! of the next state ([`specs`]).
 //!
-//! A step that leaves a range has no next state, so `fault$` must be false for the properties to mean anything: it
-//! is an invariant beside them ([`faults`]). With [`System::as_rcheck`] such a step is disabled instead. The
-//! definitions and the steps are made in [`steps`].
+//! A step that exceeds a range has no next state, so the properties are meaningful only if `fault$` is always
+//! false. That is checked as an additional invariant ([`faults`]). With [`System::as_rcheck`], such a step is
+//! disabled instead. [`steps`] writes the definitions and the steps.
 //!
-//! Refused is what NuSMV has no finite means for: an unbounded `int`, a division by what may be 0, very many values
-//! of property variables.
+//! The translation rejects an unbounded `int`, a divisor that may be 0, and property variables with too many
+//! values.
 
 mod faults;
 mod names;
@@ -34,13 +35,13 @@ use observed::Observed;
 use specs::Specs;
 use terms::{Terms, all, any};
 
-/// Why a system can't be written for NuSMV.
+/// The reason why a system cannot be translated for NuSMV.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotWritten {
     /// A variable may have infinitely many values.
     #[error("`{0}` has no range, but NuSMV requires one")]
     Unbounded(String),
-    /// Something divides by what is no constant, or by 0.
+    /// A divisor is not a nonzero constant.
     #[error("division can only be translated for NuSMV if the divisor is a nonzero constant")]
     Division,
     /// A number is too large.
@@ -53,16 +54,16 @@ pub enum NotWritten {
 
 /// The greatest absolute value of a bound or constant.
 pub const MAX_NUMBER: i64 = 1_000_000;
-/// The most values of the property variables that an observation is about.
+/// The maximum number of combinations of property variable values that an observation may range over.
 pub const MAX_CASES: u64 = 4_096;
 
 /// A command of an instance, by its position.
 type Executed = (InstanceId, usize);
 
-/// A system for NuSMV, with the properties at these positions.
+/// Translates a system for NuSMV, with the properties at the positions `specs`.
 ///
 /// # Errors
-/// Why it can't be written.
+/// The system or a property uses a construct that the translation does not support.
 pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
     let names = Names::new(system);
     let chosen: Vec<(usize, &Spec)> =
@@ -95,27 +96,27 @@ pub fn smv(system: &System, specs: &[usize]) -> Result<String, NotWritten> {
     Ok(text)
 }
 
-/// How the property at a position is called in the text.
+/// Returns the name of the property at position `spec` in the output.
 pub fn name_of(spec: usize) -> String {
     Names::spec(spec)
 }
 
-/// Writes the parts.
+/// The writer of the module.
 struct Writer<'a> {
     system: &'a System,
     names: &'a Names,
-    /// The labels of which properties speak.
+    /// The labels that the properties mention.
     labels: FxHashSet<Executed>,
     values: Values,
 }
 
-/// What terms of the model are about, from the point of view of an instance.
+/// The bindings of the atoms in a term, from the point of view of an instance.
 #[derive(Clone, Copy)]
 struct View<'a> {
     instance: InstanceId,
-    /// Who sends, and by which command: whose data `Message` means.
+    /// The sender and its command, whose data `Message` refers to.
     data: Option<(InstanceId, &'a Command)>,
-    /// Whose property variables are meant.
+    /// The instance whose property variables are in scope.
     addressed: Option<InstanceId>,
     /// The channel as a number.
     channel: Option<&'a str>,
@@ -128,7 +129,7 @@ impl<'a> View<'a> {
 }
 
 impl Writer<'_> {
-    /// That all can be written.
+    /// Checks that the whole system can be translated.
     fn check(&self) -> Result<(), NotWritten> {
         for (id, instance) in self.system.instances.enumerate() {
             let agent = self.system.agent_of(id);
@@ -184,7 +185,7 @@ impl Writer<'_> {
         }
     }
 
-    /// A local as a number: its value, where it has but one forever.
+    /// Writes a local as a number, or as its value if it is constant.
     fn local(&self, id: InstanceId, local: LocalId) -> String {
         match self.constant(id, local) {
             Some(value) if value < 0 => format!("({value})"),
@@ -193,7 +194,7 @@ impl Writer<'_> {
         }
     }
 
-    /// The value of a local that never has another one.
+    /// Returns the value of a local if it is constant.
     fn constant(&self, id: InstanceId, local: LocalId) -> Option<i64> {
         let values = self.values.of(id, local)?;
         values.first().copied().filter(|_| values.len() == 1)
@@ -227,7 +228,7 @@ impl Writer<'_> {
         self.instances().into_iter().flat_map(of).collect()
     }
 
-    /// The commands that supply, each with those that may get from it.
+    /// Returns all pairs of a supply and a `GET` that may synchronize.
     fn exchanges(&self) -> Vec<(Executed, &Command, Executed, &Command)> {
         let mut found = Vec::new();
         for supplier in self.instances() {
@@ -240,7 +241,7 @@ impl Writer<'_> {
                             Action::GetBy(_) => !is_myself,
                             _ => false,
                         };
-                        // Who needs what the other one does not send is never ready.
+                        // A command is never ready if it needs a variable that its partner does not send.
                         let is_complete = !lacks(command, getting) && !lacks(getting, command);
                         if meets && is_complete {
                             found.push(((supplier, position), command, (getter, other), getting));
@@ -296,7 +297,7 @@ impl Writer<'_> {
         bits
     }
 
-    /// That an instance is where a command begins.
+    /// Returns the condition that an instance is at the source location of a command.
     fn at(&self, id: InstanceId, command: &Command) -> String {
         format!("({} = {})", self.names.location(id), command.source)
     }
@@ -312,7 +313,7 @@ fn numbers(numbers: &[i64]) -> Result<(), NotWritten> {
     if numbers.iter().all(is_small) { Ok(()) } else { Err(NotWritten::Number) }
 }
 
-/// That NuSMV can compute a term. The recursion is bounded by the height of terms.
+/// Checks that NuSMV can compute a term. The recursion is bounded by the height of terms.
 fn check_term<A>(term: &Term<A>) -> Result<(), NotWritten> {
     match term {
         Term::Constant(value) => numbers(&[*value]),

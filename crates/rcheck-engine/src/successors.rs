@@ -10,7 +10,7 @@ use paramcheck_text::limits::Budget;
 
 use crate::code::Code;
 use crate::machine::{
-    Assign, CommandId, Commands, Edge, Get, Limit, Machine, Place, Send, Supply, Whom, number,
+    Assign, CommandId, Commands, Edge, Get, Limit, Machine, Partner, Place, Send, Supply, number,
 };
 use crate::symmetry::Classes;
 
@@ -329,13 +329,13 @@ impl Successors<'_> {
     ) -> Result<(), Halt> {
         let state = self.state;
         let (own, theirs) = (state.environment(supplier, &[]), state.environment(getter, &[]));
-        let meets = match &get.whom {
-            Whom::Named(whom) => theirs.value(whom)? == number(supplier.index()),
-            Whom::Such(kinds) if !supply.is_myself => {
+        let meets = match &get.partner {
+            Partner::Named(partner) => theirs.value(partner)? == number(supplier.index()),
+            Partner::Such(kinds) if !supply.is_myself => {
                 let both = Environment { other: own.own, yourself: supplier, ..theirs };
                 both.value(&kinds[state.machine.units[supplier].kind])? != 0
             }
-            Whom::Such(_) => false,
+            Partner::Such(_) => false,
         };
         if !meets || !own.fits(&supply.edge.data_limits) || !theirs.fits(&get.edge.data_limits) {
             return Ok(());

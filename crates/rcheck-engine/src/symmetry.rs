@@ -1,10 +1,13 @@
-//! Instances that can change places, and one state for all that differ by such an exchange.
+//! Classes of interchangeable instances, and the representative of states that differ by a permutation of
+//! them.
 //!
-//! Instances of one agent behave alike unless the model uses their identity: by `myself`, or by a `GET` that
-//! names its supplier. Exchanging their values then maps steps to steps, so a state is bisimilar to the one in
-//! which these values are sorted (Ip and Dill, *Better verification through symmetry*, FMSD 9, 1996).
+//! Instances of one agent behave identically unless the model uses their identity, through `myself` or a
+//! `GET` that names its supplier. Permuting their values then maps steps to steps, so a state is bisimilar to
+//! the state in which these values are sorted (Ip and Dill, *Better verification through symmetry*, FMSD 9,
+//! 1996).
 //!
-//! In: a system and its packed form. Out: [`Classes`]. What a property tells apart is in [`reduce`](super::reduce).
+//! [`Classes`] are computed from a system and its compiled form. [`reduce`](super::reduce) handles the
+//! instances that a property distinguishes.
 
 use paramcheck_rcheck::model::{Action, Agent, Atom, Expr, InstanceId, System};
 use paramcheck_rcheck::semantics::initial::InitialStates;
@@ -12,16 +15,17 @@ use paramcheck_text::index::{Idx, IndexVec};
 
 use super::machine::Machine;
 
-/// Sets of instances that can change places: each ascending, of two at least.
+/// Classes of interchangeable instances. Each is sorted and has at least two members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Classes {
     pub(super) members: Vec<Vec<InstanceId>>,
-    /// Per instance the one before it in its class.
+    /// The predecessor of each instance in its class.
     before: IndexVec<InstanceId, Option<InstanceId>>,
 }
 
 impl Classes {
-    /// Instances of one agent with the same initial values, whose identity the model does not use.
+    /// Groups the instances of one agent that have the same initial values and whose identity the model does
+    /// not use.
     pub(super) fn new(system: &System, machine: &Machine, initial: &InitialStates) -> Classes {
         let mut classes: Vec<(_, Vec<InstanceId>)> = Vec::new();
         for ((id, instance), unit) in system.instances.enumerate().zip(&machine.units) {
@@ -46,14 +50,16 @@ impl Classes {
         Classes { members, before }
     }
 
-    /// What is left if these instances keep their places.
+    /// Returns the classes without the `named` instances.
     pub(super) fn without(&self, named: &[InstanceId]) -> Classes {
-        let left =
-            |class: &Vec<InstanceId>| class.iter().copied().filter(|one| !named.contains(one)).collect();
+        let left = |class: &Vec<InstanceId>| {
+            class.iter().copied().filter(|member| !named.contains(member)).collect()
+        };
         Classes::of(self.members.iter().map(left), self.before.len())
     }
 
-    /// Whether an instance has the values of the one before it: its steps then lead to the same sorted states.
+    /// Whether an instance has the same values as its predecessor, so that their steps lead to the same
+    /// sorted states.
     #[inline]
     pub(super) fn repeats(&self, machine: &Machine, values: &[i64], instance: InstanceId) -> bool {
         let of = |instance: InstanceId| {
@@ -63,13 +69,13 @@ impl Classes {
         self.before.get(instance).copied().flatten().is_some_and(|before| of(before) == of(instance))
     }
 
-    /// Sorts the values of each class in a state; `keys` is room to do so.
+    /// Sorts the values of each class in a state. `keys` is a scratch buffer.
     #[inline]
     pub(super) fn sort(&self, machine: &Machine, state: &mut [u64], keys: &mut Vec<u128>) {
         let Machine { layout, units, .. } = machine;
         for class in &self.members {
             keys.clear();
-            keys.extend(class.iter().map(|one| layout.codes(state, units[*one].fields())));
+            keys.extend(class.iter().map(|member| layout.codes(state, units[*member].fields())));
             if !keys.is_sorted() {
                 keys.sort();
                 for (one, key) in class.iter().zip(keys.iter()) {

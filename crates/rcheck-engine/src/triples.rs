@@ -1,7 +1,7 @@
-//! The structure automata of a system as transition triples, for people: a table, or a graph.
+//! Prints the structure automata of a system as transition triples, in a table or a graph.
 //!
-//! Each command is a triple of its agent. Which triples a step joins depends on the state, so these are not what
-//! other verifiers get: that is made in [`program`](super::program).
+//! Each command is a triple of its agent. The triples that synchronize in a step depend on the state, so
+//! other verifiers get different triples, which [`program`](super::program) builds.
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::System;
@@ -12,7 +12,7 @@ use paramcheck_text::reading::excerpt;
 
 use paramcheck_emulation::triple::{Action, Agent, Counter, Location, OfferId, Structure, Triple};
 
-/// How steps are made of the triples.
+/// The legend that explains how triples synchronize.
 const STEPS: &str = "
 steps
   a send (!) synchronizes with one receive (?) of each instance that is connected, addressed and ready
@@ -20,23 +20,23 @@ steps
   a supply synchronizes with a get of another instance
 ";
 
-/// The triples of all instances as a table; `text` is what the system was read from.
+/// Prints the triples of all instances as a table. `text` is the source of the system.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn table(system: &System, text: &str, budget: &Budget) -> Result<String, Stop> {
     Ok(paramcheck_emulation::table::table(&structure(system, text), budget)? + STEPS)
 }
 
-/// The same for Graphviz, as a graph of this name.
+/// Like [`table`], but draws a Graphviz graph called `name`.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn dot(system: &System, text: &str, name: &str, budget: &Budget) -> Result<String, Stop> {
     paramcheck_emulation::dot::dot(&structure(system, text), name, budget)
 }
 
-/// Guards and assignments stand in the labels, as they are written.
+/// Builds the triples. Guards and assignments appear only in the labels, as source text.
 fn structure(system: &System, text: &str) -> Structure {
     let mut structure = Structure::default();
     for (id, instance) in system.instances.enumerate() {

@@ -1,21 +1,21 @@
-//! Which values locals may have: not more than these, whatever happens.
+//! Value analysis, which overapproximates the possible values of each local.
 //!
-//! A local has its initial values, and those of what is assigned to it: constants, values of other locals, and what
-//! messages bring, from whichever agent. Anything that is computed may be all that its type allows. The smaller the
-//! sets, the smaller NuSMV's diagrams.
+//! A local can have its initial values and any value assigned to it: constants, values of other locals, and
+//! values that any agent sends in a message. The result of arithmetic can be any value of its type. Smaller
+//! sets give NuSMV smaller decision diagrams.
 
 use std::collections::BTreeSet;
 
 use paramcheck_rcheck::model::{Atom, Expr, InstanceId, LocalId, MessageId, System, Term, Type};
 use paramcheck_text::index::IndexVec;
 
-/// Sets larger than this are intervals.
+/// The maximum size of a set. Larger sets are replaced by the whole type.
 const MAX_VALUES: usize = 64;
 
-/// The values of a variable; `None` stands for all that its type allows.
+/// The values of a variable; `None` stands for the whole type.
 type Set = Option<BTreeSet<i64>>;
 
-/// The values of locals, per instance, and of what messages have.
+/// The possible values of each instance's locals and of the message variables.
 pub(super) struct Values {
     locals: IndexVec<InstanceId, IndexVec<LocalId, Set>>,
     messages: IndexVec<MessageId, Set>,
@@ -37,12 +37,12 @@ impl Values {
         values
     }
 
-    /// The values of a local, ascending; nothing if they are all that its type allows.
+    /// Returns the values of a local; `None` stands for the whole type.
     pub(super) fn of(&self, id: InstanceId, local: LocalId) -> Option<&BTreeSet<i64>> {
         self.locals[id][local].as_ref()
     }
 
-    /// Adds what one more step brings; whether that was anything.
+    /// Adds the values that one more step can produce. Returns whether any set grew.
     fn grow(&mut self, system: &System) -> bool {
         let mut has_grown = false;
         for id in system.instances.indices() {

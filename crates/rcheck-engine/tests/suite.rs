@@ -1,5 +1,5 @@
-//! The packed engine for R-CHECK against the rules as they are written: the same states, steps, and answers to
-//! every property, on the models with known answers and on random ones.
+//! Differential tests of the packed R-CHECK engine against the reference semantics. They compare states,
+//! steps and verdicts, on models with known results and on random models.
 
 #![allow(clippy::disallowed_methods, clippy::expect_used, clippy::panic, clippy::unwrap_used)]
 
@@ -119,7 +119,7 @@ fn assert_violates(what: &str, checked: &Checked<'_>, run: &Run) {
     }
 }
 
-/// Checks that all properties have the same answers, and counts them.
+/// Checks that all properties get the same verdicts, and counts the verdicts.
 fn assert_same_results(
     what: &str,
     system: &System,
@@ -145,7 +145,8 @@ fn assert_same_results(
                     "violated"
                 }
                 (reference::CheckResult::Fault, CheckResult::Holds | CheckResult::Fault(..)) => "fault",
-                // What was lost before the error shows: for the reference no run goes there.
+                // A violation before the runtime error is found, although the reference semantics has no run
+                // through that state.
                 (reference::CheckResult::Fault, CheckResult::Violated(run)) if run.end == End::Open => "lost",
                 (wanted, found) => panic!("{what} ({fairness:?}): {found:?}, not {wanted:?}"),
             };
@@ -167,7 +168,7 @@ fn models_with_known_results_have_the_same_states_and_results() {
             let text = std::fs::read_to_string(&path).unwrap();
             for as_rcheck in [false, true] {
                 let loaded = load(&text, Options { as_rcheck });
-                // Read as the published tool reads, types do not always fit.
+                // With the published tool's interpretation, some models have type errors.
                 let Some(system) = loaded.system else {
                     assert!(as_rcheck, "{}: {:#?}", path.display(), loaded.diagnostics);
                     continue;
@@ -220,7 +221,7 @@ fn assert_random_systems_agree(text: fn(u64) -> String, as_rcheck: bool) {
     assert_enough!(["holds", "violated", "fault"].into_iter().all(is_frequent), "{counts:?}");
 }
 
-/// Properties that name all instances, each, pairs of them, and none.
+/// Properties that name all instances, single instances, pairs and none.
 const QUANTIFIED: &str = "
     SPEC forall k : One . G (k-b -> F !k-b);
     SPEC forall k : One . forall j : One . G (k = j | k-automaton-state = 0 | j-automaton-state = 0);
@@ -247,11 +248,11 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
     for seed in seeds(60, 300) {
         let mut text = text(seed) + QUANTIFIED;
         text = text.replace("One(w, n = ", "One(x, true) || One(y, true) || One(w, true | n = ");
-        // Some keep what tells instances apart: these must not be exchanged.
+        // The other models keep using the identity of instances, which must then not be permuted.
         if seed % 5 > 1 {
             text = text.replace("@(myself)", "@(any)").replace("myself", "v");
         }
-        // All initial states are listed before any limit is seen.
+        // All initial states are listed before any limit is checked.
         if text.lines().any(|line| line.contains("init:") && line.matches('&').count() < 3) {
             continue;
         }
@@ -269,7 +270,7 @@ fn assert_reduced_searches_agree(text: fn(u64) -> String, as_rcheck: bool) {
             [reduced, plain].map(|all| [all.deadlock, all.fault].map(|run| Some(run?.positions.len())));
         assert_eq!(found, wanted, "seed {seed}: {text}");
         let fairness = [Fairness::None, Fairness::Weak, Fairness::Strong][seed as usize % 3];
-        // Beside a fault, searches differ in what they meet first.
+        // If there is a runtime error, the result depends on the search order.
         for spec in system.specs.iter().filter(|_| wanted[1].is_none()) {
             let what = format!("seed {seed}: {}\n{text}", spec.text);
             let property = &Property::new(&engine, &spec.formula, &spec.observations);

@@ -1,7 +1,7 @@
-//! Expressions on sets of values.
+//! Abstract evaluation of expressions on sets of values.
 //!
-//! The result has every number, and undefined, that the expression may be; runs that leave the language there
-//! go no further and add nothing.
+//! The result contains every value that the expression can take, including undefined. A runtime error ends
+//! the run and contributes no value.
 
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::model::{AgentId, AgentRef, Expr, KindId, NameId, Target};
@@ -11,15 +11,15 @@ use rustc_hash::FxHashMap;
 use super::variables::{Var, Variables};
 use crate::values::{Values, product};
 
-/// The values of variables, as an agent of a kind knows them in one step.
+/// The values of the variables during one step of an agent of a given kind.
 pub(super) struct View<'a> {
     pub(super) variables: &'a Variables<'a>,
     /// The kind of the agent that acts.
     pub(super) own: Option<KindId>,
     values: &'a [Values],
-    /// What is known better of the agent's own variables, and of the environment.
+    /// Refined values of the agent's own variables and of the environment.
     known: FxHashMap<Var, Values>,
-    /// What the step itself has added to variables.
+    /// The values that this step has assigned so far.
     added: FxHashMap<Var, Values>,
     pub(super) locals: Vec<Values>,
     /// The kinds of agents bound by quantifiers.
@@ -32,7 +32,7 @@ impl<'a> View<'a> {
         View { variables, own, values, known, added, locals, bound }
     }
 
-    /// The values of a cell of some agent.
+    /// Returns the values of `var` in any agent, including those assigned in this step.
     fn any(&self, var: Var) -> Values {
         let mut values = self.values[var].clone();
         if let Some(added) = self.added.get(&var) {
@@ -46,12 +46,12 @@ impl<'a> View<'a> {
         self.known.get(&var).cloned().unwrap_or_else(|| self.any(var))
     }
 
-    /// Knows the values of the agent's own cell better.
+    /// Refines the values of the agent's own cell.
     pub(super) fn know(&mut self, var: Var, values: Values) {
         self.known.insert(var, values);
     }
 
-    /// A cell of the agent is assigned.
+    /// Records an assignment to a cell of the agent.
     pub(super) fn assign(&mut self, var: Var, target: &Target, values: Values) {
         self.added.entry(var).or_default().join(&values);
         if target.indices().is_empty() {
@@ -61,7 +61,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// The variable that an expression is, if it is a single cell: of the environment or the agent's own.
+    /// Returns the variable if `expr` is a single cell of the environment or of the acting agent.
     pub(super) fn cell(&self, expr: &Expr) -> Option<Var> {
         match expr {
             Expr::Environment(at, indices) if indices.is_empty() => Some(*at),
@@ -77,14 +77,14 @@ impl<'a> View<'a> {
         let (low, high) = self.variables.width.bounds();
         match expr {
             Expr::Number(number) => self.fitted(Values::one(*number)),
-            Expr::Id(who) => self.ids_of(who),
+            Expr::Id(agent_ref) => self.ids_of(agent_ref),
             Expr::Environment(at, indices) if indices.is_empty() => self.own_value(*at),
             Expr::Environment(at, indices) => {
                 let values = self.any(*at);
                 self.indexed(values, indices)
             }
-            Expr::Of(who, name, indices) => {
-                let values = self.variable(who, *name, indices.is_empty());
+            Expr::Of(agent_ref, name, indices) => {
+                let values = self.variable(agent_ref, *name, indices.is_empty());
                 self.indexed(values, indices)
             }
             Expr::Local(at) => self.locals.get(*at).cloned().unwrap_or_else(Values::undefined),
@@ -151,7 +151,7 @@ impl<'a> View<'a> {
         Values::between(0, most).or_undefined(is_undefined)
     }
 
-    /// Undefined as well, if an index may be.
+    /// Adds undefined to `values` if an index may be undefined.
     fn indexed(&mut self, mut values: Values, indices: &[Expr]) -> Values {
         for index in indices {
             values.is_undefined |= self.value(index).is_undefined;
@@ -159,9 +159,9 @@ impl<'a> View<'a> {
         values
     }
 
-    fn ids_of(&mut self, who: &AgentRef) -> Values {
+    fn ids_of(&mut self, agent_ref: &AgentRef) -> Values {
         let system = self.variables.system;
-        match who {
+        match agent_ref {
             AgentRef::First => self.own.map_or_else(Values::none, |kind| ids(system.agents_of(kind))),
             AgentRef::Second => ids(system.agents.indices()),
             AgentRef::Bound(at) => {
@@ -175,8 +175,8 @@ impl<'a> View<'a> {
         }
     }
 
-    fn variable(&mut self, who: &AgentRef, name: NameId, is_single: bool) -> Values {
-        let kinds: Vec<KindId> = match who {
+    fn variable(&mut self, agent_ref: &AgentRef, name: NameId, is_single: bool) -> Values {
+        let kinds: Vec<KindId> = match agent_ref {
             AgentRef::First if is_single => {
                 let var = self.own.and_then(|kind| self.variables.of(kind, name));
                 return var.map_or_else(Values::undefined, |var| self.own_value(var));
@@ -189,13 +189,13 @@ impl<'a> View<'a> {
         for kind in kinds {
             values.join(&self.variables.of(kind, name).map_or_else(Values::undefined, |var| self.any(var)));
         }
-        if let AgentRef::Agent(number) = who {
+        if let AgentRef::Agent(number) = agent_ref {
             values.is_undefined |= self.value(number).is_undefined;
         }
         values
     }
 
-    /// The values that are numbers of the width; others wrap around, or leave the language.
+    /// Restricts `values` to the integer width. Other values wrap around or cause a runtime error.
     fn fitted(&self, values: Values) -> Values {
         let (low, high) = self.variables.width.bounds();
         let fitted = values.within(low, high);
@@ -217,7 +217,7 @@ impl<'a> View<'a> {
             Operator::Multiply => self.fitted(left.combine(right, product)),
             Operator::Modulo => left.combine(right, |left, right| {
                 let divisor = right.0.saturating_abs().max(right.1.saturating_abs());
-                // Within one turn of the divisor numbers stay apart.
+                // Within one period of the divisor, the remainder is monotonic.
                 let is_within = right.0 == right.1
                     && divisor > 0
                     && left.0.div_euclid(divisor) == left.1.div_euclid(divisor);
@@ -236,7 +236,7 @@ impl<'a> View<'a> {
     }
 }
 
-/// The numbers of agents.
+/// Returns the set of the ids of `agents`.
 pub(super) fn ids(agents: impl Iterator<Item = AgentId>) -> Values {
     Values::of(agents.map(|agent| crate::word::number(agent.index())))
 }

@@ -1,4 +1,4 @@
-//! What a condition says about variables.
+//! Refinement of value sets by guards and assumptions.
 
 use paramcheck_labs::ast::Operator;
 use paramcheck_labs::model::Expr;
@@ -8,7 +8,8 @@ use super::variables::Variables;
 use crate::values::Values;
 
 impl View<'_> {
-    /// Knows that a condition is true, or that it is not; whether that is possible at all.
+    /// Assumes that `condition` is true (or not true, unless `is_positive`). Returns `false` if that is
+    /// impossible.
     pub(super) fn refine(&mut self, condition: &Expr, is_positive: bool) -> bool {
         match condition {
             Expr::Binary(Operator::And, operands) if is_positive => {
@@ -30,7 +31,7 @@ impl View<'_> {
         }
     }
 
-    /// Knows that a comparison is true; or, of one that is not positive, that it is true or undefined.
+    /// Assumes that a comparison is true. Unless `is_positive`, it may also be undefined.
     fn compare(&mut self, operator: Operator, left: &Expr, right: &Expr, is_positive: bool) -> bool {
         let Some(var) = self.cell(left) else { return true };
         let (own, other) = (self.own_value(var), self.value(right));
@@ -58,7 +59,7 @@ impl View<'_> {
     }
 }
 
-/// What holds of numbers when a comparison does not.
+/// Returns the negation of a comparison of numbers.
 fn opposite(operator: Operator) -> Option<Operator> {
     Some(match operator {
         Operator::Equal => Operator::NotEqual,
@@ -84,7 +85,7 @@ fn mirrored(operator: Operator) -> Option<Operator> {
     })
 }
 
-/// Takes from variables of the environment the initial values that an assumption does not allow.
+/// Removes the initial values of environment variables that an assumption excludes.
 pub(super) fn assumed(variables: &Variables<'_>, values: &mut [Values], formula: &Expr) {
     let mut view = View::new(variables, None, values);
     if !view.refine(formula, true) {

@@ -1,4 +1,4 @@
-//! All actions once, on sets of values.
+//! One round of the analysis: executes every action once on sets of values.
 
 use paramcheck_labs::model::{KindId, Statement, Target};
 use paramcheck_text::index::IndexVec;
@@ -9,7 +9,7 @@ use super::variables::{Var, Variables};
 use crate::triples::{Structure, Triple};
 use crate::values::Values;
 
-/// Per variable what all actions make of it.
+/// Returns, for each variable, the values that the actions can assign to it.
 pub(super) fn round(
     variables: &Variables<'_>,
     triples: &IndexVec<KindId, Structure>,
@@ -25,7 +25,7 @@ pub(super) fn round(
         }
         act(variables, kind, triple, values, &mut made);
     }
-    // What is sent may be undefined too.
+    // A message may carry an undefined value too.
     for (made, values) in made.iter_mut().zip(values) {
         made.is_undefined |= values.is_undefined;
     }

@@ -12,7 +12,7 @@ pub(super) struct Variables<'a> {
     pub(super) system: &'a System,
     pub(super) width: Width,
     pub(super) cells: Vec<Var>,
-    /// Attributes, and variables of stigmergies; these are those of all kinds.
+    /// The attributes, by kind, and the stigmergic variables, which all kinds share.
     pub(super) of_agents: FxHashMap<(Option<KindId>, NameId), Var>,
     pub(super) count: usize,
 }
@@ -44,7 +44,7 @@ impl<'a> Variables<'a> {
         all
     }
 
-    /// The variable of agents of a kind, if the kind has it and there are agents.
+    /// Returns the variable `name` of a kind, if the kind declares it and has agents.
     pub(super) fn of(&self, kind: KindId, name: NameId) -> Option<Var> {
         let place = self.system.names[name].places[kind].as_ref()?;
         self.of_agents.get(&(place.tuple.is_none().then_some(kind), name)).copied()

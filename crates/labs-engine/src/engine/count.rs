@@ -21,15 +21,15 @@ pub struct Counts {
     pub initial: u64,
     /// Reachable states, including the initial ones.
     pub states: u64,
-    /// Different stores of these.
+    /// Distinct stores among the reachable states.
     pub stores: u64,
-    /// Different stores of states without steps.
+    /// Distinct stores among the states without successors.
     pub stuck_stores: u64,
     /// Transitions, including those that cause a runtime error.
     pub transitions: u64,
     /// The limit that ended the search.
     pub incomplete: Option<Incomplete>,
-    /// A nearest runtime error.
+    /// A runtime error at minimal depth.
     pub fault: Option<Fault>,
 }
 
@@ -67,7 +67,7 @@ pub(super) fn count(space: &Space<'_>, limits: &Limits<'_>) -> Result<Counts, Un
             1
         });
     }
-    // The processes of a cluster keep some states beyond the limit.
+    // The processes of a cluster may store a few states beyond the limit.
     counts.stores = counts.stores.min(counts.states);
     counts.stuck_stores = counts.stuck_stores.min(counts.states);
     counts.incomplete = counts.incomplete.or(stopped.map(Incomplete::Stopped));

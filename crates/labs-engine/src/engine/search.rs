@@ -96,7 +96,7 @@ fn starvation(space: &Space<'_>, scope: Scope<'_>, limits: &Limits<'_>) -> Check
 /// Decides a modality whose only atom is [`CONDITION`].
 fn of_condition(space: &mut Space<'_>, atoms: &Atoms, modality: &Modality, limits: &Limits<'_>) -> Found {
     let until = matches!(modality, Modality::Eventually { .. } | Modality::Fairly).then_some(CONDITION);
-    // A step may take long, so the initial states are judged first.
+    // A step may be expensive, so the initial states are checked first.
     let mut open = Vec::new();
     for state in space.initial() {
         let result = match space.machine.check_if_large(limits.budget).map(|()| condition(space, &state)) {

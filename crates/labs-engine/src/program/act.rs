@@ -1,4 +1,4 @@
-//! What agents do: a triple for each way to choose in it, with what it assigns.
+//! The actions of agents: one guarded assignment for each combination of choices in a triple.
 
 use crate::code::{Choices, Code};
 use crate::compile::{PlaceCode, StatementCode};
@@ -16,11 +16,11 @@ use paramcheck_text::limits::Budget;
 
 /// The effect of a triple for one combination of choices.
 pub(super) struct Branch {
-    /// Where it is possible, and causes no fault.
+    /// The condition that the branch is enabled and causes no fault.
     pub(super) alive: Expression,
-    /// Where it leaves the language, or the room of a variable.
+    /// The condition that the branch causes a runtime error or exceeds the range of a variable.
     pub(super) fault: Expression,
-    /// What is assigned to cells.
+    /// The assignments to cells.
     pub(super) assigned: Vec<(VariableId, Expression)>,
 }
 
@@ -55,9 +55,9 @@ struct Execution<'a> {
     choices: &'a mut Choices,
     definitions: &'a mut Definitions,
     width: Width,
-    /// The condition that execution gets this far.
+    /// The condition that execution reaches this point.
     alive: Expression,
-    /// The condition that it has caused a runtime error.
+    /// The condition that execution has caused a runtime error.
     fault: Expression,
 }
 
@@ -159,7 +159,7 @@ impl Execution<'_> {
     }
 }
 
-/// The value of code about the store alone, in which nothing is chosen.
+/// Evaluates code that refers only to the store and makes no choices.
 pub(super) fn of_store(
     code: &Code,
     cells: &Cells,

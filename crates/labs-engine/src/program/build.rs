@@ -1,4 +1,4 @@
-//! The triples of a program: messages, what agents do, turns; and the question put to them.
+//! Builds the triples of a program (messages, actions and turns) and its query.
 
 use paramcheck_labs::model::{AgentId, KindId};
 use paramcheck_labs::semantics::step::{Label, Schedule};
@@ -16,7 +16,7 @@ use paramcheck_emulation::triple::{Action, CounterId, LocationId, OfferId, Tripl
 use super::cells::Cells;
 use super::counter::Counters;
 use super::decode::{AgentProgram, Meaning};
-use super::query::{FAULT, Goal, Needed, Posed, Poser, goes_on};
+use super::query::{EncodedGoal, FAULT, Goal, GoalEncoder, Needed, continues};
 use super::shared::{self, Shared, is_set, tuple_name};
 use super::{act, message};
 use crate::Unsupported;
@@ -26,15 +26,15 @@ use paramcheck_emulation::expression::terms::{
     self, FALSE, TRUE, all, and, any, is, known, not, or, plus, variable, within,
 };
 
-/// A triple in the making.
+/// A triple under construction.
 pub(super) struct Draft {
     label: Label,
     agent: AgentId,
     /// The entry condition; a message has none.
     entry: Vec<(CounterId, OfferId)>,
-    /// What else must hold.
+    /// The additional guard.
     guard: Expression,
-    /// Where it leaves the language instead, under the same guard.
+    /// The condition that the step causes a runtime error instead, under the same guard.
     fault: Expression,
     alive: Expression,
     assigned: Vec<(VariableId, Expression)>,
@@ -71,7 +71,7 @@ impl Builder<'_, '_> {
         });
         let is_fault = fault.map_or(FALSE, is_set);
         let is_state = and(not(is_fault.clone()), self.is_quiet(&pending));
-        let mut poser = Poser {
+        let mut encoder = GoalEncoder {
             machine,
             cells: &self.cells,
             definitions: &mut self.definitions,
@@ -80,11 +80,11 @@ impl Builder<'_, '_> {
             needed: &self.needed,
         };
         let mut compiler = Compiler::new(system, width);
-        let Posed { mut demand, assigned } = match goal {
-            Goal::Fault => poser.fault(),
-            Goal::Property(property) => poser.property(&mut compiler, property)?,
+        let EncodedGoal { mut demand, assigned } = match goal {
+            Goal::Fault => encoder.fault(),
+            Goal::Property(property) => encoder.property(&mut compiler, property)?,
         };
-        // Initial states have no definitions.
+        // The constraint on initial states cannot use definitions, so they are inlined.
         let mut inlined = Definitions::inlined();
         let mut assumption = TRUE;
         for own in &machine.assumptions {
@@ -121,7 +121,7 @@ impl Builder<'_, '_> {
         })
     }
 
-    /// Per agent, the condition that it has messages to send.
+    /// Returns, for each agent, the condition that it has messages to send.
     fn pending(&mut self) -> Result<Vec<Expression>, Unsupported> {
         let pending = |agent: AgentId| {
             let bits =
@@ -145,7 +145,7 @@ impl Builder<'_, '_> {
                 let sent = message::sent(machine, message, &self.cells, &self.shared, &mut self.definitions)?;
                 let mut guard = vec![is_set(message.bit)];
                 if machine.rules.is_sync {
-                    // Agents send in ascending order, each its messages in order.
+                    // Agents send in ascending order of ids, and each sends its messages in order.
                     guard.extend(pending[..agent.index()].iter().cloned().map(not));
                     guard.extend(messages[..position].iter().map(|earlier| not(is_set(earlier.bit))));
                 }
@@ -241,7 +241,7 @@ impl Builder<'_, '_> {
         Ok(())
     }
 
-    /// Per agent that it may act as far as turns are concerned.
+    /// Returns, for each agent, the condition that the schedule allows it to act.
     fn turns(
         &mut self,
         pending: &[Expression],
@@ -261,7 +261,7 @@ impl Builder<'_, '_> {
         }
         let mut turns = Vec::new();
         for agent in 0..agents {
-            // Whoever has the turn passes it, up to this one.
+            // Every agent from the holder of the turn up to this agent passes.
             let mut parts = Vec::new();
             for wait in 0..agents {
                 let from = (agent + agents - wait) % agents;
@@ -273,7 +273,7 @@ impl Builder<'_, '_> {
         Ok(turns)
     }
 
-    /// Adds the triples of a draft: what it does, and the fault that it may be.
+    /// Adds the triples of a draft: one for its normal effect and one for its runtime error.
     fn push(
         &mut self,
         draft: Draft,
@@ -283,7 +283,7 @@ impl Builder<'_, '_> {
     ) {
         // A message in the middle of a synchronous step is not a step.
         let is_step = matches!(draft.label, Label::Act(_)) || !self.machine.rules.is_sync;
-        let has_steps_left = if is_step { goes_on(&self.needed) } else { TRUE };
+        let has_steps_left = if is_step { continues(&self.needed) } else { TRUE };
         let may = all([not(fault.map_or(FALSE, is_set)), has_steps_left, draft.guard]);
         let structure = &mut self.definitions.structure;
         let mut add = |title, guard, assigned, exit, is_fault| {

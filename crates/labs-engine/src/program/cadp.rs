@@ -1,13 +1,13 @@
-//! Agents for CADP: the system as a module in LNT ([`lnt`](fn@lnt)), a property in MCL ([`mcl`](fn@mcl)).
+//! Output for CADP: the system as an LNT module ([`lnt`](fn@lnt)) and a property in MCL ([`mcl`](fn@mcl)).
 //!
-//! *Not tested with CADP*, which is not to be had here: the texts follow its documentation, and a small
-//! reader in the tests holds them against the form that follows.
+//! *Not tested with CADP*, which was not available. The output follows its documentation, and a small parser
+//! in the tests checks it against the following conventions.
 //!
-//! - `ASSIGN !id !"variable" !value` for each variable of an agent or (id −1) of the environment that a step
-//!   changes, then `DONE`; at first for all variables. A formula is judged at `DONE` only, so no state in the
-//!   middle of a step counts. An agent that can do nothing has no transition.
-//! - `FAULT` ends a run that leaves the language.
-//! - An undefined value is the number below the least one.
+//! - A step emits `ASSIGN !id !"variable" !value` for each variable that it changes (the environment has id
+//!   −1), then `DONE`. Initialization does so for all variables. Formulas are evaluated only at `DONE`, so
+//!   intermediate states do not count. An agent that cannot act has no transition.
+//! - `FAULT` ends a run that causes a runtime error.
+//! - Undefined is encoded as the minimum integer minus one.
 
 use paramcheck_emulation::writers::notation::Syntax;
 use paramcheck_labs::model::System;
@@ -30,7 +30,7 @@ fn undefined(width: Width) -> i64 {
     width.bounds().0 - 1
 }
 
-/// What a text begins with, as comments behind `mark` and before `end`.
+/// Returns the header of a file, with each line enclosed in the comment delimiters `mark` and `end`.
 fn heading(model: &str, what: &str, system: &System, rules: &Rules, [mark, end]: [&str; 2]) -> String {
     let lines = [
         format!("model:     {model}"),
@@ -44,7 +44,7 @@ fn heading(model: &str, what: &str, system: &System, rules: &Rules, [mark, end]:
     lines.iter().map(line).collect()
 }
 
-/// The name of a cell's owner, −1 for the environment, and of the cell.
+/// Returns the id of a cell's owner (−1 for the environment) and the cell's name.
 fn cell(system: &System, cell: usize) -> (i64, String) {
     let (agent, name) = system.cell_name(cell);
     (agent.map_or(-1, |agent| agent.index() as i64), name)

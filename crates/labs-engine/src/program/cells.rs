@@ -1,7 +1,7 @@
-//! Cells of a system as variables of a structure, and what they hold in the middle of a step.
+//! The cells of a system as variables of a structure, and their symbolic values during a step.
 //!
-//! A cell that has one value always is none of the variables. Undefined is the number below the least one.
-//! The elements of an array are variables that follow one another, with the same bounds.
+//! A constant cell needs no variable. Undefined is encoded as the cell's minimum value minus one. The
+//! elements of an array are consecutive variables with the same bounds.
 
 use std::ops::Range;
 
@@ -19,23 +19,23 @@ use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, all, any, at_most, choose, equal, known, not, number, variable, within,
 };
 
-/// Where the value of a cell is.
+/// The representation of a cell.
 #[derive(Clone, Debug)]
 pub(super) enum Place {
-    /// It is always this one.
+    /// A constant.
     Fixed(Option<i64>),
-    /// In a variable.
+    /// A variable.
     Variable {
         id: VariableId,
-        /// The numbers that it may be.
+        /// The possible values.
         values: Values,
-        /// The number that stands for undefined, if it may be that.
+        /// The number that encodes undefined, if the cell can be undefined.
         undefined: Option<i64>,
     },
 }
 
 impl Place {
-    /// The value that `held` stands for, where it is the content of this place's variable.
+    /// Decodes the value of the cell. `held` returns the content of its variable.
     fn decoded(&self, held: impl FnOnce(VariableId) -> Expression) -> Value {
         match self {
             Place::Fixed(value) => value.map_or_else(Value::undefined, Value::constant),
@@ -48,23 +48,25 @@ impl Place {
     }
 }
 
-/// The bounds of the numbers in a set. The elements of an array that is always undefined have none; any will do.
+/// Returns the bounds of the numbers in a set. An array that is always undefined has no numbers, so any
+/// bounds will do.
 fn number_bounds(values: &Values) -> (i64, i64) {
     values.bounds().unwrap_or((0, 0))
 }
 
-/// What all cells hold.
+/// The symbolic values of all cells.
 #[derive(Clone, Debug)]
 pub(super) struct Cells {
     pub(super) places: Vec<Place>,
     /// The cells of each array of the structure.
     arrays: Vec<Range<usize>>,
-    /// What was assigned in this step.
+    /// The assignments of the current step.
     changed: Vec<(FieldId, Value)>,
 }
 
 impl Cells {
-    /// Adds variables for the cells of a system, of which these are the values, to a structure.
+    /// Adds variables for the cells of `system` to `structure`. `values` gives the possible values of each
+    /// cell.
     pub(super) fn new(system: &System, values: &[Values], structure: &mut Structure) -> Cells {
         let mut cells = Cells { places: Vec::new(), arrays: Vec::new(), changed: Vec::new() };
         let environment = system.environment.iter().map(|variable| (None, variable));
@@ -97,7 +99,7 @@ impl Cells {
         cells
     }
 
-    /// That the values of all cells are those that they may have.
+    /// Returns the invariants stating that each cell has one of its possible values.
     pub(super) fn invariants(&self, structure: &Structure) -> Vec<Expression> {
         let of = |place: &Place| {
             let Place::Variable { id, values, undefined } = place else { return None };
@@ -135,7 +137,7 @@ impl Cells {
         by_cases(
             index
                 .positions(cells.len())
-                .map(|(position, is_it)| (is_it, self.read(array.first.offset(position)))),
+                .map(|(position, is_selected)| (is_selected, self.read(array.first.offset(position)))),
         )
     }
 
@@ -152,14 +154,14 @@ impl Cells {
             let position = (position.max(0) as usize).min(size.saturating_sub(1));
             return self.write(array.first.offset(position), value.clone());
         }
-        for (position, is_it) in index.positions(size).rev() {
+        for (position, is_selected) in index.positions(size).rev() {
             let cell = array.first.offset(position);
-            self.write(cell, by_condition(&is_it, value, &self.read(cell)));
+            self.write(cell, by_condition(&is_selected, value, &self.read(cell)));
         }
     }
 
-    /// What was assigned: variables and their values; and that all of these are within what the variables may
-    /// be. A cell of one value keeps it.
+    /// Returns the assignments of the step, and the condition that all assigned values are in range. A
+    /// constant cell must keep its value.
     pub(super) fn assigned(&self) -> (Vec<(VariableId, Expression)>, Expression) {
         let mut assigned = Vec::new();
         let mut fits = Vec::new();
@@ -196,7 +198,7 @@ impl Cells {
         (assigned, all(fits))
     }
 
-    /// That one agent's cells are copied to another's, where a condition holds.
+    /// Returns the assignments that copy the cells `from` to the cells `to` if `condition` holds.
     pub(super) fn copied(
         &self,
         from: &[FieldId],
@@ -215,7 +217,7 @@ impl Cells {
         all
     }
 
-    /// The values of all cells, where variables have these.
+    /// Decodes the values of all cells from the `values` of the variables.
     pub(super) fn decode(&self, values: &[i64]) -> Vec<Option<i64>> {
         let of = |place: &Place| match place {
             Place::Fixed(value) => *value,
@@ -227,7 +229,7 @@ impl Cells {
     }
 }
 
-/// A name for a variable: of letters, digits and `_`.
+/// Returns a variable name that consists of letters, digits and `_`.
 pub(super) fn identifier(system: &System, agent: Option<AgentId>, name: &str) -> String {
     let agent = agent.map_or_else(String::new, |agent| format!("{}_", system.agent_name(agent)));
     let text: String = format!("{agent}{name}");
@@ -252,7 +254,7 @@ fn place(
     let is_allowed = |value: i64| values.intervals().iter().any(|(from, to)| (*from..=*to).contains(&value));
     let mut first: Vec<i64> = match initial {
         Initial::Undefined => undefined.into_iter().collect(),
-        // Others the assumptions exclude.
+        // The assumptions exclude the other values.
         Initial::OneOf(all) => all.iter().copied().filter(|value| is_allowed(*value)).collect(),
         Initial::Range(from, to) => {
             (*from.max(&low)..*to.min(&(high + 1))).filter(|value| is_allowed(*value)).collect()
@@ -261,7 +263,7 @@ fn place(
     first.sort_unstable();
     first.dedup();
     let (least, agent) = (undefined.unwrap_or(low), agent.map(|agent| agent.index() as u32));
-    // Some languages take a variable with one value for a constant.
+    // Some target languages treat a variable with a single value as a constant.
     let id = structure.variables.push(Variable {
         name,
         agent,

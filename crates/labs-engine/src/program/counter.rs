@@ -1,4 +1,4 @@
-//! Program counters of agents as counters of a structure, and what joins operands that have ended.
+//! The program counters of agents as counters of a structure, and the triples that join terminated operands.
 
 use paramcheck_labs::model::{AgentId, KindId, System};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -14,9 +14,9 @@ use paramcheck_emulation::triple::{
 pub(super) struct Counters {
     /// The counter of its first component.
     first: CounterId,
-    /// Per triple of the agent where it is offered.
+    /// For each triple of the agent, its entry condition.
     pub(super) entries: IndexVec<triples::TripleId, (CounterId, OfferId)>,
-    /// Per triple the locations at which it is offered.
+    /// For each triple, the locations that offer it.
     places: IndexVec<triples::TripleId, Vec<LocationId>>,
 }
 
@@ -32,8 +32,8 @@ impl Counters {
     }
 }
 
-/// Adds counters and agents for all agents to a structure; `title` says what a triple of a kind does. Join
-/// triples are given back, for they come behind all others.
+/// Adds all agents and their counters to `structure`. `title` describes a triple of a kind. The join triples
+/// are returned instead of added, because they must come last.
 pub(super) fn counters(
     system: &System,
     kinds: &IndexVec<KindId, triples::Structure>,
@@ -60,7 +60,7 @@ pub(super) fn counters(
             for (at, location) in component.locations.enumerate() {
                 let is_final = at.index() == 0;
                 let mut offered: Vec<OfferId> =
-                    location.offers.iter().map(|one| offers[one.index()]).collect();
+                    location.offers.iter().map(|offer| offers[offer.index()]).collect();
                 for one in &location.offers {
                     places[*one].push(LocationId::new(at.index()));
                 }
@@ -84,7 +84,7 @@ pub(super) fn counters(
                     (true, _) => "ended".to_owned(),
                     (_, Some(_)) => format!("{}: waiting for its operands", at.index()),
                     _ => {
-                        let what = location.offers.iter().map(|one| title(*kind, *one));
+                        let what = location.offers.iter().map(|offer| title(*kind, *offer));
                         let what: String = itertools::join(what, " ++ ").chars().take(80).collect();
                         format!("{}: {}", at.index(), if what.is_empty() { "Nil" } else { &what })
                     }

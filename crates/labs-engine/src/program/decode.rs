@@ -16,21 +16,21 @@ use paramcheck_emulation::triple::TripleId;
 use super::cells::Cells;
 use super::shared::Shared;
 
-/// What a triple is in the system.
+/// The step of the system that a triple represents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Meaning {
     pub(super) label: Label,
     pub(super) is_fault: bool,
 }
 
-/// A program, and what leads back from it.
+/// A program, with the mapping back to the system.
 #[derive(Clone, Debug)]
 pub struct AgentProgram {
-    /// What it does.
+    /// The variables and triples.
     pub structure: Structure,
-    /// The question about it.
+    /// The query to decide.
     pub query: Query,
-    /// Whether a fault can be reached, as far as is known without search.
+    /// Whether a fault may be reachable, according to static analysis.
     pub may_fault: bool,
     pub(super) meanings: IndexVec<TripleId, Option<Meaning>>,
     pub(super) cells: Cells,
@@ -40,29 +40,29 @@ pub struct AgentProgram {
     pub(super) is_sync: bool,
 }
 
-/// A run of a program as one of the system.
+/// A run of a program, mapped back to the system.
 #[derive(Clone, Debug)]
 pub struct AgentRun {
     /// Its steps.
     pub run: Run,
-    /// The step behind it that leads out of the language, if it ends so.
+    /// The final step that causes a runtime error, if any.
     pub fault: Option<Label>,
     /// For an infinite run, the number of steps before the loop.
     pub loop_start: Option<usize>,
 }
 
 impl AgentProgram {
-    /// A run of this program as one of the system.
+    /// Maps a run of this program back to a run of `system`.
     pub fn run(&self, system: &System, replayed: &Replayed) -> Option<AgentRun> {
         let first = replayed.states.first()?;
         let mut run = Run { initial: self.cells.decode(&first.values), steps: Vec::new() };
         let mut fault = None;
         let mut loop_start = None;
-        // Between the messages of a step there is no state of the system: a loop that begins there is gone
-        // through a second time, up to the first state that there is.
+        // The states between the messages of a step are not states of the system. A loop that starts at such
+        // a state is unrolled up to the next state of the system.
         let steps = replayed.steps.len();
         let again = replayed.loop_start.filter(|_| self.is_sync).map_or(steps..steps, |start| start..steps);
-        // The act whose messages are being sent.
+        // The action whose messages are being sent.
         let mut open: Option<Label> = None;
         for (number, position) in (0..steps).chain(again).enumerate() {
             let is_inside = replayed.loop_start.is_some_and(|start| position >= start);
@@ -100,7 +100,7 @@ impl AgentProgram {
         self.meanings.get(triple)?.as_ref().map(|meaning| (&meaning.label, meaning.is_fault))
     }
 
-    /// A state as a store.
+    /// Converts a state of the program to a store.
     pub fn store(&self, system: &System, state: &State) -> Store {
         let mut store = Store::new(system, self.cells.decode(&state.values));
         let value = |id: Option<VariableId>| id.map(|id| state.values[id.index()]);

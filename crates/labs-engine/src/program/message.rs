@@ -1,5 +1,5 @@
-//! Messages: an agent sends what it has of a tuple. There is a triple without program counter for each agent,
-//! tuple and kind of message.
+//! Messages, by which an agent sends its copy of a tuple. Each agent, tuple and kind of message has one
+//! triple without a program counter.
 
 use paramcheck_labs::semantics::step::{Label, Semantics};
 use paramcheck_text::index::Idx;
@@ -9,16 +9,16 @@ use paramcheck_emulation::expression::{Expression, VariableId};
 
 use super::act::of_store;
 use super::cells::Cells;
-use super::shared::{Message, Shared, levelled};
+use super::shared::{Message, Shared, leveled};
 use crate::Unsupported;
 use paramcheck_emulation::expression::define::Definitions;
 use paramcheck_emulation::expression::terms::{FALSE, TRUE, and, choose, equal, less, not, or, variable};
 
-/// What sending does.
+/// The effect of sending a message.
 pub(super) struct Sent {
-    /// Where a link has a fault.
+    /// The condition that a link predicate causes a runtime error.
     pub(super) fault: Expression,
-    /// What is assigned.
+    /// The assignments.
     pub(super) assigned: Vec<(VariableId, Expression)>,
 }
 
@@ -68,6 +68,6 @@ pub(super) fn sent(
         assigned.extend(cells.copied(&holders.copies[own].cells, &holder.cells, &takes));
         older[position] = takes;
     }
-    assigned.extend(levelled(copies, own, &older, &name, definitions)?);
+    assigned.extend(leveled(copies, own, &older, &name, definitions)?);
     Ok(Sent { fault: definitions.shared(fault)?, assigned })
 }

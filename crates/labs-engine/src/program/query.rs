@@ -1,4 +1,4 @@
-//! Questions: formulas, bounded runs, scopes.
+//! Encodes properties as queries, including step bounds and scopes.
 
 use paramcheck_labs::model::{Expr, Modality, Property, Within};
 
@@ -18,16 +18,16 @@ use paramcheck_emulation::expression::terms::{
     TRUE, all, and, at_most, choose, equal, known, less, not, number, or, variable,
 };
 
-/// What a program is to decide.
+/// The goal that a program decides.
 #[derive(Clone, Copy, Debug)]
 pub enum Goal<'a> {
     /// Whether a property holds.
     Property(&'a Property),
-    /// Whether a fault is reached.
+    /// Whether a runtime error is reachable.
     Fault,
 }
 
-/// The name of the question whether a fault is reached.
+/// The name of the query for runtime errors.
 pub const FAULT: &str = "fault";
 
 /// The greatest bound on steps.
@@ -41,18 +41,18 @@ const SETTLED: i64 = Phase::Settled as i64;
 /// The property is violated.
 const VIOLATED: i64 = 4;
 
-/// The variables that a property, and a bound on steps, need.
+/// The auxiliary variables for a property and a step bound.
 pub(super) struct Needed {
-    /// How many steps were taken, and how many there may be.
+    /// The step counter and its bound.
     pub(super) steps: Option<(VariableId, i64)>,
-    /// Whether the formula held before.
+    /// Whether the formula held in an earlier state.
     pub(super) seen: Option<VariableId>,
-    /// Where the run stood with respect to scopes before this state.
+    /// The scope phase before the current state.
     pub(super) scope: Option<VariableId>,
 }
 
 impl Needed {
-    /// Adds what is needed to a structure.
+    /// Adds the auxiliary variables to `structure`.
     pub(super) fn new(goal: Goal<'_>, steps: Option<usize>, structure: &mut Structure) -> Needed {
         let mut add = |name: &str, greatest: i64| {
             structure.variables.push(Variable::shared(name.to_owned(), (0, greatest), vec![0]))
@@ -60,7 +60,8 @@ impl Needed {
         let modality = if let Goal::Property(property) = goal { Some(&property.modality) } else { None };
         let is_scope = matches!(modality, Some(Modality::Scope { .. }));
         let most = steps.map(|steps| i64::try_from(steps).unwrap_or(i64::MAX).min(MAX_STEPS));
-        // Of a scope that stays open it matters whether the run ends there: one more step shows it.
+        // For an open scope it matters whether the run ends at the bound, which takes one more step to find
+        // out.
         let most = most.map(|most| if is_scope { most + 1 } else { most });
         let is_seen = steps.is_some() && matches!(modality, Some(Modality::Eventually { is_finally: false }));
         Needed {
@@ -71,26 +72,26 @@ impl Needed {
     }
 }
 
-/// A question about the machine: what is demanded, and what has to be assigned in every step for it.
-pub(super) struct Posed {
+/// An encoded goal: the requirement, and the auxiliary assignments that every step must make.
+pub(super) struct EncodedGoal {
     pub(super) demand: Demand,
     pub(super) assigned: Vec<(VariableId, Expression)>,
 }
 
-/// Makes questions.
-pub(super) struct Poser<'a, 'm> {
+/// The encoder for goals.
+pub(super) struct GoalEncoder<'a, 'm> {
     pub(super) machine: &'a Machine<'m>,
     pub(super) cells: &'a Cells,
     pub(super) definitions: &'a mut Definitions,
-    /// Where the state is one between whole steps, and no fault.
+    /// The condition that the state lies between complete steps and is not a fault.
     pub(super) is_state: Expression,
-    /// Where a fault has been.
+    /// The condition that a fault has occurred.
     pub(super) is_fault: Expression,
     pub(super) needed: &'a Needed,
 }
 
-impl Poser<'_, '_> {
-    /// Whether a formula is true.
+impl GoalEncoder<'_, '_> {
+    /// Returns the condition that `formula` is true.
     fn truth(&mut self, compiler: &mut Compiler<'_>, formula: &Expr) -> Result<Expression, Unsupported> {
         let code = compiler.formula(formula);
         compiler.check(Unsupported::Formula)?;
@@ -98,21 +99,21 @@ impl Poser<'_, '_> {
         Ok(self.definitions.shared(value.is_true())?)
     }
 
-    /// The question whether a fault is reached.
-    pub(super) fn fault(&self) -> Posed {
-        Posed { demand: Demand::Never(Condition::Holds(self.is_fault.clone())), assigned: Vec::new() }
+    /// Encodes the absence of runtime errors.
+    pub(super) fn fault(&self) -> EncodedGoal {
+        EncodedGoal { demand: Demand::Never(Condition::Holds(self.is_fault.clone())), assigned: Vec::new() }
     }
 
-    /// The question of a property.
+    /// Encodes a property.
     pub(super) fn property(
         &mut self,
         compiler: &mut Compiler<'_>,
         property: &Property,
-    ) -> Result<Posed, Unsupported> {
+    ) -> Result<EncodedGoal, Unsupported> {
         let holds = self.truth(compiler, &property.formula)?;
         let is_state = self.is_state.clone();
         let never = |condition: Expression| Demand::Never(Condition::Holds(condition));
-        // No step is possible, or all that there may be are taken.
+        // The run ends: no step is enabled, or the step bound is reached.
         let at_the_end = |condition: Expression| {
             Demand::Never(Condition::And(vec![Condition::Holds(condition), Condition::Stuck]))
         };
@@ -135,7 +136,7 @@ impl Poser<'_, '_> {
                 return Err(Unsupported::Unbounded);
             }
             Modality::Fairly | Modality::FairlyInfinite => {
-                // Behind a fault nothing is judged.
+                // The property is not evaluated after a fault.
                 let reached = or(self.is_fault.clone(), and(is_state, holds));
                 let is_always = property.modality == Modality::FairlyInfinite;
                 Demand::Recoverable { condition: Condition::Holds(reached), is_always }
@@ -166,11 +167,11 @@ impl Poser<'_, '_> {
                 }
             }
         };
-        Ok(Posed { demand, assigned })
+        Ok(EncodedGoal { demand, assigned })
     }
 }
 
-/// Where a run stands with respect to scopes in a state, by where it stood before.
+/// Returns the scope phase in the current state, given the phase `before` it.
 fn now(
     before: Expression,
     is_open: bool,
@@ -198,7 +199,7 @@ fn now(
     choose(is_over, number(VIOLATED), choose(inside, after, otherwise))
 }
 
-/// That there may be more steps.
-pub(super) fn goes_on(needed: &Needed) -> Expression {
+/// Returns the condition that the step bound has not been reached.
+pub(super) fn continues(needed: &Needed) -> Expression {
     needed.steps.map_or(TRUE, |(steps, most)| less(variable(steps), number(most)))
 }

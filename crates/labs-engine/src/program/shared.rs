@@ -1,4 +1,4 @@
-//! The variables beside cells: pending messages, ranks, the turn, a fault; and what is said of them.
+//! The variables other than cells (pending messages, ranks and the turn), with their updates and invariants.
 
 use paramcheck_labs::model::{AgentId, System, TupleId};
 use paramcheck_labs::semantics::step::{Label, Rules, Schedule, Semantics};
@@ -19,10 +19,10 @@ use paramcheck_emulation::expression::terms::{
 /// An agent's copy of a tuple.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Copy {
-    /// Whether it is to be confirmed, and to be propagated; none, if it never is.
+    /// The flags for a pending confirmation and a pending propagation; `None` if a flag is never set.
     pub(super) confirm: Option<VariableId>,
     pub(super) propagate: Option<VariableId>,
-    /// How new it is; none, if that never changes.
+    /// The rank, which is higher for newer copies; `None` if it never changes.
     pub(super) rank: Option<VariableId>,
 }
 
@@ -37,11 +37,11 @@ pub(super) struct Message {
     pub(super) bit: VariableId,
 }
 
-/// The variables beside cells.
+/// The variables other than cells.
 #[derive(Clone, Debug)]
 pub(super) struct Shared {
     pub(super) copies: IndexVec<TupleId, IndexVec<CopyId, Copy>>,
-    /// Whose turn it is.
+    /// The agent that has the turn.
     pub(super) turn: Option<VariableId>,
 }
 
@@ -104,8 +104,7 @@ impl Shared {
         confirmed
     }
 
-    /// That the rank of a copy is where ranks have no gaps: some copy is the oldest, and behind each rank
-    /// comes the next.
+    /// Returns the invariants stating that the ranks of a tuple start at 0 and have no gaps.
     pub(super) fn invariants(&self) -> Vec<Expression> {
         let mut parts = Vec::new();
         for copies in &self.copies {
@@ -126,12 +125,12 @@ pub(super) fn tuple_name(system: &System, tuple: TupleId) -> &str {
     &system.names[system.tuples[tuple].variables[0]].text
 }
 
-/// That a bit is set.
+/// Returns the condition that a bit is set.
 pub(super) fn is_set(id: VariableId) -> Expression {
     truth(variable(id))
 }
 
-/// What an agent's copy of a tuple becomes when it is made the strictly newest: ranks and their new values.
+/// Returns the assignments to ranks that make the copy `own` strictly the newest.
 pub(super) fn renewed(
     copies: &IndexVec<CopyId, Copy>,
     own: CopyId,
@@ -143,7 +142,7 @@ pub(super) fn renewed(
     let ranks = || others().filter_map(|(_, copy)| copy.rank);
     let is_alone = all(ranks().map(|rank| not(equal(variable(rank), variable(before)))));
     let is_alone = definitions.named(&format!("is_alone_{name}"), is_alone)?;
-    // Ranks have no gaps: the greatest is the number of those above 0.
+    // Ranks have no gaps, so the greatest rank equals the number of positive ranks in use.
     let mut newest = FALSE;
     for rank in 1..copies.len() as i64 {
         let some =
@@ -163,8 +162,8 @@ pub(super) fn renewed(
     Ok(assigned)
 }
 
-/// What ranks become when some copies get the rank of another.
-pub(super) fn levelled(
+/// Returns the assignments to ranks when the `older` copies adopt the rank of the copy `with`.
+pub(super) fn leveled(
     copies: &IndexVec<CopyId, Copy>,
     with: CopyId,
     older: &[Expression],
@@ -179,7 +178,7 @@ pub(super) fn levelled(
         let value = choose(older[position].clone(), variable(rank), variable(own));
         news.push((own, definitions.named(&format!("joined_{name}_{position}"), value)?));
     }
-    // Where no copy is left of a rank, those above go down.
+    // If a rank is no longer in use, the higher ranks move down.
     let mut used = Vec::new();
     for number_of in 0..=last {
         let some = any(news.iter().map(|(_, value)| equal(value.clone(), number(number_of))));
@@ -196,7 +195,7 @@ pub(super) fn levelled(
     Ok(news.iter().map(|(id, value)| (*id, bounded(below(value)))).collect())
 }
 
-/// The words for what the rules of a run are.
+/// Describes the rules of a run, for the header of a program.
 pub(super) fn words(system: &System, rules: &Rules) -> String {
     let order = match rules.schedule {
         Schedule::Free => "agents act in any order",

@@ -1,7 +1,7 @@
-//! Values of code as expressions: a number, when it is one, and when there is none.
+//! Symbolic evaluation of compiled code.
 //!
-//! Every rule here is one of `super::super::code`, which computes words: a value is a number, or undefined,
-//! or a fault, or there is nothing to choose. Which it is depends on the state, so each is a condition.
+//! The semantics mirrors `super::super::code`: the result is a number, undefined, a runtime error or an empty
+//! choice. The case depends on the state, so each case is represented by a condition.
 
 use paramcheck_labs::ast::Operator as Sign;
 use paramcheck_labs::number::Width;
@@ -19,23 +19,23 @@ use paramcheck_emulation::expression::terms::{
     plus, truth,
 };
 
-/// The most values of one nondeterministic choice.
+/// The maximum number of values of one nondeterministic choice.
 const MAX_CHOICE: u64 = 1 << 12;
 
-/// The value of some code.
+/// A symbolic value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Value {
     /// The number, where there is one.
     pub(super) number: Expression,
-    /// The least that the number may be.
+    /// A lower bound of the number.
     pub(super) low: i64,
-    /// The greatest.
+    /// An upper bound of the number.
     pub(super) high: i64,
-    /// Where it is a number, and not undefined; of no meaning where the next two hold.
+    /// The condition that the value is not undefined. Meaningless if `fault` or `blocked` holds.
     pub(super) defined: Expression,
-    /// Where the run leaves the language.
+    /// The condition that evaluation causes a runtime error.
     pub(super) fault: Expression,
-    /// Where there is nothing to choose; never together with a fault.
+    /// The condition that a choice is empty. It excludes `fault`.
     pub(super) blocked: Expression,
 }
 
@@ -71,22 +71,22 @@ impl Value {
         possible.map(|at| (at as usize, Value::condition(equal(self.number.clone(), number(at)))))
     }
 
-    /// Where it is a number.
+    /// Returns the condition that the value is a number.
     pub(super) fn is_number(&self) -> Expression {
         all([not(self.fault.clone()), not(self.blocked.clone()), self.defined.clone()])
     }
 
-    /// Where it is a number other than 0.
+    /// Returns the condition that the value is a nonzero number.
     pub(super) fn is_true(&self) -> Expression {
         and(self.is_number(), self.truth())
     }
 
-    /// That the number is not 0, where it is one.
+    /// Returns the condition that the value is nonzero, assuming that it is a number.
     fn truth(&self) -> Expression {
         if self.low > 0 || self.high < 0 { TRUE } else { truth(self.number.clone()) }
     }
 
-    /// The number 0, which is defined where both values are, and halts where this or then the other does.
+    /// Returns 0 with the combined conditions of evaluating `self` and then `other`.
     fn both(&self, other: &Value) -> Value {
         let fault = or(self.fault.clone(), and(not(self.blocked.clone()), other.fault.clone()));
         let blocked = or(self.blocked.clone(), and(not(self.fault.clone()), other.blocked.clone()));
@@ -98,7 +98,7 @@ impl Value {
         }
     }
 
-    /// This, and a fault where that holds of the number.
+    /// Adds a runtime error that occurs if the value is a number and `fault` holds.
     fn with_fault(mut self, fault: Expression) -> Value {
         let own = and(self.is_number(), fault);
         self.blocked = and(self.blocked, not(own.clone()));
@@ -109,20 +109,20 @@ impl Value {
 
 /// Evaluates code.
 pub(super) struct Evaluator<'a> {
-    /// What cells hold.
+    /// The values of the cells.
     pub(super) cells: &'a Cells,
-    /// What locals hold.
+    /// The values of the locals.
     pub(super) locals: &'a [Value],
-    /// What is chosen; where nothing may be, the first value always is.
+    /// The current choices. If `None`, the first value is always chosen.
     pub(super) choices: Option<&'a mut Choices>,
-    /// What has a name.
+    /// The named subexpressions.
     pub(super) definitions: &'a mut Definitions,
-    /// How wide numbers are.
+    /// The integer width.
     pub(super) width: Width,
 }
 
 impl Evaluator<'_> {
-    /// The value of some code; what is large in it has a name.
+    /// Evaluates `code`, and names large subexpressions.
     pub(super) fn value(&mut self, code: &Code) -> Result<Value, Unsupported> {
         let mut value = self.plain(code)?;
         value.number = self.definitions.shared(value.number)?;
@@ -146,7 +146,7 @@ impl Evaluator<'_> {
             Code::And(operands) => {
                 let (left, right) = (self.value(&operands[0])?, self.value(&operands[1])?);
                 let (is_number, is_true) = (left.is_number(), left.is_true());
-                // What stands behind a false left side causes no fault.
+                // If the left operand is false, a runtime error in the right operand is ignored.
                 let defined = and(left.defined.clone(), or(right.fault.clone(), right.defined.clone()));
                 let fault = or(left.fault.clone(), and(is_true, right.fault.clone()));
                 let blocked = or(left.blocked.clone(), and(is_number, right.blocked.clone()));
@@ -216,29 +216,29 @@ impl Evaluator<'_> {
             }
             Code::Element(array, indices) => self.element(array, indices)?,
             Code::Agent(inner, agents) => self.index(inner, *agents)?,
-            Code::Of(who, places, indices) => {
-                let who = self.index(who, places.len())?;
+            Code::Of(owner, places, indices) => {
+                let owner = self.index(owner, places.len())?;
                 let mut cases = Vec::new();
-                for (agent, is_it) in who.positions(places.len()) {
+                for (agent, is_selected) in owner.positions(places.len()) {
                     let element = places[agent].as_ref().map(|array| self.element(array, indices));
-                    cases.push((is_it, element.unwrap_or(Ok(Value::undefined()))?));
+                    cases.push((is_selected, element.unwrap_or(Ok(Value::undefined()))?));
                 }
-                after(&who, by_cases(cases))
+                after(&owner, by_cases(cases))
             }
             Code::Picked { first, count, index } => {
                 let index = self.index(index, *count)?;
                 let mut sum = Value::undefined();
                 for position in (0..*count).rev() {
                     let own = self.locals.get(first + position).cloned().unwrap_or_else(Value::undefined);
-                    let is_it = Value::condition(equal(index.number.clone(), number(position as i64)));
-                    sum = by_condition(&is_it, &own, &sum);
+                    let is_selected = Value::condition(equal(index.number.clone(), number(position as i64)));
+                    sum = by_condition(&is_selected, &own, &sum);
                 }
                 after(&index, sum)
             }
         })
     }
 
-    /// What an operator makes of two values that are both computed.
+    /// Applies an operator to two evaluated operands.
     fn operate(&self, sign: Sign, left: &Value, right: &Value) -> Value {
         let (a, b) = (|| left.number.clone(), || right.number.clone());
         let both = left.both(right);
@@ -269,7 +269,7 @@ impl Evaluator<'_> {
             Sign::Divide | Sign::RoundDivide | Sign::Modulo => {
                 let is_zero = equal(b(), FALSE);
                 let is_zero = if right.low > 0 || right.high < 0 { FALSE } else { is_zero };
-                // Where the divisor is 0 there is a fault, and no quotient that matters.
+                // Division by 0 is a runtime error, so the quotient is irrelevant in that case.
                 let safe = |value| choose(is_zero.clone(), FALSE, value);
                 let quotient = safe(arithmetic(Operator::Divide, a(), b()));
                 let rest = safe(arithmetic(Operator::Remainder, a(), b()));
@@ -299,7 +299,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// The number as it is in the width of numbers.
+    /// Fits a value to the integer width, by wrapping around or by a runtime error.
     fn fit(&self, value: Value) -> Value {
         let (least, greatest) = self.width.bounds();
         if least <= value.low && value.high <= greatest {
@@ -374,7 +374,7 @@ impl Evaluator<'_> {
     }
 }
 
-/// The number without its sign.
+/// Returns the absolute value of a number between `low` and `high`.
 fn absolute(value: Expression, low: i64, high: i64) -> Expression {
     match (low >= 0, high <= 0) {
         (true, _) => value,
@@ -383,7 +383,7 @@ fn absolute(value: Expression, low: i64, high: i64) -> Expression {
     }
 }
 
-/// The second, where the first is a number.
+/// Returns `second`, evaluated only if `first` is a number.
 fn after(first: &Value, second: Value) -> Value {
     let is_number = first.is_number();
     Value {
@@ -401,7 +401,7 @@ pub(super) fn by_cases(cases: impl IntoIterator<Item = (Value, Value)>) -> Value
     cases.fold(first, |rest, (condition, value)| by_condition(&condition, &value, &rest))
 }
 
-/// The second or the third, by the first.
+/// Returns `then` or `otherwise`, depending on `condition`.
 pub(super) fn by_condition(condition: &Value, then: &Value, otherwise: &Value) -> Value {
     let is_true = condition.truth();
     let by =
@@ -420,7 +420,7 @@ pub(super) fn by_condition(condition: &Value, then: &Value, otherwise: &Value) -
 /// `or`.
 fn disjunction(left: &Value, right: &Value) -> Value {
     let is_true = left.is_true();
-    let goes_on = all([not(left.fault.clone()), not(left.blocked.clone()), not(is_true.clone())]);
+    let continues = all([not(left.fault.clone()), not(left.blocked.clone()), not(is_true.clone())]);
     let right_is_true = and(right.defined.clone(), right.truth());
     let defined = or(
         and(left.defined.clone(), left.truth()),
@@ -429,8 +429,8 @@ fn disjunction(left: &Value, right: &Value) -> Value {
     let number = any([and(left.defined.clone(), left.truth()), right_is_true]);
     Value {
         defined,
-        fault: or(left.fault.clone(), and(goes_on.clone(), right.fault.clone())),
-        blocked: or(left.blocked.clone(), and(goes_on, right.blocked.clone())),
+        fault: or(left.fault.clone(), and(continues.clone(), right.fault.clone())),
+        blocked: or(left.blocked.clone(), and(continues, right.blocked.clone())),
         ..Value::condition(number)
     }
 }

@@ -1,41 +1,42 @@
-//! Messages that change nothing, whenever they are sent.
+//! Idle messages, which have no effect no matter when they are sent.
 //!
-//! What an agent *propagates* is idle if nobody who may ever hear it has an older copy: whoever hears it keeps what
-//! it has. It stays idle, for copies become newer only, and the agent's own changes only by hearing a newer one,
-//! which is then to be propagated whether the idle one was sent or not. So sending it commutes with every other
-//! step, and leads to a state that differs by nothing but the message.
+//! A *propagation* is idle if no possible receiver has an older copy, so that every receiver keeps its
+//! values. It stays idle: copies only get newer, and the sender's copy changes only when it receives a newer
+//! one, which it must then propagate whether or not the idle message was sent. So sending the message
+//! commutes with every other step, and changes nothing but its pending flag.
 //!
-//! A *question* (what is to be confirmed) is idle if everybody always hears everybody, nobody's copy is older, and
-//! whoever has a newer one is about to propagate it: those that are as old answer with idle messages, the
-//! newer ones need not be asked, and when they propagate the question is settled anyway. That, too, stays so until
-//! then.
+//! A *confirmation* is idle if all agents are always linked, no copy is older than the sender's, and every
+//! agent with a newer copy is about to propagate it. Agents with equally new copies would reply with idle
+//! messages. Agents with newer copies need no request, and their propagation cancels the confirmation anyway.
+//! Until then, the confirmation stays idle too.
 //!
-//! So the state without the message and the one with it are branching bisimilar with the same store (van Glabbeek,
-//! Weijland, *Branching time and abstraction in bisimulation semantics*, 1996), the step between them is confluent
-//! (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages forever.
+//! So the states with and without the message have the same store and are branching bisimilar (van Glabbeek,
+//! Weijland, *Branching time and abstraction in bisimulation semantics*, 1996), the step between them is
+//! confluent (Groote, Sellink, *Confluence for process verification*, 1996), and no run sends idle messages
+//! forever.
 
 use paramcheck_labs::model::TupleId;
 use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};
 
-use crate::machine::{CopyId, Hearers, Held, Machine, Message, Pending, Tuple};
+use crate::machine::{CopyId, Held, Machine, Message, Pending, Receivers, Tuple};
 use crate::step::Scratch;
 
-/// Where messages may be idle.
+/// The idle message reduction.
 pub(crate) struct Messages {
-    /// Per tuple whether everybody always hears everybody.
+    /// For each tuple, whether all its holders are always linked to each other.
     is_complete: IndexVec<TupleId, bool>,
 }
 
 impl Messages {
-    /// None, if messages are never pending, or hearers are not known as bits.
+    /// Returns `None` if messages are never pending or a tuple has too many copies for a bit mask.
     pub(crate) fn new(machine: &Machine<'_>) -> Option<Messages> {
         if machine.rules.is_sync || machine.tuples.is_empty() || machine.tuples.iter().any(Tuple::is_wide) {
             return None;
         }
         let is_complete = |tuple: &Tuple| {
-            let mut all = tuple.hearers.iter();
-            all.all(|hearers| hearers.always.count_ones() as usize == tuple.copies.len() - 1)
+            let mut all = tuple.receivers.iter();
+            all.all(|receivers| receivers.always.count_ones() as usize == tuple.copies.len() - 1)
         };
         Some(Messages { is_complete: machine.tuples.iter().map(is_complete).collect() })
     }
@@ -76,7 +77,7 @@ impl Messages {
         let ranks = tuple.ranks_in(fields);
         let rank = ranks[own.index()];
         if message == Message::Propagate {
-            let Hearers { always, sometimes } = tuple.hearers[own.index()];
+            let Receivers { always, sometimes } = tuple.receivers[own.index()];
             let is_heard = |at: usize| (always | sometimes) >> at & 1 == 1;
             return !ranks.iter().enumerate().any(|(at, known)| *known < rank && is_heard(at));
         }

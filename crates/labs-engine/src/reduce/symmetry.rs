@@ -1,10 +1,10 @@
-//! Agents that are alike: states that differ by an exchange of them.
+//! Symmetry reduction, which merges states that differ by a permutation of agents.
 //!
-//! If neither system nor question says an agent's number, an exchange of agents of a kind, with all they have (and
-//! their age along), takes steps to steps and changes no formula (Emerson, Sistla, *Symmetry and model checking*,
-//! 1996; Ip, Dill, *Better verification through symmetry*, 1996). Initial states need not be alike. If agents take
-//! turns, only the next may become the first, and all others move up: rotations of a single kind. Messages that are
-//! delivered at once go by number, so then there is no symmetry.
+//! If neither the system nor the property mentions an agent id, then permuting agents of one kind, with their
+//! variables and ranks, maps steps to steps and preserves all formulas (Emerson, Sistla, *Symmetry and model
+//! checking*, 1996; Ip, Dill, *Better verification through symmetry*, 1996). The initial states need not be
+//! symmetric. If agents take turns, only rotations are allowed, and all agents must be of one kind.
+//! Synchronous messages are delivered in the order of ids, which rules out symmetry.
 
 use paramcheck_explore::pack::FieldId;
 use paramcheck_labs::model::{AgentId, AgentRef, Expr, Modality, Property, Statement, System, Temporal};
@@ -15,15 +15,15 @@ use crate::machine::Machine;
 use crate::step::Scratch;
 use crate::values::Values;
 
-/// What an exchange of agents takes along.
+/// The fields that a permutation of agents moves.
 pub(crate) struct Symmetry {
-    /// Per kind and agent its fields, in the same order for all of a kind.
+    /// The fields of each agent, grouped by kind. All agents of a kind list them in the same order.
     kinds: Vec<Vec<Vec<FieldId>>>,
     /// The field of the turn, if agents take turns.
     turn: Option<FieldId>,
 }
 
-/// Whether agents may be exchanged: whether nothing says which is which, and some are alike.
+/// Whether symmetry reduction applies: some kind has several agents, and nothing depends on their identity.
 pub fn is_symmetric(system: &System, property: &Property, rules: &Rules) -> bool {
     let mut sizes: Vec<usize> = system.kinds.iter().map(|kind| kind.agents.len()).collect();
     sizes.retain(|size| *size > 0);
@@ -33,13 +33,13 @@ pub fn is_symmetric(system: &System, property: &Property, rules: &Rules) -> bool
         && is_turned
         && sizes.iter().any(|size| *size > 1)
         && is_anonymous(system)
-        && speaks_of_no_number(property)
+        && mentions_no_id(property)
 }
 
-/// Whether the processes and links say no agent's number.
+/// Whether the processes and links mention no agent id.
 fn is_anonymous(system: &System) -> bool {
     let guards = system.guards.iter().map(|guard| &guard.condition);
-    let links = system.stigmergies.iter().map(|one| &one.link);
+    let links = system.stigmergies.iter().map(|stigmergy| &stigmergy.link);
     guards.chain(links).all(is_free)
         && system
             .actions
@@ -49,16 +49,16 @@ fn is_anonymous(system: &System) -> bool {
             .all(is_free)
 }
 
-fn speaks_of_no_number(property: &Property) -> bool {
+fn mentions_no_id(property: &Property) -> bool {
     // A quantifier over a temporal formula follows one agent through a run.
     let is_general = |ltl: &Temporal| !ltl.counts_steps() && ltl.atoms().all(|(_, bound)| bound.is_empty());
     !matches!(&property.modality, Modality::Ltl(ltl) if !is_general(ltl)) && property.formulas().all(is_free)
 }
 
-/// Whether an expression is without numbers of agents. A picked agent may only be the owner of a variable.
+/// Whether an expression mentions no agent id. A picked agent may occur only as the owner of a variable.
 fn is_free(expr: &Expr) -> bool {
     match expr {
-        // Functions of another program may do anything.
+        // A foreign function may depend on anything.
         Expr::Id(_) | Expr::Picked(..) | Expr::Foreign(..) => false,
         Expr::Of(AgentRef::Agent(agent), _, indices) => {
             matches!(agent.as_ref(), Expr::Picked(_, _, which) if is_free(which))
@@ -68,7 +68,7 @@ fn is_free(expr: &Expr) -> bool {
     }
 }
 
-/// The values of cells, alike for agents that are.
+/// Returns the value sets of the cells, joined over all agents of each kind.
 pub(crate) fn joined(system: &System, values: &[Values]) -> Vec<Values> {
     let mut joined = values.to_vec();
     for kind in system.kinds.iter() {
@@ -84,7 +84,7 @@ pub(crate) fn joined(system: &System, values: &[Values]) -> Vec<Values> {
 }
 
 impl Symmetry {
-    /// For a machine whose cells have values that are alike ([`joined`]).
+    /// Builds the reduction for a machine whose value sets are [`joined`].
     pub(crate) fn new(machine: &Machine<'_>) -> Symmetry {
         let system = machine.system;
         let fields_of = |id: AgentId| {
@@ -103,7 +103,8 @@ impl Symmetry {
         Symmetry { kinds: kinds.collect(), turn }
     }
 
-    /// Puts agents in order: those whose turn is next come first; without turns by what they have.
+    /// Puts the agents in canonical order: rotated so that the first has the turn, or else sorted by their
+    /// fields.
     pub(crate) fn settle(&self, scratch: &mut Scratch) {
         for agents in &self.kinds {
             let words = |fields: &Vec<FieldId>| fields.iter().map(|field| scratch.get(*field)).collect();

@@ -1,7 +1,7 @@
 //! Turns a run of a reduced or sliced state space into a run of the whole system.
 //!
-//! Each step is matched by a step of the system whose target has the same representative. Before it, the messages
-//! that count as sent are sent. After one round of a cycle, agents may be permuted and sliced cells may have other
+//! Each step is matched by a step of the system whose target has the same representative. Idle messages are
+//! sent before that step. After one round of a cycle, agents may be permuted and sliced cells may have other
 //! values, so the cycle is repeated until a state of the system recurs.
 
 use std::ops::ControlFlow;

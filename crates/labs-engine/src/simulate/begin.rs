@@ -1,8 +1,8 @@
-//! Initial values by chance, among those that the assumptions allow: each combination is equally likely.
+//! Uniform sampling of the initial values that satisfy the assumptions.
 //!
-//! What assumptions demand is taken apart where all of it must hold. Cells that some part reads belong together; such
-//! a group is independent of all others. Its combinations are listed with those that its parts allow, if they are not
-//! too many before; else they are tried.
+//! The assumptions are split into conjuncts. Cells that share a conjunct form a group, and groups are
+//! independent. If a group has few combinations of values, the allowed ones are listed. Otherwise rejection
+//! sampling is used.
 
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
@@ -13,42 +13,42 @@ use crate::initial;
 use crate::machine::Machine;
 use crate::slice::reads;
 
-/// The combinations of a group are listed if there are so many, before its parts, at most.
+/// The maximum number of combinations, allowed or not, of a group that is listed.
 const MAX_LISTED: u128 = 4_000_000;
-/// The most words of all lists together.
+/// The maximum total number of words in all lists.
 const MAX_WORDS: usize = 10_000_000;
-/// Of more, so many are tried in vain, until it is called hopeless.
+/// The maximum number of attempts in rejection sampling.
 const MAX_TRIES: usize = 100_000;
-/// How many of them lie between two looks at the budget.
+/// The number of attempts between two budget checks.
 const PACE: usize = 1 << 10;
 
 /// Cells whose initial values depend on each other.
 #[derive(Debug)]
 struct Group {
     cells: Vec<usize>,
-    /// What must hold of them, in the order of the text.
+    /// The conjuncts over these cells, in source order.
     parts: Vec<Code>,
-    /// The combinations of their words that are allowed, one after the other; none, if they are to be tried.
+    /// The allowed combinations of words, concatenated; `None` if rejection sampling is used.
     listed: Option<Vec<i64>>,
 }
 
 /// Chooses initial values.
 #[derive(Debug)]
-pub(super) struct Beginnings {
-    /// Cells of which nothing is assumed.
+pub(super) struct InitialSampler {
+    /// The cells that no assumption reads.
     free: Vec<usize>,
     groups: Vec<Group>,
 }
 
-impl Beginnings {
-    /// Those of a system.
+impl InitialSampler {
+    /// Prepares the sampler for `machine`.
     ///
     /// # Errors
-    /// There are none, or an assumption has no value.
+    /// There is no initial state, an assumption causes a runtime error, or the budget is exhausted.
     pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unsupported> {
         let mut parts = Vec::new();
         for one in &machine.assumptions {
-            take_apart(one, &mut parts);
+            conjuncts(one, &mut parts);
         }
         let cells = machine.system.initial.len();
         let mut groups: Vec<Group> = Vec::new();
@@ -56,7 +56,7 @@ impl Beginnings {
             budget.check()?;
             let mut read = vec![false; cells];
             reads(part, &mut read);
-            // The groups that it touches become one.
+            // Merge the groups whose cells this conjunct reads.
             let (touched, rest): (Vec<Group>, Vec<Group>) =
                 groups.into_iter().partition(|group| group.cells.iter().any(|cell| read[*cell]));
             let mut one = Group { cells: Vec::new(), parts: Vec::new(), listed: None };
@@ -78,7 +78,7 @@ impl Beginnings {
             group.listed = listed(machine, group, &mut fields, MAX_WORDS - words, budget)?;
             words += group.listed.as_ref().map_or(0, Vec::len);
         }
-        Ok(Beginnings { free, groups })
+        Ok(InitialSampler { free, groups })
     }
 
     /// The fields of a random initial state.
@@ -88,15 +88,15 @@ impl Beginnings {
     pub(super) fn choose(
         &self,
         machine: &Machine<'_>,
-        chance: &mut Random,
+        rng: &mut Random,
         budget: &Budget,
     ) -> Result<Vec<i64>, Unsupported> {
         let mut fields = initial::fields(machine);
-        draw(machine, &self.free, &mut fields, chance);
+        draw(machine, &self.free, &mut fields, rng);
         'groups: for Group { cells, parts, listed } in &self.groups {
             if let Some(listed) = listed {
                 let count = listed.len() / cells.len().max(1);
-                let chosen = chance.below(count.max(1) as u64) as usize;
+                let chosen = rng.below(count.max(1) as u64) as usize;
                 for (cell, word) in cells.iter().zip(&listed[chosen * cells.len()..]) {
                     fields[*cell] = *word;
                 }
@@ -106,7 +106,7 @@ impl Beginnings {
                 if tries % PACE == 0 || machine.is_large {
                     budget.check()?;
                 }
-                draw(machine, cells, &mut fields, chance);
+                draw(machine, cells, &mut fields, rng);
                 if initial::is_allowed(machine, parts, &fields)? {
                     continue 'groups;
                 }
@@ -118,19 +118,19 @@ impl Beginnings {
 }
 
 /// Gives each of `cells` a random initial value.
-fn draw(machine: &Machine<'_>, cells: &[usize], fields: &mut [i64], chance: &mut Random) {
+fn draw(machine: &Machine<'_>, cells: &[usize], fields: &mut [i64], rng: &mut Random) {
     for cell in cells {
         let values = &machine.system.initial[*cell];
-        fields[*cell] = initial::word(values, chance.below(values.count()));
+        fields[*cell] = initial::word(values, rng.below(values.count()));
     }
 }
 
-/// The parts of a formula that must all hold.
-fn take_apart<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
+/// Collects the conjuncts of a formula.
+fn conjuncts<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
     match code {
         Code::And(_) | Code::Forall(_) => {
             for one in code.parts() {
-                take_apart(one, parts);
+                conjuncts(one, parts);
             }
         }
         _ => parts.push(code),

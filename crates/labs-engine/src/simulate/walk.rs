@@ -1,4 +1,4 @@
-//! One step after the other on unpacked fields, each by chance.
+//! Random steps on unpacked states.
 
 use std::ops::ControlFlow;
 
@@ -15,7 +15,7 @@ use crate::step::{Blocked, Fired, Scratch};
 use crate::successors::CHOICES_PER_CHECK;
 use crate::triples::TripleId;
 
-/// A walk through a system.
+/// A random walk through a system.
 pub(super) struct Walker<'e, 'a> {
     machine: &'e Machine<'a>,
     budget: &'e Budget,
@@ -26,7 +26,7 @@ pub(super) struct Walker<'e, 'a> {
 /// The end of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum End {
-    /// It has the maximum number of steps.
+    /// The run has reached the step bound.
     Bound,
     /// No step is enabled.
     Stuck,
@@ -34,10 +34,10 @@ pub enum End {
     Leaves(Label, Fault),
 }
 
-/// What might happen next.
+/// A step that may be enabled.
 #[derive(Clone, Copy)]
 enum Candidate {
-    /// An agent does what one of its triples says.
+    /// An agent executes one of its triples.
     Act { agent: AgentId, triple: TripleId },
     /// An agent sends a message.
     Send(Pending),
@@ -48,11 +48,11 @@ impl<'e, 'a> Walker<'e, 'a> {
         Walker { machine, budget, scratch: Scratch::of(fields), candidates: Vec::new() }
     }
 
-    /// Goes on by a step.
+    /// Takes one random step.
     ///
     /// # Errors
-    /// A limit was reached.
-    pub(super) fn step(&mut self, chance: &mut Random) -> Result<ControlFlow<End, Label>, Stop> {
+    /// The budget is exhausted.
+    pub(super) fn step(&mut self, rng: &mut Random) -> Result<ControlFlow<End, Label>, Stop> {
         self.candidates.clear();
         let machine = self.machine;
         let (agents, turn) = (machine.agents.len(), self.scratch.index(machine.turn));
@@ -64,7 +64,7 @@ impl<'e, 'a> Walker<'e, 'a> {
             }
             Schedule::StrictTurns if agents > 0 => self.offers(AgentId::new(turn)),
             Schedule::StrictTurns => {}
-            Schedule::RoundRobin => self.first_enabled(turn, chance)?,
+            Schedule::RoundRobin => self.first_enabled(turn, rng)?,
         }
         for agent in machine.agents.indices().filter(|_| !machine.rules.is_sync) {
             for message in Message::ALL {
@@ -73,8 +73,8 @@ impl<'e, 'a> Walker<'e, 'a> {
             }
         }
         while !self.candidates.is_empty() {
-            let candidate = self.candidates.swap_remove(chance.below(self.candidates.len() as u64) as usize);
-            match self.attempt(candidate, chance) {
+            let candidate = self.candidates.swap_remove(rng.below(self.candidates.len() as u64) as usize);
+            match self.attempt(candidate, rng) {
                 Ok(()) => {
                     self.scratch.changed.clear();
                     return Ok(ControlFlow::Continue(self.label(candidate)));
@@ -102,15 +102,16 @@ impl<'e, 'a> Walker<'e, 'a> {
         }
     }
 
-    /// Adds the enabled triples of the first agent from `turn` on that has any. A turn waits for messages.
-    fn first_enabled(&mut self, turn: usize, chance: &mut Random) -> Result<(), Stop> {
+    /// Adds the enabled triples of the first agent, starting at `turn`, that has any. An agent with pending
+    /// messages keeps the turn.
+    fn first_enabled(&mut self, turn: usize, rng: &mut Random) -> Result<(), Stop> {
         for agent in (turn..self.machine.agents.len()).chain(0..turn).map(AgentId::new) {
             if !self.candidates.is_empty() || self.machine.agents[agent].is_pending(&self.scratch.fields) {
                 break;
             }
             self.offers(agent);
             for at in (0..self.candidates.len()).rev() {
-                let fired = self.attempt(self.candidates[at], chance);
+                let fired = self.attempt(self.candidates[at], rng);
                 if !self.was_enabled(fired)? {
                     self.candidates.swap_remove(at);
                 }
@@ -129,7 +130,7 @@ impl<'e, 'a> Walker<'e, 'a> {
     }
 
     /// Tries a candidate, with random choices that enable it if there are any.
-    fn attempt(&mut self, candidate: Candidate, chance: &mut Random) -> Fired {
+    fn attempt(&mut self, candidate: Candidate, rng: &mut Random) -> Fired {
         let (agent, triple) = match candidate {
             Candidate::Send(sent) => {
                 return self.machine.send(&mut self.scratch, sent).map_err(Blocked::Fault);
@@ -137,24 +138,24 @@ impl<'e, 'a> Walker<'e, 'a> {
             Candidate::Act { agent, triple } => (agent, &self.machine.agents[agent].triples[triple]),
         };
         if triple.chooses {
-            self.scratch.choices.by_chance(chance.number());
+            self.scratch.choices.randomize(rng.number());
         }
         let fired = self.machine.act(&mut self.scratch, agent, triple, self.budget);
         if !triple.chooses || fired != Err(Blocked::Disabled) {
             return fired;
         }
         self.scratch.undo();
-        let choices = self.enabling(agent, triple, chance).map_err(Blocked::Stopped)?;
+        let choices = self.enabling(agent, triple, rng).map_err(Blocked::Stopped)?;
         self.scratch.choices = choices.ok_or(Blocked::Disabled)?;
         self.machine.act(&mut self.scratch, agent, triple, self.budget)
     }
 
-    /// A random one of the combinations of choices that enable a triple.
+    /// Draws one of the combinations of choices that enable a triple.
     fn enabling(
         &mut self,
         agent: AgentId,
         triple: &Prepared,
-        chance: &mut Random,
+        rng: &mut Random,
     ) -> Result<Option<Choices>, Stop> {
         let (mut chosen, mut count) = (None, 0);
         self.scratch.choices.in_order();
@@ -165,7 +166,7 @@ impl<'e, 'a> Walker<'e, 'a> {
             let fired = self.machine.act(&mut self.scratch, agent, triple, self.budget);
             if self.was_enabled(fired)? {
                 count += 1;
-                if chance.below(count) == 0 {
+                if rng.below(count) == 0 {
                     chosen = Some(self.scratch.choices.replay());
                 }
             }

@@ -1,8 +1,8 @@
-//! Triples of agents as text: per kind a table of entry condition, guard, action, exit condition and the messages
-//! caused; then the messages themselves, which are emulation functions without a program counter.
+//! Prints the triples of agents. Each kind gets a table of entry conditions, guards, actions, exit conditions
+//! and resulting messages. The messages follow, as emulation functions without a program counter.
 //!
-//! The numbers are those of tables of processes: a list has the ids offered, an entry one that is asked for.
-//! [`table`] writes lines, [`dot`] draws them for Graphviz.
+//! The notation is that of the tables for processes: a list gives the offered ids, and an entry gives the
+//! required id. [`table`] writes text, and [`dot`] writes a Graphviz graph.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -21,27 +21,27 @@ use paramcheck_emulation::dot::{Drawing, Style};
 use paramcheck_emulation::table::{Row, Section, locations, plural, write};
 use paramcheck_emulation::triple::counter_name;
 
-/// What the conditions of all triples have in common is said once, above them.
+/// The legend that is printed above the triples.
 const KEY: &str = "\
 a list is the set of ids on offer, before one is chosen; entry condition k requires that k is offered; 0: ended, -: stuck,
 w: waits until its operands are at 0 (the join is not a step)
 ";
 
-/// What is printed besides the triples themselves.
+/// The context needed to print triples.
 #[derive(Clone, Copy, Debug)]
 pub struct Texts<'a> {
     /// The system.
     pub system: &'a System,
-    /// What it was read from.
+    /// The source text of the system.
     pub text: &'a str,
-    /// Whose rules messages follow, and who acts next.
+    /// The message semantics and the schedule.
     pub rules: Rules,
 }
 
-/// The triples of all kinds as tables.
+/// Prints the triples of all kinds as tables.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
     let Texts { system, rules, .. } = texts;
@@ -63,7 +63,7 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
         let described = structure.components.enumerate().map(|(id, own)| {
             own.locations
                 .indices()
-                .map(|at| [offered(structure, id, at), what_is(structure, id, at)])
+                .map(|at| [offered(structure, id, at), location_note(structure, id, at)])
                 .collect()
         });
         out.push_str(&locations(described, budget)?);
@@ -71,10 +71,11 @@ pub fn table(texts: Texts<'_>, all: &IndexVec<KindId, Structure>, budget: &Budge
     Ok(out + &messages(texts))
 }
 
-/// The triples of all kinds for Graphviz: a cluster per kind, and an edge to each triple that a triple may enable.
+/// Draws the triples for Graphviz, with one cluster for each kind and an edge from each triple to those it
+/// may enable.
 ///
 /// # Errors
-/// The budget ended.
+/// The budget is exhausted.
 pub fn dot(
     texts: Texts<'_>,
     all: &IndexVec<KindId, Structure>,
@@ -134,7 +135,7 @@ fn linked(structure: &Structure, triple: &Triple) -> BTreeSet<TripleId> {
         .collect()
 }
 
-/// What every triple asks besides its own condition.
+/// Describes the enabling condition that all triples share.
 fn enabled(rules: Rules) -> String {
     let turn = match rules.schedule {
         Schedule::Free => "",
@@ -145,7 +146,7 @@ fn enabled(rules: Rules) -> String {
     format!("a triple is enabled if its guard is true and its agent has no message to send{turn}{at_once}")
 }
 
-/// What the counters of a kind are called: that of the agent, and those of operands of `||`.
+/// Returns the names of the counters of a kind: the agent's own, then those of the operands of `||`.
 pub fn counters(system: &System, kind: KindId, structure: &Structure) -> Vec<String> {
     let name = &system.kinds[kind].name;
     let of = |component: ComponentId| match component.index() {
@@ -155,7 +156,7 @@ pub fn counters(system: &System, kind: KindId, structure: &Structure) -> Vec<Str
     structure.components.indices().map(of).collect()
 }
 
-/// The ids offered by a location; 0 where it has ended, `w` where operands run, `-` where nothing can be done.
+/// Lists the ids that a location offers: 0 if it is final, `w` if it waits for operands, `-` if it is stuck.
 fn offered(structure: &Structure, component: ComponentId, location: LocationId) -> String {
     let known = &structure.components[component].locations[location];
     match known.offers.as_slice() {
@@ -166,8 +167,8 @@ fn offered(structure: &Structure, component: ComponentId, location: LocationId) 
     }
 }
 
-/// What there is to say of a location besides its offers.
-fn what_is(structure: &Structure, component: ComponentId, location: LocationId) -> String {
+/// Returns the note that is printed next to a location.
+fn location_note(structure: &Structure, component: ComponentId, location: LocationId) -> String {
     let known = &structure.components[component].locations[location];
     let is_initial = match component.index() {
         0 => structure.initial == location,
@@ -237,15 +238,15 @@ impl Texts<'_> {
         }
     }
 
-    /// What stands in the text, in one line and without comments.
+    /// Returns the source text of `span` on one line, without comments.
     fn written(&self, span: Span) -> String {
         excerpt(Labs, self.text, span)
     }
 }
 
-/// What messages do, in the words that stand behind their names.
+/// Returns the name and the description of each kind of message.
 fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
-    let results = match rules.semantics {
+    let confirm = match rules.semantics {
         Semantics::Paper => {
             "like propagate; also, each linked agent whose values are at least as new must propagate them"
         }
@@ -259,7 +260,7 @@ fn message_rules(rules: Rules) -> [(&'static str, &'static str); 2] {
             "each linked agent with older values adopts the sent values and their age, must propagate them, and need not \
              confirm its own",
         ),
-        ("confirm", results),
+        ("confirm", confirm),
     ]
 }
 

@@ -1,7 +1,7 @@
-//! The smallest structure: locations of a component that offer the same are one.
+//! Minimizes a structure by merging the equivalent locations of each component.
 //!
-//! Locations are divided until those together have triples with equal guards and actions that lead to locations
-//! together.
+//! Partition refinement splits classes until all locations of a class offer triples with the same guards,
+//! actions and target classes.
 
 use paramcheck_labs::model::{ActionId, GuardId};
 use paramcheck_text::index::{Idx, IndexVec};
@@ -9,16 +9,16 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Component, ComponentId, Location, LocationId, Numbering, Structure, Triple, TripleId};
 
-/// Per component and location the class, a number within the component.
+/// The class of each location. Classes are numbered separately in each component.
 type Classes = IndexVec<ComponentId, Vec<usize>>;
 
 /// A triple, with classes for locations.
 type Shape = (ComponentId, Vec<(GuardId, bool)>, Option<ActionId>, Vec<(ComponentId, usize)>);
 
-/// Makes locations with the same future one.
+/// Merges equivalent locations.
 ///
 /// # Errors
-/// A limit was reached.
+/// The budget is exhausted.
 pub(super) fn smallest(structure: Structure, budget: &Budget) -> Result<Structure, Stop> {
     let kind = |(id, location): (LocationId, &Location)| match location.joined {
         Some(_) => 2,

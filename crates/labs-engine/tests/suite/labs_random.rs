@@ -1,4 +1,4 @@
-//! Random systems of agents: the packed engine, and the rules on process terms.
+//! Differential tests of the packed engine against the reference semantics, on random systems of agents.
 
 use paramcheck_explore::result::Limits;
 use paramcheck_labs::model::{Expr, Modality, Property, System};
@@ -18,10 +18,10 @@ use paramcheck_text::limits::Budget;
 use crate::labs_systems as random;
 use crate::scale::{assert_enough, seeds};
 
-/// How many states are listed by the rules; larger systems are left out.
-const MOST_STATES: usize = 1_500;
+/// The state limit of the reference semantics. Larger systems are skipped.
+const MAX_STATES: usize = 1_500;
 
-/// What may be left out: nothing, messages, and agents that are alike as well.
+/// All combinations of reductions.
 const REDUCTIONS: [Reductions; 4] = [
     Reductions::NONE,
     Reductions { messages: true, symmetry: false },
@@ -30,24 +30,24 @@ const REDUCTIONS: [Reductions; 4] = [
 ];
 
 fn rules(seed: u64) -> Rules {
-    let mut chance = random::Chance::new(seed ^ 0x5555);
-    let semantics = if chance.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
-    let schedule = match chance.below(5) {
+    let mut rng = random::Chance::new(seed ^ 0x5555);
+    let semantics = if rng.below(3) == 0 { Semantics::Sliver } else { Semantics::Paper };
+    let schedule = match rng.below(5) {
         0 => Schedule::StrictTurns,
         1 | 2 => Schedule::RoundRobin,
         _ => Schedule::Free,
     };
-    let fairness = match (schedule, chance.below(3)) {
+    let fairness = match (schedule, rng.below(3)) {
         (Schedule::Free, 0) => Fairness::Weak,
         (Schedule::Free, 1) => Fairness::Strong,
         _ => Fairness::None,
     };
-    let width = match chance.below(6) {
+    let width = match rng.below(6) {
         0 => Width::new(8).expect("a width").wrapping(),
         1 => Width::new(8).expect("a width"),
         _ => Width::default(),
     };
-    Rules { semantics, schedule, fairness, is_sync: chance.below(5) == 0, width }
+    Rules { semantics, schedule, fairness, is_sync: rng.below(5) == 0, width }
 }
 
 #[test]
@@ -59,11 +59,12 @@ fn engine_and_rules_agree_on_random_systems() {
         let text = random::system(seed);
         let what = format!("seed {seed}, {:?}\n{text}", rules(seed));
         let loaded = load(&text, &Parameters::new());
-        let errors: Vec<&Diagnostic> = loaded.diagnostics.iter().filter(|one| one.is_error()).collect();
+        let errors: Vec<&Diagnostic> =
+            loaded.diagnostics.iter().filter(|diagnostic| diagnostic.is_error()).collect();
         assert!(errors.is_empty(), "{what}{errors:?}");
         let system = loaded.system.expect("the model is valid");
         let rules = rules(seed);
-        let space = match explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false) {
+        let space = match explore(&system, rules, MAX_STATES, &Budget::unlimited(), |_| false) {
             Ok(space) => space,
             Err(NoSpace::TooMany) => continue,
             Err(error) => {
@@ -85,7 +86,7 @@ fn engine_and_rules_agree_on_random_systems() {
         assert_eq!(counts.initial, space.initial as u64, "{what}: initial");
         assert_eq!(counts.stores, space.stores() as u64, "{what}: stores");
         assert_eq!(counts.fault.is_some(), space.fault.is_some(), "{what}: fault");
-        // A state whose only step leaves the language is not stuck.
+        // A state whose only step causes a runtime error is not stuck.
         if space.fault.is_none() {
             assert_eq!(counts.stuck_stores, space.stuck_stores() as u64, "{what}: stuck stores");
         }
@@ -113,7 +114,8 @@ fn engine_and_rules_agree_on_random_systems() {
                         }
                         violated += 1;
                     }
-                    // A formula without a value somewhere: it may be violated elsewhere, or not be needed there.
+                    // The formula causes a runtime error in some state. It may be violated elsewhere, or
+                    // never be evaluated there.
                     (Err(_), Outcome::Violated(_) | Outcome::Fault(..)) => {}
                     (Err(_), Outcome::Holds(_)) if !sees_all(property) => {}
                     (_, Outcome::Fault(..)) if space.fault.is_some() => {}
@@ -137,7 +139,8 @@ fn engine_and_rules_agree_on_random_systems() {
     assert_enough!(nearby * 4 > compared, "{nearby} paths into closed sets");
 }
 
-/// How far it is to a state from which the formula can't be reached: everywhere, or through states without it.
+/// Returns the distance to a state from which the formula is unreachable. Unless `everywhere`, paths must
+/// avoid the formula.
 fn nearest(
     system: &System,
     space: &Space,
@@ -171,12 +174,12 @@ fn nearest(
     None
 }
 
-/// Whether a property that holds was looked at in all reachable states.
+/// Whether proving the property evaluates it in all reachable states.
 fn sees_all(property: &Property) -> bool {
     matches!(property.modality, Modality::Always | Modality::FairlyInfinite | Modality::Scope { .. })
 }
 
-/// The states that a run may be in, by the rules, step by step.
+/// Replays a trace with the reference semantics, and returns the possible states after each step.
 fn replay<'a>(
     what: &str,
     system: &'a System,
@@ -249,7 +252,7 @@ fn assert_replays(
                 runs.iter().all(|states| !holds(&states[0])),
                 "{what}: the formula holds along the trace"
             );
-            assert_goes_on(what, stepper, evidence, last);
+            assert_is_maximal(what, stepper, evidence, last);
         }
         Modality::Fairly | Modality::FairlyInfinite => {
             assert!(!holds(&last[0]) && evidence.searched.is_some(), "{what}: the formula holds");
@@ -258,8 +261,8 @@ fn assert_replays(
     }
 }
 
-/// That a run comes back to where it was, again and again, or ends.
-fn assert_goes_on(what: &str, mut stepper: Stepper<'_>, evidence: &Evidence, last: &[State]) {
+/// Asserts that the run either ends or can repeat its cycle.
+fn assert_is_maximal(what: &str, mut stepper: Stepper<'_>, evidence: &Evidence, last: &[State]) {
     let Some(from) = evidence.cycle else {
         assert!(last.iter().any(|state| stepper.successors(state).is_empty()), "{what}: it does not end");
         return;
@@ -273,7 +276,7 @@ fn assert_goes_on(what: &str, mut stepper: Stepper<'_>, evidence: &Evidence, las
     }
 }
 
-/// Runs of a few steps, by their definition.
+/// Checks bounded verification against its definition.
 fn assert_bounded(
     what: &str,
     system: &System,
@@ -305,7 +308,7 @@ fn assert_bounded(
     if is_scope {
         return;
     }
-    // Whether some run does what is wrong, over all runs.
+    // Search all bounded runs for a violation.
     let mut open: Vec<(usize, u64)> = (0..space.initial).map(|state| (state, 0)).collect();
     let mut seen = std::collections::BTreeSet::new();
     let mut is_violated = false;

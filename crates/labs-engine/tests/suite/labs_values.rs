@@ -1,4 +1,4 @@
-//! Random systems of agents: the values that the analysis gives to cells, and the rules on process terms.
+//! Checks the value analysis against the reference semantics, on random systems of agents.
 
 use paramcheck_labs::model::{Expr, System};
 use paramcheck_labs::semantics::domain::Domain;
@@ -12,9 +12,9 @@ use paramcheck_text::limits::Budget;
 use crate::labs_systems as random;
 use crate::scale::{assert_enough, seeds};
 
-/// How many states are listed by the rules.
-const MOST_STATES: usize = 300;
-/// How many looks at the budget a check may take.
+/// The state limit of the reference semantics.
+const MAX_STATES: usize = 300;
+/// The work limit of a check, in budget checks.
 const WORK: u64 = 200;
 
 fn rules(seed: u64) -> Rules {
@@ -35,7 +35,7 @@ fn checked(system: &System, rules: Rules, sets: Vec<Domain>, formula: &Expr) -> 
     implies(system, rules, sets, formula, &Budget::unlimited().with_work(WORK))
 }
 
-/// Without a value that a cell has in some state, the sets are refused; how many were.
+/// Asserts that the sets are rejected when a reachable value is removed. Returns the number of rejections.
 fn assert_rejected_without_values(
     what: &str,
     system: &System,
@@ -69,13 +69,13 @@ fn values_are_inductive_and_wrong_ones_are_rejected() {
         let sets = sets(&engine);
         match checked(&system, rules, sets.clone(), &Expr::Number(1)) {
             Ok(()) => accepted += 1,
-            // On values that go together in no state the language may be left; assumptions may have no value.
+            // Unreachable combinations of values may cause runtime errors, and so may assumptions.
             Err(Rejection::Fault | Rejection::TooMuch | Rejection::Stopped(_) | Rejection::Initial(None)) => {
                 continue;
             }
             Err(wrong) => panic!("{what}the analysis is wrong, or its check: {wrong:?}"),
         }
-        let found = explore(&system, rules, MOST_STATES, &Budget::unlimited(), |_| false);
+        let found = explore(&system, rules, MAX_STATES, &Budget::unlimited(), |_| false);
         let Ok(space) = found else { continue };
         assert!(space.fault.is_none(), "{what}a run causes a runtime error");
         for state in &space.states {

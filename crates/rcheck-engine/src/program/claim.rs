@@ -1,9 +1,11 @@
-//! A property as part of a program: the automaton of its negation, which reads each step behind it.
+//! Encodes a property in a program as the automaton of its negation, which moves after each step of the
+//! system.
 //!
-//! A step leaves its letter in a flag per atom; a transition of the automaton is a triple that tests these. A safety
-//! property is violated where the automaton comes to read everything. For any other the program may once save its
-//! state, and must not come back to it having seen all marks and been fair (Biere, Artho, Schuppan, *Liveness
-//! checking as safety checking*, FMICS 2002). So verifiers that know neither LTL nor fairness decide both.
+//! A step stores its letter in one flag for each atom, and each transition of the automaton is a triple that
+//! tests these flags. A safety property is violated when the automaton reaches a state that accepts every
+//! continuation. For any other property, the program may save its state once. The property is violated if a
+//! fair path that visits all acceptance marks returns to the saved state (Biere, Artho, Schuppan, *Liveness
+//! checking as safety checking*, FMICS 2002). So even verifiers without LTL or fairness can decide it.
 
 use itertools::Itertools;
 use paramcheck_explore::automaton::cube::Cube;
@@ -34,7 +36,7 @@ pub(super) struct Claim<'a> {
     property: Property<'a>,
     automaton: Automaton,
     fairness: Fairness,
-    /// Whether a violation shows after finitely many steps. Fairness does not matter then.
+    /// Whether every violation has a finite counterexample. Fairness is then irrelevant.
     pub(super) is_safety: bool,
 }
 
@@ -57,7 +59,7 @@ impl<'a> Claim<'a> {
 }
 
 impl Builder<'_, '_> {
-    /// Adds the steps and the automaton; gives the condition that the property is violated.
+    /// Adds the steps and the automaton. Returns the condition that the property is violated.
     pub(super) fn claim(
         &mut self,
         claim: &Claim<'_>,
@@ -74,7 +76,8 @@ impl Builder<'_, '_> {
         let atoms = 0..claim.property.meanings.len();
         let letter: Vec<VariableId> =
             atoms.map(|atom| self.atom(&claim.property, atom, &mut steps)).try_collect()?;
-        // An automaton that accepts nothing has no initial state: it begins in one without transitions.
+        // An automaton that accepts nothing has no initial state, so it starts in an extra state without
+        // transitions.
         let dead = machine::number(automaton.states.len());
         let initial =
             automaton.initial.iter().map(|state| i64::from(*state)).pad_using(1, |_| dead).collect();
@@ -91,7 +94,7 @@ impl Builder<'_, '_> {
         Ok(violated)
     }
 
-    /// The flag in which steps leave the value that an atom had when they were taken.
+    /// Declares the flag in which each step records the value of an atom.
     fn atom(&mut self, property: &Property<'_>, atom: usize, steps: &mut [Draft]) -> Built<VariableId> {
         let flag = self.flag(format!("atom {atom}"));
         let of_state = match &property.meanings[atom] {
@@ -121,7 +124,7 @@ impl Builder<'_, '_> {
         Ok(flag)
     }
 
-    /// When a step makes an atom true.
+    /// Returns the condition that a step makes an atom true.
     fn of_step(&self, property: &Property<'_>, atom: usize, step: &Draft) -> Built<Expression> {
         let mut commands = step.commands().iter().map(|(command, _)| *command);
         let Some(producer) = commands.next().map(|one| property.of_producer(self.engine, one)) else {
@@ -151,7 +154,7 @@ impl Builder<'_, '_> {
         })?)
     }
 
-    /// A quantifier over the property variables, written out.
+    /// Expands a quantifier over the property variables.
     fn addressed(&self, observer: &Observer, at: AddressedId) -> Built<Expression> {
         let addressed = &observer.addressed[at];
         let ranges = addressed.ranges.as_ref().ok_or(NotProgrammed::TooLarge)?;
@@ -171,7 +174,7 @@ impl Builder<'_, '_> {
         Ok(if addressed.is_universal { all(cases) } else { any(cases) })
     }
 
-    /// Adds the triple that saves the state; gives the condition that an accepting, fair loop is closed.
+    /// Adds the triple that saves the state. Returns the condition that a fair, accepting loop is closed.
     fn lasso(
         &mut self,
         claim: &Claim<'_>,
@@ -180,7 +183,7 @@ impl Builder<'_, '_> {
         reads: &mut [(Draft, u64)],
     ) -> Built<Expression> {
         let saved = self.flag("saved".to_owned());
-        // Without marks any loop is accepting, but it must have a step: the empty set is on every transition.
+        // Without marks, any nonempty loop is accepting. Use the empty mark, which every transition has.
         let marks = (0..u64::BITS).map(|bit| claim.automaton.marks & 1 << bit).filter(|mark| *mark != 0);
         let marks: Vec<u64> = marks.pad_using(1, |_| 0).collect();
         let has = |own: u64, mark: u64| own & mark == mark;
@@ -242,7 +245,8 @@ impl Builder<'_, '_> {
     }
 }
 
-/// The transitions of an automaton, each with its marks. They clear the letter, so that it makes no more states.
+/// Returns the transitions of an automaton with their marks. Each clears the letter, which would otherwise
+/// add states.
 fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) -> Vec<(Draft, u64)> {
     let mut drafts = Vec::new();
     for (source, transitions) in (0..).zip(&automaton.states) {
@@ -264,12 +268,12 @@ fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) 
     drafts
 }
 
-/// When a step executes one of some commands.
+/// Returns the condition that a step executes one of the selected commands.
 fn executes(step: &Draft, is_meant: impl Fn(CommandId) -> bool) -> Expression {
     any(step.commands().iter().filter(|(command, _)| is_meant(*command)).map(|(_, when)| when.clone()))
 }
 
-/// A condition that always has a value.
+/// Converts a value to a condition, unless it may cause a runtime error.
 fn sure(made: Value) -> Built<Expression> {
     if made.fails == FALSE { Ok(truth(made.value)) } else { Err(NotProgrammed::NoValue) }
 }

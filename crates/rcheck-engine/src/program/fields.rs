@@ -1,7 +1,7 @@
-//! The fields of states as variables, and codes over them as expressions.
+//! Translates the fields of states to variables, and compiled code to expressions.
 //!
-//! A local that only ever has one value is that value; a comparison with what a variable never is, is false. Most
-//! pairs of a send and a receive vanish so.
+//! A local with only one possible value becomes a constant, and equality with a value that a variable never
+//! takes becomes false. This eliminates most pairs of a send and a receive.
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{Atom, InstanceId};
@@ -17,23 +17,24 @@ use paramcheck_emulation::expression::terms::{
 };
 use paramcheck_emulation::expression::{Expression, Operator, Reference};
 
-/// The most parts of the expressions of one code: a divisor stands in them more than once.
+/// The maximum size of the expressions for one piece of code. They can blow up because divisors are
+/// duplicated.
 const MAX_PARTS: usize = 100_000;
 
-/// A code as expressions, both of which always have a value.
+/// Compiled code as a pair of total expressions.
 pub(super) struct Value {
-    /// Its value, where it has one.
+    /// The value, unless `fails` holds.
     pub(super) value: Expression,
-    /// When it has none.
+    /// The condition that evaluation causes a runtime error.
     pub(super) fails: Expression,
 }
 
-/// A disjunction of logarithmic depth: writers recurse.
+/// Builds a disjunction of logarithmic depth, because the writers are recursive.
 pub(super) fn any(parts: impl IntoIterator<Item = Expression>) -> Expression {
     parts.into_iter().tree_reduce(or).unwrap_or(FALSE)
 }
 
-/// A conjunction, likewise.
+/// Builds a conjunction of logarithmic depth.
 pub(super) fn all(parts: impl IntoIterator<Item = Expression>) -> Expression {
     parts.into_iter().tree_reduce(and).unwrap_or(TRUE)
 }
@@ -45,11 +46,12 @@ impl Builder<'_, '_> {
         let values = Values::new(system);
         let assumptions: Vec<Expression> =
             system.instances.indices().map(|id| self.declare(id, &values)).try_collect()?;
-        self.definitions.structure.assumption = Some(all(assumptions)).filter(|one| !one.is_true());
+        self.definitions.structure.assumption =
+            Some(all(assumptions)).filter(|assumption| !assumption.is_true());
         Ok(())
     }
 
-    /// Declares the fields of an instance; gives what its initial values must satisfy together.
+    /// Declares the fields of an instance. Returns the joint constraint on its initial values.
     fn declare(&mut self, id: InstanceId, values: &Values) -> Built<Expression> {
         let system = self.engine.system;
         let (instance, agent) = (&system.instances[id], system.agent_of(id));
@@ -95,7 +97,7 @@ impl Builder<'_, '_> {
         self.fields.push(field);
     }
 
-    /// That two values are equal.
+    /// Returns the condition that two values are equal.
     pub(super) fn same(&self, left: Expression, right: Expression) -> Expression {
         let few = |expression: &Expression| match expression {
             Expression::Constant(value) => Some(vec![*value]),
@@ -108,7 +110,7 @@ impl Builder<'_, '_> {
         }
     }
 
-    /// A code whose places are these expressions. The recursion is bounded by the height of terms.
+    /// Translates `code`, with `place` for its atoms. The recursion is bounded by the height of terms.
     pub(super) fn value<A: Copy>(
         &self,
         code: &Code<A>,
@@ -155,7 +157,8 @@ impl Builder<'_, '_> {
             Operator::GreaterOrEqual => at_most(right, left),
             _ => arithmetic(operator, left, right),
         };
-        // An overflow is an error of the model even where the value is not used, so writers would see it too late.
+        // An overflow is a runtime error even if the value is unused, so the writers would detect it too
+        // late.
         self.definitions.structure.estimate(&value).ok_or(NotProgrammed::Overflow)?;
         Ok(Value { value, fails })
     }
@@ -165,7 +168,7 @@ fn negated(inner: Value) -> Value {
     Value { value: not(truth(inner.value)), fails: inner.fails }
 }
 
-/// Operands behind a false one need no value.
+/// Builds a short-circuit conjunction: the operands after a false operand cannot fail.
 fn conjunction(parts: Vec<Value>) -> Value {
     let both = |left: Value, right: Value| {
         let holds = truth(left.value);

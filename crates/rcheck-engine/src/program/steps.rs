@@ -1,8 +1,8 @@
-//! The steps of a system as guards and assignments, and when a state shows an error of the model.
+//! The steps of a system as guards and assignments, and the conditions for runtime errors.
 //!
-//! This follows the engine (`successors`), with conditions in place of branches. A receiver takes the first
-//! receive that is ready, unless a triple before the step has made it prefer another one. So there is no triple for
-//! each combination of the receivers' choices.
+//! This mirrors the engine (`successors`), with conditions in place of branches. A receiver takes its first
+//! ready receive, unless a preceding triple has set a preference for another. This avoids one triple for each
+//! combination of the receivers' choices.
 
 use paramcheck_rcheck::model::{BROADCAST, InstanceId, LocalId};
 use paramcheck_text::index::Idx;
@@ -10,13 +10,13 @@ use paramcheck_text::index::Idx;
 use super::fields::{Value, all, any};
 use super::{Builder, Built, Draft, MAX_TRIPLES, Meaning, NotProgrammed, Phase};
 use crate::code::Code;
-use crate::machine::{self, Commands, Edge, Get, Limit, Place, Send, Supply, Whom};
+use crate::machine::{self, Commands, Edge, Get, Limit, Partner, Place, Send, Supply};
 use paramcheck_emulation::expression::terms::{
     FALSE, TRUE, and, choose, equal, is, not, number, or, truth, variable, within,
 };
 use paramcheck_emulation::expression::{Expression, Reference};
 
-/// What places stand for.
+/// The bindings of the places in an expression.
 #[derive(Clone, Copy)]
 struct View<'v> {
     myself: InstanceId,
@@ -35,9 +35,9 @@ impl View<'_> {
 struct Part<'v> {
     view: View<'v>,
     edge: &'v Edge,
-    /// When it can.
+    /// The condition that the command can take part.
     is_ready: Expression,
-    /// When it does.
+    /// The condition that it does take part.
     is_taken: Expression,
 }
 
@@ -48,7 +48,7 @@ impl<'v> Part<'v> {
 }
 
 impl<'e> Builder<'e, '_> {
-    /// All steps. The triples that choose among receives are added.
+    /// Returns all steps, and adds the triples that choose among receives.
     pub(super) fn steps(&mut self) -> Built<Vec<Draft>> {
         let mut drafts = Vec::new();
         for myself in self.engine.machine.units.indices() {
@@ -83,7 +83,7 @@ impl<'e> Builder<'e, '_> {
         Ok(drafts)
     }
 
-    /// Per location of an instance: that it is there, and its commands.
+    /// Returns, for each location of an instance, the condition that the instance is there and the commands.
     fn locations(&self, instance: InstanceId) -> Vec<(Expression, &'e Commands)> {
         let machine = &self.engine.machine;
         let unit = &machine.units[instance];
@@ -93,7 +93,7 @@ impl<'e> Builder<'e, '_> {
             .collect()
     }
 
-    /// The value of a code as an instance sees it.
+    /// Translates `code` with the bindings of `view`.
     fn seen(&self, code: &Code<Place>, view: View<'_>) -> Built<Value> {
         let local =
             |of: InstanceId, at: LocalId| self.fields[self.engine.machine.units[of].local(at)].clone();
@@ -117,7 +117,7 @@ impl<'e> Builder<'e, '_> {
         Ok(all(limits.iter().map(fits).collect::<Built<Vec<_>>>()?))
     }
 
-    /// The value of a code that is evaluated `when` this holds: an error of the model, if it has none then.
+    /// Translates code that is evaluated if `when` holds, and records the runtime error that it may cause.
     fn evaluate(&mut self, code: &Code<Place>, view: View<'_>, when: &Expression) -> Built<Expression> {
         let made = self.seen(code, view)?;
         if made.fails != FALSE {
@@ -127,7 +127,7 @@ impl<'e> Builder<'e, '_> {
         Ok(made.value)
     }
 
-    /// That `when` holds, and then a condition.
+    /// Returns the short-circuit conjunction of `when` and `code`.
     fn then(&mut self, when: &Expression, code: &Code<Place>, view: View<'_>) -> Built<Expression> {
         Ok(and(when.clone(), truth(self.evaluate(code, view, when)?)))
     }
@@ -137,7 +137,7 @@ impl<'e> Builder<'e, '_> {
         Ok(and(self.then(when, &edge.guard, view)?, self.fits(&edge.update_limits, view)?))
     }
 
-    /// Per message variable what a command sends.
+    /// Returns the value that a command sends in each message variable.
     fn data(&mut self, myself: InstanceId, edge: &Edge, when: &Expression) -> Built<Vec<Expression>> {
         let mut sent = vec![number(0); self.engine.machine.messages];
         for assign in &edge.data {
@@ -170,7 +170,8 @@ impl<'e> Builder<'e, '_> {
         self.joined(self.title(myself, &send.edge), all(guard), parts)
     }
 
-    /// The commands by which an instance may receive what is sent, where it `is_meant`: connected and addressed.
+    /// Returns the receives that can accept the message. `is_meant` states that the instance is connected and
+    /// addressed.
     fn receives<'v>(
         &mut self,
         view: View<'v>,
@@ -205,7 +206,7 @@ impl<'e> Builder<'e, '_> {
         Ok(parts)
     }
 
-    /// Sees to it that exactly one of the receives at a location is taken, if some are ready.
+    /// Ensures that exactly one of the receives at a location is taken, if any is ready.
     fn choose_among(&mut self, instance: InstanceId, parts: &mut [Part<'_>]) -> Built<()> {
         let name = &self.engine.system.instances[instance].name;
         let choice = self.choices[instance].unwrap_or_else(|| self.flag(format!("{name} prefers")));
@@ -249,13 +250,13 @@ impl<'e> Builder<'e, '_> {
         are_there: &Expression,
     ) -> Built<Option<Draft>> {
         let theirs = View { yourself: supplier, ..View::of(getter) };
-        let meet = match &get.whom {
-            Whom::Named(whom) => {
-                let is_named = Code::same(whom.clone(), Code::Constant(machine::number(supplier.index())));
+        let meet = match &get.partner {
+            Partner::Named(partner) => {
+                let is_named = Code::same(partner.clone(), Code::Constant(machine::number(supplier.index())));
                 self.then(are_there, &is_named, theirs)?
             }
-            Whom::Such(_) if supply.is_myself => return Ok(None),
-            Whom::Such(kinds) => {
+            Partner::Such(_) if supply.is_myself => return Ok(None),
+            Partner::Such(kinds) => {
                 self.then(are_there, &kinds[self.engine.machine.units[supplier].kind], theirs)?
             }
         };
@@ -299,7 +300,7 @@ impl<'e> Builder<'e, '_> {
         })
     }
 
-    /// An instance and the label of its command, or the position of one that has none.
+    /// Names a command by its instance and its label, or by its position if it has no label.
     fn title(&self, instance: InstanceId, edge: &Edge) -> String {
         let system = self.engine.system;
         let label = system.agent_of(instance).commands[edge.position].label.clone();

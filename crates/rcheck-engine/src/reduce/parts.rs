@@ -1,7 +1,7 @@
-//! A property as a conjunction of parts that each name few instances.
+//! Splits a property into conjuncts that each name only a few instances.
 //!
-//! `forall k : Client . φ` names every client, but each of its conjuncts only one. And conjuncts that differ by
-//! an exchange of instances have the same answer, so one of them is enough.
+//! `forall k : Client . φ` names every client, but each of its conjuncts names only one. Conjuncts that
+//! differ by a permutation of instances have the same verdict, so only one of them is checked.
 
 use paramcheck_rcheck::model::Proposition::{self, Observed, State};
 use paramcheck_rcheck::model::{Comparison, Formula, InstanceId, MessageAtom, Observation, StateAtom, Term};
@@ -15,11 +15,12 @@ use crate::symmetry::Classes;
 /// A conjunct of a property.
 pub(super) struct Part {
     pub(super) formula: Formula,
-    /// The members of classes that it tells from the others.
+    /// The members of classes that the conjunct distinguishes from the others.
     pub(super) named: Vec<InstanceId>,
 }
 
-/// Parts that all hold if and only if the formula does; first those that name the fewest instances.
+/// Returns parts that all hold if and only if the formula does, sorted by the number of instances that they
+/// name.
 pub(super) fn parts(formula: &Formula, observations: &[Observation], classes: &Classes) -> Vec<Part> {
     let mut shapes = FxHashSet::default();
     let mut parts = Vec::new();
@@ -37,13 +38,13 @@ pub(super) fn parts(formula: &Formula, observations: &[Observation], classes: &C
     parts
 }
 
-/// The recursion, here and below, is bounded by the height of formulas.
+/// Splits a formula into conjuncts. The recursion, here and below, is bounded by the height of formulas.
 fn conjuncts(formula: &Formula) -> Vec<Formula> {
     let inside = |inner: &Formula| conjuncts(inner).into_iter().map(Box::new);
     match formula {
         Formula::And(all) => all.iter().flat_map(conjuncts).collect(),
         Formula::Atom(State(Term::All(all))) => {
-            all.iter().flat_map(|one| conjuncts(&Formula::Atom(State(one.clone())))).collect()
+            all.iter().flat_map(|part| conjuncts(&Formula::Atom(State(part.clone())))).collect()
         }
         Formula::Unary(operator @ (Unary::Globally | Unary::Next), inner) => {
             inside(inner).map(|inner| Formula::Unary(*operator, inner)).collect()
@@ -55,14 +56,14 @@ fn conjuncts(formula: &Formula) -> Vec<Formula> {
     }
 }
 
-/// Gives instances the first places of their classes, in the order in which a formula names them.
+/// Renames instances to the first members of their classes, in the order in which a formula names them.
 struct Renamer<'a> {
     classes: &'a Classes,
     observations: &'a [Observation],
     /// The observations of the formula, renamed.
     met: Vec<Observation>,
     named: Vec<InstanceId>,
-    /// Whether it compares who takes part in a step with something that is no constant.
+    /// Whether the formula uses a participant of a step other than in a comparison with a constant.
     names_all: bool,
 }
 
@@ -75,8 +76,8 @@ impl Renamer<'_> {
         if !self.named.contains(&instance) {
             self.named.push(instance);
         }
-        let earlier = self.named.iter().take_while(|one| **one != instance);
-        class[earlier.filter(|one| has(class, **one)).count()]
+        let earlier = self.named.iter().take_while(|other| **other != instance);
+        class[earlier.filter(|other| has(class, **other)).count()]
     }
 
     fn proposition(&mut self, mut atom: Proposition) -> Proposition {
@@ -121,12 +122,12 @@ impl Renamer<'_> {
 
     fn of_message(&mut self, term: &mut Term<MessageAtom>) {
         if let Term::Compare(Comparison::Equal | Comparison::NotEqual, left, right) = term
-            && let (Term::Atom(atom), Term::Constant(who)) | (Term::Constant(who), Term::Atom(atom)) =
+            && let (Term::Atom(atom), Term::Constant(value)) | (Term::Constant(value), Term::Atom(atom)) =
                 (left.as_mut(), right.as_mut())
             && is_role(*atom)
-            && let Ok(instance) = u32::try_from(*who)
+            && let Ok(instance) = u32::try_from(*value)
         {
-            *who = number(self.instance(InstanceId::new(instance as usize)).index());
+            *value = number(self.instance(InstanceId::new(instance as usize)).index());
             return;
         }
         self.names_all |= matches!(term, Term::Atom(atom) if is_role(*atom));

@@ -1,4 +1,5 @@
-//! When a step would leave a range: an error of the model, behind which NuSMV has no next state.
+//! The conditions under which a step exceeds a range. This is a runtime error, after which NuSMV has no next
+//! state.
 
 use paramcheck_rcheck::model::{Command, Expr, InstanceId, LocalId, MessageId, PropertyId, Term, Type};
 
@@ -6,7 +7,7 @@ use super::terms::{all, within};
 use super::{View, Writer};
 
 impl Writer<'_> {
-    /// When a step would leave a range.
+    /// Returns the conditions under which a step would exceed a range.
     pub(super) fn faults(&self) -> Vec<String> {
         let mut faults = Vec::new();
         for ((id, position), command, channel, to) in self.sends() {
@@ -49,7 +50,8 @@ impl Writer<'_> {
         faults
     }
 
-    /// Per message variable, the condition that `when` holds and the command sends a value outside its range.
+    /// Returns, for each message variable, the condition that `when` holds and the command sends a value
+    /// outside its range.
     pub(super) fn data(&self, when: &str, id: InstanceId, command: &Command) -> Vec<String> {
         let one = |(variable, term): &(MessageId, Expr)| {
             self.leaves(when, View::of(id), term, self.system.messages[*variable].ty)
@@ -75,7 +77,8 @@ impl Writer<'_> {
         self.leaves(when, View::of(of), term, self.system.properties[property].ty)
     }
 
-    /// When a value leaves the range of its type; nothing where it can't.
+    /// Returns the condition that `when` holds and a value is outside the range of its type; `None` if it
+    /// cannot be.
     fn leaves(&self, when: &str, view: View<'_>, term: &Expr, ty: Type) -> Option<String> {
         let Type::Range(..) = ty else { return None };
         let bounds = self.bounds(ty);

@@ -1,20 +1,21 @@
-//! What things are called. Names of a model have no `$`, so names made with it are never the same, nor reserved.
+//! The identifiers in the output. Names in a model contain no `$`, so names built with it cannot clash or be
+//! reserved.
 
 use paramcheck_rcheck::model::{InstanceId, LocalId, System};
 use paramcheck_text::index::IndexVec;
 
-/// The names.
+/// The identifiers for one system.
 pub(super) struct Names {
-    /// Per instance its name, and those of its locals.
+    /// The name of each instance, with the names of its locals.
     instances: IndexVec<InstanceId, (String, IndexVec<LocalId, String>)>,
 }
 
 impl Names {
-    /// That some step is possible.
+    /// The condition that some step is enabled.
     pub(super) const PROGRESS: &'static str = "progress$";
-    /// That a step leaves a range.
+    /// The condition that a step exceeds a range.
     pub(super) const FAULT: &'static str = "fault$";
-    /// Which step is taken.
+    /// The input that selects the step.
     pub(super) const STEP: &'static str = "step$";
 
     pub(super) fn new(system: &System) -> Names {
@@ -38,33 +39,33 @@ impl Names {
         format!("{}$", self.instance(id))
     }
 
-    /// Whether a command was executed by the last step.
+    /// Names the bit that records whether the last step executed a command.
     pub(super) fn label(&self, id: InstanceId, command: usize) -> String {
         format!("{}$$did{command}", self.instance(id))
     }
 
-    /// Whether the last step satisfies an observation.
+    /// Names the bit that records whether the last step satisfies an observation.
     pub(super) fn observation(&self, spec: usize, observation: usize) -> String {
         format!("o${}${observation}", spec + 1)
     }
 
-    /// What holds of a command that produces: `what` in a definition.
+    /// Names the definition `what` of a command that sends or supplies.
     pub(super) fn of_command(&self, id: InstanceId, command: usize, what: &str) -> String {
         format!("{}$${what}{command}", self.instance(id))
     }
 
-    /// What holds of a command that produces and another instance.
+    /// Names the definition `what` of such a command and another instance.
     pub(super) fn of_pair(&self, id: InstanceId, command: usize, other: InstanceId, what: &str) -> String {
         format!("{}$${what}{command}${}", self.instance(id), self.instance(other))
     }
 
-    /// The property at a position.
+    /// Names the property at a position.
     pub(super) fn spec(spec: usize) -> String {
         format!("spec_{}", spec + 1)
     }
 }
 
-/// A name in letters that NuSMV reads.
+/// Escapes the characters that NuSMV does not accept in a name.
 fn plain(name: &str) -> String {
     name.chars()
         .map(|letter| match letter {

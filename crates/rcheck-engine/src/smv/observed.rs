@@ -1,4 +1,4 @@
-//! Observations of steps: whether what a command sends satisfies them, in the state in which it is sent.
+//! Observations of steps: the conditions on the source state under which a command's message satisfies them.
 
 use itertools::Itertools;
 use paramcheck_rcheck::model::{
@@ -15,14 +15,14 @@ pub(super) struct Observed<'a> {
     specs: &'a [(usize, &'a Spec)],
 }
 
-/// A message, as far as it is known of a command.
+/// The message that a command produces.
 #[derive(Clone, Copy)]
 struct Message<'a> {
     producer: InstanceId,
     command: &'a Command,
-    /// Whom it is for, and on which channel; none point to point.
+    /// The send guard and the channel; `None` for a point-to-point exchange.
     on: Option<(&'a Expr, &'a str)>,
-    /// Who gets; none on a channel.
+    /// The getter; `None` for a send on a channel.
     getter: Option<InstanceId>,
     /// The values of property variables within a quantifier over them, `None` where they are not mentioned.
     properties: Option<&'a [Option<i64>]>,
@@ -32,7 +32,7 @@ impl<'a> Observed<'a> {
     pub(super) fn new(writer: &'a Writer<'a>, specs: &'a [(usize, &'a Spec)]) -> Result<Self, NotWritten> {
         for observation in specs.iter().flat_map(|(_, spec)| &spec.observations) {
             check(observation)?;
-            // Whatever the send guard mentions, these are at most as many. It mentions no `int`.
+            // This bounds the number of cases for any send guard. A send guard mentions no `int`.
             if mentions(observation) {
                 let bounds =
                     writer.system.properties.iter().filter_map(|declared| writer.system.bounds(declared.ty));
@@ -68,7 +68,7 @@ impl<'a> Observed<'a> {
         self.bits(|observation| self.holds(message, observation))
     }
 
-    /// The bits where nothing happens.
+    /// The bits after a stutter.
     pub(super) fn of_nothing(&self) -> Vec<String> {
         self.bits(|_| FALSE.to_owned())
     }
@@ -88,7 +88,8 @@ impl<'a> Observed<'a> {
         bits
     }
 
-    /// The recursion is bounded by the height of observations.
+    /// Returns the condition that `message` satisfies `observation`. The recursion is bounded by the height
+    /// of observations.
     fn holds(&self, message: Message<'_>, observation: &Observation) -> String {
         let part = |observation: &Observation| self.holds(message, observation);
         match observation {
@@ -102,7 +103,7 @@ impl<'a> Observed<'a> {
         }
     }
 
-    /// An atom is false if the message lacks something that it is about.
+    /// Translates an atomic observation, which is false if the message lacks a value that it mentions.
     fn atom(&self, message: Message<'_>, term: &Term<MessageAtom>) -> String {
         let mut is_lacking = false;
         term.atoms(&mut |atom| is_lacking |= self.value(message, atom).is_none());
@@ -131,7 +132,7 @@ impl<'a> Observed<'a> {
             MessageAtom::SupplierProperty(id) => message.getter.and_then(|_| self.of_producer(message, id)),
             MessageAtom::Property(id) => match message.properties {
                 Some(values) => values.get(id.index()).copied().flatten().map(|value| format!("({value})")),
-                // Point to point both quantifiers are about the supplier.
+                // In a point-to-point exchange, both quantifiers refer to the supplier.
                 None => message.getter.and_then(|_| self.of_producer(message, id)),
             },
         }
@@ -143,7 +144,7 @@ impl<'a> Observed<'a> {
         Some(self.writer.number(View::of(message.producer), term))
     }
 
-    /// All values of the property variables that are mentioned are cases.
+    /// Expands a quantifier over all values of the property variables that are mentioned.
     fn addressed(&self, message: Message<'_>, is_universal: bool, body: &Observation) -> String {
         let Some((to, _)) = message.on else { return self.holds(message, body) };
         let properties = &self.writer.system.properties;
@@ -179,7 +180,7 @@ impl<'a> Observed<'a> {
     }
 }
 
-/// Whether an observation is about those addressed.
+/// Whether an observation quantifies over the addressees.
 fn mentions(observation: &Observation) -> bool {
     match observation {
         Observation::Truth(_) | Observation::Atom(_) => false,
@@ -190,7 +191,7 @@ fn mentions(observation: &Observation) -> bool {
     }
 }
 
-/// That NuSMV can compute the terms of an observation.
+/// Checks that NuSMV can compute the terms of an observation.
 fn check(observation: &Observation) -> Result<(), NotWritten> {
     match observation {
         Observation::Truth(_) => Ok(()),

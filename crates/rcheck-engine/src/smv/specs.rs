@@ -1,9 +1,9 @@
-//! Properties: LTOL as linear temporal logic over bits of the next state.
+//! Translates LTOL properties to LTL over bits of the next state.
 //!
-//! An observation has a bit that says whether the last step satisfies it, and so has the label of a command.
-//! `<<O>>φ` is `X (o & φ)` and `[[O]]φ` is `X (o -> φ)`; the label of a receive or a GET is its bit, true after the
-//! step; that of a send or a SUPPLY is `X` of its bit. A stutter clears all bits. A label that means *enabled*
-//! needs no bit.
+//! Each observation and each command label has a bit that records whether the last step satisfies it.
+//! `<<O>>φ` becomes `X (o & φ)`, and `[[O]]φ` becomes `X (o -> φ)`. The label of a receive or a GET is its
+//! bit, which is true after the step. The label of a send or a SUPPLY is `X` of its bit. A stutter clears all
+//! bits. A label that means *enabled* needs no bit.
 
 use paramcheck_rcheck::model::Proposition::{Observed, State};
 use paramcheck_rcheck::model::{Formula, InstanceId, LocalId, Moment, StateAtom, Term};
@@ -20,8 +20,8 @@ pub(super) struct Specs<'a> {
 }
 
 impl Specs<'_> {
-    /// A formula of the property at `spec`; holds together in any place. The recursion is bounded by the height of
-    /// formulas.
+    /// Translates a subformula of the property at `spec`. The result needs no further parentheses. The
+    /// recursion is bounded by the height of formulas.
     pub(super) fn formula(&self, spec: usize, formula: &Formula) -> String {
         let part = |formula: &Formula| self.formula(spec, formula);
         let parts =
@@ -47,8 +47,8 @@ impl Specs<'_> {
         }
     }
 
-    /// A condition on a state and the steps around it. Labels that look ahead can't stand in a comparison: both
-    /// cases are written.
+    /// Translates a condition on a state and its adjacent steps. A label that looks ahead cannot appear in a
+    /// comparison, so the comparison is split into two cases.
     fn state(&self, term: &Term<StateAtom>) -> String {
         let part = |term: &Term<StateAtom>| self.state(term);
         let parts = |parts: &[Term<StateAtom>], sign, none| {
@@ -75,7 +75,7 @@ impl Specs<'_> {
         }
     }
 
-    /// A comparison, where these labels are known to be true or not.
+    /// Translates a comparison, given the truth values of the `known` labels.
     fn by_cases(&self, term: &Term<StateAtom>, known: &mut Vec<(StateAtom, bool)>) -> String {
         let mut open = None;
         term.atoms(&mut |atom| {

@@ -1,5 +1,4 @@
-//! What instances do in a step: conditions on the state that say what is possible, and what each step makes of
-//! each instance.
+//! The steps of the module: their enabling conditions, and their effect on each instance.
 
 use paramcheck_rcheck::model::{Action, Command, Comparison, InstanceId, LocalId};
 
@@ -9,7 +8,7 @@ use super::terms::{FALSE, TRUE, all, any, compared, not};
 use super::{View, Writer, lacks};
 
 impl Writer<'_> {
-    /// What holds of a state.
+    /// Writes the definitions of the enabling conditions.
     pub(super) fn define(&self, text: &mut String) {
         let mut possible = Vec::new();
         for ((id, position), command, channel, to) in self.sends() {
@@ -61,9 +60,9 @@ impl Writer<'_> {
     /// The condition that a `GET` asks for this supplier.
     pub(super) fn selects(&self, getter: InstanceId, getting: &Command, supplier: InstanceId) -> String {
         match &getting.action {
-            Action::GetFrom(whom) => {
-                let whom = self.number(View::of(getter), whom);
-                compared(Comparison::Equal, &whom, &supplier.number().to_string())
+            Action::GetFrom(partner) => {
+                let partner = self.number(View::of(getter), partner);
+                compared(Comparison::Equal, &partner, &supplier.number().to_string())
             }
             Action::GetBy(condition) => {
                 self.condition(View { addressed: Some(supplier), ..View::of(getter) }, condition)
@@ -72,7 +71,8 @@ impl Writer<'_> {
         }
     }
 
-    /// The guard of a command and, where leaving a range disables it, that its values are in range.
+    /// Returns the guard of a command. If exceeding a range disables the command, the range checks are
+    /// included.
     fn admits(&self, view: View<'_>, command: &Command) -> String {
         let mut parts = vec![self.condition(view, &command.guard)];
         if self.system.as_rcheck {
@@ -93,7 +93,8 @@ impl Writer<'_> {
         !updated.map(|(updated, _)| updated).any(|updated| *updated == local)
     }
 
-    /// The commands by which an instance may receive what a command sends: each with when it is ready.
+    /// Returns the receives of an instance that may accept the message of `sent`, each with the condition
+    /// that it is ready.
     pub(super) fn receives(
         &self,
         id: InstanceId,
@@ -119,13 +120,13 @@ impl Writer<'_> {
         found.collect()
     }
 
-    /// What a command makes of an instance, and its label.
+    /// Returns the effect of a command on an instance and on its label bits.
     fn executes(&self, id: InstanceId, position: usize, command: &Command, view: View<'_>) -> String {
         let agent = self.system.agent_of(id);
         let mut parts = vec![format!("(next({}) = {})", self.names.location(id), command.target)];
         for local in agent.locals.indices().filter(|local| self.changes(id, *local)) {
             let name = self.names.local(id, local);
-            // The last one counts.
+            // The last assignment counts.
             let assigned = command.update.iter().rev().find(|(updated, _)| *updated == local);
             let value = assigned.map_or_else(|| name.clone(), |(_, term)| self.number(view, term));
             parts.push(format!("(next({name}) = {value})"));
@@ -134,7 +135,7 @@ impl Writer<'_> {
         all(&parts)
     }
 
-    /// That an instance stays as it is.
+    /// Returns the constraint that an instance does not change.
     fn stays(&self, id: InstanceId) -> String {
         let locals = self.system.agent_of(id).locals.indices().filter(|local| self.changes(id, *local));
         let names =
@@ -144,7 +145,7 @@ impl Writer<'_> {
         all(&parts)
     }
 
-    /// The labels of an instance, of which one was executed.
+    /// Returns the constraints on the label bits of an instance: only the bit of `executed` is set.
     fn labels(&self, id: InstanceId, executed: Option<usize>) -> Vec<String> {
         let labeled = self.commands(id).filter(|(position, _)| self.labels.contains(&(id, *position)));
         let bit = |(position, _): (usize, &Command)| {
@@ -154,7 +155,7 @@ impl Writer<'_> {
         labeled.map(bit).collect()
     }
 
-    /// The steps, one after the other: what selects them is an input.
+    /// Writes the steps, and the input variable that selects among them.
     pub(super) fn steps(&self, observed: &Observed<'_>, text: &mut String) {
         let mut steps: Vec<Vec<String>> = Vec::new();
         for ((id, position), command, channel, to) in self.sends() {
@@ -165,13 +166,13 @@ impl Writer<'_> {
                 let takes = self.names.of_pair(id, position, other, "takes");
                 let view = View { data: Some((id, command)), ..View::of(other) };
                 let receives = self.receives(other, id, command, &on);
-                let ways = receives.into_iter().map(|(receive, receiving, ready)| {
+                let options = receives.into_iter().map(|(receive, receiving, ready)| {
                     all(&[ready, self.executes(other, receive, receiving, view)])
                 });
-                let ways: Vec<String> = ways.filter(|way| way != FALSE).collect();
-                parts.push(match ways.as_slice() {
+                let options: Vec<String> = options.filter(|option| option != FALSE).collect();
+                parts.push(match options.as_slice() {
                     [] => self.stays(other),
-                    ways => format!("({takes} ? {} : {})", any(ways), self.stays(other)),
+                    options => format!("({takes} ? {} : {})", any(options), self.stays(other)),
                 });
             }
             parts.extend(observed.of_send(id, command, to, &on));

@@ -1,16 +1,16 @@
-//! Terms of R-CHECK in the words of NuSMV. Values of all types are integers; conditions are boolean. So a term is
-//! written as a number or as a condition, as its place wants it.
+//! R-CHECK terms in NuSMV syntax. Values of all types are integers and conditions are Boolean, so a term is
+//! written as a number or as a condition, depending on its context. No result needs further parentheses.
 
 use paramcheck_rcheck::model::{Arithmetic, Comparison, Term};
 
-/// What writes the atoms of terms.
+/// The writer of terms with atoms of type `A`.
 pub(super) struct Terms<'a, A> {
-    /// An atom as a number; holds together in any place.
+    /// Writes an atom as a number that needs no further parentheses.
     pub(super) number: &'a dyn Fn(A) -> String,
 }
 
 impl<A: Copy> Terms<'_, A> {
-    /// The value as a number; holds together in any place. The recursion is bounded by the height of terms.
+    /// Writes a term as a number. The recursion is bounded by the height of terms.
     pub(super) fn number(&self, term: &Term<A>) -> String {
         match term {
             Term::Constant(value) if *value < 0 => format!("({value})"),
@@ -35,7 +35,7 @@ impl<A: Copy> Terms<'_, A> {
         }
     }
 
-    /// Whether the value is true; holds together in any place.
+    /// Writes a term as a condition.
     pub(super) fn condition(&self, term: &Term<A>) -> String {
         let parts =
             |parts: &[Term<A>]| -> Vec<String> { parts.iter().map(|part| self.condition(part)).collect() };
@@ -56,7 +56,7 @@ impl<A: Copy> Terms<'_, A> {
     }
 }
 
-/// A comparison of two numbers; decided where both are constants.
+/// Compares two numbers, and folds the comparison if both are constants.
 pub(super) fn compared(comparison: Comparison, left: &str, right: &str) -> String {
     let number = |text: &str| text.trim_matches(['(', ')']).parse::<i64>().ok();
     let (sign, holds): (_, fn(i64, i64) -> bool) = match comparison {
@@ -77,7 +77,7 @@ fn truth(value: bool) -> String {
     if value { TRUE } else { FALSE }.to_owned()
 }
 
-/// The opposite of a condition that holds together; so does the whole.
+/// Negates a condition.
 pub(super) fn not(condition: &str) -> String {
     match condition {
         TRUE => truth(false),
@@ -89,8 +89,7 @@ pub(super) fn not(condition: &str) -> String {
 pub(super) const TRUE: &str = "TRUE";
 pub(super) const FALSE: &str = "FALSE";
 
-/// All or one of these conditions, each of which holds together; so does the whole. `none` is what none of them is;
-/// it changes nothing, and its opposite decides.
+/// Joins conditions with the connective `sign`. `none` is its neutral element, whose negation is absorbing.
 pub(super) fn joined(parts: &[String], sign: &str, none: &str) -> String {
     let opposite = if none == TRUE { FALSE } else { TRUE };
     if parts.iter().any(|part| part == opposite) {
@@ -104,17 +103,17 @@ pub(super) fn joined(parts: &[String], sign: &str, none: &str) -> String {
     }
 }
 
-/// All of these conditions.
+/// Returns the conjunction of `parts`.
 pub(super) fn all(parts: &[String]) -> String {
     joined(parts, " & ", TRUE)
 }
 
-/// One of these conditions.
+/// Returns the disjunction of `parts`.
 pub(super) fn any(parts: &[String]) -> String {
     joined(parts, " | ", FALSE)
 }
 
-/// That a number is within bounds.
+/// Returns the condition that a number is within bounds.
 pub(super) fn within(number: &str, (low, high): (i64, i64)) -> String {
     format!("({number} >= {low} & {number} <= {high})")
 }

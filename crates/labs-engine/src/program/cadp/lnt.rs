@@ -1,8 +1,8 @@
-//! A system of agents as a module in LNT.
+//! Writes a system of agents as an LNT module.
 //!
-//! A state is a `Sys`: the agents with their attributes, copies, pending messages, ages and places, the
-//! environment, and what is shared. Functions say when each triple is possible; `MAIN` selects among those
-//! that are.
+//! A state is a `Sys`. It holds the agents (attributes, copies, pending messages, ages and locations), the
+//! environment and the shared variables. Each triple has a function that tests whether it is enabled, and
+//! `MAIN` selects among the enabled triples.
 
 use std::fmt::Write as _;
 
@@ -31,7 +31,7 @@ const SYNTAX: Syntax = Syntax {
     ..super::SYNTAX
 };
 
-/// What every module has: numbers by case, and division that is total.
+/// The helper functions of every module: a conditional expression and total division.
 const HELPERS: &str = "
 function ite (c : Bool, a, b : Int) : Int is
   if c then return a else return b end if
@@ -46,10 +46,10 @@ function remains (a, b : Int) : Int is
 end function
 ";
 
-/// The system in LNT; `text` is what it was read from, for comments.
+/// Translates the system to LNT. `text` is its source, which is quoted in comments.
 ///
 /// # Errors
-/// It can't be written.
+/// The system cannot be translated, or the budget is exhausted.
 pub fn lnt(
     system: &System,
     text: &str,
@@ -75,14 +75,14 @@ pub fn lnt(
     Ok(text)
 }
 
-/// Where a part of the state is.
+/// The address of a value in the state.
 #[derive(Clone, Copy, Debug)]
 enum Slot {
-    /// Of an agent: field and position.
+    /// In an agent: its id, the field and the position.
     Agent(usize, &'static str, usize),
-    /// Of the environment.
+    /// In the environment.
     Environment(usize),
-    /// Of neither: the turn, a fault.
+    /// Shared: the turn or the fault flag.
     Shared(usize),
 }
 
@@ -91,9 +91,9 @@ struct Writer<'a> {
     own: &'a AgentProgram,
     slots: IndexVec<VariableId, Slot>,
     counters: IndexVec<CounterId, Slot>,
-    /// Per variable the cell it is.
+    /// For each variable, the cell that it represents.
     cells: Vec<Option<usize>>,
-    /// How many positions each field has at most.
+    /// The maximum length of each field.
     extents: [(&'static str, &'static str, usize); 5],
     environment: usize,
     shared: usize,
@@ -134,7 +134,7 @@ impl<'a> Writer<'a> {
                 environment += 1;
                 Slot::Environment(environment - 1)
             }
-            // Ranks have more than two values where there are more than two copies; bits are named so.
+            // A rank can have only two values too, so ranks are distinguished from bits by name.
             (None, Some(agent)) => {
                 take(agent as usize, if variable.name.contains("_rank_of_") { 3 } else { 2 })
             }
@@ -222,7 +222,7 @@ impl<'a> Writer<'a> {
         Self::write(self.counters[counter], &location.index().to_string())
     }
 
-    /// Definitions, and when triples are possible.
+    /// Writes the definitions and the enabling condition of each triple.
     fn functions(&self, text: &mut String) {
         for (id, definition) in self.structure().definitions.enumerate() {
             let kind = if definition.value.is_condition() { "Bool" } else { "Int" };
@@ -258,7 +258,7 @@ impl<'a> Writer<'a> {
         if parts.is_empty() { "true".to_owned() } else { parts.join(" and ") }
     }
 
-    /// What joins operands that have ended.
+    /// Writes the function that joins terminated operands.
     fn settle(&self, text: &mut String) {
         text.push_str("\nfunction settle (in out s : Sys) is\n");
         let mut lines: Vec<String> = Vec::new();
@@ -273,7 +273,7 @@ impl<'a> Writer<'a> {
         let _ = writeln!(text, "{}\nend function", lines.join(";\n"));
     }
 
-    /// The number of a variable as it is shown: undefined is one for all.
+    /// Returns the value of a variable as it is signaled: all variables use the same number for undefined.
     fn shown(&self, id: VariableId, value: &str) -> String {
         let place = self.cells[id.index()].map(|number| &self.own.cells.places[number]);
         match place {
@@ -342,7 +342,8 @@ impl<'a> Writer<'a> {
         Ok(())
     }
 
-    /// The end of a step; where messages are sent within it, once none is pending.
+    /// Returns the statement that ends a step. With synchronous messages, it signals only when none is
+    /// pending.
     fn done(&self) -> String {
         let copies = self.own.shared.copies.iter().flatten().filter(|_| self.own.is_sync);
         let bits = copies.flat_map(|copy| copy.confirm.into_iter().chain(copy.propagate));
@@ -354,7 +355,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// What a triple does: new values first, then their signals, then `DONE`.
+    /// Writes the branch of a triple: the assignments, then their signals, then `DONE`.
     fn branch(&self, id: TripleId, triple: &Triple, text: &mut String) {
         let structure = self.structure();
         let what = format!("{}, {}", structure.action_words(triple), structure.agent_words(triple));

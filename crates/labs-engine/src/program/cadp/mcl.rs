@@ -33,13 +33,13 @@ const SYNTAX: Syntax = Syntax {
     ..super::SYNTAX
 };
 
-/// The property in MCL.
+/// Translates the property to MCL.
 ///
 /// # Errors
-/// It can't be written.
+/// The property has a scope, is an LTL formula, is too large or calls a C function.
 pub fn mcl(system: &System, model: &str, property: &Property, rules: Rules) -> Result<String, Unsupported> {
     let (low, high) = rules.width.bounds();
-    // Nothing is known of values here: the least number but one is that of undefined.
+    // No value analysis is used here, so undefined is the minimum integer minus one.
     let any = Values::between(low, high).or_undefined(true);
     let mut structure = Structure::default();
     let cells = Cells::new(system, &vec![any; system.initial.len()], &mut structure);
@@ -92,7 +92,7 @@ fn bound(used: &Used, initial: impl Fn(&str) -> String) -> String {
     format!(" ({})", itertools::join(all, ", "))
 }
 
-/// `Name (x0, v, x2)`: where one value, if any, is `v`.
+/// Returns the call `Name (x0, v, x2)`, with `v` in place of the `changed` variable.
 fn call(name: &str, used: &Used, changed: Option<VariableId>) -> String {
     if used.is_empty() {
         return name.to_owned();
@@ -105,7 +105,7 @@ fn signal(owner: i64, name: &str, value: &str) -> String {
     format!("{{ASSIGN !{} !\"{name}\" {value}}}", literal(owner))
 }
 
-/// An action of which no value is of interest, and that ends no step.
+/// Matches any action that neither assigns a relevant variable nor ends a step.
 fn other(used: &Used) -> String {
     let mut parts: Vec<String> =
         used.values().map(|(owner, name)| signal(*owner, name, "?any of Int")).collect();
@@ -113,7 +113,7 @@ fn other(used: &Used) -> String {
     format!("not ({})", parts.join(" or "))
 }
 
-/// What follows each action, put together by a modality and a connective.
+/// Combines the recursive calls for all actions with a modality and a connective.
 fn follow(name: &str, used: &Used, [open, close]: [&str; 2], connective: &str, at_done: &str) -> String {
     let mut parts: Vec<String> = used
         .iter()
@@ -132,7 +132,7 @@ fn invariant(used: &Used, at_done: impl Fn(&str) -> String) -> String {
     format!("nu Inv{} . (\n  {body}\n)\n", bound(used, |_| "0".to_owned()))
 }
 
-/// A `DONE` at which the predicate holds can be reached, or it holds now.
+/// The formula stating that the predicate holds now or at some reachable `DONE`.
 fn reach(used: &Used, predicate: &str) -> String {
     let at_done = format!("({predicate} or {})", call("R", used, None));
     let body = follow("R", used, ["<", ">"], "or", &at_done);
