@@ -52,7 +52,7 @@ fn other_verifiers_and_bounded_runs_are_unsupported() {
     let path = file(&folder("labs-ltl-refused"), "counters.labs", text);
     for language in ["c", "promela", "smv", "mcl"] {
         let errors = run(&["emit", &path, "--as", language, "-p", "P"]).errors_of(2);
-        assert!(errors.contains("`ltl` properties are not translated"), "{errors}");
+        assert!(errors.contains("`ltl` properties cannot be translated"), "{errors}");
     }
     assert!(run(&["check", &path, "--max-steps", "3"]).output_of(3).contains("omit --max-steps"));
 }
