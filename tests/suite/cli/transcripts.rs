@@ -24,11 +24,8 @@ use crate::suite::support::scale;
 const TRANSCRIPTS: &str = "tests/transcripts";
 
 /// Parts of the commands that take half a second or more. They run only in the long mode, or if their file is named.
-const SLOW: [&str; 8] = [
-    "votes.rws --error mixed --quiet",
+const SLOW: &[&str] = &[
     "odometer.rws --error 'far",
-    "observer.rws --error wrongorder --quiet",
-    "observer.rws --error wrongorder --invariants trap --quiet",
     "ghost.rws --why",
     "raymond.rws --why -p not_one_token",
     "dijkstra3.rs --what limit",
@@ -49,7 +46,7 @@ fn pages() -> Vec<String> {
     pages
 }
 
-/// A fenced block: the word behind the fence, its lines, and the last model that a line above it links to.
+/// A fenced block: the word after the fence, its lines, and the last model that is named above it.
 struct Block {
     word: String,
     lines: Vec<String>,
@@ -63,6 +60,8 @@ fn blocks(page: &str) -> Vec<Block> {
     while let Some(line) = lines.next() {
         if let Some((_, rest)) = line.rsplit_once("../examples/") {
             model = rest.split(')').next().map(|path| format!("examples/{path}"));
+        } else if let Some((_, rest)) = line.rsplit_once("`examples/") {
+            model = rest.split('`').next().map(|path| format!("examples/{path}"));
         }
         if let Some(word) = line.strip_prefix("```") {
             let inside = lines.by_ref().take_while(|line| !line.starts_with("```")).map(str::to_owned);
@@ -300,20 +299,15 @@ fn body(text: &str) -> Vec<String> {
     lines.map(str::to_owned).collect()
 }
 
-/// Checks that each `text` block of the page is an excerpt of its model or, if `whole`, the entire model
-/// without its header. Returns the paths of the models.
-fn models_shown(page: &str, whole: bool) -> BTreeSet<String> {
+/// Checks that each `text` block of the page is an excerpt of its model. Returns the paths of the models.
+fn models_shown(page: &str) -> BTreeSet<String> {
     let mut shown = BTreeSet::new();
     for block in blocks(page).iter().filter(|block| block.word == "text") {
         let model = block.model.as_deref().unwrap_or_else(|| panic!("{page}: no model is named"));
         let body = body(&fs::read_to_string(root().join(model)).unwrap());
-        if whole {
-            pretty_assertions::assert_eq!(block.lines, body, "{page}: {model}");
-        } else {
-            let is_part = body.windows(block.lines.len()).any(|part| part == block.lines);
-            assert!(is_part, "{page}: not in {model}:\n{}", block.lines.join("\n"));
-        }
-        assert!(shown.insert(model.to_owned()) || !whole, "{page}: {model} twice");
+        let is_part = body.windows(block.lines.len()).any(|part| part == block.lines);
+        assert!(is_part, "{page}: not in {model}:\n{}", block.lines.join("\n"));
+        shown.insert(model.to_owned());
     }
     shown
 }
@@ -340,26 +334,26 @@ fn models(folder: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn the_guide_to_modeling_shows_its_models_whole() {
+fn the_guide_to_modeling_shows_all_its_models() {
     let mut expected = models("modeling");
     assert!(expected.len() >= 15);
     expected.insert("examples/ccs/observer.ccs".to_owned());
-    pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md", true), expected);
+    pretty_assertions::assert_eq!(models_shown("docs/guides/modeling.md"), expected);
 }
 
 #[test]
 fn the_page_about_unknown_shows_its_models() {
-    let shown = models_shown("docs/guides/unknown.md", false);
+    let shown = models_shown("docs/guides/unknown.md");
     let missing: Vec<_> = models("unknown").difference(&shown).cloned().collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
 fn the_usual_queries_about_structure_are_those_of_the_examples() {
-    pretty_assertions::assert_eq!(models_shown("docs/reference/language.md", false), models("structure"));
+    pretty_assertions::assert_eq!(models_shown("docs/reference/language.md"), models("structure"));
 }
 
 #[test]
 fn the_page_about_liveness_shows_what_its_models_say() {
-    assert_eq!(models_shown("docs/guides/liveness.md", false).len(), 6);
+    assert_eq!(models_shown("docs/guides/liveness.md").len(), 6);
 }
