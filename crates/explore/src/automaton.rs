@@ -1,12 +1,11 @@
 //! Transition-based generalized Büchi automata.
 //!
-//! An automaton reads a run letter by letter. A run satisfies the formula if the automaton can read it so
-//! that each of its *marks* stands on infinitely many of the transitions taken. What a transition demands of
-//! a letter is a [`Cube`].
+//! An automaton reads a run letter by letter. It accepts the run if it can read it so that each acceptance
+//! *mark* occurs on infinitely many of the transitions taken. The guard of a transition is a [`Cube`].
 //!
-//! A formula in negation normal form comes in; [`Automaton::new`] makes a very weak alternating automaton
-//! ([`alternating`]), of that a generalized one ([`tableau`]), and takes away what does not change the
-//! language ([`reduce`], [`simulation`]).
+//! [`Automaton::new`] translates a formula in negation normal form into a very weak alternating automaton
+//! ([`alternating`]), converts that into a generalized Büchi automaton ([`tableau`]), and reduces the result
+//! without changing its language ([`reduce`], [`simulation`]).
 
 mod alternating;
 pub mod cube;
@@ -22,43 +21,44 @@ use paramcheck_text::limits::{Budget, Stop};
 use crate::automaton::cube::Cube;
 use crate::automaton::normal::{Arena, NormalId};
 
-/// The most marks: those of one automaton are bits of a word, and one bit is the search's.
+/// The maximum number of marks. Marks are bits of a word, and the search reserves one bit.
 pub(crate) const MAX_MARKS: usize = 63;
-/// The most states.
+/// The maximum number of states.
 pub(crate) const MAX_STATES: usize = 1 << 16;
-/// The most moves of a formula, or of a state before they are reduced: the work grows with the square of their number.
+/// The maximum number of moves of a formula, or of a state before reduction. The work is quadratic in this
+/// number.
 pub(crate) const MAX_MOVES: usize = 1 << 13;
-/// The most transitions.
+/// The maximum number of transitions.
 pub(crate) const MAX_TRANSITIONS: usize = 1 << 20;
 
 /// A transition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Transition {
-    /// Where it leads.
+    /// The target state.
     pub target: u32,
     /// Its marks.
     pub marks: u64,
-    /// What it demands.
+    /// The guard on the letter.
     pub cube: Cube,
 }
 
 /// An automaton.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Automaton {
-    /// Where it may begin, ascending.
+    /// The initial states, ascending.
     pub initial: Vec<u32>,
     /// The transitions of each state, ascending.
     pub states: Vec<Vec<Transition>>,
-    /// All marks there are.
+    /// The set of all marks.
     pub marks: u64,
 }
 
-/// Why there is no automaton.
+/// The reason why a translation failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rejected {
     /// It would have too many marks, states or transitions.
     TooLarge,
-    /// The run must end.
+    /// The budget is exhausted.
     Stopped(Stop),
 }
 
@@ -82,14 +82,14 @@ impl Automaton {
         Ok(automaton)
     }
 
-    /// Whether every run is read from this state on, whatever happens.
+    /// Whether `state` has an unguarded self-loop with all marks, and therefore accepts every run.
     pub fn reads_all(&self, state: u32) -> bool {
         self.states[state as usize].iter().any(|transition| {
             transition.target == state && transition.marks == self.marks && transition.cube.is_all()
         })
     }
 
-    /// How many transitions it has.
+    /// The number of transitions.
     pub fn transitions(&self) -> usize {
         self.states.iter().map(Vec::len).sum()
     }

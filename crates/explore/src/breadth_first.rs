@@ -1,23 +1,24 @@
-//! The explicit-state engine: all reachable states of a transition system, breadth first.
+//! The explicit-state engine: breadth-first search over the reachable states of a transition system.
 //!
-//! A search goes level by level (states at one distance). While it is small, each successor is taken in as it
-//! is made. After that a level is taken in batches: first the successors of the batch's states
-//! are made and sorted into shards, then each shard takes in what is new; both by as many threads as wanted.
-//! How a level is divided depends on numbers of states alone, so results are the same for any number of
-//! threads: counts, the states within a limit, and traces.
+//! The search proceeds by levels (the states at one distance). While it is small, each successor is inserted
+//! as soon as it is generated. Later, levels are processed in batches: the successors of a batch are
+//! generated and sorted into shards, then each shard inserts its new states. Both phases run in parallel. The
+//! batches depend only on state counts, so the counts, the states found within a limit and the traces do not
+//! depend on the number of threads.
 //!
-//! A goal is evaluated once per state, when its successors are known. If it holds at some level, the greatest
-//! such state (in the order of [`State`](crate::system::State)) is the one reported; its trace goes through
-//! the greatest predecessor each time, by the action with the least number. It is thus a shortest trace that
-//! does not depend on the order in which states were found. (The greatest, for states mostly count upwards:
-//! so of several components that could have moved the first ones have, and the first of them first.)
+//! A goal is evaluated once per state, when the state's successors are known. The search reports the greatest
+//! goal state (in the order of [`State`](crate::system::State)) of the first level that has one. Its trace
+//! always goes through the greatest predecessor, by the lowest-numbered action. This gives a shortest trace
+//! that is independent of the order of discovery. (Component states mostly count upward, so choosing the
+//! greatest makes the first components move, and in order.)
 //!
-//! Limits never make an answer: a search that was ended early has its own [`End`], with the numbers so far.
-//! The states found by then are still evaluated, so that no violation already found is lost; when the budget
-//! ended, for a moment at most, and else as long as they have few successors.
+//! Reaching a limit never yields a verdict: the search returns a distinct [`End`] with the counts so far. The
+//! states already found are still evaluated, so that violations among them are not lost. This last pass is
+//! brief if the budget is exhausted, and otherwise continues as long as the states have few successors.
 //!
-//! Rejected: parents beside states (half as much memory again, and a race for the first parent decides about
-//! traces); one table for all threads (locks or `unsafe`, and each lookup misses the cache).
+//! Rejected alternatives: storing a parent with each state (50% more memory, and traces would depend on a
+//! race for the first parent); one table shared by all threads (needs locks or `unsafe`, and every lookup
+//! misses the cache).
 
 mod backwards;
 mod erased;

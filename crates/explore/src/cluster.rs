@@ -1,12 +1,12 @@
-//! Several processes that explore together: what a search needs of them.
+//! The interface between a distributed search and its cluster.
 //!
-//! Every process runs the same call on the same model. They meet in *rounds*, in each of which every worker sends
-//! one parcel to every worker. A [`Cluster`] carries the parcels, and [`Checkpoints`] keep finished levels; sockets
-//! and files are the crate `distributed`'s. A [`Job`] is one piece of work that all do together, such as the search
-//! of [`breadth_first`](super::breadth_first::breadth_first).
+//! Every process runs the same call on the same model. They synchronize in *rounds*, in which every worker
+//! sends one parcel to every worker. A [`Cluster`] carries the parcels, and [`Checkpoints`] store finished
+//! levels; the crate `distributed` implements both with sockets and files. A [`Job`] is a piece of work that
+//! all processes do together, such as a call of [`breadth_first`](super::breadth_first::breadth_first).
 //!
-//! Invariant: parcels meet only if their [`Stamp`]s are equal. Processes that have gone different ways, because
-//! a limit ended something in one of them, get no answer rather than half of another question's.
+//! Invariant: parcels are exchanged only if their [`Stamp`]s are equal. If processes diverge because one of
+//! them reached a limit, they get no result instead of data from another job.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
@@ -23,7 +23,7 @@ pub use paramcheck_interface::cluster::{Checkpoints, Cluster, Parcel, Shape, Sta
 #[cfg(any(test, feature = "cluster"))]
 pub use simulated::simulate;
 
-/// How many words a process deals out in one round, about.
+/// The approximate number of words that a process distributes per round.
 const DEALT_AT_ONCE: usize = 1 << 18;
 
 /// The peer that stores a state.
@@ -51,43 +51,44 @@ impl<'a> Job<'a> {
         job.unwrap_or_else(|| panic!("this build does not support clusters"))
     }
 
-    /// A part of this job. `name` must be the same in every process and every run, and tell the part from all
-    /// others: checkpoints are found by it.
+    /// A part of this job. `name` identifies its checkpoints, so it must be unique, and the same in every
+    /// process and every run.
     #[must_use]
     pub fn part(self, name: impl Hash) -> Self {
         Job { name: BuildHasherDefault::<DefaultHasher>::new().hash_one((self.name, name)), ..self }
     }
 
-    /// Who takes part.
+    /// The processes and workers of the cluster.
     pub fn shape(self) -> Shape {
         self.cluster.shape()
     }
 
-    /// What each process found, in their order; `own` is what this one found.
+    /// Contributes `own`, and returns the contributions of all processes in order.
     ///
     /// # Errors
-    /// The first error among these, or as [`Cluster::exchange`].
+    /// The first error among the contributions, or an error of [`Cluster::exchange`].
     pub fn gather(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
         self.part("gather").scatter(None, own.map(|words| vec![words; self.shape().processes]), budget)
     }
 
-    /// Instead of the next search, for a process whose budget ended while it prepared that. The others' search then
-    /// ends for the same reason, and not for the loss of a process.
+    /// Replaces the next search in a process whose budget ran out while preparing it. The other processes
+    /// then stop for the same reason, instead of reporting a lost process.
     pub fn withdraw(self, stop: Stop, budget: &Budget) {
-        // Whatever they answer, this process ends.
+        // This process stops regardless of the replies.
         let _ = self.meet(Err(stop), budget);
     }
 
-    /// The first round of a search. It is the same for all jobs: who withdraws may not know which comes.
+    /// The first round of a search. It is the same for all jobs, because a withdrawing process may not know
+    /// which job is next.
     pub(super) fn meet(self, own: Result<Vec<u64>, Stop>, budget: &Budget) -> Result<Vec<Vec<u64>>, Stop> {
         Job::of(self.cluster).part("meet").gather(own, budget)
     }
 
-    /// Brings each of `states`, which have one width, to the process that would keep it. `take` gets those that
-    /// come here. Only a few are under way at a time.
+    /// Sends each of `states`, which must have the same width, to its owner, and calls `take` on those that
+    /// this process receives. Only a few are in transit at a time.
     ///
     /// # Errors
-    /// The budget ended in some process, or as [`Cluster::exchange`].
+    /// The budget is exhausted in some process, or [`Cluster::exchange`] fails.
     pub fn deal<S: State>(
         self,
         states: impl IntoIterator<Item = S>,
@@ -96,7 +97,7 @@ impl<'a> Job<'a> {
     ) -> Result<(), Stop> {
         let (shape, mut states) = (self.shape(), states.into_iter().peekable());
         loop {
-            // Each parcel ends with the width, which is 0 from who has nothing left.
+            // Each parcel ends with the width, which is 0 if the sender has no states left.
             let width = states.peek().map_or(0, |state| state.words().len());
             let mut parcels = vec![Parcel::new(); shape.processes];
             for state in states.by_ref().take(DEALT_AT_ONCE.div_ceil(width.max(1))) {
@@ -116,7 +117,8 @@ impl<'a> Job<'a> {
         }
     }
 
-    /// A round among the first workers: a parcel to each process, or why there is none.
+    /// A round among the first workers of all processes. Sends each process a parcel, or the reason for
+    /// stopping.
     pub(super) fn scatter(
         self,
         level: Option<usize>,

@@ -29,7 +29,7 @@ pub(crate) struct Component {
     pub has_exit: bool,
 }
 
-/// What a search does with components.
+/// The callbacks through which a search receives components.
 pub(crate) trait Visitor {
     /// Whether the pair that has just been expanded is an exit.
     fn is_exit(&mut self, _graph: &Graph<'_>) -> bool {

@@ -1,4 +1,4 @@
-//! Counting different states, of which several processes may have the same.
+//! Counts distinct states across processes whose sets may overlap.
 
 use paramcheck_text::limits::{Budget, Stop};
 

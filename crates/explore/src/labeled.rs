@@ -52,7 +52,7 @@ pub type OnStep<'a, S, U> = &'a mut dyn FnMut(Step<'_, S, U>);
 
 /// A transition system with atoms and units of fairness.
 pub trait Labeled: TransitionSystem {
-    /// What a run may have to be fair to: an agent, or a transition of a net.
+    /// The subject of a fairness condition: an agent, or a transition of a net.
     type Unit: Clone + Eq + Hash + Send;
 
     /// The kind of each atom. Atom `a` is bit `a % 64` of word `a / 64` of a letter.

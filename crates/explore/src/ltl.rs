@@ -58,8 +58,11 @@ fn check(
     let mut product = Product::of_any(system, kinds, keeps_last, &monitor);
     product.assumptions = &assumptions;
     // An automaton that can wait in an initial state follows every step.
-    let waits =
-        |&at: &u32| automaton.states[at as usize].iter().any(|one| one.target == at && one.cube.is_all());
+    let waits = |&at: &u32| {
+        automaton.states[at as usize]
+            .iter()
+            .any(|transition| transition.target == at && transition.cube.is_all())
+    };
     product.frontier =
         (limits.counts_frontier && !automaton.initial.iter().any(waits)).then(Default::default);
     if assumptions.is_empty() && arena.classes(negation).is_guarantee {

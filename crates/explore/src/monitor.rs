@@ -88,14 +88,17 @@ impl Monitor for Buchi<'_> {
     }
 
     fn read(&self, at: u32, letter: &[u64], each: &mut dyn FnMut(u32, Marks)) {
-        for transition in self.automaton.states[at as usize].iter().filter(|one| one.cube.has(letter)) {
+        for transition in
+            self.automaton.states[at as usize].iter().filter(|transition| transition.cube.has(letter))
+        {
             each(transition.target, transition.marks);
         }
     }
 
     fn is_violated(&self, at: u32, letter: &[u64]) -> bool {
-        self.automaton.states[at as usize].iter().any(|one| {
-            self.accepts_all[one.target as usize] && one.cube.has_without(letter, &self.step_atoms)
+        self.automaton.states[at as usize].iter().any(|transition| {
+            self.accepts_all[transition.target as usize]
+                && transition.cube.has_without(letter, &self.step_atoms)
         })
     }
 }

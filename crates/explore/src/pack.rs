@@ -164,7 +164,7 @@ pub struct Layout {
     chunks: Vec<Chunk>,
 }
 
-/// Some bits of a word.
+/// A range of bits within a word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Chunk {
     word: usize,
@@ -347,14 +347,14 @@ impl Layout {
 /// Fields, and the values that they may have.
 pub type Condition = Vec<(FieldId, Vec<Value>)>;
 
-/// Many conditions on states, prepared to be tested at once. See the module's text.
+/// A set of conditions on states, compiled to be tested at once. See the module documentation.
 #[derive(Clone, Debug, Default)]
 pub struct Cubes {
     groups: Vec<Group>,
-    /// Where the groups look things up.
+    /// The chunks that the groups read.
     lookups: Vec<Lookup>,
-    /// Per lookup, and value of the bits from there on, the conditions of its group that are compatible with
-    /// it. (Bits beyond the chunk make no difference: tables of one size are looked up without a branch.)
+    /// For each lookup and each value of its bits, the compatible conditions of its group. Bits beyond the
+    /// chunk are ignored; tables of uniform size can be indexed without a branch.
     tables: Vec<Table>,
 }
 
@@ -371,15 +371,15 @@ struct Lookup {
     shift: u32,
 }
 
-/// Per value of some bits, conditions.
+/// A set of conditions for each value of a chunk.
 type Table = [u64; 1 << CHUNK_BITS];
 
 impl Cubes {
-    /// Conditions that allow some values of a field. `None` where one allows several values of a field that
-    /// is larger than a chunk.
+    /// Compiles conditions that allow a set of values per field. Returns `None` if a condition allows several
+    /// values of a field that is wider than a chunk.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub fn new(layout: &Layout, conditions: &[Condition], budget: &Budget) -> Result<Option<Cubes>, Stop> {
         let is_possible = |(field, values): &(FieldId, Vec<Value>)| {
             values.len() == 1 || layout.fields[*field].bits <= CHUNK_BITS
@@ -391,10 +391,10 @@ impl Cubes {
         Self::build(layout, conditions, |(field, values)| (*field, values.as_slice()), budget).map(Some)
     }
 
-    /// Conditions that allow one value of each field named.
+    /// Compiles conditions that allow one value per field.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub fn of_values(
         layout: &Layout,
         conditions: &[Vec<(FieldId, Value)>],
@@ -410,7 +410,7 @@ impl Cubes {
         budget: &Budget,
     ) -> Result<Cubes, Stop> {
         let mut cubes = Cubes::default();
-        // Per chunk of the layout its table in the current group, if it has one.
+        // The table of each chunk in the current group, if it has one.
         let mut tables: Vec<Option<Box<Table>>> = vec![None; layout.chunks.len()];
         for group in conditions.chunks(64) {
             budget.check()?;
@@ -424,7 +424,7 @@ impl Cubes {
                     }
                     for number in layout.chunks_of(field) {
                         let chunk = layout.chunks[number];
-                        // What the chunk has of the field.
+                        // The bits of the field that lie in this chunk.
                         let mask = field.mask() & chunk.mask();
                         let seen = |value: u64| (value & mask) >> chunk.shift;
                         let allowed = values
@@ -451,13 +451,13 @@ impl Cubes {
         Ok(cubes)
     }
 
-    /// How many groups of conditions there are.
+    /// The number of groups of conditions.
     #[inline]
     pub fn groups(&self) -> usize {
         self.groups.len()
     }
 
-    /// Which conditions of a group (64 conditions each) hold, as bits.
+    /// The conditions of a group of 64 that hold in `state`, as a bit mask.
     #[inline]
     pub fn holding_in<S: State>(&self, group: usize, state: &S) -> u64 {
         let group = &self.groups[group];
@@ -487,7 +487,7 @@ impl Cubes {
 }
 
 impl Layout {
-    /// The chunks in which a field stands.
+    /// The chunks that overlap `field`.
     fn chunks_of(&self, field: Field) -> impl Iterator<Item = usize> + '_ {
         // Chunks come in the order of their bits, the most significant first.
         let before = |chunk: &Chunk| (chunk.word, u32::MAX - chunk.shift);

@@ -28,7 +28,7 @@ pub struct Limits<'a> {
     /// Whether the states in the report of [`ltl`](crate::ltl::ltl) include the *frontier*: the targets of steps that
     /// the automaton does not follow.
     pub counts_frontier: bool,
-    /// Whether a fault that a product has met is the answer even if there are more than `max_states` pairs.
+    /// Whether a fault found in a product is reported even if there are more than `max_states` pairs.
     pub prefers_faults: bool,
     /// The time limit and interrupts.
     pub budget: &'a Budget,

@@ -5,8 +5,8 @@
 
 use smallvec::SmallVec;
 
-/// A packed state. Its order is that of its words, the first one most significant: it decides which of
-/// several equally short traces is given (the greatest, see `engine`).
+/// A packed state. States are ordered lexicographically by their words. The order selects among equally short
+/// traces: breadth-first search prefers the greatest states.
 pub trait State: Clone + Eq + Ord + Send + Sync {
     /// The difference of two states; for wide states only where they differ.
     type Delta: Clone + std::fmt::Debug + Send + Sync;
@@ -39,7 +39,7 @@ pub trait State: Clone + Eq + Ord + Send + Sync {
         0
     }
 
-    /// A hash of all words, in which every bit is as good as any other. The same in every run.
+    /// A hash of all words, uniform in every bit and the same in every run.
     fn hash(&self) -> u64 {
         hash(self.words())
     }
@@ -48,7 +48,7 @@ pub trait State: Clone + Eq + Ord + Send + Sync {
 /// The [`State::hash`] of the state with these words.
 #[inline]
 pub(crate) fn hash(words: &[u64]) -> u64 {
-    // Successors differ in few bits; one step alone would send those of neighbors the same way.
+    // Successors differ in few bits, so one round of mixing would leave their hashes correlated.
     mix(words.iter().fold(0x243f_6a88_85a3_08d3, |hash, &word| mix(hash ^ word)))
 }
 
@@ -124,7 +124,7 @@ impl State for Wide {
     }
 
     fn heap_bytes(&self) -> usize {
-        // What an allocation of this size takes, about.
+        // The approximate size of the allocation.
         self.0.len() * 8 + 8
     }
 }

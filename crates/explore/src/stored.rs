@@ -29,7 +29,7 @@ struct Cache<U> {
     units: IndexSet<Vec<U>, FxBuildHasher>,
 }
 
-/// What is known about a state.
+/// The cached data of a state.
 #[derive(Default)]
 struct Entry {
     letter: Option<u32>,

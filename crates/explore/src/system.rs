@@ -138,7 +138,7 @@ pub(crate) enum Domain {
     Halted,
 }
 
-/// What a search does about a goal.
+/// The role of a goal in a search.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     /// The search may end once all such goals are reached.

@@ -1,12 +1,12 @@
-//! Concrete instances of a rewriting system: the marked, 1-safe Petri nets that rewriting trees
-//! stand for (paper, sections 2.1 and 2.2).
+//! Concrete instances of a rewriting system: the marked, 1-safe Petri nets that rewriting trees denote
+//! (paper, sections 2.1 and 2.2).
 //!
-//! [`unfold`] makes a [`net::Net`] of a rewriting tree, [`enumerate`] lists rewriting trees by size, [`term`]
-//! prints and reads them, [`path`] names the position of a component in one.
-//! [`isomorphism`] decides which nets are the same, [`census`] counts them. [`marking`] evaluates error
-//! formulas in markings. A [`quantified_interaction`] is an interaction with `all` or `some`, [`choices`] are its transitions.
-//! [`structure`] has the relations between components that errors may speak of.
-//! Which markings are reachable is left to [`system`](crate::system); nothing here searches.
+//! [`unfold`] builds a [`net::Net`] from a rewriting tree. [`enumerate`] lists trees by size, [`term`] prints
+//! and parses them, and [`path`] names the position of a component in a tree. [`isomorphism`] decides whether
+//! two nets are isomorphic, and [`census`] counts them. [`marking`] evaluates error formulas in markings. A
+//! [`quantified_interaction`] uses `all` or `some`, and its transitions are its [`choices`]. [`structure`]
+//! defines the relations between components that error formulas can use. Reachability is left to
+//! [`system`](crate::system).
 
 pub mod census;
 pub mod choices;

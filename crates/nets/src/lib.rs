@@ -8,7 +8,7 @@
 //!
 //! ```
 //! use paramcheck_model::{error::ErrorFormula, lower::load};
-//! use paramcheck_explore::{answer::Limits, breadth_first::End};
+//! use paramcheck_explore::{result::Limits, breadth_first::End};
 //! use paramcheck_nets::system::search::{Reduction, Until, explore_net};
 //! use paramcheck_nets::instance::{enumerate::trees, unfold::unfold};
 //! use paramcheck_text::limits::Budget;
@@ -16,7 +16,7 @@
 //! let text = "component Cell { states off, on; init off; off -set-> on; on -reset-> off; }
 //!             Row() <- new x . <set(x) + reset(x)> (Cell(x), Row());
 //!             Row() <- new x . <set(x) + reset(x)> (Cell(x));";
-//! let system = load(text).system.expect("the model has a meaning");
+//! let system = load(text).system.expect("the model is valid");
 //! let tree = trees(&system, 5).next().expect("there are rows of five cells");
 //! let net = unfold(&system, &tree);
 //!

@@ -1,8 +1,7 @@
-//! A sweep: all instances of some sizes explored, the smallest first.
+//! A sweep explores all instances in a range of sizes, smallest first.
 //!
-//! [`Sweep`] makes one instance after the other and explores it. It is an iterator whose steps may each have
-//! a budget of their own ([`Sweep::next_within`]). It ends in one [`End`]: all instances are explored, or the
-//! reason why not. Meanwhile it adds up what was found per size. What a sweep is for is the caller's.
+//! [`Sweep`] builds and explores one instance at a time, each with its own budget ([`Sweep::next_within`]),
+//! and keeps totals per size. Its [`End`] reports either that all instances were explored, or why it stopped.
 
 use std::ops::RangeInclusive;
 
@@ -32,40 +31,40 @@ pub struct ReachedError {
     pub net: Net,
     /// A firing sequence that ends in the error.
     pub trace: Trace,
-    /// Whether no shorter one does in this instance.
+    /// Whether the trace is a shortest one in this instance.
     pub is_shortest: bool,
 }
 
-/// An instance, and what was found in it.
+/// An instance with the result of its exploration.
 #[derive(Clone, Debug)]
 pub struct ExploredInstance {
     /// Its rewriting tree.
     pub tree: RewritingTree,
     /// The instance.
     pub net: Net,
-    /// What was found.
+    /// The result of the exploration.
     pub found: NetExploration,
 }
 
-/// What was found in the instances of one size together.
+/// The totals over the instances of one size.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SizeTotal {
     /// The number of components.
     pub size: usize,
-    /// How many instances were explored, the last one perhaps not to its end. One per rewriting tree (without
-    /// idle rounds, see `enumerate`); may be 0.
+    /// The number of instances explored, the last one possibly in part. There is one per rewriting tree
+    /// without idle rounds (see `enumerate`), so it may be 0.
     pub instances: usize,
-    /// How many of these were explored to their end.
+    /// The number of instances explored exhaustively.
     pub exhausted: usize,
-    /// Markings found.
+    /// The number of markings found.
     pub states: usize,
-    /// Per error whether some instance reaches it, as far as was explored.
+    /// For each error, whether it has been reached in some instance.
     pub reached: Vec<Reach>,
-    /// Whether these are all instances of the size, explored to their end.
+    /// Whether all instances of this size were explored exhaustively.
     pub is_complete: bool,
 }
 
-/// A sweep in progress. See the module's text.
+/// A sweep in progress. See the module documentation.
 pub struct Sweep<'a> {
     system: &'a System,
     errors: Vec<&'a ErrorFormula>,
@@ -129,34 +128,35 @@ impl<'a> Sweep<'a> {
         Sweep { reduction, ..self }
     }
 
-    /// Why it ended: [`End::Exhausted`] where every instance was explored to its end. `None` before.
+    /// The reason why the sweep ended, or `None` while it runs. [`End::Exhausted`] means that every instance
+    /// was explored exhaustively.
     pub fn end(&self) -> Option<End> {
         self.end
     }
 
-    /// What was found of each size, ascending and without gaps. All are complete but perhaps the last.
+    /// The totals for each size, ascending and without gaps. Only the last may be incomplete.
     pub fn sizes(&self) -> &[SizeTotal] {
         &self.sizes
     }
 
-    /// As [`Sweep::sizes`], when it is over.
+    /// Like [`Sweep::sizes`], but consumes the sweep.
     pub fn into_sizes(self) -> Vec<SizeTotal> {
         self.sizes
     }
 
-    /// How many markings were found in all instances together.
+    /// The number of markings found in all instances.
     pub fn states(&self) -> usize {
         self.sizes.iter().map(|size| size.states).sum()
     }
 
-    /// The members of collectives and the steps made, in all instances with collectives, and the components of all
-    /// markings where errors speak of structure: few markings may be much work there.
+    /// The work that the number of markings does not reflect: the members and steps of instances with
+    /// quantified interactions, and the components of all markings if errors are structural.
     pub fn extra_work(&self) -> usize {
         self.extra_work
     }
 
-    /// The next instance, explored; `None` where the sweep has ended. An instance in which nothing was found,
-    /// since a limit came first, is left out.
+    /// Explores the next instance. Returns `None` if the sweep has ended, or if a limit was reached before
+    /// any marking of the instance was found.
     pub fn next_within(&mut self, budget: &Budget) -> Option<ExploredInstance> {
         if self.end.is_some() {
             return None;
@@ -167,7 +167,7 @@ impl<'a> Sweep<'a> {
         })
     }
 
-    /// Goes on to the first instance that reaches the first error.
+    /// Continues up to the first instance that reaches the first error.
     pub fn find(&mut self, budget: &Budget) -> Option<Box<ReachedError>> {
         loop {
             let ExploredInstance { tree, net, mut found } = self.next_within(budget)?;
@@ -177,7 +177,7 @@ impl<'a> Sweep<'a> {
         }
     }
 
-    /// `Err` where nothing more comes.
+    /// Returns `Err` when the sweep ends.
     fn advance(&mut self, budget: &Budget) -> Result<Option<ExploredInstance>, End> {
         loop {
             // Checked here too: most sizes may have no tree at all, and many small instances may never reach

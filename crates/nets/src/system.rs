@@ -4,7 +4,7 @@
 //! [`symmetry`]. [`goal`] turns error conditions into goals. [`search`] puts these together for one instance.
 //!
 //! [`runs`] adds atoms and units of fairness, for LTL properties ([`atoms`]) and liveness properties ([`fair`]).
-//! [`trace`] replays firing sequences by the plain semantics. Exploration alone proves nothing about all sizes.
+//! [`trace`] replays firing sequences by the reference semantics. Exploration alone proves nothing about all sizes.
 
 pub mod atoms;
 mod distance;
@@ -20,12 +20,12 @@ mod stubborn;
 pub mod symmetry;
 pub mod trace;
 
-/// Whether an error is reached. Of several instances it is the greatest.
+/// Whether an error is reached. The value for several instances is the maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
     /// In no reachable marking.
     Unreached,
-    /// Not as far as is known: a limit ended the exploration, or some marking could not be decided.
+    /// Unknown: a limit ended the exploration, or the error could not be decided in some marking.
     Undecided,
     /// In some reachable marking.
     Reached,

@@ -14,14 +14,14 @@ use paramcheck_text::limits::Budget;
 /// A conjunction of states, ascending.
 pub(super) type Set = Box<[NormalId]>;
 
-/// What is demanded of the letter, and what of the rest of the run.
+/// A transition: a guard on the current letter, and the obligations for the rest of the run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Move {
     pub(super) cube: Cube,
     pub(super) rest: Set,
 }
 
-/// The moves of formulas, as they are needed.
+/// The moves of formulas, computed on demand.
 pub(super) struct Alternating<'a> {
     arena: &'a Arena,
     budget: &'a Budget,
@@ -62,7 +62,7 @@ impl<'a> Alternating<'a> {
         Ok(sets)
     }
 
-    /// The moves of a formula: those of the paper, without those that demand more than another.
+    /// The moves of a formula as defined in the paper, except those subsumed by another move.
     pub(super) fn moves(&mut self, formula: NormalId) -> Result<Vec<Move>, Rejected> {
         if let Some(moves) = self.moves.get(&formula) {
             return Ok(moves.clone());
@@ -93,7 +93,7 @@ impl<'a> Alternating<'a> {
                 }
                 all
             }
-            // Reached now, or held now and still to be reached.
+            // Either `goal` holds now, or `hold` does and the formula is postponed.
             Node::Until(hold, goal) => {
                 let again = [Move { cube: Cube::all(), rest: [formula].into() }];
                 let hold = self.moves(hold)?;
@@ -101,7 +101,7 @@ impl<'a> Alternating<'a> {
                 all.extend(self.moves(goal)?);
                 all
             }
-            // Kept now, and either released now or still to be kept.
+            // `kept` holds now, and either `goal` releases it or the formula is postponed.
             Node::Release(goal, kept) => {
                 let mut either = self.moves(goal)?;
                 either.push(Move { cube: Cube::all(), rest: [formula].into() });
@@ -126,7 +126,7 @@ impl<'a> Alternating<'a> {
         Ok(kept)
     }
 
-    /// One move of each, together.
+    /// The pairwise conjunctions of two lists of moves.
     pub(super) fn both(&self, left: &[Move], right: &[Move]) -> Result<Vec<Move>, Rejected> {
         self.allows(left.len(), right.len())?;
         let mut all = Vec::with_capacity(left.len() * right.len());
@@ -144,7 +144,7 @@ impl<'a> Alternating<'a> {
         Ok(all)
     }
 
-    /// Takes away the conjunctions that have another as a part.
+    /// Removes the conjunctions that are supersets of others.
     fn keep_least(&self, sets: &mut Vec<Set>) -> Result<(), Rejected> {
         sets.sort_unstable_by(|left, right| left.len().cmp(&right.len()).then_with(|| left.cmp(right)));
         sets.dedup();
@@ -160,7 +160,7 @@ impl<'a> Alternating<'a> {
         Ok(())
     }
 
-    /// That a product is not too large to be made.
+    /// Checks the budget, and that a product of lists with these lengths is not too large.
     fn allows(&self, left: usize, right: usize) -> Result<(), Rejected> {
         self.budget.check()?;
         if left.saturating_mul(right) > MAX_MOVES { Err(Rejected::TooLarge) } else { Ok(()) }

@@ -6,18 +6,18 @@ use paramcheck_temporal::formula::Atom;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Cube(Vec<Part>);
 
-/// The literals of a cube in one word of the letter, of which there are some.
+/// The literals of a cube that fall into one word of the letter. Never empty.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Part {
     word: u32,
-    /// The atoms that are named.
+    /// The atoms that occur.
     mask: u64,
-    /// Those that must hold.
+    /// The atoms that occur positively.
     value: u64,
 }
 
 impl Cube {
-    /// The conjunction of nothing: every letter has it.
+    /// The empty conjunction, which every letter satisfies.
     pub fn all() -> Cube {
         Cube::default()
     }
@@ -28,13 +28,13 @@ impl Cube {
         Cube(vec![Part { word: atom.0 / 64, mask, value: if holds { mask } else { 0 } }])
     }
 
-    /// Whether a letter has all its literals.
+    /// Whether `letter` satisfies the cube.
     #[inline]
     pub fn has(&self, letter: &[u64]) -> bool {
         self.0.iter().all(|part| letter[part.word as usize] & part.mask == part.value)
     }
 
-    /// The conjunction of both; none, if no letter has it.
+    /// The conjunction of two cubes, or `None` if it is unsatisfiable.
     pub fn and(&self, other: &Cube) -> Option<Cube> {
         let mut all = Vec::with_capacity(self.0.len() + other.0.len());
         let (mut left, mut right) = (self.0.iter().peekable(), other.0.iter().peekable());
@@ -57,7 +57,7 @@ impl Cube {
         }
     }
 
-    /// Whether every letter that has `self` has `other`: whether the literals of `other` are among its own.
+    /// Whether `self` implies `other`, that is, contains all its literals.
     pub fn implies(&self, other: &Cube) -> bool {
         let mut own = self.0.iter();
         other.0.iter().all(|wanted| {
@@ -74,12 +74,12 @@ impl Cube {
         self.0.iter().any(|part| part.mask & atoms[part.word as usize] != 0)
     }
 
-    /// Whether it has a letter, whatever is true of the atoms `open`.
+    /// Whether `letter` satisfies the cube regardless of the values of the atoms in `open`.
     pub fn has_without(&self, letter: &[u64], open: &[u64]) -> bool {
         !self.names_any(open) && self.has(letter)
     }
 
-    /// Whether every letter has it.
+    /// Whether every letter satisfies the cube.
     pub fn is_all(&self) -> bool {
         self.0.is_empty()
     }

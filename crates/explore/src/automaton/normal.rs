@@ -1,11 +1,11 @@
-//! Formulas in negation normal form, each once, simplified as they are made.
+//! Hash-consed formulas in negation normal form.
 //!
-//! Only `true`, `false`, literals, `&`, `|`, `X`, `U` and `R` are left. A formula is a number in an
-//! [`Arena`]; equal formulas have equal numbers, so that comparing them is cheap and what is shared is stored
-//! once. The arena is also where rewriting happens ([`rewrite`](self)): each formula is simplified when it is
-//! made, from the inside out.
+//! Only `true`, `false`, literals, `&`, `|`, `X`, `U` and `R` remain. A formula is an index into an
+//! [`Arena`]. Equal formulas have equal indices, so comparison is cheap and shared subformulas are stored
+//! once. The arena also simplifies each formula bottom-up as it is built ([`rewrite`](self)).
 //!
-//! A [`Formula`] over [`Atom`]s comes in ([`Arena::add`]); a number goes out, and [`Node`]s for who asks.
+//! [`Arena::add`] takes a [`Formula`] over [`Atom`]s and returns its index, which can be inspected as a
+//! [`Node`].
 
 mod classes;
 mod implied;
@@ -35,7 +35,7 @@ pub enum Node {
     Literal {
         /// The atom.
         atom: Atom,
-        /// Whether it is to hold.
+        /// Whether the literal is positive.
         holds: bool,
     },
     /// A conjunction of two or more, ascending.
@@ -141,7 +141,8 @@ impl Arena {
                 if holds { self.or(parts.to_vec()) } else { self.and(parts.to_vec()) }
             }
             Formula::Iff(left, right) => {
-                // By negation, which is remembered: both signs of both sides would be exponential in the depth.
+                // Uses the cached negation: translating both sides with both signs would be exponential in
+                // the depth.
                 let (left, right) = (self.signed(left, true), self.signed(right, holds));
                 let (not_left, not_right) = (self.negation(left), self.negation(right));
                 let both = [self.and(vec![left, right]), self.and(vec![not_left, not_right])];
@@ -171,7 +172,7 @@ impl Arena {
                     }
                 }
             }
-            // <<o>>φ is o & X φ, and [[o]]φ is !o | X φ: both hold where a step has what they need.
+            // <<o>>φ is o & X φ, and [[o]]φ is !o | X φ.
             Formula::Observation(modality, observation, inner) => {
                 let inner = self.signed(inner, holds);
                 let next = self.next(inner);

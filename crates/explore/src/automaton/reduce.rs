@@ -1,5 +1,4 @@
-//! Smaller automata for the same runs: states that do the same are one, states that lead nowhere are left
-//! out, and marks that others imply are dropped.
+//! Language-preserving reductions: merging equal states, and removing useless states and redundant marks.
 
 use rustc_hash::FxHashMap;
 
@@ -7,8 +6,7 @@ use super::{Automaton, Transition};
 use paramcheck_text::graph::components;
 
 impl Automaton {
-    /// Makes one state of those that have the same transitions, until there are none. (Gastin and Oddoux, CAV
-    /// 2001, section 4.)
+    /// Merges states with equal transitions, up to a fixed point (Gastin and Oddoux, CAV 2001, section 4).
     pub(super) fn merge_equal(&mut self) {
         loop {
             let mut first: FxHashMap<&Vec<Transition>, u32> = FxHashMap::default();
@@ -23,7 +21,7 @@ impl Automaton {
         }
     }
 
-    /// Leaves out states that are not reached or from which nothing is read, and marks that say nothing.
+    /// Removes unreachable states, states with an empty language, and redundant marks.
     pub(super) fn trim(&mut self) {
         let is_useful = self.useful();
         self.rename(|state| is_useful[state as usize].then_some(state));
@@ -32,8 +30,8 @@ impl Automaton {
         self.drop_marks();
     }
 
-    /// Gives states other numbers, in their order; those without one are left out, as are the transitions to
-    /// them.
+    /// Maps the states by `to` and renumbers them in order. States mapped to `None` are removed, along with
+    /// their incoming transitions.
     pub(super) fn rename(&mut self, to: impl Fn(u32) -> Option<u32>) {
         let count = self.states.len() as u32;
         let mut kept: Vec<u32> = (0..count).filter_map(&to).collect();
@@ -47,7 +45,9 @@ impl Automaton {
         for (position, state) in kept.iter().enumerate() {
             let transitions = std::mem::take(&mut self.states[*state as usize]).into_iter();
             states[position] = transitions
-                .filter_map(|one| number(one.target).map(|target| Transition { target, ..one }))
+                .filter_map(|transition| {
+                    number(transition.target).map(|target| Transition { target, ..transition })
+                })
                 .collect();
             states[position].sort_unstable();
             states[position].dedup();
@@ -59,19 +59,23 @@ impl Automaton {
     }
 
     fn targets(&self) -> Vec<Vec<u32>> {
-        self.states.iter().map(|transitions| transitions.iter().map(|one| one.target).collect()).collect()
+        self.states
+            .iter()
+            .map(|transitions| transitions.iter().map(|transition| transition.target).collect())
+            .collect()
     }
 
-    /// The states from which some run may be read: those that lead to a component with all marks.
+    /// The states with a nonempty language: those that can reach a strongly connected component with all
+    /// marks.
     fn useful(&self) -> Vec<bool> {
         let targets = self.targets();
         let component = components(self.states.len(), |state| &targets[state]);
         let count = component.iter().max().map_or(0, |most| *most as usize + 1);
         let (mut marks, mut has_edge) = (vec![0; count], vec![false; count]);
         for (state, transitions) in self.states.iter().enumerate() {
-            for one in transitions {
-                if component[state] == component[one.target as usize] {
-                    marks[component[state] as usize] |= one.marks;
+            for transition in transitions {
+                if component[state] == component[transition.target as usize] {
+                    marks[component[state] as usize] |= transition.marks;
                     has_edge[component[state] as usize] = true;
                 }
             }
@@ -93,22 +97,22 @@ impl Automaton {
         let mut open = self.initial.clone();
         while let Some(state) = open.pop() {
             if !std::mem::replace(&mut is_reached[state as usize], true) {
-                open.extend(self.states[state as usize].iter().map(|one| one.target));
+                open.extend(self.states[state as usize].iter().map(|transition| transition.target));
             }
         }
         is_reached
     }
 
-    /// Drops a mark that stands wherever another one does: who sees that one again and again sees it too.
+    /// Drops each mark that occurs on all transitions, or on all that have some other mark.
     fn drop_marks(&mut self) {
-        let all = || self.states.iter().flatten().map(|one| one.marks);
+        let all = || self.states.iter().flatten().map(|transition| transition.marks);
         let mut kept: Vec<u32> = (0..64).filter(|bit| self.marks >> bit & 1 == 1).collect();
         let mut at = 0;
         while at < kept.len() {
             let bit = kept[at];
-            let stands = |bit: u32, marks: u64| marks >> bit & 1 == 1;
-            let follows = |other: u32| all().all(|marks| !stands(other, marks) || stands(bit, marks));
-            let is_everywhere = all().all(|marks| stands(bit, marks));
+            let has_mark = |bit: u32, marks: u64| marks >> bit & 1 == 1;
+            let follows = |other: u32| all().all(|marks| !has_mark(other, marks) || has_mark(bit, marks));
+            let is_everywhere = all().all(|marks| has_mark(bit, marks));
             if is_everywhere || kept.iter().any(|other| *other != bit && follows(*other)) {
                 kept.remove(at);
             } else {
@@ -119,7 +123,7 @@ impl Automaton {
             |marks: u64| kept.iter().enumerate().map(|(to, from)| (marks >> from & 1) << to).sum::<u64>();
         self.marks = packed(self.marks);
         for transitions in &mut self.states {
-            transitions.iter_mut().for_each(|one| one.marks = packed(one.marks));
+            transitions.iter_mut().for_each(|transition| transition.marks = packed(transition.marks));
             transitions.sort_unstable();
             transitions.dedup();
         }

@@ -1,9 +1,9 @@
 //! Reduction by direct simulation.
 //!
-//! A state simulates another if it can answer each of its transitions by one that demands no more, has at
-//! least its marks, and leads to a state that simulates the target. States that simulate each other are one;
-//! of the transitions of a state, those are left out that another one answers. (Somenzi and Bloem, CAV 2000,
-//! section 5; Bustan and Grumberg, *Simulation-based minimization*, TOCL 4(2), 2003.)
+//! State q simulates p if each transition of p is matched by a transition of q with a weaker or equal guard,
+//! at least the same marks, and a target that simulates the original target. States that simulate each other
+//! are merged, and a transition is removed if another transition of the same state matches it (Somenzi and
+//! Bloem, CAV 2000, section 5; Bustan and Grumberg, *Simulation-based minimization*, TOCL 4(2), 2003).
 
 use super::{Automaton, Transition};
 use paramcheck_text::limits::{Budget, Stop};
@@ -17,7 +17,7 @@ impl Automaton {
             return Ok(());
         }
         let simulates = self.simulation(budget)?;
-        // The first of those that simulate each other stands for all.
+        // The first state of each equivalence class represents it.
         let count = self.states.len() as u32;
         let is_below = |one: u32, other: u32| simulates[other as usize][one as usize];
         let first = |state: u32| {
@@ -30,7 +30,7 @@ impl Automaton {
             }
             transitions.sort_unstable();
             transitions.dedup();
-            let results = |other: &Transition, one: &Transition| {
+            let matching = |other: &Transition, one: &Transition| {
                 other != one
                     && one.cube.implies(&other.cube)
                     && one.marks & !other.marks == 0
@@ -38,7 +38,7 @@ impl Automaton {
             };
             let kept: Vec<Transition> = transitions
                 .iter()
-                .filter(|one| !transitions.iter().any(|other| results(other, one)))
+                .filter(|one| !transitions.iter().any(|other| matching(other, one)))
                 .cloned()
                 .collect();
             *transitions = kept;
@@ -60,20 +60,20 @@ impl Automaton {
         let mut is_stable = false;
         while !is_stable {
             is_stable = true;
-            for (above, results) in self.states.iter().enumerate() {
+            for (above, matching) in self.states.iter().enumerate() {
                 for (below, transitions) in self.states.iter().enumerate() {
                     if !simulates[above][below] {
                         continue;
                     }
                     pace()?;
-                    let is_decided = |one: &Transition| {
-                        results.iter().any(|other| {
+                    let is_matched = |one: &Transition| {
+                        matching.iter().any(|other| {
                             one.marks & !other.marks == 0
                                 && simulates[other.target as usize][one.target as usize]
                                 && one.cube.implies(&other.cube)
                         })
                     };
-                    if !transitions.iter().all(is_decided) {
+                    if !transitions.iter().all(is_matched) {
                         simulates[above][below] = false;
                         is_stable = false;
                     }

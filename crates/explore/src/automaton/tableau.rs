@@ -1,11 +1,12 @@
-//! A generalized automaton of an alternating one: its states are conjunctions of formulas.
+//! Converts an alternating automaton into a generalized Büchi automaton whose states are conjunctions of
+//! formulas.
 //!
-//! Gastin and Oddoux, CAV 2001, Definition 2 and Theorem 2. There is a mark for each `φ U ψ`: a transition
-//! has it if it does not leave that formula to the next position, or could as well have reached ψ now. So a
-//! run on which the formula is put off forever has the mark finitely often only.
+//! Gastin and Oddoux, CAV 2001, Definition 2 and Theorem 2. There is a mark for each `φ U ψ`. A transition
+//! has the mark if it does not postpone that formula, or if it could have fulfilled ψ now. A run that
+//! postpones the formula forever therefore sees the mark only finitely often.
 //!
-//! Beside `G F φ`, that `F φ` is put off shows in the marks and needs no state (as in Couvreur, FM 1999). So n
-//! assumptions of fairness make one state, not 2ⁿ.
+//! In a conjunction with `G F φ`, a postponed `F φ` is tracked by the marks and needs no state (as in
+//! Couvreur, FM 1999). So n fairness assumptions need one state, not 2ⁿ.
 
 use rustc_hash::FxHashMap;
 
@@ -69,7 +70,8 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
             transitions.push((Transition { target, marks, cube: one.cube }, one.rest));
         }
         let kept = transitions.iter().filter(|(one, rest)| {
-            // Demanding more, leaving more, and having fewer marks is worse in every way (the paper's ≼).
+            // Drop a transition with a stronger guard, more obligations and fewer marks than another (the
+            // paper's ≼).
             !transitions.iter().any(|(other, other_rest)| {
                 other != one
                     && one.cube.implies(&other.cube)
@@ -102,7 +104,7 @@ fn without_renewed(arena: &Arena, set: &Set) -> Set {
         .collect()
 }
 
-/// The conjunctions met, by number.
+/// The conjunctions found so far, numbered.
 struct Sets {
     numbers: FxHashMap<Set, u32>,
     all: Vec<Set>,

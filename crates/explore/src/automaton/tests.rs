@@ -52,7 +52,7 @@ fn automata_of_common_formulas_are_small() {
 }
 
 #[test]
-fn what_would_be_too_large_is_rejected() {
+fn oversized_automata_are_rejected() {
     let many = Formula::And((0..70).map(|atom| p(atom).finally().globally()).collect());
     let mut arena = Arena::new();
     let id = arena.add(&many);

@@ -1,4 +1,5 @@
-//! Traces, found backwards through the levels: no state knows its parent.
+//! Trace reconstruction. States have no parent pointers, so traces are found by searching the levels
+//! backward.
 
 use super::exploration::{Exploration, Step, flow};
 use super::parallel;
@@ -28,8 +29,7 @@ impl<S: State> Exploration<S> {
     }
 }
 
-/// The greatest state of a level of which `target` is a successor, with the first action that leads
-/// there.
+/// The greatest predecessor of `target` in `level`, with the first action that leads from it to `target`.
 pub(super) fn predecessor<S: State, T>(
     visited: &Visited<S>,
     system: &T,

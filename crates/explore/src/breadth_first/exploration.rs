@@ -7,7 +7,7 @@ use paramcheck_text::limits::Stop;
 use super::visited::Visited;
 use crate::system::{Action, Expanded, Goal, Role, State};
 
-/// Why a search ended.
+/// The reason why a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
     /// Every reachable state was seen.
@@ -16,74 +16,74 @@ pub enum End {
     Reached,
     /// A required goal could not be decided in some state, and was not reached by then.
     Undecided,
-    /// There are more reachable states than allowed, or one has more successors.
+    /// The number of reachable states, or of successors of one state, exceeds its limit.
     StateLimit,
-    /// There is a system too large to be made: the end of a sweep over several, never of the search of one.
+    /// A system is too large to build. Only a sweep over several systems ends this way.
     TooLarge,
-    /// The budget ended, or the memory.
+    /// The budget or the memory is exhausted.
     Stopped(Stop),
 }
 
-/// What was found about a goal.
+/// The result for one goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GoalFound<S> {
-    /// In how many of the states seen it holds.
+    /// The number of evaluated states in which the goal holds.
     pub count: u64,
-    /// In how many it could not be decided.
+    /// The number of states in which it could not be decided.
     pub undecided: u64,
-    /// The greatest state of the first level in which it holds in one, and that level.
+    /// The first level with a goal state, and the greatest such state.
     pub first: Option<(usize, S)>,
 }
 
-/// What a search found.
+/// The result of a search.
 #[derive(Clone, Debug)]
 pub struct Exploration<S> {
-    /// Why it ended.
+    /// The reason why the search ended.
     pub end: End,
-    /// How often an action is enabled in a state, over all states whose successors were made.
+    /// The number of enabled steps, summed over all expanded states.
     pub transitions: u64,
-    /// How many of these have none.
+    /// The number of expanded states without an enabled step.
     pub dead: u64,
-    /// How many levels have a state: the distance of the last is one less.
+    /// The number of nonempty levels: the greatest distance plus 1.
     pub levels: usize,
     /// The goals, in the order of the call.
     pub goals: Vec<GoalFound<S>>,
     /// Whether the steps of some state were incomplete.
     pub(super) is_cut: bool,
-    /// The states, where one process explored.
+    /// The states of a single-process search.
     pub(super) visited: Visited<S>,
-    /// What this process has, where several did.
+    /// This process's part of a distributed search.
     pub(super) share: Option<Share<S>>,
-    /// The most bytes that states, tables and what was on its way there used.
+    /// The peak memory of states, tables and pending successors, in bytes.
     pub peak_bytes: usize,
 }
 
 /// A state of a trace, and the action that leads there (none for the first).
 pub type Step<S> = (Option<Action>, S);
 
-/// What a search by several processes leaves in one of them.
+/// One process's part of the result of a distributed search.
 #[derive(Clone, Debug)]
 pub(super) struct Share<S> {
     /// The states of its workers.
     pub(super) partitions: Vec<Visited<S>>,
-    /// How many all processes found.
+    /// The number of states found by all processes.
     pub(super) states: usize,
-    /// Per goal.
+    /// The trace to each goal.
     pub(super) traces: Vec<Option<Vec<Step<S>>>>,
 }
 
-/// How many actions may be enabled, for each state found, in all states that are only evaluated, because no more
-/// may be found; and in how many at least. A few states may have very many successors.
-const MAX_JUDGED: u64 = 16;
-const MIN_JUDGED: u64 = 1 << 20;
-/// How much work lies between two checks of the budget.
+/// The allowance of enabled steps for evaluating the remaining states once the state limit is reached: a
+/// factor per state found, and a minimum. A few states may have very many successors.
+const EVALUATION_FACTOR: u64 = 16;
+const MIN_EVALUATION: u64 = 1 << 20;
+/// The work between two budget checks.
 pub(super) const WORK_PER_CHECK: usize = 1 << 12;
-/// How many words of successors of one state are kept between two looks at the budget: some milliseconds.
+/// The number of words of one state's successors between two budget checks: a few milliseconds.
 pub(super) const WORDS_PER_CHECK: usize = 1 << 17;
 
-/// How many actions may be enabled in the states that are only evaluated, after so much work.
-pub(super) fn far_more(work: u64) -> u64 {
-    work.saturating_mul(MAX_JUDGED).max(MIN_JUDGED)
+/// The number of enabled steps allowed in the final evaluation, after a search that took `work`.
+pub(super) fn evaluation_allowance(work: u64) -> u64 {
+    work.saturating_mul(EVALUATION_FACTOR).max(MIN_EVALUATION)
 }
 
 /// Whether there are required goals, and all of them are reached.
@@ -104,12 +104,13 @@ pub(super) fn flow(goes_on: bool) -> ControlFlow<()> {
     if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
 }
 
-/// What was seen in some states.
+/// Statistics on a set of evaluated states.
 pub(super) struct Seen<S> {
     pub(super) is_cut: bool,
     pub(super) transitions: u64,
     pub(super) dead: u64,
-    /// Per goal: how often it holds, how often it was not decided, the greatest state where it holds.
+    /// For each goal: the number of states in which it holds, the number in which it is undecided, and the
+    /// greatest goal state.
     pub(super) goals: Vec<(u64, u64, Option<S>)>,
 }
 
@@ -119,7 +120,8 @@ impl<S: State> Seen<S> {
         Seen { is_cut: false, transitions: 0, dead: 0, goals }
     }
 
-    /// Evaluates the goals in a state with these steps. A call would cost a tenth of the time of a search in a net.
+    /// Evaluates the goals in `state`. Always inlined, because a call would add a tenth to the time of a
+    /// search in a net.
     #[inline(always)]
     pub(super) fn look(&mut self, goals: &[Goal<'_, S>], state: &S, expanded: Expanded) {
         self.transitions += expanded.enabled as u64;
@@ -141,7 +143,7 @@ impl<S: State> Seen<S> {
 }
 
 impl<S: State> Exploration<S> {
-    /// Adds what was seen in some states of a level.
+    /// Adds the statistics of some states of `level`.
     pub(super) fn add(&mut self, level: usize, seen: Seen<S>) {
         self.transitions += seen.transitions;
         self.dead += seen.dead;
@@ -162,8 +164,8 @@ impl<S: State> Exploration<S> {
         }
     }
 
-    /// How many states were found. Where the search ended at its goals, those beyond the last goal's level do not
-    /// count: which of them were found is chance.
+    /// The number of states found. If the search ended at its goals, states beyond the last goal's level are
+    /// not counted, because it is arbitrary which of them were found.
     pub fn states(&self) -> usize {
         match (&self.share, self.end) {
             (Some(share), _) => share.states,
@@ -177,7 +179,7 @@ impl<S: State> Exploration<S> {
         self.levels.saturating_sub(1)
     }
 
-    /// The states that this process keeps: all, unless it explored with others.
+    /// The states that this process stores: all of them, unless the search was distributed.
     pub fn own_states(&self) -> impl Iterator<Item = &S> {
         let partitions =
             self.share.as_ref().map_or(std::slice::from_ref(&self.visited), |share| &share.partitions);

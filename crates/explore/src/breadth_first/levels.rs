@@ -3,10 +3,10 @@
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::exploration::{
-    End, Exploration, GoalFound, Seen, WORDS_PER_CHECK, WORK_PER_CHECK, are_reached, far_more, flow,
-    is_undecided,
+    End, Exploration, GoalFound, Seen, WORDS_PER_CHECK, WORK_PER_CHECK, are_reached, evaluation_allowance,
+    flow, is_undecided,
 };
-use super::visited::{Bucket, Coming, Part, Visited};
+use super::visited::{Bucket, Forecast, Part, Visited};
 use super::{parallel, partitioned};
 use crate::result::Limits;
 use crate::system::{Goal, State, TransitionSystem};
@@ -17,23 +17,24 @@ pub use direct::WORTH_SHARING;
 
 /// The time for visiting the states that were found when a call is stopped.
 const LAST_VISIT: std::time::Duration = std::time::Duration::from_millis(100);
-/// Into how many parts a batch is divided: as many threads can make successors.
+/// The number of lanes per batch, which bounds the number of threads that generate successors.
 const LANES: usize = 32;
-/// Successors that a batch should have, at least in a search with several shards, at most in one with one.
+/// The target number of successors per batch: a minimum with several shards, a maximum with one.
 const BATCH: usize = 1 << 13;
-/// The part of all states that the successors of a batch should be at most, where that is more.
+/// With several shards, a batch may grow to this fraction of all states found.
 const BATCH_FRACTION: usize = 6;
-/// The part of all states that they should be in a search with one shard, and at least how many: what waits
-/// takes memory.
+/// The same fraction for a single shard, and a minimum batch size. Both are small because pending successors
+/// take memory.
 const SMALL_BATCH_FRACTION: usize = 16;
 const SMALL_BATCH: usize = 1 << 8;
-/// How many states at most are expected to come for each found, in a search with one shard; in others, one.
+/// The maximum number of future states expected per state found, with a single shard. With several shards the
+/// factor is 1.
 const MAX_GROWTH: usize = 3;
-/// How many levels ahead sizes are extrapolated.
+/// The number of levels over which sizes are extrapolated.
 const MAX_LEVELS_AHEAD: usize = 64;
-/// How many states a part of a batch should have, at least.
+/// The minimum number of states per lane.
 const LANE: usize = 16;
-/// From how much work on threads are started.
+/// The work threshold for starting threads.
 const WORTH_THREADS: usize = 1 << 14;
 
 /// The use of the successors that a visit computes.
@@ -49,10 +50,10 @@ const MAX_UNCHECKED: usize = 1 << 18;
 /// A part of a batch, and its results.
 struct Lane<S: State, M> {
     parts: Vec<Part>,
-    /// How many of the states of `parts` were visited.
+    /// The number of states of `parts` that were visited.
     done: usize,
     scratch: M,
-    /// Per shard the successors.
+    /// The successors, by shard.
     buckets: Vec<Bucket<S>>,
     seen: Seen<S>,
     stopped: Option<Stop>,
@@ -94,7 +95,7 @@ pub fn explore<T: TransitionSystem>(
         },
     };
     search.found.end = match search.run().unwrap_or_else(|end| end) {
-        End::Stopped(stop) => search.judge_found(stop),
+        End::Stopped(stop) => search.evaluate_found(stop),
         end => end,
     };
     search.found
@@ -107,12 +108,12 @@ struct Search<'a, T: TransitionSystem> {
     /// The budget of `limits`; once that is exhausted, the one for evidence.
     budget: Budget,
     lanes: Vec<Lane<T::State, T::Scratch>>,
-    /// The level gone through.
+    /// The current level.
     level: usize,
-    /// States whose successors were made and taken in, and how many these were.
+    /// The number of states expanded, and of successors generated.
     expanded: usize,
     made: usize,
-    /// Of the thread that takes in successors as they are made.
+    /// The buffers for direct insertion, which runs on one thread.
     scratch: T::Scratch,
     found: Exploration<T::State>,
 }
@@ -126,7 +127,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         }
         let mut initial = [vec![initial]];
         if !self.found.visited.insert_all(&mut initial, 1, self.limits.max_states) {
-            return self.judge_rest();
+            return self.evaluate_rest();
         }
         loop {
             let level = self.level;
@@ -135,45 +136,47 @@ impl<T: TransitionSystem> Search<'_, T> {
             }
             self.found.levels = level + 1;
             if self.limits.depth == Some(level) {
-                return self.judge_last();
+                return self.evaluate_last();
             }
-            // At most what this level has as successors will come: better divide early than often.
+            // The next level has at most as many states as this one has successors. Resharding early is
+            // cheaper than resharding often.
             let level_len = self.found.visited.level_len(level);
             let more = level_len.saturating_mul(self.made.max(1)).div_ceil(self.expanded.max(1));
             let expected = self.found.visited.len().saturating_add(more).min(self.limits.max_states);
             self.found.visited.divide(expected);
-            let coming = self.coming();
+            let forecast = self.forecast();
             self.found.visited.begin_level();
-            self.found.visited.reserve(coming, self.limits.memory.unwrap_or(usize::MAX));
+            self.found.visited.reserve(forecast, self.limits.memory.unwrap_or(usize::MAX));
             self.system.expect_more(self.found.visited.len());
             if self.is_direct() && (!self.expand_level()? || self.found.is_cut) {
-                return self.judge_rest();
+                return self.evaluate_rest();
             }
             while self.next_batch() {
                 self.visit(Successors::Keep)?;
                 if self.is_over() {
-                    // The rest of the level is only judged: what holds is known, but not yet where it does.
+                    // All goals are reached. The rest of the level is only evaluated, to find the greatest
+                    // goal states.
                     continue;
                 }
                 if !self.insert()? || self.found.is_cut {
-                    return self.judge_rest();
+                    return self.evaluate_rest();
                 }
-                self.found.visited.divide_if_crowded();
+                self.found.visited.divide_if_overfull();
             }
-            self.judge_end()?;
+            self.check_end()?;
             self.level += 1;
         }
     }
 
-    /// What will come if levels go on as the last three did: their growth from one to the next shrinks by the
-    /// same factor each time (or stays, where it has not shrunk).
-    fn coming(&self) -> Coming {
+    /// Extrapolates the number of future states from the last three levels. It assumes that the growth rate
+    /// keeps shrinking by the same factor, or stays constant if it has not shrunk.
+    fn forecast(&self) -> Forecast {
         let len =
             |back: usize| self.level.checked_sub(back).map_or(0, |level| self.found.visited.level_len(level));
         let [before, last, mut level] = [len(2), len(1), len(0)].map(|len| len as f64);
-        let mut coming = Coming::default();
+        let mut forecast = Forecast::default();
         if before == 0.0 || last == 0.0 {
-            return coming;
+            return forecast;
         }
         let found = self.found.visited.len();
         let believed =
@@ -184,64 +187,66 @@ impl<T: TransitionSystem> Search<'_, T> {
         for number in 0..MAX_LEVELS_AHEAD {
             level *= growth * slower;
             growth *= slower;
-            let states = (level as usize).min(most - coming.all);
-            coming.all += states;
+            let states = (level as usize).min(most - forecast.all);
+            forecast.all += states;
             match number {
-                0 => (coming.next, coming.soon) = (states, states),
-                1 => coming.soon += states,
+                0 => (forecast.next, forecast.soon) = (states, states),
+                1 => forecast.soon += states,
                 _ => {}
             }
             if states == 0 {
                 break;
             }
         }
-        coming
+        forecast
     }
 
-    /// Whether nothing more is to be found but the greatest states of this level.
+    /// Whether all required goals are reached, so that only the greatest goal states of this level remain to
+    /// be found.
     fn is_over(&self) -> bool {
         are_reached(self.goals, &self.found.goals)
     }
 
-    /// Whether the search ends after a level.
-    fn judge_end(&self) -> Result<(), End> {
+    /// Returns `Err` if the search ends after this level.
+    fn check_end(&self) -> Result<(), End> {
         if self.is_over() {
             return Err(End::Reached);
         }
         if is_undecided(self.goals, &self.found.goals) { Err(End::Undecided) } else { Ok(()) }
     }
 
-    /// Visits the level at which runs end.
-    fn judge_last(&mut self) -> Result<End, End> {
+    /// Evaluates the level at the depth bound.
+    fn evaluate_last(&mut self) -> Result<End, End> {
         while self.next_batch() {
             self.visit(Successors::Drop)?;
         }
-        self.judge_end()?;
+        self.check_end()?;
         Ok(if self.found.is_cut { End::StateLimit } else { End::Exhausted })
     }
 
-    /// When no more states may be found: visits those found that were not visited, unless that takes far more
-    /// work than finding them did.
-    fn judge_rest(&mut self) -> Result<End, End> {
-        let most = self.found.transitions.saturating_add(far_more(self.found.visited.len() as u64));
+    /// Evaluates the unvisited states after the state limit is reached, unless that takes far more work than
+    /// finding them did.
+    fn evaluate_rest(&mut self) -> Result<End, End> {
+        let most =
+            self.found.transitions.saturating_add(evaluation_allowance(self.found.visited.len() as u64));
         while self.found.visited.level_len(self.level) > 0 {
             self.found.levels = self.level + 1;
             while self.next_batch() {
                 self.visit(Successors::Drop)?;
                 if self.found.transitions > most {
-                    self.judge_end()?;
+                    self.check_end()?;
                     return Ok(End::StateLimit);
                 }
             }
-            self.judge_end()?;
+            self.check_end()?;
             self.level += 1;
         }
         Ok(End::StateLimit)
     }
 
-    /// When the budget ended, or the memory: visits the states found that were not visited, for a moment at
-    /// most. Returns why the search ended.
-    fn judge_found(&mut self, stop: Stop) -> End {
+    /// Briefly evaluates the unvisited states after the budget or the memory is exhausted. Returns the reason
+    /// why the search ended.
+    fn evaluate_found(&mut self, stop: Stop) -> End {
         let evidence = self.budget.for_evidence();
         // A call ends soon after its limit, and the counterexamples found so far must still be replayed. A time limit
         // leaves more room the longer it is.
@@ -250,19 +255,19 @@ impl<T: TransitionSystem> Search<'_, T> {
             (Some(_), Stop::Interrupted) => evidence.within(LAST_VISIT),
             _ => evidence,
         };
-        // What was made and not taken in is lost; its memory is not needed any more either.
+        // Discard the pending successors to free their memory.
         for lane in &mut self.lanes {
             lane.buckets = Vec::new();
             lane.stopped = None;
         }
-        let rest = self.visit(Successors::Drop).and_then(|()| self.judge_rest());
+        let rest = self.visit(Successors::Drop).and_then(|()| self.evaluate_rest());
         match rest {
             Err(End::Reached) => End::Reached,
             _ => End::Stopped(stop),
         }
     }
 
-    /// Gives the next states of the level to the lanes, if there are any.
+    /// Distributes the next batch of the level among the lanes. Returns `false` if no states are left.
     fn next_batch(&mut self) -> bool {
         let visited = &mut self.found.visited;
         let left = visited.left(self.level);
@@ -330,7 +335,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         stopped.map_or(Ok(()), |stop| Err(End::Stopped(stop)))
     }
 
-    /// Takes in what is new of the batch's successors; false if there are too many.
+    /// Inserts the batch's new successors. Returns `false` if the state limit is exceeded.
     fn insert(&mut self) -> Result<bool, End> {
         let used = self.lanes.iter().take_while(|lane| !lane.parts.is_empty()).count();
         let mut buckets: Vec<Vec<Bucket<T::State>>> =
@@ -372,7 +377,7 @@ impl<S: State, M> Lane<S, M> {
     ) {
         let Lane { parts, done, scratch, buckets, seen, stopped } = self;
         let buckets = buckets.as_mut_slice();
-        // So that the budget is looked at before the first state too.
+        // Forces a budget check before the first state.
         let mut work = WORK_PER_CHECK;
         let weight = system.hints().weight + goals.iter().map(|goal| goal.weight).sum::<usize>();
         let mut skipped = *done;
@@ -382,7 +387,7 @@ impl<S: State, M> Lane<S, M> {
             let part = &part.without_first(skip);
             let mut lasts = visited.lasts_of(part);
             for state in visited.states_of(part) {
-                // What is not kept is not known either.
+                // The last actions matter only if the successors are kept.
                 let last = if keeps { lasts.next().flatten() } else { None };
                 if work >= WORK_PER_CHECK {
                     work = 0;
@@ -391,7 +396,7 @@ impl<S: State, M> Lane<S, M> {
                         return;
                     }
                 }
-                // A state may have many successors, and these be large.
+                // A single state may have many large successors.
                 let mut words = 0;
                 let mut keep = |action, next: S| {
                     words += next.words().len();

@@ -1,9 +1,9 @@
-//! Work on all elements of a slice, by several threads.
+//! A parallel loop over a slice.
 
 use std::sync::{Mutex, PoisonError};
 
-/// Calls `work` on each of `items` once, by up to `threads` threads that take the next item when they are
-/// done with one. What is done to an item must not depend on the order.
+/// Calls `work` once on each item, on up to `threads` threads that share a queue. The result must not depend
+/// on the order of the calls.
 pub(super) fn each<T: Send>(threads: usize, items: &mut [T], work: impl Fn(&mut T) + Sync) {
     let threads = threads.min(items.len());
     if threads <= 1 {
@@ -18,7 +18,7 @@ pub(super) fn each<T: Send>(threads: usize, items: &mut [T], work: impl Fn(&mut 
     };
     std::thread::scope(|scope| {
         for _ in 1..threads {
-            // Where no more threads are to be had, those there are do it.
+            // If no more threads can be started, the existing ones do the work.
             if std::thread::Builder::new().spawn_scoped(scope, run).is_err() {
                 break;
             }

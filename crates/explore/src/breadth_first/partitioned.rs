@@ -1,15 +1,18 @@
-//! The search by several processes: each worker keeps the states whose hash it owns (Stern and Dill,
-//! *Parallelizing the Murφ verifier*, CAV 1997), and all go through the levels together.
+//! Distributed search: each worker stores the states whose hash it owns (Stern and Dill, *Parallelizing the
+//! Murφ verifier*, CAV 1997), and all workers process the levels in lockstep.
 //!
-//! A level takes rounds: each [`Partition`] sends some successors to their owners, and takes in what it gets. So a
-//! quick worker never floods a slow one. Then all add up a [`Tally`], and each draws the same conclusion from it.
-//! A checkpoint is a whole level with the tally of those before it.
+//! A level is processed in rounds. In each round, every [`Partition`] sends some successors to their owners
+//! and inserts those it receives, so a fast worker never floods a slow one. After the level, all processes
+//! sum up a [`Tally`] and draw the same conclusion from it. A checkpoint is a complete level together with
+//! the tally of the earlier levels.
 //!
-//! A search that no limit ends finds the same numbers and traces as a single process. At the limit of states,
-//! the level that does not fit is only looked through for goals ([`beyond`]).
+//! A search that reaches no limit gives the same counts and traces as a single process. At the state limit,
+//! the level that does not fit is only scanned for goals ([`beyond`]).
 
 use super::backwards::predecessor;
-use super::exploration::{End, Exploration, GoalFound, Share, Step, are_reached, far_more, is_undecided};
+use super::exploration::{
+    End, Exploration, GoalFound, Share, Step, are_reached, evaluation_allowance, is_undecided,
+};
 use super::parallel;
 use super::visited::Visited;
 use crate::cluster::{Checkpoints, Job, Stamp};
@@ -26,7 +29,7 @@ mod tests;
 use partition::Partition;
 use tally::Tally;
 
-/// From how many states of a level on the workers of a process get threads of their own.
+/// The work per level at which the workers of a process get their own threads.
 const WORTH_THREADS: usize = 1 << 9;
 
 /// Explores `system` together with the other processes of `job`. The memory is divided among the workers of this one.
@@ -66,36 +69,38 @@ struct Search<'a, T: TransitionSystem> {
     limits: &'a Limits<'a>,
     budget: &'a Budget,
     partitions: Vec<Partition<T::State>>,
-    /// The level gone through.
+    /// The current level.
     level: usize,
-    /// Of all processes.
+    /// The totals of all processes.
     tally: Tally,
-    /// How many states there are up to that level.
+    /// The number of states up to the current level.
     evaluated: usize,
 }
 
 impl<T: TransitionSystem> Search<'_, T> {
     fn run(&mut self, initial: Vec<T::State>) -> Result<End, Stop> {
         let checkpoints = self.job.cluster.checkpoints();
-        // One that was killed may have kept a level less than the others.
+        // A process that was killed may have saved one level fewer than the others.
         let own = checkpoints.map_or(0, |kept| kept.levels(self.job.name));
         let kept = self.job.meet(Ok(vec![own as u64]), self.budget)?.concat().into_iter().min();
         let kept = kept.ok_or(Stop::Lost)? as usize;
         match checkpoints.filter(|_| kept > 0) {
             Some(checkpoints) => self.resume(checkpoints, kept)?,
-            None => self.partitions.iter_mut().for_each(|one| one.start(&initial, self.job.shape())),
+            None => {
+                self.partitions.iter_mut().for_each(|partition| partition.start(&initial, self.job.shape()))
+            }
         }
         drop(initial);
         self.add_up()?;
         while self.tally.stop.is_none() {
             if let Some(checkpoints) = checkpoints.filter(|_| self.level >= kept && !self.tally.is_cut) {
                 let (job, level, tally) = (self.job.name, self.level, self.tally.to_words());
-                parallel::each(self.threads(), &mut self.partitions, |one| {
-                    one.save(checkpoints, job, level, &tally)
+                parallel::each(self.threads(), &mut self.partitions, |partition| {
+                    partition.save(checkpoints, job, level, &tally)
                 });
             }
             self.evaluated = self.tally.states;
-            let is_whole = self.go_through_level()?;
+            let is_whole = self.expand_level()?;
             self.add_up()?;
             match self.conclusion() {
                 Some(End::StateLimit) if is_whole => return self.look_beyond(),
@@ -106,12 +111,14 @@ impl<T: TransitionSystem> Search<'_, T> {
         Err(self.tally.stop.unwrap_or(Stop::Lost))
     }
 
-    /// Reads so many levels, or those within the limit of states; the last of them is still to be gone through.
+    /// Loads `levels` levels, or as many as fit within the state limit. The last one loaded remains to be
+    /// expanded.
     fn resume(&mut self, checkpoints: &dyn Checkpoints, levels: usize) -> Result<(), Stop> {
         let (job, max_states, budget) = (self.job.name, self.limits.max_states, self.budget);
-        let mut read: Vec<_> = self.partitions.iter_mut().map(|one| (one, Ok(Vec::new()))).collect();
-        parallel::each(read.len(), &mut read, |(one, tally)| {
-            *tally = one.load(checkpoints, job, levels, max_states, budget)
+        let mut read: Vec<_> =
+            self.partitions.iter_mut().map(|partition| (partition, Ok(Vec::new()))).collect();
+        parallel::each(read.len(), &mut read, |(partition, tally)| {
+            *tally = partition.load(checkpoints, job, levels, max_states, budget)
         });
         let own = read.into_iter().try_fold(Vec::new(), |_, (_, tally)| tally);
         let all = self.job.part("resume").gather(own, budget)?;
@@ -126,50 +133,51 @@ impl<T: TransitionSystem> Search<'_, T> {
         if is_small { 1 } else { self.partitions.len() }
     }
 
-    /// Evaluates the states of the level and finds those of the next, until one process must stop. Whether
-    /// all were evaluated.
-    fn go_through_level(&mut self) -> Result<bool, Stop> {
+    /// Evaluates the current level and computes the next, unless some process must stop. Returns whether all
+    /// states were evaluated.
+    fn expand_level(&mut self) -> Result<bool, Stop> {
         let Search { job, system, goals, budget, level, .. } = *self;
-        for one in &mut self.partitions {
-            one.visited.begin_level();
+        for partition in &mut self.partitions {
+            partition.visited.begin_level();
         }
         system.expect_more(self.tally.states);
         let (threads, mut states) = (self.threads(), self.tally.states);
-        // Twice what one machine allows itself: it has come to the limit in another order.
-        let (more, mut at_limit) = (far_more(self.limits.max_states as u64).saturating_mul(2), 0);
+        // Twice the allowance of a single process, which reaches the limit in a different order.
+        let (more, mut at_limit) = (evaluation_allowance(self.limits.max_states as u64).saturating_mul(2), 0);
         loop {
             let fits = states <= self.limits.max_states;
             let keeps = fits && self.limits.depth != Some(level);
-            parallel::each(threads, &mut self.partitions, |one| {
-                one.expand(system, goals, level, job.shape(), keeps, budget);
+            parallel::each(threads, &mut self.partitions, |partition| {
+                partition.expand(system, goals, level, job.shape(), keeps, budget);
             });
-            let sent = self.partitions.iter_mut().map(|one| std::mem::take(&mut one.parcels)).collect();
+            let sent =
+                self.partitions.iter_mut().map(|partition| std::mem::take(&mut partition.parcels)).collect();
             let got = job.cluster.exchange(Stamp { job: job.name, level: Some(level) }, sent, budget)?;
-            let news = partition::News::of(&got[0]).ok_or(Stop::Lost)?;
-            if news.is_stopped {
+            let status = partition::Status::of(&got[0]).ok_or(Stop::Lost)?;
+            if status.is_stopped {
                 return Ok(false);
             }
-            for (one, parcels) in self.partitions.iter_mut().zip(got) {
-                one.parcels = parcels;
+            for (partition, parcels) in self.partitions.iter_mut().zip(got) {
+                partition.parcels = parcels;
             }
-            parallel::each(threads, &mut self.partitions, Partition::take_in);
-            states = news.states;
+            parallel::each(threads, &mut self.partitions, Partition::receive);
+            states = status.states;
             budget.progress.set(states as u64);
             if fits {
-                at_limit = news.transitions;
+                at_limit = status.transitions;
             }
-            if news.left == 0 || news.transitions - at_limit > more {
-                return Ok(news.left == 0);
+            if status.left == 0 || status.transitions - at_limit > more {
+                return Ok(status.left == 0);
             }
         }
     }
 
-    /// Adds what all have seen since the last time.
+    /// Adds the statistics that all processes have gathered since the last call.
     fn add_up(&mut self) -> Result<(), Stop> {
-        // Asked after the work: a system may give too few successors once the budget has ended.
+        // Checked after the work, because a system may omit successors once the budget is exhausted.
         let mut own = Tally { stop: self.budget.check().err(), ..Tally::new(self.goals.len()) };
-        for one in &mut self.partitions {
-            own.add(one.tally(self.level));
+        for partition in &mut self.partitions {
+            own.add(partition.tally(self.level));
         }
         let all = self.sum("tally", &own)?;
         (self.tally.states, self.tally.peak_bytes) = (0, 0);
@@ -177,7 +185,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         Ok(())
     }
 
-    /// The sum of `own` and what the other processes bring under this name.
+    /// The sum of `own` and the tallies that the other processes contribute under `name`.
     fn sum(&self, name: &str, own: &Tally) -> Result<Tally, Stop> {
         let own = vec![own.to_words(); self.job.shape().processes];
         let mut sum = Tally::new(self.goals.len());
@@ -187,7 +195,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         Ok(sum)
     }
 
-    /// Why the search ends after a level, if it does.
+    /// The reason to end the search after this level, if any.
     fn conclusion(&self) -> Option<End> {
         let Tally { stop, is_cut, states, ref goals, .. } = self.tally;
         if are_reached(self.goals, goals) {
@@ -220,7 +228,7 @@ impl<T: TransitionSystem> Search<'_, T> {
         let (end, traces) =
             match if end == End::Stopped(Stop::Lost) { Err(Stop::Lost) } else { traces.collect() } {
                 Ok(traces) => (end, traces),
-                // What is reached without a trace is no answer.
+                // A goal without a trace does not count as reached.
                 Err(stop) => {
                     for goal in &mut goals {
                         *goal = GoalFound { count: 0, undecided: goal.undecided + goal.count, first: None };
@@ -229,7 +237,7 @@ impl<T: TransitionSystem> Search<'_, T> {
                 }
             };
         let Tally { transitions, dead, peak_bytes, states, is_cut, .. } = self.tally;
-        let partitions = self.partitions.into_iter().map(|one| one.visited).collect();
+        let partitions = self.partitions.into_iter().map(|partition| partition.visited).collect();
         let levels = self.level + usize::from(states > 0);
         let states = if end == End::Reached { self.evaluated } else { states };
         let share = Some(Share { partitions, states: states.min(self.limits.max_states), traces });
@@ -246,14 +254,14 @@ impl<T: TransitionSystem> Search<'_, T> {
         }
     }
 
-    /// Backwards, level by level: each process names its greatest predecessor, and the greatest of these is taken.
+    /// Reconstructs a trace backward. At each level, every process proposes its greatest predecessor, and the
+    /// greatest proposal is taken.
     fn trace(&self, level: usize, mut target: T::State) -> Result<Vec<Step<T::State>>, Stop> {
         let (mut steps, threads) = (Vec::new(), self.partitions.len());
         for before in (0..level).rev() {
-            let own = self
-                .partitions
-                .iter()
-                .filter_map(|one| predecessor(&one.visited, self.system, before, &target, threads));
+            let own = self.partitions.iter().filter_map(|partition| {
+                predecessor(&partition.visited, self.system, before, &target, threads)
+            });
             let own =
                 own.max().map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
             let all = self.job.part((before, target.words())).gather(Ok(own), self.budget)?;

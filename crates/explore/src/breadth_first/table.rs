@@ -1,19 +1,19 @@
-//! A hash table of positions: where, of a list of states, one with a given hash may stand.
+//! A hash table that maps hashes to positions in a list of states. It does not access the states itself.
 //!
-//! Entries are 32 bits, eight of the state's hash and its position, and stand sixteen together in a *line* of
-//! the processor's cache. A state belongs to the first line from the one its hash names that had room; a line
-//! fills from its beginning, and is looked through at once, without a branch per entry. So a table may be
-//! nearly full, and looking up is one line of memory nearly always. What states are is not known here.
+//! An entry has 32 bits: 8 of the state's hash and 24 for its position. Sixteen entries form a *line*, the
+//! size of a cache line. A state goes into the first line with room, starting from the line that its hash
+//! selects. A line fills from the front and is searched at once, without a branch per entry. So the table can
+//! be nearly full, and a lookup almost always reads a single cache line.
 
 #[cfg(test)]
 mod tests;
 
 /// The greatest position that an entry can hold.
 pub(super) const MAX_ENTRIES: usize = (1 << 24) - 1;
-/// Entries of a line.
+/// The number of entries per line.
 const WIDTH: usize = 16;
 
-/// A state's hash, divided up: shard, then line of the table, then what the entry remembers.
+/// A state's hash. Separate bits select the shard, the line and the tag.
 #[derive(Clone, Copy)]
 pub(super) struct Hash(pub(super) u64);
 
@@ -28,7 +28,7 @@ impl Hash {
         (((self.0 >> 32) * lines as u64) >> 32) as usize
     }
 
-    /// Never 0, which is what a free entry has.
+    /// The tag is never 0, which denotes a free entry.
     #[inline]
     fn tag(self) -> u64 {
         (self.0 >> 10 & 0xff).max(1)
@@ -48,12 +48,12 @@ struct Line {
 impl Line {
     const EMPTY: Line = Line { tags: [0; 2], low: [0; WIDTH], high: [0; WIDTH] };
 
-    /// Which entries have the tag: see [`entry_of`].
+    /// A bit mask of the entries with this tag, decoded by [`entry_of`].
     #[inline]
     fn with_tag(&self, tag: u64) -> u64 {
         const ONES: u64 = 0x0101_0101_0101_0101;
         let [low, high] = self.tags.map(|tags| {
-            // The top bit of each byte that is zero now (and of a 1 above one: it is looked at in vain).
+            // Sets the top bit of each zero byte. A byte 1 above a zero byte is a harmless false positive.
             let difference = tags ^ (tag * ONES);
             difference.wrapping_sub(ONES) & !difference & (ONES << 7)
         });
@@ -84,7 +84,7 @@ fn entry_of(found: u64) -> usize {
 #[derive(Clone, Debug)]
 pub(super) struct Table {
     lines: Vec<Line>,
-    /// Per line how many entries it has.
+    /// The number of entries in each line.
     used: Vec<u8>,
 }
 
@@ -95,7 +95,7 @@ impl Table {
         Table { lines: vec![Line::EMPTY; lines], used: vec![0; lines] }
     }
 
-    /// How many entries it may have.
+    /// The maximum number of entries.
     #[inline]
     pub(super) fn most(&self) -> usize {
         self.lines.len() * WIDTH / 8 * 7
@@ -105,24 +105,22 @@ impl Table {
         bytes_of(self.lines.len())
     }
 
-    /// Reads the line where a state with this hash should be, so that it is in the cache; the result is of no
-    /// use.
+    /// Prefetches the line for `hash`. The result is meaningless.
     #[inline]
     pub(super) fn touch(&self, hash: Hash) -> u64 {
         self.lines[hash.line(self.lines.len())].tags[0]
     }
 
-    /// The position for which `is_it` of those that have this hash, perhaps; else the line where it is to be
-    /// put.
+    /// Returns a position with this hash that satisfies `is_match`, or else the line in which to insert.
     #[inline]
-    pub(super) fn find(&self, hash: Hash, is_it: impl Fn(usize) -> bool) -> Result<usize, usize> {
+    pub(super) fn find(&self, hash: Hash, is_match: impl Fn(usize) -> bool) -> Result<usize, usize> {
         let mut number = hash.line(self.lines.len());
         loop {
             let (line, used) = (&self.lines[number], usize::from(self.used[number]));
             let mut found = line.with_tag(hash.tag());
             while found != 0 {
                 let position = line.position(entry_of(found));
-                if is_it(position) {
+                if is_match(position) {
                     return Ok(position);
                 }
                 found &= found - 1;
@@ -134,7 +132,7 @@ impl Table {
         }
     }
 
-    /// The line where a state with this hash that is not there is to be put.
+    /// The line in which to insert a new state with this hash.
     #[inline]
     pub(super) fn free_line(&self, hash: Hash) -> usize {
         let mut number = hash.line(self.lines.len());
@@ -168,7 +166,8 @@ pub(super) fn lines_for(states: usize) -> usize {
     states * 3 / 31 + 1
 }
 
-/// The lines of a table for `states` states and the `part`th of `parts` steps from no more to a third more.
+/// The number of lines for `states` states, with headroom that grows from none to a third as `part` goes from
+/// 0 to `parts`.
 pub(super) fn lines_between(states: usize, part: usize, parts: usize) -> usize {
     states / 14 + states * part / (42 * parts) + 1
 }

@@ -1,4 +1,4 @@
-//! Tests of the engine on systems that are no nets: a walk on a grid, and counters that overflow.
+//! Tests of the engine on systems other than nets: a walk on a grid, and counters.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -54,7 +54,7 @@ fn explore<T: TransitionSystem>(
 struct Grid {
     side: u64,
     /// Whether predecessors are reported.
-    tells: bool,
+    reports_predecessors: bool,
     /// The weight that each state reports.
     weight: usize,
 }
@@ -103,7 +103,7 @@ impl TransitionSystem for Grid {
     }
 
     fn possible_predecessors(&self, state: &[u64; 1]) -> Option<Vec<[u64; 1]>> {
-        self.tells.then(|| {
+        self.reports_predecessors.then(|| {
             let all = (0..self.side * self.side).map(|cell| [cell]);
             all.filter(|cell| self.neighbors(*cell).iter().any(|(_, next)| next == state)).collect()
         })
@@ -114,7 +114,7 @@ impl TransitionSystem for Grid {
     }
 }
 
-/// The distance of every reachable state, by the textbook.
+/// The distance of every reachable state, by textbook breadth-first search.
 fn distances(grid: &Grid) -> BTreeMap<[u64; 1], usize> {
     let mut distances = BTreeMap::new();
     let mut queue: VecDeque<_> = grid.initial().into();
@@ -132,13 +132,13 @@ fn distances(grid: &Grid) -> BTreeMap<[u64; 1], usize> {
     distances
 }
 
-type Ask = fn(&[u64; 1], bool) -> Option<bool>;
+type Test = fn(&[u64; 1], bool) -> Option<bool>;
 
-fn goals(asks: &[Ask]) -> Vec<Goal<'static, [u64; 1]>> {
-    asks.iter().map(|&ask| Goal::new(ask)).collect()
+fn goals(tests: &[Test]) -> Vec<Goal<'static, [u64; 1]>> {
+    tests.iter().map(|&test| Goal::new(test)).collect()
 }
 
-const ASKS: [Ask; 4] = [
+const TESTS: [Test; 4] = [
     |_, is_dead| Some(is_dead),
     |state, _| Some(state[0] % 1009 == 1008),
     |_, _| Some(false),
@@ -156,12 +156,12 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
     let degrees: Vec<usize> = distances.keys().map(|state| grid.neighbors(*state).len()).collect();
     assert_eq!(found.transitions, degrees.iter().sum::<usize>() as u64);
     assert_eq!(found.dead, degrees.iter().filter(|degree| **degree == 0).count() as u64);
-    for (number, ask) in ASKS.iter().enumerate() {
-        let ask = |state: &[u64; 1]| ask(state, grid.neighbors(*state).is_empty());
+    for (number, test) in TESTS.iter().enumerate() {
+        let test = |state: &[u64; 1]| test(state, grid.neighbors(*state).is_empty());
         let goal = &found.goals[number];
-        assert_eq!(goal.count, distances.keys().filter(|state| ask(state) == Some(true)).count() as u64);
-        assert_eq!(goal.undecided, distances.keys().filter(|state| ask(state).is_none()).count() as u64);
-        let holding = distances.iter().filter(|(state, _)| ask(state) == Some(true));
+        assert_eq!(goal.count, distances.keys().filter(|state| test(state) == Some(true)).count() as u64);
+        assert_eq!(goal.undecided, distances.keys().filter(|state| test(state).is_none()).count() as u64);
+        let holding = distances.iter().filter(|(state, _)| test(state) == Some(true));
         let first = holding.map(|(state, level)| (std::cmp::Reverse(*level), *state)).max();
         let first = first.map(|(level, state)| (level.0, state));
         assert_eq!(goal.first, first);
@@ -187,19 +187,19 @@ fn check(grid: &Grid, found: &Exploration<[u64; 1]>) {
 }
 
 #[test]
-fn an_exploration_is_what_the_textbook_says() {
+fn exploration_matches_the_textbook_search() {
     for side in [1, 2, 20, 120, 260] {
-        let grid = Grid { side, tells: side == 120, weight: 1 };
-        check(&grid, &explore(&grid, &goals(&ASKS), &Options::default(), &Budget::unlimited()));
+        let grid = Grid { side, reports_predecessors: side == 120, weight: 1 };
+        check(&grid, &explore(&grid, &goals(&TESTS), &Options::default(), &Budget::unlimited()));
     }
 }
 
 #[test]
 fn threads_change_nothing() {
-    let grid = Grid { side: 560, tells: false, weight: 1 };
+    let grid = Grid { side: 560, reports_predecessors: false, weight: 1 };
     let run = |threads, max_states| {
         let options = Options { threads, max_states, ..Options::default() };
-        explore(&grid, &goals(&ASKS), &options, &Budget::unlimited())
+        explore(&grid, &goals(&TESTS), &options, &Budget::unlimited())
     };
     let all = distances(&grid).len();
     for max_states in [usize::MAX, 280_001, 5_000] {
@@ -212,7 +212,7 @@ fn threads_change_nothing() {
             assert_eq!((one.levels, &one.goals), (other.levels, &other.goals));
             // The same states in the same order.
             assert!(one.visited.iter().eq(other.visited.iter()));
-            for goal in 0..ASKS.len() {
+            for goal in 0..TESTS.len() {
                 assert_eq!(one.trace_to_goal(&grid, goal, 1), other.trace_to_goal(&grid, goal, threads));
             }
         }
@@ -220,13 +220,18 @@ fn threads_change_nothing() {
 }
 
 #[test]
-fn states_are_taken_in_one_by_one_as_in_batches() {
+fn direct_insertion_matches_batches() {
     for (side, max_states) in
         [(40, usize::MAX), (40, 700), (150, usize::MAX), (150, 20_000), (560, usize::MAX)]
     {
         let run = |weight, threads| {
             let options = Options { threads, max_states, ..Options::default() };
-            explore(&Grid { side, tells: false, weight }, &goals(&ASKS), &options, &Budget::unlimited())
+            explore(
+                &Grid { side, reports_predecessors: false, weight },
+                &goals(&TESTS),
+                &options,
+                &Budget::unlimited(),
+            )
         };
         let (one, other) = (run(1, 1), run(1_000, 2));
         assert_eq!((one.end, one.transitions, one.dead), (other.end, other.transitions, other.dead));
@@ -238,7 +243,7 @@ fn states_are_taken_in_one_by_one_as_in_batches() {
 /// A path of single states, then a level of `many` states with `more` successors each, and one state at the
 /// end.
 struct Burst {
-    way: u64,
+    prefix: u64,
     many: u64,
     more: u64,
     weight: usize,
@@ -266,7 +271,7 @@ impl TransitionSystem for Burst {
         each: &mut impl FnMut(u32, [u64; 1]) -> ControlFlow<()>,
     ) -> Expanded {
         let (first, count) = match state {
-            _ if state + 1 < self.way => (state + 1, 1),
+            _ if state + 1 < self.prefix => (state + 1, 1),
             _ if state < Self::SECOND => (Self::SECOND, self.many),
             _ if state < Self::THIRD => (Self::THIRD + (state - Self::SECOND) * self.more, self.more),
             _ if state < Self::END => (Self::END, 1),
@@ -284,11 +289,11 @@ impl TransitionSystem for Burst {
 #[test]
 #[ignore = "eleven searches of a million states each"]
 fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
-    let (way, many, more) = (4_000, 1_000, 1_100);
+    let (prefix, many, more) = (4_000, 1_000, 1_100);
     let third = many * more;
-    let all = (way + many + third + 1) as usize;
+    let all = (prefix + many + third + 1) as usize;
     for (weight, threads) in [(1, 1), (1, 4), (1_000, 1), (1_000, 4)] {
-        let system = Burst { way, many, more, weight };
+        let system = Burst { prefix, many, more, weight };
         let far = Burst::THIRD + 700 * more;
         let queries = [
             Goal::new(move |state: &[u64; 1], _| Some((far..far + 7).contains(&state[0]))),
@@ -298,22 +303,22 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
         let found = explore(&system, &queries, &options, &Budget::unlimited());
         assert_eq!((found.end, found.visited.len(), found.dead), (End::Exhausted, all, 1));
         assert!(found.visited.shard_count() > 1);
-        assert_eq!(found.transitions, way - 1 + many + 2 * third);
-        assert_eq!(found.levels, way as usize + 3);
+        assert_eq!(found.transitions, prefix - 1 + many + 2 * third);
+        assert_eq!(found.levels, prefix as usize + 3);
         let mut states: Vec<u64> = found.visited.iter().map(|state| state[0]).collect();
         states.sort_unstable();
         states.dedup();
         assert_eq!(states.len(), all, "each once");
         assert_eq!(found.goals[0].count, 7);
-        assert_eq!(found.goals[0].first, Some((way as usize + 1, [far + 6])));
+        assert_eq!(found.goals[0].first, Some((prefix as usize + 1, [far + 6])));
         let trace = found.trace_to_goal(&system, 0, threads).unwrap();
-        assert_eq!(trace[way as usize..], [(Some(700), [Burst::SECOND + 700]), (Some(6), [far + 6])]);
-        assert_eq!(found.goals[1].first, Some((way as usize + 2, [Burst::END])));
+        assert_eq!(trace[prefix as usize..], [(Some(700), [Burst::SECOND + 700]), (Some(6), [far + 6])]);
+        assert_eq!(found.goals[1].first, Some((prefix as usize + 2, [Burst::END])));
     }
     for max_states in [all - 1, (1 << 20) + 1] {
         let run = |weight, threads| {
             let options = Options { threads, max_states, ..Options::default() };
-            explore(&Burst { way, many, more, weight }, &[], &options, &Budget::unlimited())
+            explore(&Burst { prefix, many, more, weight }, &[], &options, &Budget::unlimited())
         };
         let (one, other, batches) = (run(1, 1), run(1, 3), run(1_000, 2));
         for found in [&one, &other, &batches] {
@@ -325,15 +330,15 @@ fn slow_a_level_is_divided_before_its_end_if_it_must_be() {
 
 #[test]
 fn the_limit_of_states_is_exact() {
-    let grid = Grid { side: 30, tells: false, weight: 1 };
+    let grid = Grid { side: 30, reports_predecessors: false, weight: 1 };
     let all = distances(&grid);
     for max_states in [0, 1, 2, 3, 17, all.len() - 1, all.len(), all.len() + 1] {
         let options = Options { max_states, ..Options::default() };
-        let found = explore(&grid, &goals(&ASKS), &options, &Budget::unlimited());
+        let found = explore(&grid, &goals(&TESTS), &options, &Budget::unlimited());
         assert_eq!(found.visited.len(), max_states.min(all.len()));
         let is_whole = max_states >= all.len();
         assert_eq!(found.end, if is_whole { End::Exhausted } else { End::StateLimit });
-        // All that were found were looked at: those nearest to the beginning, whose distances are right.
+        // All states found were evaluated, and they are the nearest ones.
         let count = |state: &&[u64; 1]| grid.neighbors(**state).is_empty();
         assert_eq!(found.dead, found.visited.iter().filter(count).count() as u64);
         let degrees = found.visited.iter().map(|state| grid.neighbors(*state).len() as u64);
@@ -348,50 +353,50 @@ fn the_limit_of_states_is_exact() {
 
 #[test]
 fn the_limit_of_states_is_kept_when_the_budget_ends() {
-    // A state and a thousand after it, and one after each; so much work that the budget is looked at among
-    // those of one level.
-    let comb = Burst { way: 1, many: 1_000, more: 1, weight: 15 };
+    // One state with a thousand successors, each of which has one more. The budget is checked in the middle
+    // of a level.
+    let comb = Burst { prefix: 1, many: 1_000, more: 1, weight: 15 };
     for max_states in 1_001..1_400 {
         let budget = Budget::unlimited();
-        let ask = |state: &[u64; 1], _| {
+        let test = |state: &[u64; 1], _| {
             if state[0] > 0 {
                 budget.switch.stop(Stop::Interrupted);
             }
             Some(false)
         };
         let options = Options { max_states, ..Options::default() };
-        let found = explore(&comb, &[Goal::new(ask)], &options, &budget);
+        let found = explore(&comb, &[Goal::new(test)], &options, &budget);
         assert!(found.visited.len() <= max_states, "{} of {max_states}", found.visited.len());
     }
 }
 
 #[test]
 fn goals_end_a_search_where_wanted() {
-    let grid = Grid { side: 200, tells: false, weight: 1 };
+    let grid = Grid { side: 200, reports_predecessors: false, weight: 1 };
     let whole = distances(&grid).len();
     let options = Options { stops_at_goals: true, ..Options::default() };
-    let run = |asks: &[Ask]| explore(&grid, &goals(asks), &options, &Budget::unlimited());
-    let reached = run(&ASKS[..2]);
+    let run = |tests: &[Test]| explore(&grid, &goals(tests), &options, &Budget::unlimited());
+    let reached = run(&TESTS[..2]);
     assert_eq!(reached.end, End::Reached);
     assert!(reached.visited.len() < whole);
     // The last level is complete: the greatest state is reported.
-    let full = explore(&grid, &goals(&ASKS), &Options::default(), &Budget::unlimited());
+    let full = explore(&grid, &goals(&TESTS), &Options::default(), &Budget::unlimited());
     assert_eq!(reached.goals[0].first, full.goals[0].first);
     assert_eq!(reached.goals[1].first, full.goals[1].first);
-    assert_eq!(run(&[ASKS[0], ASKS[2]]).end, End::Exhausted);
+    assert_eq!(run(&[TESTS[0], TESTS[2]]).end, End::Exhausted);
     // Without goals there is nothing to end it.
     assert_eq!(run(&[]).end, End::Exhausted);
     let undecided = run(&[|state, _| (state[0] != 3).then_some(false)]);
     assert_eq!(undecided.end, End::Undecided);
     assert_eq!(undecided.goals[0].undecided, 1);
-    // What is reached at the same distance as something undecided is reached.
+    // A goal state takes precedence over an undecided state at the same distance.
     let both = run(&[|state, _| if state[0] == 0 { None } else { Some(true) }]);
     assert_eq!(both.end, End::Reached);
 }
 
 #[test]
 fn memory_and_budget_end_a_search() {
-    let grid = Grid { side: 300, tells: false, weight: 1 };
+    let grid = Grid { side: 300, reports_predecessors: false, weight: 1 };
     let whole = explore(&grid, &[], &Options::default(), &Budget::unlimited());
     for memory in [0, 1_000, 100_000, whole.peak_bytes - whole.peak_bytes / 3] {
         let options = Options { memory: Some(memory), ..Options::default() };
@@ -404,14 +409,14 @@ fn memory_and_budget_end_a_search() {
     assert_eq!(explore(&grid, &[], &enough, &Budget::unlimited()).end, End::Exhausted);
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Interrupted);
-    let stopped = explore(&grid, &goals(&ASKS), &Options::default(), &budget);
+    let stopped = explore(&grid, &goals(&TESTS), &Options::default(), &budget);
     assert_eq!(stopped.end, End::Stopped(Stop::Interrupted));
     assert_eq!(stopped.visited.len(), 2);
 }
 
 #[test]
-fn all_that_was_found_when_a_search_ends_is_looked_at() {
-    let grid = Grid { side: 300, tells: false, weight: 1 };
+fn all_found_states_are_evaluated_when_a_search_stops() {
+    let grid = Grid { side: 300, reports_predecessors: false, weight: 1 };
     let check = |found: &Exploration<[u64; 1]>, stop| {
         assert_eq!(found.end, End::Stopped(stop));
         let degrees = || found.visited.iter().map(|state| grid.neighbors(*state).len());
@@ -421,20 +426,20 @@ fn all_that_was_found_when_a_search_ends_is_looked_at() {
     };
     for memory in [0, 1_000, 100_000] {
         let options = Options { memory: Some(memory), ..Options::default() };
-        check(&explore(&grid, &goals(&ASKS[..1]), &options, &Budget::unlimited()), Stop::Memory);
+        check(&explore(&grid, &goals(&TESTS[..1]), &options, &Budget::unlimited()), Stop::Memory);
     }
     for threads in [1, 4] {
         let options = Options { threads, ..Options::default() };
         for distance in [0, 10, 100] {
-            // The end comes while states as far as this are looked at.
+            // The budget runs out while states at this distance are evaluated.
             let budget = Budget::unlimited();
-            let ask = |state: &[u64; 1], is_dead| {
+            let test = |state: &[u64; 1], is_dead| {
                 if state[0] / grid.side + state[0] % grid.side == distance {
                     budget.switch.stop(Stop::Interrupted);
                 }
                 Some(is_dead)
             };
-            let found = explore(&grid, &[Goal::new(ask)], &options, &budget);
+            let found = explore(&grid, &[Goal::new(test)], &options, &budget);
             check(&found, Stop::Interrupted);
         }
     }
@@ -442,15 +447,15 @@ fn all_that_was_found_when_a_search_ends_is_looked_at() {
 
 #[test]
 fn a_goal_among_the_last_states_found_is_reached() {
-    let grid = Grid { side: 30, tells: false, weight: 1 };
+    let grid = Grid { side: 30, reports_predecessors: false, weight: 1 };
     let budget = Budget::unlimited();
-    let ask = |state: &[u64; 1], _| {
+    let test = |state: &[u64; 1], _| {
         budget.switch.stop(Stop::Time);
         // Neither is an initial state.
         Some(state[0] == 1)
     };
     let options = Options { stops_at_goals: true, ..Options::default() };
-    let found = explore(&grid, &[Goal::new(ask)], &options, &budget);
+    let found = explore(&grid, &[Goal::new(test)], &options, &budget);
     assert_eq!(found.end, End::Reached);
     assert_eq!(found.goals[0].first, Some((1, [1])));
     assert_eq!(found.trace_to_goal(&grid, 0, 1).map(|trace| trace.len()), Some(2));

@@ -1,16 +1,17 @@
-//! The states found: each once, in shards by hash, in the order of their distance.
+//! The set of visited states, sharded by hash and ordered by distance.
 //!
-//! A shard holds its states in one array, so that each distance (*level*) is a range of it, and a table
-//! ([`Table`]) whose entries are 32 bits: eight of the state's hash, and its position. Nothing else is
-//! kept of a state, in particular no parent; a trace is found backwards through the levels.
+//! A shard stores its states in one array, in which each *level* (distance) is a range. Its [`Table`] has 32
+//! bits per entry: 8 of the state's hash, and its position. No parent is stored; traces are found by
+//! searching the levels backward.
 //!
-//! Shards serve three ends. Threads fill different ones without meeting; a shard's share of a batch finds its
-//! table in the cache, for it is a small part of the whole; and what grows is one shard at a time, so that
-//! memory grows by a little. (More than are needed for this cost time: successors are then written to more
-//! places than the nearest cache has room for.) Their number depends on the number of states alone, never on
-//! that of threads: so does the order in which states come. A small search has one shard. A large one makes
-//! room at once for what is coming as far as it can be extrapolated, for growing step by step was a seventh
-//! of its time.
+//! Sharding has three purposes. Threads fill different shards without contention. A shard's table is small
+//! enough to stay in the cache during a batch. And shards grow one at a time, so memory grows in small steps.
+//! Too many shards cost time, because successors are then written to more locations than the first-level
+//! cache holds.
+//!
+//! The number of shards depends only on the number of states, so the order of states does not depend on the
+//! number of threads. A small search has one shard. A large search reserves room for the extrapolated number
+//! of states, because growing step by step took a seventh of its time.
 
 use std::ops::Range;
 
@@ -21,38 +22,38 @@ mod intake;
 
 pub(super) use intake::{Intake, Rejected};
 
-/// How many states are looked up at a time: their places in memory are fetched together.
+/// The number of lookups whose memory is prefetched together.
 const TOGETHER: usize = 32;
-/// Numbers of states from which on there are as many shards, as a power of two.
+/// Thresholds on the number of states, each with the binary logarithm of the number of shards.
 const SHARDS: [(usize, u32); 3] = [(0, 0), (1 << 18, 4), (1 << 25, 10)];
 
-/// With this many times the states that are enough for more shards, a level is divided before its end.
-const CROWDED: usize = 4;
+/// The factor by which a threshold must be exceeded to reshard in the middle of a level.
+const OVERFULL: usize = 4;
 
 /// An action that leads to a state, plus 1, if it is small enough; else 0.
 pub(super) type Last = u16;
 
 #[inline]
 pub(super) fn last(action: u32) -> Last {
-    // A greatest action that is too large to be kept is as good as none: it must only be one that is true.
+    // An action that is too large is recorded as none. That is sound, because it only disables a reduction.
     Last::try_from(action.saturating_add(1)).unwrap_or(0)
 }
 
-/// From this many states on room is reserved for what is coming.
+/// The number of states at which a search starts to reserve memory in advance.
 const MIN_LARGE_SEARCH: usize = 1 << 6;
 
-/// How many more states are expected.
+/// The expected number of future states.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Coming {
+pub(super) struct Forecast {
     /// In the next level.
     pub(super) next: usize,
     /// In the next two.
     pub(super) soon: usize,
-    /// In all, but no more than some times as many as there are.
+    /// In total, capped at a small multiple of the current number.
     pub(super) all: usize,
 }
 
-/// States that may be new, and by which action they came.
+/// Possibly new states, with the actions that led to them.
 #[derive(Clone, Debug)]
 pub(super) struct Bucket<S> {
     pub(super) states: Vec<S>,
@@ -73,7 +74,7 @@ impl<S> Bucket<S> {
         self.lasts.push(action.map_or(0, last));
     }
 
-    /// By a quarter: what is reserved and not used counts as memory too.
+    /// Grows by only a quarter, because unused capacity counts toward the memory limit.
     #[cold]
     fn grow(&mut self) {
         let more = self.states.len() / 4 + 8;
@@ -96,15 +97,15 @@ impl<S> Bucket<S> {
 struct Shard<S> {
     states: Vec<S>,
     table: Table,
-    /// Where each level starts.
+    /// The start of each level.
     levels: Vec<u32>,
-    /// The states before this one were given out to make their successors.
+    /// The states before this index have been handed out for expansion.
     given: usize,
-    /// Per state of the level begun last, and of the one before, the greatest action known that leads there
-    /// from the level before; 0 for none.
+    /// For each state of the newest level and of the one before, the greatest known action that leads to it
+    /// from the previous level, or 0.
     lasts: Vec<Last>,
     lasts_before: Vec<Last>,
-    /// What the states use beside their array.
+    /// The heap memory that the states own, in bytes.
     heap_bytes: usize,
 }
 
@@ -127,13 +128,13 @@ impl<S: State> Shard<S> {
         start..end
     }
 
-    /// Where the state is, or the line of the table where it belongs.
+    /// The position of `state`, or else the line of the table in which to insert it.
     #[inline]
     fn find(&self, state: &S, hash: Hash) -> Result<usize, usize> {
         self.table.find(hash, |position| self.states[position] == *state)
     }
 
-    /// What of a level was not given out.
+    /// The part of `level` that has not been handed out.
     fn left(&self, level: usize) -> Range<usize> {
         let level = self.level(level);
         self.given.max(level.start)..level.end
@@ -144,7 +145,7 @@ impl<S: State> Shard<S> {
         let line = match self.find(&state, hash) {
             Err(line) => line,
             Ok(position) => {
-                // The successors of states of levels before have been made.
+                // States of earlier levels no longer need their last action updated.
                 let known = position
                     .checked_sub(self.levels.last().map_or(0, |&start| start as usize))
                     .and_then(|position| self.lasts.get_mut(position));
@@ -167,17 +168,17 @@ impl<S: State> Shard<S> {
         }
     }
 
-    /// Makes room for what is coming, so that it need not be made step by step.
-    fn reserve(&mut self, coming: Coming) {
+    /// Reserves room for the expected states, to avoid growing step by step.
+    fn reserve(&mut self, forecast: Forecast) {
         let states = self.states.len();
-        if states + coming.soon > grown_states(states) {
-            self.states.reserve_exact(coming.soon);
+        if states + forecast.soon > grown_states(states) {
+            self.states.reserve_exact(forecast.soon);
         }
-        self.lasts.shrink_to(coming.next);
-        self.lasts.reserve_exact(coming.next);
-        if states + coming.next > self.table.most() {
-            // A little more, for not all shards get the same; and at least what one step is.
-            let lines = lines_between(states + coming.all + coming.all / 64, 0, 1).max(lines_for(states));
+        self.lasts.shrink_to(forecast.next);
+        self.lasts.reserve_exact(forecast.next);
+        if states + forecast.next > self.table.most() {
+            // Add a margin, because shards fill unevenly, and grow by at least one regular step.
+            let lines = lines_between(states + forecast.all + forecast.all / 64, 0, 1).max(lines_for(states));
             self.table = Table::new(0);
             self.fill(lines);
         }
@@ -190,7 +191,7 @@ impl<S: State> Shard<S> {
         self.states.push(state);
     }
 
-    /// A table with `lines` lines, enough for the states there are, with these.
+    /// Rebuilds the table with `lines` lines, which must suffice for the current states.
     fn fill(&mut self, lines: usize) {
         let mut table = Table::new(lines);
         for (position, state) in self.states.iter().enumerate() {
@@ -200,7 +201,7 @@ impl<S: State> Shard<S> {
         self.table = table;
     }
 
-    /// Adds what is new of `states` until more than `most` were; the number of new ones.
+    /// Inserts the new states of `bucket`, stopping once more than `most` were added. Returns their number.
     fn insert_all(&mut self, bucket: &mut Bucket<S>, most: usize) -> usize {
         let Bucket { states, lasts } = bucket;
         let before = self.states.len();
@@ -214,14 +215,14 @@ impl<S: State> Shard<S> {
             if count == 0 {
                 break;
             }
-            // Touched first, so that the memory needed comes all at once and not one after the other.
+            // Prefetch, so that the cache misses overlap.
             let mut touched = 0;
             for (hash, state) in hashes.iter_mut().zip(some) {
                 *hash = Hash(state.hash());
                 touched ^= self.table.touch(*hash);
             }
             std::hint::black_box(touched);
-            // In this order, for the first that ends takes nothing of the others.
+            // `hashes` comes first, so that `zip` consumes no extra state when the hashes run out.
             for (hash, (state, last)) in hashes[..count].iter().zip(rest.by_ref().zip(lasts.by_ref())) {
                 self.insert(state, last, *hash);
                 if self.states.len() - before > most {
@@ -237,7 +238,8 @@ impl<S: State> Shard<S> {
         self.states.capacity() * size_of::<S>() + self.table.bytes() + self.heap_bytes + lasts
     }
 
-    /// What it would use with `more` more states, at most: while a table grows, only the new one is there.
+    /// An upper bound on the bytes used with `more` additional states. The old table is freed before a larger
+    /// one is built.
     fn bytes_with(&self, more: usize) -> usize {
         let states = self.states.len() + more;
         let mut capacity = self.states.capacity();
@@ -251,9 +253,9 @@ impl<S: State> Shard<S> {
     }
 }
 
-/// An empty array that will grow without leaving holes. A thousand arrays that grow in turns on the heap waste two
-/// thirds as much as they hold. But glibc gives a very large one pages of its own, and it keeps these whatever its
-/// size becomes. With other allocators this is just an array.
+/// An empty vector that can grow without fragmenting the heap. A thousand vectors that grow in turn waste two
+/// thirds as much as they hold. But glibc maps separate pages for a very large allocation, and keeps it
+/// mapped when it is resized. With other allocators this is an ordinary vector.
 fn mapped<T>() -> Vec<T> {
     let mut array = Vec::new();
     if array.try_reserve_exact((1 << 28) / size_of::<T>()).is_ok() {
@@ -293,7 +295,7 @@ impl Part {
         Part { shard: self.shard, range: self.range.start..self.range.start + count }
     }
 
-    /// All but those.
+    /// The part without its first `count` states.
     pub(super) fn without_first(&self, count: usize) -> Part {
         Part { shard: self.shard, range: self.range.start + count..self.range.end }
     }
@@ -309,7 +311,7 @@ impl<S: State> Visited<S> {
         self.shards.iter().map(|shard| shard.states.len()).sum()
     }
 
-    /// The states, those of one shard after those of the other.
+    /// All states, shard by shard.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &S> {
         self.shards.iter().flat_map(|shard| &shard.states)
     }
@@ -319,8 +321,8 @@ impl<S: State> Visited<S> {
         self.shards.iter().map(Shard::bytes).sum()
     }
 
-    /// To take in what follows a level of a search with one shard: no more than one above `most` states, and
-    /// `memory` bytes.
+    /// Starts the direct insertion of the successors of `level` into a single shard. It admits at most
+    /// `most + 1` states and `memory` bytes.
     pub(super) fn intake(&mut self, level: usize, most: usize, memory: usize) -> Intake<'_, S> {
         Intake::new(&mut self.shards[0], level, most, memory)
     }
@@ -329,12 +331,12 @@ impl<S: State> Visited<S> {
         self.shards.len()
     }
 
-    /// Which shard a state belongs to.
+    /// The shard to which `state` belongs.
     pub(super) fn shard_of(&self, state: &S) -> usize {
         if self.shard_bits == 0 { 0 } else { Hash(state.hash()).shard(self.shard_bits) }
     }
 
-    /// What is added from now on is one step further.
+    /// Starts a new level for the states inserted from now on.
     pub(super) fn begin_level(&mut self) {
         for shard in &mut self.shards {
             shard.levels.push(shard.states.len() as u32);
@@ -344,21 +346,21 @@ impl<S: State> Visited<S> {
         self.levels += 1;
     }
 
-    /// Reserves room for what is coming, if the search is large and that takes less than half of `bytes`.
-    pub(super) fn reserve(&mut self, coming: Coming, bytes: usize) {
+    /// Reserves room for the expected states, if the search is large and they need less than half of `bytes`.
+    pub(super) fn reserve(&mut self, forecast: Forecast, bytes: usize) {
         let each = size_of::<S>() + size_of::<Last>() + size_of::<u64>();
         let shards = self.shards.len();
         let count = self.len();
-        if count >= MIN_LARGE_SEARCH && (count + coming.all).saturating_mul(each) < bytes / 2 {
-            let Coming { next, soon, all } = coming;
-            let coming = Coming { next: next / shards, soon: soon / shards, all: all / shards };
+        if count >= MIN_LARGE_SEARCH && (count + forecast.all).saturating_mul(each) < bytes / 2 {
+            let Forecast { next, soon, all } = forecast;
+            let forecast = Forecast { next: next / shards, soon: soon / shards, all: all / shards };
             for shard in &mut self.shards {
-                shard.reserve(coming);
+                shard.reserve(forecast);
             }
         }
     }
 
-    /// How many states of the level are left to be visited.
+    /// The number of states of `level` that remain to be visited.
     pub(super) fn left(&self, level: usize) -> usize {
         self.shards.iter().map(|shard| shard.left(level).len()).sum()
     }
@@ -397,7 +399,7 @@ impl<S: State> Visited<S> {
         &self.shards[part.shard].states[part.range.clone()]
     }
 
-    /// Per state of a part of the level before the one begun last, an action that leads there.
+    /// For each state of `part`, an action that leads to it. `part` must be in the level before the newest.
     pub(super) fn lasts_of(&self, part: &Part) -> impl Iterator<Item = Option<u32>> + '_ {
         let shard = &self.shards[part.shard];
         let level = shard.levels.len().checked_sub(2).map_or(0, |level| shard.levels[level] as usize);
@@ -420,8 +422,8 @@ impl<S: State> Visited<S> {
         shard.find(state, Hash(state.hash())).is_ok_and(|position| shard.level(level).contains(&position))
     }
 
-    /// Adds what is new in `buckets`, each of which holds one list of states per shard, in their order. False
-    /// where there are more than `most` states, of which then `most` are kept.
+    /// Inserts the new states of `buckets` in order. Each element has one bucket per shard. Returns `false`
+    /// if there are more than `most` states, in which case `most` are kept.
     pub(super) fn insert_all(&mut self, buckets: &mut [Vec<Bucket<S>>], threads: usize, most: usize) -> bool {
         struct Job<'a, S> {
             shard: &'a mut Shard<S>,
@@ -456,8 +458,7 @@ impl<S: State> Visited<S> {
         self.keep(most) && !is_full
     }
 
-    /// If there are more than `most` states, the last ones beyond that are dropped; whether there were no
-    /// more.
+    /// Drops the last states in excess of `most`. Returns `true` if there were none.
     pub(super) fn keep(&mut self, most: usize) -> bool {
         let mut excess = self.len().saturating_sub(most);
         if excess == 0 {
@@ -483,14 +484,14 @@ impl<S: State> Visited<S> {
         self.shards.iter().enumerate().map(|(number, shard)| shard.bytes_with(more(number))).sum()
     }
 
-    /// Divides the states into more shards in the middle of a level, if there are far more than was expected
-    /// when it began: a shard has no room for any number.
-    pub(super) fn divide_if_crowded(&mut self) {
-        self.divide(self.len() / CROWDED);
+    /// Reshards in the middle of a level if there are far more states than expected, because a shard's
+    /// capacity is limited.
+    pub(super) fn divide_if_overfull(&mut self) {
+        self.divide(self.len() / OVERFULL);
     }
 
-    /// Divides the states into as many shards as become the number expected. The order of states changes, but
-    /// not that of those of one shard. To be called when no part of them is in use.
+    /// Reshards for `expected` states. This reorders the states, but keeps their relative order within each
+    /// new shard. No [`Part`] may be in use.
     pub(super) fn divide(&mut self, expected: usize) {
         let wanted = SHARDS.iter().rev().find(|(states, _)| expected >= *states).map_or(0, |row| row.1);
         if wanted <= self.shard_bits {
@@ -499,7 +500,7 @@ impl<S: State> Visited<S> {
         let (old_bits, levels) = (self.shard_bits, self.levels);
         let mut new: Vec<Shard<S>> = (0..1 << wanted).map(|_| Shard::new(levels)).collect();
         for mut old in std::mem::take(&mut self.shards) {
-            // Not needed any more: its memory may be.
+            // Free the old table first.
             old.table = Table::new(0);
             let mut counts = vec![0; 1 << (wanted - old_bits)];
             for state in &old.states {
@@ -543,7 +544,7 @@ impl<S: State> Visited<S> {
                 for start in new[shard].levels.iter_mut().skip(level) {
                     *start = states as u32;
                 }
-                // So filled that one after the other grows, not all at once.
+                // Stagger the load factors, so that the shards do not all grow at once.
                 new[shard].fill(lines_between(states, shard, 1 << wanted));
             }
         }

@@ -7,7 +7,7 @@ use paramcheck_text::limits::{Budget, Stop};
 
 use super::{Checkpoints, Cluster, Parcel, Shape, Stamp};
 
-/// What one process sends to another in a round: `[sending worker][receiving worker]`.
+/// The parcels from one process to another in a round: `[sending worker][receiving worker]`.
 type Message = (Stamp, Vec<Vec<Parcel>>);
 /// To each process, and from each.
 type Channels = (Vec<Sender<Message>>, Vec<Receiver<Message>>);
@@ -19,7 +19,8 @@ struct Simulated {
     channels: Mutex<Option<Channels>>,
 }
 
-/// What `work` gives in each of so many processes. One that returns is lost to those that still wait for it.
+/// Runs `work` in each simulated process and returns the results. A process that has returned counts as lost
+/// to those still waiting for it.
 pub fn simulate<T: Send>(
     processes: usize,
     workers: usize,
@@ -40,7 +41,7 @@ pub fn simulate<T: Send>(
         let threads: Vec<_> = all.into_iter().enumerate().map(start).collect();
         threads
             .into_iter()
-            .map(|one| one.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+            .map(|handle| handle.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
             .collect()
     })
 }

@@ -1,5 +1,5 @@
-//! All runs of a system as paths of a graph whose nodes have letters: a node is a state, what of the last
-//! step can be seen, and the step that is taken next.
+//! The runs of a system as the paths of a graph labeled with letters. A node consists of a state, the
+//! observable part of the last step, and the next step.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use paramcheck_temporal::letter::Letter;
 
 pub(crate) struct Node {
     pub(crate) letter: Letter,
-    /// Who acts, and who can.
+    /// The units that take the step, and the units that are enabled.
     pub(crate) acts: u64,
     pub(crate) able: u64,
     pub(crate) next: Vec<usize>,

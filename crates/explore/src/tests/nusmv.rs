@@ -1,5 +1,5 @@
-//! The same questions to NuSMV, about the graph of all runs: one variable, whose values are its nodes. Under
-//! weak fairness each unit is a `JUSTICE`.
+//! Differential tests against NuSMV. The graph of all runs is encoded as one variable that ranges over its
+//! nodes. Under weak fairness, each unit is a `JUSTICE` constraint.
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 
@@ -19,7 +19,7 @@ use crate::result::{CheckResult, Limits};
 use paramcheck_temporal::formula::{Atom, Binary, Formula, Modality, Unary};
 use paramcheck_temporal::letter::holds;
 
-/// How many formulas NuSMV is given about one system.
+/// The number of formulas per system.
 const FORMULAS: usize = 8;
 
 fn program() -> PathBuf {
@@ -111,7 +111,7 @@ fn engine_and_nusmv_agree() {
         let text = model(&graph, units, &formulas);
         let file = folder.join("graph.smv");
         std::fs::write(&file, &text).unwrap();
-        // One question after the other, by name: NuSMV answers all at once in an order of its own.
+        // Check the formulas one by one, by name: NuSMV would otherwise report them in its own order.
         let queries: String = (0..FORMULAS).map(|number| format!("check_ltlspec -P f{number}\n")).collect();
         let commands = format!("read_model -i {}\ngo\n{queries}quit\n", file.display());
         let script = folder.join("commands");

@@ -17,30 +17,30 @@ use paramcheck_text::limits::{Budget, Phase};
 pub struct SizeCount {
     /// The number of components.
     pub size: usize,
-    /// How many rewriting trees there are (without idle rounds, see `enumerate`); may be 0.
+    /// The number of rewriting trees without idle rounds (see `enumerate`); may be 0.
     pub trees: usize,
-    /// How many nets they have that are not isomorphic: at least, and at most. These differ where it
-    /// takes too much work to find out.
+    /// Bounds on the number of their nets up to isomorphism. The bounds differ if a canonical form was too
+    /// expensive.
     pub nets: RangeInclusive<usize>,
-    /// The fewest and the most places of their nets; `None` where there is no tree.
+    /// The range of the number of places; `None` if there is no tree.
     pub places: Option<RangeInclusive<usize>>,
-    /// The fewest and the most transitions of their nets.
+    /// The range of the number of transitions.
     pub transitions: Option<RangeInclusive<usize>>,
-    /// Whether these are all: false for the size at which a census was ended.
+    /// Whether the count is complete; `false` for the size at which the census stopped.
     pub is_complete: bool,
 }
 
 impl SizeCount {
-    /// Nothing counted yet.
+    /// An empty count.
     pub fn none(size: usize) -> Self {
         SizeCount { size, trees: 0, nets: 0..=0, places: None, transitions: None, is_complete: false }
     }
 }
 
-/// Goes through the instances of `system` with `sizes` components, and calls `each` with tree, net, and
-/// which net it is among those of its size that are not isomorphic, from 1 in the order of their first
-/// occurrence (`None` where that takes too much work). Returns a count for every size gone through, and
-/// whether these are all, or why it ended early.
+/// Enumerates the instances of `system` with `sizes` components. Calls `each` with the tree, the net and its
+/// isomorphism class. The classes of each size are numbered from 1 in order of first occurrence; the class is
+/// `None` if it is too expensive to compute. Returns a count for each size visited, and the reason if the
+/// census stopped early.
 pub fn census(
     system: &System,
     mut sizes: RangeInclusive<usize>,
@@ -76,14 +76,14 @@ pub fn census(
     (counts, end)
 }
 
-/// Which nets of one size are isomorphic. The first is compared with nothing, and nothing is found out about
-/// it before there is another: many systems have one instance of each size.
+/// The isomorphism classes of the nets of one size. The first net's canonical form is computed only when
+/// there is a second net, because many systems have one instance per size.
 #[derive(Default)]
 struct Classes {
     first: Option<Net>,
-    /// The numbers of the nets seen, once there were two.
+    /// The class numbers by canonical form. Empty until the second net.
     known: FxHashMap<CanonicalForm, usize>,
-    /// How many had no form in the time that there was for it, and whether the first one is among them.
+    /// The number of nets whose canonical form was too expensive, and whether the first net is among them.
     undecided: usize,
     is_first_undecided: bool,
 }
@@ -99,14 +99,14 @@ impl Classes {
     }
 
     fn number(&mut self, form: Option<CanonicalForm>) -> Option<usize> {
-        // The first has number 1 though nothing is known about it.
+        // The first net has number 1 even if its form is unknown.
         let next = self.known.len() + 1 + usize::from(self.is_first_undecided);
         let class = form.map(|form| *self.known.entry(form).or_insert(next));
         self.undecided += usize::from(class.is_none());
         class
     }
 
-    /// How many nets are not isomorphic, at least and at most.
+    /// Bounds on the number of classes.
     fn counted(&self) -> RangeInclusive<usize> {
         self.known.len().max(1)..=(self.known.len() + self.undecided).max(1)
     }
@@ -138,8 +138,8 @@ mod tests {
 
     #[test]
     fn rings_are_counted_as_necklaces() {
-        // A ring of n nodes, each in one of two states, turned as you like: 2^n trees; read in one
-        // direction, the numbers of necklaces (OEIS A000031).
+        // A ring of n nodes with two states each has 2^n trees. Up to rotation, these are the binary
+        // necklaces (OEIS A000031).
         let system = ring();
         let mut seen = 0;
         let (sizes, end) = census(&system, 1..=8, &Budget::unlimited(), |_, _, class| {
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_census_that_is_ended_says_so() {
+    fn an_interrupted_census_is_incomplete() {
         let budget = Budget::unlimited();
         let mut seen = 0;
         let (sizes, end) = census(&token_ring(), 1..=100, &budget, |_, _, class| {
@@ -177,17 +177,17 @@ mod tests {
 
     #[test]
     fn the_first_of_a_size_has_number_one_though_nothing_is_known_about_it() {
-        // All nodes look the same: a form can't be had without a search, which a stopped budget ends.
+        // All nodes look alike, so a canonical form needs a search, which an exhausted budget prevents.
         let system = ring();
         let [two, three, four] = [2, 3, 4].map(|size| unfold(&system, &trees(&system, size).next().unwrap()));
         let (unlimited, stopped) = (Budget::unlimited(), Budget::unlimited());
         stopped.switch.stop(Stop::Interrupted);
         let mut classes = Classes::default();
-        // No form is worked out for it yet, so that there is no time for one does not matter.
+        // The first net needs no form yet, so the exhausted budget does not matter.
         assert_eq!((classes.class(&system, &two, &stopped), classes.counted()), (Some(1), 1..=1));
         classes.first = Some(two.clone());
         assert_eq!((classes.class(&system, &three, &stopped), classes.counted()), (None, 1..=2));
-        // It may be the first or the second, or neither; that it is the first is not claimed.
+        // This net may equal either earlier one, so it gets a new number.
         assert_eq!((classes.class(&system, &three, &unlimited), classes.counted()), (Some(2), 1..=3));
         assert_eq!((classes.class(&system, &four, &unlimited), classes.counted()), (Some(3), 2..=4));
         assert_eq!((classes.class(&system, &two, &unlimited), classes.counted()), (Some(4), 3..=5));

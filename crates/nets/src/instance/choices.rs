@@ -1,11 +1,12 @@
-//! The choices of a collective, counted and numbered without being listed.
+//! The choices of a quantified interaction, counted and numbered without being listed.
 //!
-//! [`Roles`] is a [`QuantifiedInteraction`] component by component: what each may do in it. Components choose
-//! independently, but that each `some` is picked once. So it is enough to know, per component and set of `some`
-//! picked before it, in how many ways the rest can choose. That table is [`Choices`]. It is linear in the number
-//! of components, and gives the number of choices and the choice with any number, however many there are.
+//! [`Roles`] describes a [`QuantifiedInteraction`] by the options of each component. Components choose
+//! independently, except that each `some` must be filled exactly once. So it suffices to know, for each
+//! component and each set of `some` filled before it, the number of ways to complete the choice. [`Choices`]
+//! is that table. Its size is linear in the number of components, and it yields both the number of choices
+//! and the choice with a given number.
 //!
-//! The definition that this is tested against is [`QuantifiedInteraction::choices`].
+//! The reference implementation is [`QuantifiedInteraction::choices`].
 
 use itertools::Itertools;
 
@@ -15,7 +16,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_model::quantified_interaction::Quantifier;
 use paramcheck_model::rule::{InteractionId, RuleId};
 
-/// A collective that has a choice, component by component.
+/// A quantified interaction with at least one choice, described component by component.
 #[derive(Clone, Debug)]
 pub struct Roles {
     /// The node of the rewriting tree.
@@ -24,13 +25,13 @@ pub struct Roles {
     pub rule: RuleId,
     /// The interaction of the rule.
     pub interaction: InteractionId,
-    /// How many `some` it has.
+    /// The number of `some` participants.
     pub picks: usize,
-    /// Everybody who may take part, each once: the named, then the others ascending.
+    /// The possible participants, each once: first the named ones, then the others in ascending order.
     pub members: Vec<Member>,
 }
 
-/// What one component may do in a collective.
+/// The options of one component in a quantified interaction.
 #[derive(Clone, Debug)]
 pub struct Member {
     /// The component.
@@ -41,7 +42,7 @@ pub struct Member {
     pub is_optional: bool,
 }
 
-/// Why a component takes part. The moves of a choice are in this order.
+/// The reason why a component takes part. The moves of a choice are sorted by role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
     /// It is named.
@@ -53,7 +54,7 @@ pub enum Role {
 }
 
 impl Role {
-    /// The `some` that it uses up, as a set of bits.
+    /// The `some` that this role fills, as a bit set.
     pub fn picks(self) -> usize {
         match self {
             Role::Picked(position) => 1 << position,
@@ -63,7 +64,7 @@ impl Role {
 }
 
 impl Roles {
-    /// `None` where `collective` has no choice, whatever the marking.
+    /// Returns `None` if the interaction has no choice in any marking.
     pub(super) fn new(quantified_interaction: &QuantifiedInteraction) -> Option<Roles> {
         let mut picks = 0;
         let mut menus: Vec<(Role, &Menu)> = Vec::new();
@@ -86,7 +87,7 @@ impl Roles {
         (roles.all().count() > 0).then_some(roles)
     }
 
-    /// The choices in which everybody does what `allows` accepts; it is asked `None` for staying out.
+    /// The choices in which `allows` accepts every member's move. `None` represents not taking part.
     pub fn such_that(&self, allows: impl Fn(ComponentId, Option<&Move>) -> bool) -> Choices {
         let mut choices = Choices::default();
         choices.select(self, allows);
@@ -114,36 +115,36 @@ impl Roles {
         self.transitions(choices).next()
     }
 
-    /// Some of its choices as transitions, in the order of their numbers.
+    /// The given choices as transitions, in the order of their numbers.
     pub fn transitions(&self, choices: Choices) -> impl Iterator<Item = NetTransition> + '_ {
         (0..choices.count()).map(move |number| self.transition(&choices, number))
     }
 
-    /// The one of `choices` with this number, which is below their count.
+    /// The choice with this `number`, which must be less than `choices.count()`.
     pub(crate) fn transition(&self, choices: &Choices, number: usize) -> NetTransition {
         let moves = choices.moves(number).sorted_by_key(|&(role, _)| role).map(|(_, one)| one).collect();
         NetTransition { node: self.node, rule: self.rule, interaction: Some(self.interaction), moves }
     }
 }
 
-/// What a member does in one choice; `None`: it stays out.
+/// A member's role and move in one choice; `None` if it does not take part.
 type Part = Option<(Role, Move)>;
 
-/// Some of the choices of one collective, numbered from 0. Its memory can be used again for others.
+/// A subset of the choices of one quantified interaction, numbered from 0. Its buffers can be reused.
 #[derive(Clone, Debug, Default)]
 pub struct Choices {
-    /// What the members may do, one member after the other.
+    /// The options of all members, concatenated.
     parts: Vec<Part>,
-    /// Per member where its parts begin; one more at the end.
+    /// The start of each member's options in `parts`, followed by the end.
     starts: Vec<usize>,
-    /// How many sets of `some` there are.
+    /// The number of subsets of the `some` participants.
     sets: usize,
-    /// Per member and set of `some` picked before it: in how many ways it and those after it pick the rest.
+    /// For each member and each set of `some` filled before it, the number of ways to complete the choice.
     ways: Vec<usize>,
 }
 
 impl Choices {
-    /// Becomes the choices of `roles` that are enabled where components are in these states.
+    /// Selects the choices of `roles` that are enabled when the components are in the given states.
     pub(crate) fn select_enabled(&mut self, roles: &Roles, state: impl Fn(ComponentId) -> StateId) {
         self.select(roles, |component, one| one.is_none_or(|one| one.from == state(component)));
     }
@@ -164,7 +165,7 @@ impl Choices {
             }
             self.starts.push(start);
         }
-        // A step of nobody is no step.
+        // A step needs at least one participant.
         if !self.parts.is_empty() {
             self.starts.push(self.parts.len());
             self.count_ways(roles);
@@ -173,7 +174,7 @@ impl Choices {
 
     fn count_ways(&mut self, roles: &Roles) {
         self.sets = 1 << roles.picks;
-        // Behind the last member everything must be picked.
+        // After the last member, every `some` must be filled.
         self.ways.resize(self.starts.len() * self.sets - 1, 0);
         self.ways.push(1);
         for member in (0..roles.members.len()).rev() {
@@ -184,7 +185,7 @@ impl Choices {
         }
     }
 
-    /// What a member can do after `picked`: each with what is picked then, and the ways to go on.
+    /// A member's options after `picked`, each with the resulting set and its number of completions.
     fn options(&self, member: usize, picked: usize) -> impl Iterator<Item = (Part, usize, usize)> + '_ {
         self.parts[self.starts[member]..self.starts[member + 1]].iter().filter_map(move |&part| {
             let picks = part.map_or(0, |(role, _)| role.picks());
@@ -193,7 +194,7 @@ impl Choices {
         })
     }
 
-    /// How many they are, saturating.
+    /// The number of choices, saturating.
     pub fn count(&self) -> usize {
         self.ways.first().copied().unwrap_or(0)
     }

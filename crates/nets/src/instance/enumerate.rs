@@ -1,17 +1,19 @@
-//! Rewriting trees by size, the size being the number of components of the instance.
+//! Enumerates rewriting trees by size, that is, by the number of components of the instance.
 //!
-//! Every leaf of a rewriting tree creates a component, so a tree has at most `size` leaves; but a rule
-//! that creates none and has one predicate atom can be used any number of times in a row
-//! (`A() <- B(); B() <- A();`), so there may be infinitely many trees of one size. Their instances are
-//! finitely many. [`trees`] therefore leaves out *idle rounds*: in a row of such rules, coming back to
-//! the same predicate with the same arguments when no rule with interactions or patterns has been
-//! applied to arguments for the first time in between. The tree without the round has the same
-//! instance, up to repetitions of transitions and patterns. In systems without such rounds each
-//! rewriting tree comes exactly once. A predicate that some `within` names changes the regions and relations
-//! below it: where a row passes it for the first time, the row begins anew.
+//! Every leaf of a rewriting tree creates a component, so a tree has at most `size` leaves. But a *passing*
+//! rule, which creates no component and has one predicate atom, can be applied any number of times in a row
+//! (`A() <- B(); B() <- A();`). So there may be infinitely many trees of one size, although they have
+//! finitely many instances.
 //!
-//! Rejected: trees up to isomorphism of their instances. It needs a canonical form of nets and saves
-//! little where initial states are fixed.
+//! [`trees`] therefore omits *idle rounds*. An idle round is a part of a chain of passing rules that returns
+//! to the same predicate with the same arguments, without applying any rule with interactions or patterns to
+//! new arguments. Removing the round leaves the instance unchanged, up to duplicate transitions and patterns.
+//! In systems without such rounds, every rewriting tree is listed exactly once. A predicate named by a
+//! `within` changes the regions and relations below it, so a chain restarts when it first passes such a
+//! predicate.
+//!
+//! Rejected alternative: enumerating up to isomorphism of instances. That needs a canonical form of nets, and
+//! saves little if initial states are fixed.
 
 use std::convert::Infallible;
 use std::rc::Rc;
@@ -36,26 +38,26 @@ mod tests;
 pub use even::{NotEven, most_even};
 use sizes::{SizeSet, Sizes};
 
-/// The rewriting trees of `system` with exactly `size` components, in a fixed order (rules in the
-/// order of the text, initial states ascending), without idle rounds (see the module's text). Made one
-/// by one on demand; the first takes time and memory polynomial in `size`.
+/// The rewriting trees of `system` with exactly `size` components and no idle rounds, in a fixed order (rules
+/// in source order, initial states ascending). They are generated lazily; the first takes time and memory
+/// polynomial in `size`.
 pub fn trees(system: &System, size: usize) -> Trees<'_> {
     let Ok(sizes) = Sizes::new(system, size, &mut || Ok::<_, Infallible>(()));
     Trees::new(system, size, Rc::new(sizes))
 }
 
-/// As [`trees`], within limits; for [`Trees::next_within`].
+/// Like [`trees`], but with a budget. Use it with [`Trees::next_within`].
 ///
 /// # Errors
-/// `budget` ended before the first could be looked for.
+/// The budget is exhausted.
 pub fn trees_within<'a>(system: &'a System, size: usize, budget: &Budget) -> Result<Trees<'a>, Stop> {
     Ok(Guide::new(system, size, budget)?.trees(size))
 }
 
-/// The sizes nearest to `size` that some tree has, smaller and greater, at most `distance` away.
+/// The nearest smaller and the nearest greater size that have a tree, at most `distance` away from `size`.
 ///
 /// # Errors
-/// `budget` ended before they were known.
+/// The budget is exhausted.
 pub fn nearest_sizes(
     system: &System,
     size: usize,
@@ -68,7 +70,7 @@ pub fn nearest_sizes(
     Ok((smaller, (size + 1..).take(distance).find(exists)))
 }
 
-/// What the enumeration of the trees of all sizes up to a bound is guided by: made once for all of them.
+/// The size tables that guide the enumeration, computed once for all sizes up to a bound.
 #[derive(Clone, Debug)]
 pub(crate) struct Guide<'a> {
     system: &'a System,
@@ -79,7 +81,7 @@ impl<'a> Guide<'a> {
     /// The guide for `system` and all sizes up to `bound`.
     ///
     /// # Errors
-    /// `budget` ended.
+    /// The budget is exhausted.
     pub(crate) fn new(system: &'a System, bound: usize, budget: &Budget) -> Result<Self, Stop> {
         let sizes = Sizes::new(system, bound, &mut || budget.check())?;
         Ok(Guide { system, sizes: Rc::new(sizes) })
@@ -91,22 +93,22 @@ impl<'a> Guide<'a> {
     }
 }
 
-/// The trees of one size; see [`trees`].
+/// An iterator over the trees of one size; see [`trees`].
 ///
-/// The search expands open predicate atoms in preorder. A frame is a node of the tree; a rule is tried
-/// only if what is then open can be completed to exactly `size` components.
+/// The search expands open predicate atoms in preorder, with one frame per tree node. A rule is tried only if
+/// the atoms that remain open can be completed to exactly `size` components.
 #[derive(Clone, Debug)]
 pub struct Trees<'a> {
     system: &'a System,
     sizes: Rc<Sizes>,
-    /// The sizes of nothing at all: 0.
+    /// The sizes of an empty list of atoms: only 0.
     nothing: Rc<SizeSet>,
     size: usize,
     /// The tree so far, in preorder.
     frames: Vec<Frame>,
-    /// Predicate atoms to be expanded later, as lists that share their ends.
+    /// The predicate atoms still to be expanded, as linked lists with shared tails.
     pending: Vec<Pending>,
-    /// The frames in rows of passing rules, ascending, by predicate and arguments.
+    /// The frames in chains of passing rules, ascending, by predicate and arguments.
     met: FxHashMap<(PredicateId, Vec<usize>), Vec<usize>>,
     /// The predicates that some `within` names.
     bounds: FxHashSet<PredicateId>,
@@ -118,33 +120,33 @@ struct Frame {
     predicate: PredicateId,
     /// The parent's frame; `None` for the root.
     parent: Option<usize>,
-    /// The components to be created by this node and all that is open.
+    /// The number of components that this node and all open atoms must create.
     remaining: usize,
-    /// What is open after this node's subtree.
+    /// The atoms that are open after this node's subtree.
     rest: Option<usize>,
-    /// The length of `pending` without what this node's children added.
+    /// The length of `pending` before this node's children were added.
     pending_before: usize,
     choice: Option<Choice>,
-    /// Where it is in a row of passing rules. Where its parent's rule is none, that is found out once its own
-    /// is one.
-    place: Option<Place>,
+    /// The position in a chain of passing rules. If the parent's rule is not passing, it is set once this
+    /// frame chooses a passing rule.
+    chain: Option<ChainPosition>,
     /// Whether it is in [`Trees::met`].
     is_met: bool,
 }
 
-/// Where a frame is in a row of passing rules, which lies in successive frames.
+/// The position of a frame in a chain of passing rules. A chain occupies consecutive frames.
 #[derive(Clone, Debug)]
-struct Place {
-    /// The first frame of the row.
+struct ChainPosition {
+    /// The first frame of the chain.
     begin: usize,
     /// The first frame after the last rule that contributed something new: a round from there on is idle.
     since: usize,
-    /// What the predicate's parameters are bound to: a number each, the same as at the start of the row or,
-    /// for a variable bound within it, a new one.
+    /// The bindings of the predicate's parameters, as numbers. A variable bound within the chain gets a fresh
+    /// number.
     arguments: Vec<usize>,
-    /// The next new number.
+    /// The next fresh number.
     fresh: usize,
-    /// Those of [`Trees::bounds`] that the row has passed.
+    /// The predicates of [`Trees::bounds`] that the chain has passed.
     passed: Vec<PredicateId>,
 }
 
@@ -153,7 +155,7 @@ struct Choice {
     /// The rule's position among the predicate's.
     position: usize,
     rule: RuleId,
-    /// Per instance atom the position of its initial state among those allowed.
+    /// For each instance atom, the position of its initial state among those allowed.
     initial: Vec<usize>,
 }
 
@@ -190,8 +192,8 @@ impl<'a> Trees<'a> {
         }
     }
 
-    /// The same trees, and those that errors of this signature may tell from them. Needed for errors that the system
-    /// does not define, before the first tree is taken.
+    /// Also lists the trees that error formulas of this signature can distinguish. For errors that the system
+    /// does not define, call this before taking the first tree.
     pub fn distinguished_by(mut self, signature: &Signature) -> Self {
         self.bounds.extend(signature.bounds());
         self
@@ -200,7 +202,7 @@ impl<'a> Trees<'a> {
     /// The next tree, as by [`Iterator::next`].
     ///
     /// # Errors
-    /// `budget` ended before it was found: there may be more.
+    /// The budget was exhausted before it was found: there may be more.
     pub fn next_within(&mut self, budget: &Budget) -> Result<Option<RewritingTree>, Stop> {
         self.advance(&mut budget.pace())
     }
@@ -208,7 +210,7 @@ impl<'a> Trees<'a> {
     fn advance<E>(&mut self, step: &mut impl FnMut() -> Result<(), E>) -> Result<Option<RewritingTree>, E> {
         if !self.is_started {
             self.is_started = true;
-            // What is greater than all that is known of can't be judged.
+            // The tables do not cover sizes beyond their bound.
             if self.size <= self.sizes.bound() {
                 self.open(self.system.root, None, self.size, None, None);
             }
@@ -230,21 +232,21 @@ impl<'a> Trees<'a> {
         parent: Option<usize>,
         remaining: usize,
         rest: Option<usize>,
-        place: Option<Place>,
+        chain: Option<ChainPosition>,
     ) {
         let pending_before = self.pending.len();
         let choice = None;
         let frame =
-            Frame { predicate, parent, remaining, rest, pending_before, choice, place, is_met: false };
+            Frame { predicate, parent, remaining, rest, pending_before, choice, chain, is_met: false };
         self.frames.push(frame);
     }
 
-    /// Takes off the topmost frame.
+    /// Pops the topmost frame.
     fn close(&mut self) {
-        let Some(Frame { predicate, place: Some(place), is_met: true, .. }) = self.frames.pop() else {
+        let Some(Frame { predicate, chain: Some(chain), is_met: true, .. }) = self.frames.pop() else {
             return;
         };
-        let key = (predicate, place.arguments);
+        let key = (predicate, chain.arguments);
         if let Some(frames) = self.met.get_mut(&key) {
             frames.pop();
             if frames.is_empty() {
@@ -253,7 +255,7 @@ impl<'a> Trees<'a> {
         }
     }
 
-    /// Makes the next choice at the topmost frame; false where there is no other.
+    /// Advances to the next choice at the topmost frame. Returns `false` if there is none.
     fn choose(&mut self, top: usize) -> bool {
         let system = self.system;
         let frame = &self.frames[top];
@@ -280,8 +282,8 @@ impl<'a> Trees<'a> {
         true
     }
 
-    /// Opens the next node after a choice at the topmost frame; true where the tree is complete. Opens
-    /// none where that would be an idle round.
+    /// Opens the next node after a choice at the topmost frame, unless that would complete an idle round.
+    /// Returns whether the tree is complete.
     fn descend(&mut self, top: usize) -> bool {
         let system = self.system;
         let frame = &self.frames[top];
@@ -291,10 +293,10 @@ impl<'a> Trees<'a> {
         let mut rest = frame.rest;
         let mut children = rule.predicate_atoms();
         if let Some(first) = children.next() {
-            let place = match is_passing(rule) {
+            let chain = match is_passing(rule) {
                 false => None,
                 true => match self.pass(top, choice.rule) {
-                    Some(place) => Some(place),
+                    Some(chain) => Some(chain),
                     None => return false,
                 },
             };
@@ -305,7 +307,7 @@ impl<'a> Trees<'a> {
                 self.pending.push(Pending { predicate, parent: top, next: rest, sizes });
                 rest = Some(self.pending.len() - 1);
             }
-            self.open(first.predicate, Some(top), remaining, rest, place);
+            self.open(first.predicate, Some(top), remaining, rest, chain);
             return false;
         }
         match rest.map(|rest| &self.pending[rest]) {
@@ -317,44 +319,44 @@ impl<'a> Trees<'a> {
         }
     }
 
-    /// Where the child of the topmost frame is in the row of passing rules to which `id`, chosen there,
-    /// belongs; `None` where the row comes to the end of an idle round (see the module's text).
+    /// The chain position of the topmost frame's child, after the passing rule `id`. Returns `None` if that
+    /// completes an idle round.
     ///
-    /// The frames of the row are looked up, not walked through: rows may be as long as the text.
-    fn pass(&mut self, top: usize, id: RuleId) -> Option<Place> {
+    /// Earlier frames are looked up instead of scanned, because a chain may be as long as the source text.
+    fn pass(&mut self, top: usize, id: RuleId) -> Option<ChainPosition> {
         let rule = &self.system.rules[id];
         let call = rule.predicate_atoms().next()?;
         let frame = &mut self.frames[top];
-        let place = frame.place.get_or_insert_with(|| {
+        let chain = frame.chain.get_or_insert_with(|| {
             let arguments: Vec<usize> = (0..rule.parameter_count).collect();
-            Place { begin: top, since: top, fresh: arguments.len(), arguments, passed: Vec::new() }
+            ChainPosition { begin: top, since: top, fresh: arguments.len(), arguments, passed: Vec::new() }
         });
-        let mut place = place.clone();
-        if self.bounds.contains(&rule.head) && !place.passed.contains(&rule.head) {
-            place.passed.push(rule.head);
-            (place.begin, place.since) = (top, top);
+        let mut chain = chain.clone();
+        if self.bounds.contains(&rule.head) && !chain.passed.contains(&rule.head) {
+            chain.passed.push(rule.head);
+            (chain.begin, chain.since) = (top, top);
         }
-        let key = (frame.predicate, place.arguments);
+        let key = (frame.predicate, chain.arguments);
         let is_met = std::mem::replace(&mut frame.is_met, true);
         let met = self.met.entry(key.clone()).or_default();
         if !is_met {
             met.push(top);
         }
         let contributes = !(rule.interactions.is_empty() && rule.patterns.is_empty());
-        // Was it applied to these arguments before, in this row?
-        let mut earlier = met.iter().rev().skip(1).take_while(|&&frame| frame >= place.begin);
+        // Check whether this chain has already applied the rule to these arguments.
+        let mut earlier = met.iter().rev().skip(1).take_while(|&&frame| frame >= chain.begin);
         let chosen = |frame: usize| self.frames[frame].choice.as_ref().map(|choice| choice.rule);
         let is_new = contributes && !earlier.any(|&frame| chosen(frame) == Some(id));
         let mut bound = key.1;
-        let fresh = place.fresh + rule.variables.len() - rule.parameter_count;
-        bound.extend(place.fresh..fresh);
+        let fresh = chain.fresh + rule.variables.len() - rule.parameter_count;
+        bound.extend(chain.fresh..fresh);
         let arguments: Vec<usize> = call.arguments.iter().map(|v| bound[v.index()]).collect();
-        let since = if is_new { top + 1 } else { place.since };
+        let since = if is_new { top + 1 } else { chain.since };
         let reached = (call.predicate, arguments);
         if self.met.get(&reached).and_then(|frames| frames.last()).is_some_and(|&last| last >= since) {
             return None;
         }
-        Some(Place { begin: place.begin, since, arguments: reached.1, fresh, passed: place.passed })
+        Some(ChainPosition { begin: chain.begin, since, arguments: reached.1, fresh, passed: chain.passed })
     }
 
     fn tree(&self) -> RewritingTree {
@@ -364,7 +366,7 @@ impl<'a> Trees<'a> {
             let atoms = self.system.rules[choice.rule].instance_atoms();
             let initial = atoms.zip(&choice.initial).map(|(atom, &state)| atom.initial[state]).collect();
             nodes.push(TreeNode { rule: choice.rule, initial, children: Vec::new() });
-            // Children come in their order, for they are expanded in preorder.
+            // Preorder expansion adds the children in order.
             if let Some(parent) = frame.parent {
                 nodes[parent].children.push(position);
             }
@@ -373,17 +375,21 @@ impl<'a> Trees<'a> {
     }
 }
 
-/// The predicates that some `within` names, in a collective or in an error.
+/// The predicates named by a `within`, in a quantified interaction or in an error formula.
 fn bounds(system: &System) -> FxHashSet<PredicateId> {
-    let quantified = system.rules.iter().flat_map(|rule| &rule.interactions).flat_map(|one| &one.quantified);
-    let within = quantified.filter_map(|one| match one.region {
+    let quantified = system
+        .rules
+        .iter()
+        .flat_map(|rule| &rule.interactions)
+        .flat_map(|interaction| &interaction.quantified);
+    let within = quantified.filter_map(|participant| match participant.region {
         Region::Around { within, .. } => within,
         Region::In(_) => None,
     });
     within.chain(Signature::of_system(system).bounds()).collect()
 }
 
-/// Whether the rule only passes on: creates nothing and goes on with one predicate atom.
+/// Whether the rule creates no component and has exactly one predicate atom.
 fn is_passing(rule: &Rule) -> bool {
     rule.instance_atoms().next().is_none() && rule.predicate_atoms().count() == 1
 }
@@ -407,8 +413,8 @@ pub fn smallest_size(system: &System) -> u64 {
     cheapest(system)[system.root].map_or(u64::MAX, |best| best.components)
 }
 
-/// A tree with the fewest components, among those one with the fewest nodes; `None` where it is so large
-/// that lowering refuses the system. Every component starts in the first state allowed.
+/// A tree with the fewest components and, among those, the fewest nodes. Every component starts in its first
+/// allowed state. Returns `None` if the tree is so large that lowering rejects the system.
 pub fn smallest_tree(system: &System) -> Option<RewritingTree> {
     let cheapest = cheapest(system);
     let best = cheapest[system.root]?;

@@ -1,21 +1,24 @@
-//! Which nets are the same up to the names of their components.
+//! Isomorphism of nets: equality up to renaming of components.
 //!
-//! Two nets of one system are *isomorphic* if the components of one can be mapped to those of the other,
-//! one to one, so that types and initial states are the same and transitions go to transitions, each as
-//! often as in the other net (what a component does in it, its port included, stays the same; the rule
-//! and the order of the participants don't count), and local patterns to local patterns of the same
-//! group. Collectives go to collectives in which corresponding components have the same roles and moves.
-//! The relations and predicates that the errors of the system speak of are kept too.
-//! So isomorphic nets have the same behavior and the same errors.
+//! Two nets of one system are *isomorphic* if a bijection between their components preserves:
 //!
-//! [`canonical_form`] gives isomorphic nets the same form and others different ones. It is found by
-//! *individualisation and refinement* (McKay and Piperno, *Practical graph isomorphism, II*, 2014), in
-//! three steps: `graph`, the net as a hypergraph on components; `refine`, colors by neighborhood;
-//! `search`, which breaks ties in all ways that are not known to be the same. Colors are hashes: they
-//! guide the search, and what is compared in the end is exact.
+//! - types and initial states;
+//! - transitions with their multiplicities, including each component's move and port, but not the rule or the
+//!   order of participants;
+//! - local patterns and their groups;
+//! - quantified interactions, with the roles and moves of their members;
+//! - the relations and predicates that the system's error formulas use.
 //!
-//! Rejected: a library. Those that are kept up are bindings to nauty or ports of it under the Apache
-//! license alone, which a build with MONA can't be linked with.
+//! Isomorphic nets therefore have the same behavior and the same errors.
+//!
+//! Two nets have the same [`canonical_form`] if and only if they are isomorphic. The form is computed by
+//! *individualization and refinement* (McKay and Piperno, *Practical graph isomorphism, II*, 2014): `graph`
+//! turns the net into a hypergraph on components, `refine` colors vertices by neighborhood, and `search`
+//! breaks ties in all ways not known to be equivalent. Colors are hashes that only guide the search; the
+//! final comparison is exact.
+//!
+//! Rejected alternative: a library. The maintained ones are bindings to nauty or ports of it under the Apache
+//! license only, which cannot be linked into a build with MONA.
 
 use crate::instance::net::Net;
 use crate::instance::structure::Signature;
@@ -29,15 +32,14 @@ mod search;
 #[cfg(test)]
 mod tests;
 
-/// How much work [`canonical_form`] does for one net, in participations of components in transitions
-/// looked at: fractions of a second.
+/// The work limit of [`canonical_form`] for one net, in visits to edge ends: a fraction of a second.
 pub(crate) const MAX_WORK: u64 = 20_000_000;
 
-/// What isomorphic nets, and no others, have in common. Nets of different systems can't be compared.
+/// A complete invariant of a net under isomorphism. Forms of different systems are not comparable.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CanonicalForm(Box<[u32]>);
 
-/// The canonical form of `net`, an instance of `system`; `None` where that takes more than [`MAX_WORK`], or
+/// The canonical form of `net`, an instance of `system`; `None` if that takes more than [`MAX_WORK`], or
 /// `budget` ends.
 pub fn canonical_form(system: &System, net: &Net, budget: &Budget) -> Option<CanonicalForm> {
     let graph = graph::Graph::new(net, &Signature::of_system(system).tuples(system, net));

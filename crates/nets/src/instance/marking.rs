@@ -1,8 +1,8 @@
-//! Markings of an instance, and which of them are errors.
+//! Evaluates error formulas in the markings of an instance.
 //!
-//! A formula over components (`wsks { … }`) is evaluated by how many components are of each of its colors;
-//! where that takes too much work it is *not decided*, and so is what depends on it. Formulas that speak of
-//! structure are left to [`structure`](super::structure), with limits of their own.
+//! A formula over components (`wsks { … }`) is evaluated from the number of components of each color. If that
+//! is too expensive, the formula is *undecided*, as is any result that depends on it. Structural formulas are
+//! left to [`structure`](super::structure), which has its own limits.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -22,7 +22,8 @@ mod tests;
 
 pub use crate::instance::net::Marking;
 
-/// The marking of `net` that `marking` gives by nodes of the tree, or `None` where it does not fit.
+/// Converts a marking indexed by tree nodes into a marking of `net`. Returns `None` if it does not fit the
+/// net.
 pub fn from_tree(net: &Net, marking: &TreeMarking) -> Option<Marking> {
     if marking.iter().map(Vec::len).sum::<usize>() != net.components().len() {
         return None;
@@ -34,16 +35,16 @@ pub fn from_tree(net: &Net, marking: &TreeMarking) -> Option<Marking> {
     states.collect()
 }
 
-/// The most work on a formula over components in one marking.
+/// The work limit for a formula over components in one marking.
 const MAX_WORK: u64 = 1_000_000;
-/// The most work on a formula over components in all markings of a net: the budget is not checked meanwhile.
+/// The work limit for such a formula over all markings of a net. Evaluation does not check the budget.
 const MAX_TOTAL_WORK: u64 = 5_000_000;
 
-/// Whether `marking` is an error; `None` where that is too much work to decide (formulas over components
-/// only). To evaluate many markings, make an [`ErrorCheck`] once.
+/// Whether `marking` satisfies `formula`; `None` if a formula over components is too expensive. To evaluate
+/// many markings, build an [`ErrorCheck`] once.
 ///
-/// What speaks of structure is evaluated by its definition, unless that is too much work. So this checks what
-/// a search has found in quicker ways.
+/// Structural formulas are evaluated by their definition if that is affordable, so this function rechecks the
+/// faster evaluation used in a search.
 pub fn evaluate(system: &System, net: &Net, formula: &ErrorFormula, marking: &Marking) -> Option<bool> {
     ErrorCheck::prepare(system, net, formula, Some(marking)).holds(net, marking)
 }
@@ -51,7 +52,7 @@ pub fn evaluate(system: &System, net: &Net, formula: &ErrorFormula, marking: &Ma
 /// An error formula, prepared for the markings of one net.
 #[derive(Debug)]
 pub struct ErrorCheck {
-    /// Per place whether a component may rest there.
+    /// For each place, whether it is a final state.
     is_final: IndexVec<NetPlaceId, bool>,
     formula: Prepared,
 }
@@ -59,7 +60,7 @@ pub struct ErrorCheck {
 #[derive(Debug)]
 enum Prepared {
     Deadlock,
-    /// Per place its weight.
+    /// For each place, its weight.
     Count {
         weights: IndexVec<NetPlaceId, u64>,
         comparison: Comparison,
@@ -78,15 +79,15 @@ enum Prepared {
 #[derive(Debug)]
 struct PreparedComponents {
     formula: Arc<ComponentFormula>,
-    /// Per place its color.
+    /// For each place, its color.
     colors: IndexVec<NetPlaceId, ColorId>,
     memory: Mutex<Memory>,
 }
 
-/// What is remembered from one marking to the next.
+/// The cache that is kept between markings.
 #[derive(Clone, Debug)]
 struct Memory {
-    /// What was found out, by the numbers of components per color: markings share them.
+    /// The results, by the number of components of each color. Many markings share a key.
     known: FxHashMap<Vec<u64>, Option<bool>>,
     /// The work that is left.
     work: u64,
@@ -128,7 +129,7 @@ impl ErrorCheck {
         ErrorCheck::prepare(system, net, formula, None)
     }
 
-    /// For all markings, or `only` for one.
+    /// Prepares `formula` for all markings, or for `only` one.
     fn prepare(system: &System, net: &Net, formula: &ErrorFormula, only: Option<&Marking>) -> ErrorCheck {
         let formula = Prepared::new(system, net, formula, only);
         let is_final = net
@@ -141,8 +142,8 @@ impl ErrorCheck {
         ErrorCheck { is_final, formula }
     }
 
-    /// Whether `marking` of `net`, the net prepared for, is an error; `None` where that is too much work to
-    /// decide (formulas over components only).
+    /// Whether `marking` is an error; `None` if a formula over components is too expensive. `net` must be the
+    /// net that the check was prepared for.
     pub fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
         self.evaluate(&self.formula, net, marking)
     }
@@ -176,7 +177,8 @@ impl ErrorCheck {
         })
     }
 
-    /// `value` if some part has it, its opposite if all have that; undecided where it depends on what is.
+    /// A three-valued connective: `value` if some part has it, its negation if all parts have that, and
+    /// otherwise undecided.
     fn decisive(&self, parts: &[Prepared], value: bool, net: &Net, marking: &Marking) -> Option<bool> {
         let mut result = Some(!value);
         for part in parts {

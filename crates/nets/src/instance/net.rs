@@ -1,14 +1,14 @@
-//! The Petri net of one instance: components with their states, transitions that move some of them.
+//! The Petri net of one instance: components with their states, and transitions that move components.
 //!
-//! A place is a state of a component, and exactly one place of each component is marked: so the net
-//! is 1-safe, and a marking is a state per component. A [`Net`] is made by `unfold` and never changed;
-//! that keeps the two indexes true by which enabled transitions are found.
+//! A place is a state of a component, and exactly one place of each component is marked. So the net is
+//! 1-safe, and a marking assigns a state to each component. A [`Net`] is built by `unfold` and is immutable,
+//! which keeps its two transition indexes valid.
 //!
-//! The transitions of collectives are too many to be listed, and have no [`NetTransitionId`]. What takes or gives
-//! such a number knows nothing of them; [`Net::steps`] and [`Net::is_dead`] know all transitions.
+//! A quantified interaction has too many transitions to list, so these have no [`NetTransitionId`]. Functions
+//! that take or return such an ID ignore them; [`Net::steps`] and [`Net::is_dead`] cover all transitions.
 //!
-//! Rejected: places as numbers of their own. Nearly every reader needs a component's state, not
-//! a set of marked places; [`Net::place`] numbers the places for those who need it.
+//! Rejected alternative: markings as sets of numbered places. Almost all callers need a component's state
+//! instead, and [`Net::place`] numbers the places for the others.
 
 use std::borrow::Cow;
 use std::marker::PhantomData;
@@ -36,30 +36,30 @@ define_index! {
 /// A component of an instance.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Component {
-    /// What it is an instance of.
+    /// Its component type.
     pub component_type: TypeId,
-    /// Where it starts.
+    /// Its initial state.
     pub initial: StateId,
-    /// How many states its type has.
+    /// The number of states of its type.
     pub state_count: usize,
     /// Its name in output: the type's name and a number from 1 among the components of that type,
     /// in preorder of the tree, as in `Node#3`.
     pub name: String,
     /// The node of the rewriting tree whose rule creates it.
     pub node: usize,
-    /// Which of that rule's instance atoms creates it, from 0.
+    /// The index of the instance atom of that rule that creates it, from 0.
     pub atom: usize,
 }
 
 /// A marking of an instance: the current state of every component.
 pub type Marking = IndexVec<ComponentId, StateId>;
 
-/// What a transition of the net does to one component.
+/// The effect of a net transition on one component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Move {
     /// The component.
     pub component: ComponentId,
-    /// Which transition of its type it makes.
+    /// The transition of its type that it takes.
     pub transition: TransitionId,
     /// The state left.
     pub from: StateId,
@@ -76,27 +76,28 @@ pub struct NetTransition {
     pub rule: RuleId,
     /// The interaction of the rule; `None` for an internal transition of a component.
     pub interaction: Option<InteractionId>,
-    /// What it does, in the order of the interaction's participants: at least one move, every
-    /// component at most once.
+    /// The moves, in the order of the interaction's participants. There is at least one, and at most one per
+    /// component.
     pub moves: Vec<Move>,
 }
 
 impl NetTransition {
-    /// Makes its moves in `marking`, in which it is enabled.
+    /// Fires the transition in `marking`, in which it must be enabled.
     pub fn apply(&self, marking: &mut Marking) {
         for one in &self.moves {
             marking[one.component] = one.to;
         }
     }
 
-    /// The marking after it, where it is enabled in `marking`.
+    /// The marking after firing the transition in `marking`, in which it must be enabled.
     pub fn after(&self, marking: &Marking) -> Marking {
         let mut next = marking.clone();
         self.apply(&mut next);
         next
     }
 
-    /// The moves of the named and the picked, and those of all others. `system` is that of its net.
+    /// Splits the moves into those of named or picked components, and the rest. `system` must be the net's
+    /// system.
     pub fn split(&self, system: &System) -> (&[Move], &[Move]) {
         let interaction = self.interaction.map(|id| &system.rules[self.rule].interactions[id]);
         self.moves.split_at(interaction.map_or(1, |one| one.participants.len() + one.picked().count()))
@@ -111,34 +112,34 @@ pub struct PatternOccurrence {
     pub group: PatternGroupId,
     /// The node of the rewriting tree.
     pub(crate) node: usize,
-    /// Components and the states that match, ascending, never none.
+    /// Components with their matching states, which are ascending and nonempty.
     pub conditions: Vec<(ComponentId, Vec<StateId>)>,
 }
 
-/// The marked net of one instance. See the module's text.
+/// The marked net of one instance. See the module documentation.
 #[derive(Clone, Debug)]
 pub struct Net {
     components: IndexVec<ComponentId, Component>,
     transitions: IndexVec<NetTransitionId, NetTransition>,
     quantified_interactions: Vec<QuantifiedInteraction>,
     document_order: Vec<ComponentId>,
-    /// Made when first asked for: who looks for invariants needs none.
+    /// Computed on demand, because the search for invariants does not need it.
     roles: OnceLock<Vec<Roles>>,
     patterns: Vec<PatternOccurrence>,
     first_place: IndexVec<ComponentId, NetPlaceId>,
     place_count: usize,
-    /// Per place the transitions whose first move leaves it.
+    /// For each place, the transitions whose first move leaves it.
     starting: Lists<NetPlaceId>,
-    /// Per component the transitions that move it.
+    /// For each component, the transitions that move it.
     moving: Lists<ComponentId>,
-    /// Per node of the tree the number of components before its own.
+    /// For each node of, the tree the number of components before its own.
     first_of_node: Vec<usize>,
     tree: RewritingTree,
 }
 
 impl Net {
-    /// Puts a net together. The components of one node stand together, in the order of its atoms;
-    /// `first_of_node` is where they begin.
+    /// Assembles a net. The components of each node must be contiguous, in the order of its atoms, and start
+    /// at the index in `first_of_node`.
     pub(crate) fn new(
         components: IndexVec<ComponentId, Component>,
         transitions: IndexVec<NetTransitionId, NetTransition>,
@@ -181,17 +182,17 @@ impl Net {
         }
     }
 
-    /// The same net as the instance of `tree`.
+    /// Records `tree` as the net's rewriting tree.
     pub(crate) fn with_tree(self, tree: &RewritingTree) -> Net {
         Net { tree: tree.clone(), ..self }
     }
 
-    /// The tree that it was unfolded from: errors may speak of that.
+    /// The tree from which the net was unfolded. Structural formulas refer to it.
     pub(crate) fn tree(&self) -> &RewritingTree {
         &self.tree
     }
 
-    /// The same net with these collectives.
+    /// Sets the net's quantified interactions and document order.
     pub(crate) fn with_quantified_interactions(
         self,
         quantified_interactions: Vec<QuantifiedInteraction>,
@@ -200,25 +201,27 @@ impl Net {
         Net { quantified_interactions, document_order, ..self }
     }
 
-    /// The collectives, in preorder of the tree. Their choices are not among [`Net::transitions`].
+    /// The quantified interactions, in preorder of the tree. Their choices are not among
+    /// [`Net::transitions`].
     pub fn quantified_interactions(&self) -> &[QuantifiedInteraction] {
         &self.quantified_interactions
     }
 
-    /// The components from left to right, as regions mean it. Known only where there are collectives.
+    /// The components from left to right, the order that regions refer to. Empty unless the net has
+    /// quantified interactions.
     pub fn document_order(&self) -> &[ComponentId] {
         &self.document_order
     }
 
-    /// How many transitions it has, each collective counted as one.
+    /// The number of transitions, counting each quantified interaction as one.
     pub fn transition_count(&self) -> usize {
         self.transitions.len() + self.quantified_interactions.len()
     }
 
-    /// The same net without collectives: their choices follow the other transitions.
+    /// An equivalent net that lists the choices of all quantified interactions after the other transitions.
     ///
     /// # Errors
-    /// There are more than `most` choices: the first of the collectives that have the most.
+    /// There are more than `most` choices. The error is the first interaction with the most choices.
     pub fn expanded(&self, most: usize) -> Result<Cow<'_, Net>, &Roles> {
         let count = |roles: &Roles| roles.all().count();
         let Some(largest) = self.roles().iter().rev().max_by_key(|roles| count(roles)) else {
@@ -234,7 +237,7 @@ impl Net {
         Ok(Cow::Owned(net.with_tree(&self.tree)))
     }
 
-    /// The collective that an interaction is at a node.
+    /// The quantified interaction that `interaction` gives rise to at `node`, if any.
     pub fn quantified_at(
         &self,
         node: usize,
@@ -245,12 +248,12 @@ impl Net {
             .find(|one| (one.node, Some(one.interaction)) == (node, interaction))
     }
 
-    /// The collectives that have a choice, component by component.
+    /// The quantified interactions that have a choice, described component by component.
     pub fn roles(&self) -> &[Roles] {
         self.roles.get_or_init(|| self.quantified_interactions.iter().filter_map(Roles::new).collect())
     }
 
-    /// How many members the collectives have together: a measure of the work that they are.
+    /// The total number of members of all quantified interactions, a measure of their cost.
     pub fn member_count(&self) -> usize {
         self.roles().iter().map(|roles| roles.members.len()).sum()
     }
@@ -266,8 +269,8 @@ impl Net {
         &self.transitions
     }
 
-    /// The local patterns, in preorder of the tree. Those that can't occur here, because some
-    /// component has none of the states wanted, are left out.
+    /// The local patterns, in preorder of the tree. A pattern is omitted if one of its components has none of
+    /// the required states.
     pub fn patterns(&self) -> &[PatternOccurrence] {
         &self.patterns
     }
@@ -295,7 +298,7 @@ impl Net {
         NetPlaceId::new(self.first_place[component].index() + state.index())
     }
 
-    /// Every component where it starts.
+    /// The initial marking.
     pub fn initial(&self) -> Marking {
         self.components.iter().map(|component| component.initial).collect()
     }
@@ -314,21 +317,21 @@ impl Net {
             .filter(|&transition| self.is_enabled(transition, marking))
     }
 
-    /// All that can happen in `marking`: the [enabled](Net::enabled) transitions, then the enabled choices of
-    /// collectives. Made on demand, for they may be exponentially many.
+    /// All steps enabled in `marking`: the [enabled](Net::enabled) transitions, then the enabled choices of
+    /// quantified interactions. They are generated lazily, because there may be exponentially many.
     pub fn steps<'a>(&'a self, marking: &Marking) -> impl Iterator<Item = Cow<'a, NetTransition>> {
         let listed = self.enabled(marking).map(|id| Cow::Borrowed(&self.transitions[id]));
         let choices = self.roles().iter().flat_map(|roles| roles.transitions(roles.enabled(marking)));
         listed.chain(choices.map(Cow::Owned))
     }
 
-    /// How many [steps](Net::steps) there are, saturating.
+    /// The number of [steps](Net::steps), saturating.
     pub fn step_count(&self, marking: &Marking) -> usize {
         let choices = self.roles().iter().map(|roles| roles.enabled(marking).count());
         choices.fold(self.enabled(marking).count(), usize::saturating_add)
     }
 
-    /// The [step](Net::steps) at this position; those before it are not made.
+    /// The [step](Net::steps) at `position`, computed without generating the earlier ones.
     pub fn step(&self, marking: &Marking, position: usize) -> Option<NetTransition> {
         let Some(mut number) = position.checked_sub(self.enabled(marking).count()) else {
             return self.enabled(marking).nth(position).map(|id| self.transitions[id].clone());
@@ -343,7 +346,7 @@ impl Net {
         None
     }
 
-    /// Whether `step` is one of [`Net::transitions`] or a choice of a collective.
+    /// Whether `step` is one of [`Net::transitions`] or a choice of a quantified interaction.
     pub fn has(&self, step: &NetTransition) -> bool {
         if let Some(quantified_interaction) = self.quantified_at(step.node, step.interaction) {
             return quantified_interaction.rule == step.rule
@@ -355,7 +358,7 @@ impl Net {
         })
     }
 
-    /// Whether no transition is enabled, and no choice of a collective.
+    /// Whether no transition and no choice of a quantified interaction is enabled.
     pub fn is_dead(&self, marking: &Marking) -> bool {
         self.enabled(marking).next().is_none()
             && self.roles().iter().all(|roles| roles.enabled(marking).count() == 0)
@@ -376,7 +379,7 @@ impl Net {
             })
     }
 
-    /// The marking after `transition`, or `None` where that is not enabled.
+    /// The marking after `transition`, or `None` if that is not enabled.
     pub fn fire(&self, transition: NetTransitionId, marking: &Marking) -> Option<Marking> {
         self.is_enabled(transition, marking).then(|| self.transitions[transition].after(marking))
     }
@@ -386,13 +389,14 @@ impl Net {
         self.moving.at(component)
     }
 
-    /// How `transition` is shown: `out(Node#1) in(Node#2)`, or `Node#1: busy -> idle` for an internal
-    /// one. `system` is the one that the net was unfolded from.
+    /// The display name of `transition`: `out(Node#1) in(Node#2)`, or `Node#1: busy -> idle` for an internal
+    /// transition. `system` must be the net's system.
     pub fn transition_name(&self, system: &System, transition: NetTransitionId) -> String {
         self.step_name(system, &self.transitions[transition])
     }
 
-    /// The same of any step. Those whom an `all` covers are not named: `write(Cache#1) all kill`.
+    /// The display name of any step. Components covered by an `all` are not listed:
+    /// `write(Cache#1) all kill`.
     pub fn step_name(&self, system: &System, step: &NetTransition) -> String {
         let own = step.split(system).0.iter().map(|m| {
             let component = &self.components[m.component];

@@ -1,9 +1,8 @@
-//! Where a component stands in the tree, as a path of rules: `Ring.1/Chain.2^3/Chain.1:x`.
+//! The position of a component in the tree, as a path of rules: `Ring.1/Chain.2^3/Chain.1:x`.
 //!
-//! The path leads from the root to the node that creates the component, each node by the label of its
-//! rule; behind the colon stands the rule's variable. Where a rule goes on with several trees, `@2` marks
-//! the second: `Tree.1/Tree.2@2:x`. The same step taken three times in a row is written once,
-//! with `^3`, as in terms.
+//! The path lists the rule labels from the root to the node that creates the component, followed by a colon
+//! and the rule's variable. If a rule has several children, `@2` selects the second: `Tree.1/Tree.2@2:x`. As
+//! in terms, `^3` abbreviates three equal steps in a row.
 
 use std::fmt::Write;
 

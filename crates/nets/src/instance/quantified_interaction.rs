@@ -1,8 +1,9 @@
-//! Collectives of one instance: who may take part, and by which moves.
+//! The quantified interactions of one instance: their possible participants and moves.
 //!
-//! A [`QuantifiedInteraction`] stands for one net transition per *choice*: a component for each `some`, and a move for
-//! everybody who takes part. There are exponentially many, so a net keeps the lists, not their product.
-//! [`QuantifiedInteraction::choices`] is the definition, for naive twins and for formats that need every transition.
+//! A [`QuantifiedInteraction`] represents one net transition per *choice*: a component for each `some`, and a
+//! move for each participant. There are exponentially many choices, so a net stores the lists and not their
+//! product. [`QuantifiedInteraction::choices`] is the definition, used by reference implementations and by
+//! formats that need every transition.
 
 use itertools::Itertools;
 
@@ -23,11 +24,11 @@ pub struct QuantifiedInteraction {
     pub interaction: InteractionId,
     /// The named participants, in the interaction's order.
     pub named: Vec<Menu>,
-    /// Whom each quantified participant covers, in the interaction's order.
+    /// The components that each quantified participant covers, in the interaction's order.
     pub quantified: Vec<Covered>,
 }
 
-/// What one component can do on one port.
+/// The moves of one component on one port.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Menu {
     /// The component.
@@ -39,7 +40,7 @@ pub struct Menu {
 /// The components of a region that have the port and are not named.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Covered {
-    /// Whether all of them take part (but those picked), or one.
+    /// Whether one of them takes part, or all except those picked by a `some`.
     pub quantifier: Quantifier,
     /// The components, ascending.
     pub members: Vec<Menu>,
@@ -51,8 +52,8 @@ impl QuantifiedInteraction {
         self.quantified.iter().filter(move |covered| covered.quantifier == quantifier)
     }
 
-    /// The participants as they are written, the named (without quantifier) first: the port, and whom each stands
-    /// for. `system` is that of its net.
+    /// The participants as written, named ones first, each with its quantifier (if any), port and components.
+    /// `system` must be the net's system.
     pub fn participants(
         &self,
         system: &System,
@@ -81,14 +82,16 @@ impl QuantifiedInteraction {
             && others.zip_longest(rest).all(|pair| pair.both().is_some_and(|(menu, one)| offers(menu, one)))
     }
 
-    /// Every choice with at least one participant: the moves of the named, then of the picked, then of all others.
+    /// Every choice with at least one participant: the moves of the named components, then of the picked
+    /// ones, then of the rest.
     pub fn choices(&self) -> impl Iterator<Item = Vec<Move>> + '_ {
         self.parties().flat_map(|party| {
             party.into_iter().map(|menu| menu.moves.iter().copied()).multi_cartesian_product()
         })
     }
 
-    /// For every way to pick, who takes part then, if anybody does: the named, the picked, all others.
+    /// The participants for each way to fill the `some`: named, then picked, then the rest. Empty lists are
+    /// omitted.
     pub fn parties(&self) -> impl Iterator<Item = Vec<&Menu>> {
         let picks = self.by(Quantifier::Some).map(|covered| &covered.members).multi_cartesian_product();
         let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());

@@ -1,9 +1,10 @@
-//! The relations that its rewriting tree gives to the components of an instance, and formulas about them.
+//! The relations that a rewriting tree induces on the components of its instance, and formulas over them.
 //!
 //! Two trees with the same places and transitions may differ in these relations, so a [`Net`] keeps its tree.
-//! [`Signature`] is what some errors ask about, and `Relations` is that much of one instance. A formula is evaluated
-//! in three ways. [`ground`] writes its quantifiers out: that is the definition, and what other verifiers get. `rows`
-//! takes 64 components at once, and `on_tree` makes the terms of the formula's automaton along the tree.
+//! A [`Signature`] lists the relations that some error formulas use, and `Relations` interprets it in one
+//! instance. There are three evaluators. [`ground`] expands the quantifiers; it is the definition, and
+//! produces the input for other verifiers. `rows` handles 64 components at once, and `on_tree` runs the
+//! formula's automaton on the tree.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -29,12 +30,12 @@ use on_tree::OnTree;
 use rows::Rows;
 pub(crate) use rows::rows_suffice;
 
-/// The relations and the predicates that errors speak of.
+/// The relations and predicates that error formulas use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Signature {
     /// The relations.
     pub relations: BTreeSet<Relation>,
-    /// The predicates that stand for what their rules create.
+    /// The predicates that are used as sets of the components their rules create.
     pub predicates: BTreeSet<PredicateId>,
 }
 
@@ -61,7 +62,7 @@ impl Argument {
 }
 
 impl Signature {
-    /// That of `errors` together.
+    /// The combined signature of `errors`.
     pub fn of<'a>(errors: impl IntoIterator<Item = &'a ErrorFormula>) -> Signature {
         let mut signature = Signature::default();
         for formula in errors.into_iter().flat_map(ErrorFormula::structural_formulas) {
@@ -70,7 +71,7 @@ impl Signature {
         signature
     }
 
-    /// That of the errors that `system` defines.
+    /// The signature of the errors that `system` defines.
     pub fn of_system(system: &System) -> Signature {
         Signature::of(system.errors.iter().map(|error| &error.formula))
     }
@@ -89,7 +90,7 @@ impl Signature {
         self.relations.is_empty() && self.predicates.is_empty()
     }
 
-    /// Whether document order is among the relations. No exchange of components keeps that.
+    /// Whether document order is among the relations. No exchange of components preserves it.
     pub fn has_order(&self) -> bool {
         self.relations.contains(&Relation::Left)
     }
@@ -102,8 +103,8 @@ impl Signature {
         })
     }
 
-    /// Tuples of `net`, an instance of `system`, each with its relation or predicate. A map of
-    /// components keeps all of the signature if and only if it keeps these.
+    /// The tuples of `net`, an instance of `system`, each with its relation or predicate. A map of components
+    /// preserves the signature if and only if it preserves these tuples.
     pub(crate) fn tuples(&self, system: &System, net: &Net) -> Vec<(SymbolId, Tuple)> {
         if self.is_empty() {
             return Vec::new();
@@ -130,10 +131,10 @@ struct Relations {
     ties: FxHashSet<(Relation, ComponentId, ComponentId)>,
 }
 
-/// Where a component stands.
+/// The position of a component in the tree.
 #[derive(Debug)]
 struct Position {
-    /// How many are left of it.
+    /// The number of components to its left.
     rank: usize,
     node: usize,
     /// The predicate of that node.
@@ -198,7 +199,7 @@ impl Relations {
         self.positions[component].creator
     }
 
-    /// What determines a relation: of an order the pairs with nothing between, of `within` its classes.
+    /// Tuples that determine `relation`: the covering pairs of an order, or the classes of `within`.
     fn tuples(&self, relation: Relation) -> Vec<Tuple> {
         let pair = |(x, y)| vec![Argument::first(x), Argument { component: y, position: 1 }];
         let all = || self.positions.indices();
@@ -228,7 +229,7 @@ impl Relations {
     }
 }
 
-/// Per node its nearest proper ancestor that `counts`.
+/// For each node, its nearest proper ancestor that `counts`.
 fn ancestors(net: &Net, counts: impl Fn(usize) -> bool) -> Vec<Option<usize>> {
     let mut nearest = vec![None; net.tree().nodes.len()];
     for (position, node) in net.tree().nodes.iter().enumerate() {
@@ -266,9 +267,9 @@ fn ties(
 /// A structural formula, prepared for the markings of one net.
 #[derive(Debug)]
 pub(crate) struct StructureCheck {
-    /// `None` where the formula quantifies over sets, or the net is very large.
+    /// `None` if the formula quantifies over sets, or the net is very large.
     rows: Option<Rows>,
-    /// Tried first; `None` where rows suffice.
+    /// Tried first; `None` if rows suffice.
     on_tree: Option<Mutex<OnTree>>,
 }
 
@@ -279,7 +280,7 @@ impl StructureCheck {
         StructureCheck { rows, on_tree }
     }
 
-    /// Whether it holds in `marking`; `None` where that is too much work.
+    /// Whether the formula holds in `marking`; `None` if that is too expensive.
     pub(crate) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
         let by_terms =
             |tree: &Mutex<OnTree>| tree.lock().unwrap_or_else(PoisonError::into_inner).holds(net, marking);

@@ -1,18 +1,17 @@
-//! Rewriting trees as terms, as people read and write them: `Ring.1(Chain.2^40(Chain.1))`.
+//! The text syntax of rewriting trees: terms such as `Ring.1(Chain.2^40(Chain.1))`.
 //!
 //! ```text
 //! term   = rule [ "[" state { "," state } "]" ] [ "^" number ] [ "(" term { "," term } ")" ]
 //! rule   = predicate [ "." number ]
 //! ```
 //!
-//! A rule is called by its label; the number may be left out where the predicate has one rule. In
-//! brackets stand the initial states of those components that the rule creates and that may start in
-//! several states, in the order of the text: `Chain.2[busy](Chain.1)`. The terms in parentheses rewrite
-//! the rule's predicate atoms, in the order of the text. A rule with one predicate atom, which is of the
-//! same predicate, can be repeated: `C.2^3(t)` is `C.2(C.2(C.2(t)))`.
+//! A rule is named by its label; the number is optional if the predicate has only one rule. The brackets list
+//! the initial states of the rule's components that have several, in source order: `Chain.2[busy](Chain.1)`.
+//! The terms in parentheses rewrite the rule's predicate atoms, also in source order. A rule whose only
+//! predicate atom calls its own predicate can be repeated: `C.2^3(t)` is `C.2(C.2(C.2(t)))`.
 //!
-//! [`print_term`] and [`parse_term`] are inverse to each other: what is printed reads as the same tree.
-//! Nothing here recurses: trees may be as deep as memory allows.
+//! [`parse_term`] is the inverse of [`print_term`]. Neither is recursive, so trees may be as deep as memory
+//! allows.
 
 use std::fmt::Write;
 
@@ -24,14 +23,14 @@ mod parse;
 
 pub use parse::parse_term;
 
-/// [`parse_term`] makes no tree of more nodes, or components, than this.
+/// The maximum number of nodes, and of components, that [`parse_term`] accepts.
 pub(crate) const MAX_TERM_SIZE: usize = 1_000_000;
 
 /// The term of `tree`, a rewriting tree of `system`. A rule repeated along a path with the same initial
 /// states, as in a long chain, is written once with its number of repetitions.
 pub fn print_term(system: &System, tree: &RewritingTree) -> String {
     let mut text = String::new();
-    // What is left to write, the next thing last: an explicit stack, for trees may be deep.
+    // An explicit stack of the items left to write, because trees may be deep.
     enum Item {
         Node(usize),
         Text(&'static str),

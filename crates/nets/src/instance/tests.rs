@@ -34,8 +34,8 @@ pub(crate) fn component(
     }
 }
 
-/// What a rule is made of: the head, the number of parameters and of all variables, atoms (instance:
-/// type, initial states, variable; predicate: predicate, arguments), interactions (port, variable).
+/// The parts of a rule: the head, the numbers of parameters and of all variables, instance atoms (type,
+/// initial states, variable), predicate atoms (predicate, arguments), and interactions (port, variable).
 pub(crate) struct RuleParts<'a> {
     pub head: usize,
     pub variables: (usize, usize),

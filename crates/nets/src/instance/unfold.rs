@@ -1,9 +1,9 @@
-//! From a rewriting tree to its instance: components, transitions and patterns of all its nodes
-//! (the characteristic term of the paper, Def. 3, with everything bound).
+//! Unfolds a rewriting tree into its instance: the components, transitions and patterns of all its nodes (the
+//! paper's characteristic term, Def. 3, with all variables bound).
 //!
-//! An interaction stands for one transition per combination of transitions of the components that its
-//! variables are really bound to; where one of them lacks the port it stands for none. Nothing here
-//! recurses: trees may be as deep as memory allows.
+//! An interaction yields one net transition for each combination of transitions of the components bound to
+//! its variables, and none if a component lacks the port. No function here is recursive, so trees may be as
+//! deep as memory allows.
 
 use std::convert::Infallible;
 
@@ -26,13 +26,13 @@ mod tests;
 /// The maximum number of transitions of an instance that is selected by its size.
 pub const MAX_TRANSITIONS: usize = 10_000_000;
 
-/// What makes a [`RewritingTree`] none of a system.
+/// The reason why a [`RewritingTree`] does not belong to a system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum TreeError {
     /// There is no root.
     #[error("the tree has no nodes")]
     Empty,
-    /// The rule does not exist, or rewrites another predicate than the atom it stands for.
+    /// The rule does not exist, or its head is not the predicate of the atom that it rewrites.
     #[error("node {0} applies a rule that is not applicable at that position")]
     Rule(usize),
     /// There are more or fewer initial states than instance atoms, or one is not allowed.
@@ -46,10 +46,10 @@ pub enum TreeError {
     Parents(usize),
 }
 
-/// Whether `tree` is a rewriting tree of `system`, for trees of doubtful origin.
+/// Checks that an untrusted `tree` is a rewriting tree of `system`.
 ///
 /// # Errors
-/// The first node that is wrong, and how.
+/// The first invalid node, with the reason.
 pub fn check_tree(system: &System, tree: &RewritingTree) -> Result<(), TreeError> {
     if tree.nodes.is_empty() {
         return Err(TreeError::Empty);
@@ -92,12 +92,12 @@ pub fn unfold(system: &System, tree: &RewritingTree) -> Net {
     net
 }
 
-/// Why an instance was not made.
+/// The reason why an instance was not built.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotUnfolded {
-    /// It has more transitions than allowed; a collective counts once for each component of its regions.
+    /// It has too many transitions. A quantified interaction counts once for each component of its regions.
     TooLarge,
-    /// The budget ended.
+    /// The budget is exhausted.
     Stopped(Stop),
 }
 
@@ -107,15 +107,15 @@ impl From<Stop> for NotUnfolded {
     }
 }
 
-/// As [`unfold`], but `None` where the instance has more than `most` transitions.
+/// As [`unfold`], but `None` if the instance has more than `most` transitions.
 pub fn unfold_within(system: &System, tree: &RewritingTree, most: usize) -> Option<Net> {
     try_unfold(system, tree, most, &Budget::unlimited()).ok()
 }
 
-/// As [`unfold`], within limits.
+/// Like [`unfold`], but with limits.
 ///
 /// # Errors
-/// The instance has more than `most` transitions, or `budget` ended before it was made.
+/// The instance has more than `most` transitions, or the budget is exhausted.
 pub fn try_unfold(
     system: &System,
     tree: &RewritingTree,
@@ -130,13 +130,13 @@ pub fn try_unfold(
     Ok(layout.net(system, tree, step)?)
 }
 
-/// What the relations between the components of an instance are read from.
+/// The data from which the relations between the components of an instance are computed.
 pub(super) struct Bindings {
     /// The nodes.
     pub(super) preorder: Vec<usize>,
     /// The components from left to right.
     pub(super) document_order: Vec<ComponentId>,
-    /// Per node what the variables of its rule are bound to.
+    /// For each node, the components bound to the variables of its rule.
     pub(super) variables: Vec<IndexVec<VariableId, ComponentId>>,
 }
 
@@ -154,7 +154,7 @@ impl Bindings {
         }
     }
 
-    /// The interactions at a node of `net` in which all who are named have their ports.
+    /// The interactions at a node of `net` whose named participants all have their ports.
     pub(super) fn interactions<'a>(
         &self,
         system: &'a System,
@@ -175,22 +175,22 @@ define_index! {
     struct SlotId;
 }
 
-/// Which component each variable of each node is bound to.
+/// The binding of each node's variables to components.
 ///
-/// A variable's *slot* is made where the variable is bound by `new`, handed down as an argument, and
-/// filled by the one instance atom that owns it. So owned and borrowed parameters need no distinction.
+/// A variable's *slot* is created by `new`, passed down as an argument, and filled by the instance atom that
+/// owns it. Owned and borrowed parameters thus need no distinction.
 struct Layout {
     preorder: Vec<usize>,
     components: IndexVec<ComponentId, Component>,
     first_of_node: Vec<usize>,
-    /// Per node the slots of its rule's variables.
+    /// For each node, the slots of its rule's variables.
     slots: Vec<IndexVec<VariableId, SlotId>>,
-    /// Per slot its component.
+    /// For each slot, its component.
     filled: IndexVec<SlotId, Option<ComponentId>>,
 }
 
 impl Layout {
-    /// Here and below, `step` is called now and then and may end the work.
+    /// Here and below, `step` is called periodically and may abort the work.
     fn new<E>(
         system: &System,
         tree: &RewritingTree,
@@ -278,7 +278,8 @@ impl Layout {
             .with_tree(tree))
     }
 
-    /// The number of transitions, saturating. A collective counts once for each component that it lists.
+    /// The number of transitions, saturating. A quantified interaction counts once for each component that it
+    /// lists.
     fn transition_count<E>(
         &self,
         system: &System,
@@ -291,7 +292,7 @@ impl Layout {
         for &node in &self.preorder {
             step()?;
             let interactions = system.rules[tree.nodes[node].rule].interactions.iter();
-            for interaction in interactions.filter(|one| !one.is_quantified()) {
+            for interaction in interactions.filter(|interaction| !interaction.is_quantified()) {
                 let choices = interaction.participants.iter().map(|&(port, variable)| {
                     self.component(node, variable)
                         .map_or(0, |c| component_type(c).transitions_on(port).count())
@@ -303,7 +304,7 @@ impl Layout {
         Ok(internal.fold(count, usize::saturating_add))
     }
 
-    /// A pattern at a node, unless it can't occur there.
+    /// A pattern at a node, unless it cannot occur there.
     fn occurrence(&self, node: usize, pattern: &Pattern) -> Option<PatternOccurrence> {
         let conditions = pattern.conditions.iter().map(|(variable, places)| {
             let component = self.component(node, *variable)?;

@@ -22,7 +22,7 @@ use paramcheck_text::index::IndexVec;
 pub struct NoComponent {
     /// The component.
     pub component: Component,
-    /// How many of its type there are.
+    /// The number of components of that type in the instance.
     pub count: usize,
 }
 
@@ -47,7 +47,7 @@ enum Prepared {
     FiresAny,
 }
 
-/// The transitions with one of some moves: per component and transition of its type, whether it is one.
+/// The transitions that contain one of a set of moves. The set is a table by component and local transition.
 #[derive(Debug)]
 struct TransitionSet(IndexVec<ComponentId, IndexVec<TransitionId, bool>>);
 

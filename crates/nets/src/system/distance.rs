@@ -1,8 +1,8 @@
 //! The estimate that guides a best-first search toward one marking.
 //!
-//! Where many components move independently, exponentially many markings are nearer than the target. The estimate is
-//! the sum of what each component still has to do alone: the least number of transitions in its own automaton,
-//! regardless of the other participants.
+//! If many components move independently, exponentially many markings are nearer than the target. The
+//! estimate is the sum of each component's distance to its target state in its own automaton, ignoring the
+//! other participants.
 
 use std::collections::VecDeque;
 
@@ -13,10 +13,10 @@ use paramcheck_model::component::{ComponentType, TypeId};
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// Per component type and pair of states the least number of transitions from the one to the other.
+/// For each component type, the shortest distances between all pairs of states.
 pub(super) struct Distances(IndexVec<TypeId, Vec<u32>>);
 
-/// The distance of states that no transition connects: far, and yet sums of it fit.
+/// The distance between unconnected states: large, but small enough to sum without overflow.
 const UNCONNECTED: u32 = 1 << 10;
 
 impl Distances {
@@ -24,7 +24,7 @@ impl Distances {
         Distances(system.types.iter().map(distances).collect())
     }
 
-    /// What the components of `net` still have to do, each alone, from `state` to `target`.
+    /// The sum of the local distances of the components of `net` from `state` to `target`.
     pub(super) fn between<S: State>(&self, net: &Net, layout: &Layout, state: &S, target: &S) -> u64 {
         let away = net.components().enumerate().map(|(id, component)| {
             let (from, to) = (layout.get(state, id).index(), layout.get(target, id).index());
@@ -42,7 +42,9 @@ fn distances(component: &ComponentType) -> Vec<u32> {
         row[from] = 0;
         let mut queue = VecDeque::from([from]);
         while let Some(state) = queue.pop_front() {
-            for transition in component.transitions.iter().filter(|one| one.from.index() == state) {
+            for transition in
+                component.transitions.iter().filter(|transition| transition.from.index() == state)
+            {
                 let to = transition.to.index();
                 if row[to] == UNCONNECTED {
                     row[to] = row[state] + 1;

@@ -3,7 +3,7 @@
 //! A property is a list of obligations: one for each component, or one for the whole instance. Most violations are
 //! near the initial marking, so the search looks at a growing number of markings. Once it knows all reachable
 //! markings, it decides an obligation in one depth-first pass over those in which the obligation is pending.
-//! [`check()`] replays a lasso by the plain semantics, and shares nothing with the search.
+//! [`check()`] replays a lasso by the reference semantics, and shares nothing with the search.
 
 mod check;
 
@@ -30,17 +30,17 @@ use paramcheck_text::limits::{Budget, Stop};
 
 pub use self::check::{Rejection, check};
 
-/// A run that violates a live property.
+/// A run that violates a liveness property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lasso {
-    /// Its steps, those of the loop once.
+    /// Its steps: the prefix, then one round of the cycle.
     pub trace: Trace,
-    /// How many steps come before those that repeat forever. `None` where the run ends; or, of `possible`, where
-    /// it leads to a marking from which the goal can't be reached.
+    /// The length of the prefix. `None` if the run ends or, for `possible`, leads to a marking from which the
+    /// goal is unreachable.
     pub loop_from: Option<usize>,
-    /// Who waits in vain, if the property speaks of each component by itself.
+    /// The component that starves, if the property applies to each component separately.
     pub component: Option<ComponentId>,
-    /// After how many steps the waiting begins; of `possible`, after all.
+    /// The number of steps before the wait begins. For `possible`, this is the length of the trace.
     pub waits_from: usize,
 }
 

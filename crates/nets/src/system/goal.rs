@@ -1,8 +1,8 @@
-//! Error formulas, prepared for packed markings.
+//! Error formulas, compiled for packed markings.
 //!
-//! Counts are sums over the components that have a weight, patterns are tested all at once ([`Cubes`]).
-//! Formulas over components are evaluated by [`ErrorCheck`], as is all that has no quicker form; it is the
-//! definition that the quick forms are tested against.
+//! Counts are sums over the components that have a weight, and patterns are tested all at once ([`Cubes`]).
+//! Formulas without such a fast form, including those over components, are evaluated by [`ErrorCheck`], which
+//! is also the reference implementation for the fast forms.
 
 use crate::instance::marking::ErrorCheck;
 use crate::instance::net::{ComponentId, Net, PatternOccurrence};
@@ -19,7 +19,7 @@ use paramcheck_text::limits::Budget;
 #[cfg(test)]
 mod tests;
 
-/// The work that a structural formula counts for in one marking: it may take milliseconds.
+/// The weight of evaluating a structural formula in one marking, which may take milliseconds.
 const STRUCTURE_WEIGHT: usize = 1 << 8;
 
 /// `formula` as a goal for the states of `net`, an instance of `system`, packed by `layout`.
@@ -29,9 +29,9 @@ pub(crate) fn goal<'a, S: State>(
     layout: &'a Layout,
     formula: &ErrorFormula,
 ) -> Goal<'a, S> {
-    match Quick::new(system, net, layout, formula) {
-        Some(quick) if implies_dead(formula) => Goal::of_dead(move |state| quick.holds(layout, state, true)),
-        Some(quick) => Goal::new(move |state, is_dead| Some(quick.holds(layout, state, is_dead))),
+    match FastCheck::new(system, net, layout, formula) {
+        Some(fast) if implies_dead(formula) => Goal::of_dead(move |state| fast.holds(layout, state, true)),
+        Some(fast) => Goal::new(move |state, is_dead| Some(fast.holds(layout, state, is_dead))),
         None => {
             let check = ErrorCheck::new(system, net, formula);
             let must_be_dead = implies_dead(formula);
@@ -44,8 +44,8 @@ pub(crate) fn goal<'a, S: State>(
     }
 }
 
-/// Whether the goal's answer for one state may depend on the states evaluated before it, since these use up
-/// the work allowed. Such goals have the same answers in every run if one thread evaluates them.
+/// Whether the goal's result in a state may depend on earlier evaluations, which use up a shared work limit.
+/// Such goals are deterministic if a single thread evaluates them.
 pub(crate) fn depends_on_order(net: &Net, formula: &ErrorFormula) -> bool {
     match formula {
         ErrorFormula::Components(_) => true,
@@ -78,9 +78,9 @@ pub(crate) fn termination<'a, S: State>(system: &'a System, net: &'a Net, layout
     Goal::of_dead(move |state| may_rest.holds(layout, state))
 }
 
-/// Which states components may rest in.
+/// The final states of the components.
 struct MayRest {
-    /// The components that may not rest in every state, and where they may.
+    /// The components that have a nonfinal state, with a flag for each state that is final.
     limited: Vec<(ComponentId, Vec<bool>)>,
 }
 
@@ -99,22 +99,22 @@ impl MayRest {
     }
 }
 
-enum Quick {
+enum FastCheck {
     Deadlock(MayRest),
     Count { weights: Vec<(ComponentId, Vec<u64>)>, comparison: Comparison, bound: u64 },
     Pattern(Cubes),
-    Not(Box<Quick>),
-    And(Vec<Quick>),
-    Or(Vec<Quick>),
+    Not(Box<FastCheck>),
+    And(Vec<FastCheck>),
+    Or(Vec<FastCheck>),
 }
 
-impl Quick {
-    fn new(system: &System, net: &Net, layout: &Layout, formula: &ErrorFormula) -> Option<Quick> {
-        let all = |parts: &[ErrorFormula]| -> Option<Vec<Quick>> {
-            parts.iter().map(|part| Quick::new(system, net, layout, part)).collect()
+impl FastCheck {
+    fn new(system: &System, net: &Net, layout: &Layout, formula: &ErrorFormula) -> Option<FastCheck> {
+        let all = |parts: &[ErrorFormula]| -> Option<Vec<FastCheck>> {
+            parts.iter().map(|part| FastCheck::new(system, net, layout, part)).collect()
         };
         Some(match formula {
-            ErrorFormula::Deadlock => Quick::Deadlock(MayRest::new(system, net)),
+            ErrorFormula::Deadlock => FastCheck::Deadlock(MayRest::new(system, net)),
             ErrorFormula::Count(count) => {
                 let weights = net.components().enumerate().filter_map(|(id, component)| {
                     let mut weights = vec![0; component.state_count];
@@ -125,7 +125,11 @@ impl Quick {
                     }
                     weights.iter().any(|weight| *weight > 0).then_some((id, weights))
                 });
-                Quick::Count { weights: weights.collect(), comparison: count.comparison, bound: count.bound }
+                FastCheck::Count {
+                    weights: weights.collect(),
+                    comparison: count.comparison,
+                    bound: count.bound,
+                }
             }
             ErrorFormula::Pattern(group) => {
                 let occurrences = net.patterns().iter().filter(|pattern| pattern.group == *group);
@@ -142,29 +146,29 @@ impl Quick {
                 };
                 let conditions: Vec<Condition> = occurrences.map(condition).collect();
                 // As much work as listing the patterns.
-                Quick::Pattern(Cubes::new(layout, &conditions, &Budget::unlimited()).ok().flatten()?)
+                FastCheck::Pattern(Cubes::new(layout, &conditions, &Budget::unlimited()).ok().flatten()?)
             }
             ErrorFormula::Components(_) | ErrorFormula::Structure(_) => return None,
-            ErrorFormula::Not(inner) => Quick::Not(Box::new(Quick::new(system, net, layout, inner)?)),
-            ErrorFormula::And(parts) => Quick::And(all(parts)?),
-            ErrorFormula::Or(parts) => Quick::Or(all(parts)?),
+            ErrorFormula::Not(inner) => FastCheck::Not(Box::new(FastCheck::new(system, net, layout, inner)?)),
+            ErrorFormula::And(parts) => FastCheck::And(all(parts)?),
+            ErrorFormula::Or(parts) => FastCheck::Or(all(parts)?),
         })
     }
 
     fn holds<S: State>(&self, layout: &Layout, state: &S, is_dead: bool) -> bool {
         match self {
-            Quick::Deadlock(may_rest) => is_dead && !may_rest.holds(layout, state),
-            Quick::Count { weights, comparison, bound } => {
+            FastCheck::Deadlock(may_rest) => is_dead && !may_rest.holds(layout, state),
+            FastCheck::Count { weights, comparison, bound } => {
                 let sum = weights
                     .iter()
                     .map(|(component, weights)| weights[layout.get(state, *component).index()])
                     .fold(0_u64, u64::saturating_add);
                 comparison.holds(sum, *bound)
             }
-            Quick::Pattern(cubes) => cubes.any_holds(state),
-            Quick::Not(inner) => !inner.holds(layout, state, is_dead),
-            Quick::And(parts) => parts.iter().all(|part| part.holds(layout, state, is_dead)),
-            Quick::Or(parts) => parts.iter().any(|part| part.holds(layout, state, is_dead)),
+            FastCheck::Pattern(cubes) => cubes.any_holds(state),
+            FastCheck::Not(inner) => !inner.holds(layout, state, is_dead),
+            FastCheck::And(parts) => parts.iter().all(|part| part.holds(layout, state, is_dead)),
+            FastCheck::Or(parts) => parts.iter().any(|part| part.holds(layout, state, is_dead)),
         }
     }
 }

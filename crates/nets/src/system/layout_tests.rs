@@ -32,7 +32,7 @@ fn net(states: &[usize]) -> Net {
     unfold(&system, &trees(&system, states.len()).next().unwrap())
 }
 
-/// Numbers that look like chance.
+/// A pseudorandom number generator.
 fn numbers() -> impl FnMut(usize) -> usize {
     let mut state = 1_u64;
     move |bound| {
@@ -76,7 +76,7 @@ fn markings_are_packed_and_unpacked_and_keep_their_order() {
 }
 
 #[test]
-fn conditions_hold_where_their_definition_says_so() {
+fn conditions_match_their_definition() {
     let mut number = numbers();
     for states in NETS {
         let net = net(states);

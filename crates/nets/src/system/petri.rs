@@ -1,12 +1,11 @@
-//! The net of an instance as a transition system: markings are states, net transitions are actions.
+//! The net of an instance as a transition system: markings are states, and net transitions are actions.
 //!
-//! Here nets meet the engine, which does not know them: a component is a field of a packed state, its state
-//! the field's value.
+//! This is the adapter between nets and the engine. A component is a field of a packed state, and its state
+//! is the field's value. A quantified interaction is one action with many outcomes, its enabled choices,
+//! which are generated in each state.
 //!
-//! A collective is one action with many outcomes: the choices that are enabled, which are made in each state.
-//!
-//! With stubborn sets or symmetry, the system is the reduced state space. Its paths go through representatives, and
-//! [`NetSystem::lift`] turns them into firing sequences.
+//! With stubborn sets or symmetry, the system is the reduced state space. Its paths go through
+//! representatives, and [`NetSystem::lift`] turns them into firing sequences.
 
 use std::ops::ControlFlow;
 use std::sync::OnceLock;
@@ -41,7 +40,7 @@ pub trait MarkingLayout {
     fn state_of(&self, state: &impl State, component: impl Into<FieldId>) -> StateId;
     /// `marking`, packed.
     fn pack<S: State>(&self, marking: &Marking) -> S;
-    /// The marking that `state` is.
+    /// The marking that `state` encodes.
     fn unpack<S: State>(&self, state: &S) -> Marking;
 }
 
@@ -74,18 +73,18 @@ pub struct NetSystem<'a, S: State> {
     layout: &'a Layout,
     /// The transitions' pre-sets.
     enabled: Cubes,
-    /// Per transition what it changes.
+    /// The bits that each transition flips.
     deltas: Vec<S::Delta>,
-    /// Those to be fired after each.
+    /// The transitions to fire after each transition.
     after: After,
-    /// The same, but fewer: for a large search.
+    /// A sparser version of `after`, computed for large searches.
     refined: OnceLock<After>,
     stubborn: Option<Stubborn<'a>>,
     symmetry: Option<Symmetry>,
     /// Whether `stubborn` or `symmetry` is present.
     is_reduced: bool,
     has_quantified_interactions: bool,
-    /// The maximum number of choices of one collective in one state.
+    /// The maximum number of choices of one quantified interaction in one state.
     max_choices: usize,
     weight: usize,
     budget: Budget,
@@ -101,19 +100,20 @@ pub struct Scratch {
     choices: Choices,
 }
 
-/// No more choices of one collective are made in one state.
+/// The upper bound on `max_choices`.
 const MAX_CHOICES: usize = 1 << 20;
-/// So many are made however few states may be found: several choices may lead to one state.
+/// The lower bound on `max_choices`. It applies even under a low state limit, because several choices may
+/// lead to the same state.
 const MIN_CHOICES: usize = 1 << 14;
 
-/// With as many states a search is large: a closer look at the net pays.
+/// The number of states at which a deeper analysis of the net pays off.
 const MIN_LARGE_SEARCH: usize = 1 << 11;
 
 impl<'a, S: State> NetSystem<'a, S> {
     /// `net` with its markings packed by `layout`, which was made for it.
     ///
     /// # Errors
-    /// `budget` ended before it was prepared.
+    /// The budget was exhausted before it was prepared.
     pub fn new(net: &'a Net, layout: &'a Layout, budget: &Budget) -> Result<Self, Stop> {
         let mut step = budget.pace();
         let mut pre_sets: Vec<Vec<_>> = Vec::with_capacity(net.transitions().len());
@@ -135,7 +135,7 @@ impl<'a, S: State> NetSystem<'a, S> {
         let after = After::independent(net, budget)?;
         let weight = match net.member_count() {
             0 => enabled.groups(),
-            // Among the successors of lighter states the engine does not look at the budget.
+            // The engine checks the budget between the successors of a state only at this weight or above.
             members => enabled.groups() + members.max(WORTH_SHARING),
         };
         Ok(NetSystem {
@@ -155,7 +155,7 @@ impl<'a, S: State> NetSystem<'a, S> {
         })
     }
 
-    /// The same for a search that may find `max_states` states.
+    /// Adapts the limit on choices to a search of at most `max_states` states.
     pub(super) fn within(self, max_states: usize) -> Self {
         NetSystem { max_choices: max_states.clamp(MIN_CHOICES, MAX_CHOICES), ..self }
     }
@@ -226,8 +226,8 @@ impl<'a, S: State> NetSystem<'a, S> {
         }
     }
 
-    /// The number of outcomes of an action that is enabled or a collective, which is also added to `expanded`. Those of
-    /// a collective are left in `choices`.
+    /// Counts the outcomes of `action`, and adds them to `expanded`. The action must be an enabled transition
+    /// or a quantified interaction, whose outcomes are left in `choices`.
     fn outcomes(&self, state: &S, action: Action, choices: &mut Choices, expanded: &mut Expanded) -> usize {
         let count = (action as usize).checked_sub(self.deltas.len()).map_or(1, |quantified_interaction| {
             choices.select_enabled(&self.net.roles()[quantified_interaction], |id| {
@@ -242,7 +242,8 @@ impl<'a, S: State> NetSystem<'a, S> {
         count.min(self.max_choices)
     }
 
-    /// Calls `each` with the outcomes of `actions`, which are enabled or collectives.
+    /// Calls `each` with the outcomes of `actions`, which must be enabled transitions or quantified
+    /// interactions.
     fn fire(
         &self,
         state: &S,
@@ -255,8 +256,8 @@ impl<'a, S: State> NetSystem<'a, S> {
             for number in 0..self.outcomes(state, action, choices, &mut expanded) {
                 let next = match self.deltas.get(action as usize) {
                     Some(delta) => state.changed(delta),
-                    None => choices.moves(number).fold(state.clone(), |mut next, (_, one)| {
-                        self.layout.set(&mut next, one.component, one.to);
+                    None => choices.moves(number).fold(state.clone(), |mut next, (_, local_move)| {
+                        self.layout.set(&mut next, local_move.component, local_move.to);
                         next
                     }),
                 };

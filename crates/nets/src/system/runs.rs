@@ -1,7 +1,7 @@
 //! The runs of an instance: its net with atoms and units of fairness, for LTL and liveness properties.
 //!
-//! LTL properties are fair to components. Liveness properties are fair to net transitions, and to each choice of a
-//! collective. No reduction is used, because none of ours preserves fair cycles.
+//! LTL properties are fair to components. Liveness properties are fair to net transitions, and to each choice
+//! of a quantified interaction. No reduction is used, because none of ours preserves fair cycles.
 
 use std::ops::ControlFlow;
 
@@ -24,7 +24,8 @@ use paramcheck_temporal::system::End;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Stop;
 
-/// The maximum number of choices of collectives that one marking may enable: all its steps are stored at once.
+/// The maximum number of choices of quantified interactions that one marking may enable. All steps of a
+/// marking are stored at once.
 pub const MAX_STEPS: usize = 1 << 16;
 
 /// The only fault: a marking enables more than [`MAX_STEPS`] choices. Searches go on in the other markings.
@@ -86,7 +87,10 @@ impl<'a> Strengths<'a> {
 
 /// The strength that `fairness` gives to `step`, a transition of `net`.
 pub fn strength(net: &Net, fairness: &Fairness, step: &NetTransition) -> live::Strength {
-    fairness.of(step.moves.iter().map(|one| (net.components()[one.component].component_type, one.transition)))
+    fairness.of(step
+        .moves
+        .iter()
+        .map(|local_move| (net.components()[local_move.component].component_type, local_move.transition)))
 }
 
 /// The atoms and units of a property.
@@ -116,7 +120,7 @@ pub enum Unit {
     Component(ComponentId),
     /// A listed transition.
     Listed(NetTransitionId),
-    /// A choice of a collective.
+    /// A choice of a quantified interaction.
     Choice(Box<NetTransition>),
 }
 
@@ -124,7 +128,7 @@ pub enum Unit {
 #[derive(Default)]
 pub struct Scratch {
     net: petri::Scratch,
-    /// For each collective, its enabled choices.
+    /// The enabled choices of each quantified interaction.
     choices: Vec<Choices>,
     letter: Letter,
     units: Vec<Unit>,
@@ -217,7 +221,7 @@ impl Labeled for Runs<'_> {
             match self.labels {
                 Labels::Ltl(atoms, _) => {
                     atoms.of_step(step, letter);
-                    units.extend(step.moves.iter().map(|one| Unit::Component(one.component)));
+                    units.extend(step.moves.iter().map(|local_move| Unit::Component(local_move.component)));
                 }
                 Labels::Response(obligations, _) => {
                     set(letter, FIRES);
@@ -244,8 +248,8 @@ impl Labeled for Runs<'_> {
         });
         for (action, step) in (net.transitions().len()..).zip(enabled_choices) {
             let mut target = from.clone();
-            for one in &step.moves {
-                layout.set(&mut target, one.component, one.to);
+            for local_move in &step.moves {
+                layout.set(&mut target, local_move.component, local_move.to);
             }
             give(action, &step, Unit::Choice(Box::new(step.clone())), target);
         }

@@ -29,48 +29,48 @@ use paramcheck_text::limits::{Budget, Stop};
 #[cfg(test)]
 mod tests;
 
-/// State-space reduction: which markings may be left out.
+/// The state-space reductions to apply.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Reduction {
-    /// Partial-order reduction by stubborn sets: markings that are not needed to reach every dead marking,
-    /// where only dead markings can be errors.
+    /// Partial-order reduction by stubborn sets. It preserves only dead markings, so it applies if all errors
+    /// imply a dead marking.
     pub stubborn: bool,
-    /// Symmetry reduction: all but one of the markings that are the same up to an exchange of interchangeable
-    /// components.
+    /// Symmetry reduction: explores one representative of the markings that differ by exchanging
+    /// interchangeable components.
     pub symmetry: bool,
 }
 
 impl Reduction {
-    /// What of it is sound for these errors.
+    /// The subset of these reductions that is sound for `errors`.
     pub fn sound_for(self, errors: &[&ErrorFormula]) -> Reduction {
         Reduction { stubborn: self.stubborn && errors.iter().all(|formula| implies_dead(formula)), ..self }
     }
 }
 
-/// What was found out about one instance.
+/// The result of exploring one instance.
 #[derive(Clone, Debug)]
 pub struct NetExploration {
-    /// Why the exploration ended.
+    /// The reason why the exploration ended.
     pub end: End,
-    /// How many markings were found, the initial one included.
+    /// The number of markings found, including the initial one.
     pub states: usize,
-    /// How often a transition is enabled in a marking, over all markings that were looked at.
+    /// The number of enabled transitions, summed over all evaluated markings.
     pub transitions: u64,
-    /// In how many no transition is enabled.
+    /// The number of dead markings.
     pub dead: u64,
-    /// In how many of these every component may rest.
+    /// The number of dead markings in which every component is in a final state.
     pub terminated: u64,
     /// The greatest distance from the initial marking.
     pub depth: usize,
-    /// What is known of the errors, in the order of the call.
+    /// The result for each error, in the order of the call.
     pub errors: Vec<ErrorReach>,
     /// The bits that a marking needs.
     pub bits: u32,
-    /// The most bytes that were used for markings.
+    /// The peak memory for markings, in bytes.
     pub peak_bytes: usize,
-    /// The reduction that was applied: as selected, if it is sound for the errors and has any effect. With
-    /// stubborn sets only dead markings are all found, and traces need not be shortest. With symmetry every
-    /// number counts representatives.
+    /// The reductions that were applied: those requested that are sound for the errors and have an effect.
+    /// With stubborn sets, only the dead markings are complete, and traces need not be shortest. With
+    /// symmetry, all counts refer to representatives.
     pub reduction: Reduction,
     /// The groups of components that are interchangeable, where symmetry was used.
     pub families: Vec<Family>,
@@ -105,22 +105,22 @@ impl NetExploration {
     }
 }
 
-/// What is known of one error in one instance.
+/// The result for one error in one instance.
 #[derive(Clone, Debug)]
 pub struct ErrorReach {
-    /// How many of the markings looked at are in it.
+    /// The number of evaluated markings that satisfy the error formula.
     pub count: u64,
-    /// In how many of them that could not be decided.
+    /// The number of evaluated markings in which it could not be decided.
     pub undecided: u64,
-    /// A way to it, if it was reached; a shortest one, unless stubborn sets were used.
+    /// A trace to the error, if it was reached. It is a shortest one unless stubborn sets were used.
     pub trace: Option<Trace>,
 }
 
 impl ErrorReach {
-    /// Whether it is reached by some of the markings looked at.
+    /// Whether the error is reached among the evaluated markings.
     pub(crate) fn so_far(&self) -> Reach {
         match self.trace {
-            // Without a trace it was not reached: never an answer.
+            // An error counts as reached only if it has a trace.
             Some(_) => Reach::Reached,
             None if self.undecided > 0 || self.count > 0 => Reach::Undecided,
             None => Reach::Unreached,
@@ -213,7 +213,8 @@ fn run<S: State>(
     }
 }
 
-/// A path of `system` as a trace of its net. The markings determine the choice that a collective has made.
+/// Converts a path of `system` into a trace of its net. The choice of a quantified interaction is recovered
+/// from the markings.
 fn trace_of<S: State>(system: &NetSystem<'_, S>, path: Vec<Step<S>>) -> Option<Trace> {
     let (net, layout, (states, actions)) = (system.net(), system.layout(), system.lift(path)?);
     let markings: Vec<Marking> = states.iter().map(|state| layout.unpack(state)).collect();
@@ -249,9 +250,8 @@ fn to_marking<S: State>(
     Ok(run(&system, &goals, 1, &Limits { job, ..*limits }))
 }
 
-/// Searches the reachable markings of `net`, an instance of `system`, for one in `error`: those first that look
-/// nearer to `target`, a marking of `net` (see `distance`). Of markings that differ in an exchange of
-/// interchangeable components one is seen.
+/// Searches `net`, an instance of `system`, for a reachable marking in `error`. Markings that seem nearer to
+/// `target` are expanded first (see `distance`). The search uses symmetry reduction.
 ///
 /// # Errors
 /// The budget is exhausted.
@@ -282,8 +282,8 @@ pub fn find_directed(
     Ok(Directed { incomplete, states, undecided, path })
 }
 
-/// Calls `each` with the reachable markings of `net`, the nearest first, at most `max_states` of them; true
-/// if those were all. Nothing is called where the budget ends before.
+/// Calls `each` with at most `max_states` reachable markings of `net`, nearest first. Returns whether these
+/// were all. If the budget is exhausted, `each` is not called.
 pub fn reachable(net: &Net, max_states: usize, budget: &Budget, mut each: impl FnMut(&Marking)) -> bool {
     let layout = Layout::of_net(net);
     let Ok(system) = NetSystem::<Packed>::new(net, &layout, budget) else { return false };

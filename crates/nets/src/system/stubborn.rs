@@ -1,20 +1,23 @@
-//! Partial-order reduction by stubborn sets: fewer transitions fired, and every dead marking still found.
+//! Partial-order reduction by stubborn sets, which fires fewer transitions but still finds every dead
+//! marking.
 //!
-//! A set of transitions is (strongly) stubborn in a marking if it has an enabled one, and what is outside of
-//! it can neither enable nor disable what is in it, nor the other way round. So what is outside can be
-//! postponed, and a dead marking that is reachable at all is reached after a transition of the set (Valmari,
-//! *Stubborn sets for reduced state space generation*, 1989). On a net whose places are states of components:
+//! A set of transitions is (strongly) stubborn in a marking if it contains an enabled transition, and the
+//! transitions outside it can neither enable its members nor conflict with its enabled ones. The outside
+//! transitions can thus be postponed: every reachable dead marking is reachable by first firing a transition
+//! of the set (Valmari, *Stubborn sets for reduced state space generation*, 1989). In a net whose places are
+//! component states, the set is closed under these rules:
 //!
-//! - with an enabled transition, the set has every transition that leaves or needs a state that this one
-//!   leaves, or leaves one that it needs (two that only need the same state don't conflict);
-//! - with a disabled one, every transition that enters one state it waits for, of the component where these
-//!   are fewest.
+//! - For an enabled transition t, add every transition that leaves or reads a state that t leaves, or leaves
+//!   a state that t reads. Two transitions that only read the same state do not conflict.
+//! - For a disabled transition, add every transition that enters one missing state, choosing the state with
+//!   the fewest.
 //!
-//! A collective is in a set with all its choices or with none. With it the set has all that takes one of its
-//! members out of its present state, so that its choices stay what they are, and all that needs a state which it
-//! may leave: a guard only reads. Where one member blocks it, what moves that member is enough.
+//! A quantified interaction belongs to a set with all its choices or not at all. It adds every transition
+//! that takes a member out of its current state, so that its choices do not change, and every transition that
+//! reads a state that it may leave; a guard only reads. If one member blocks it, the transitions that move
+//! this member suffice.
 //!
-//! Only dead markings are kept, and not their distances. The set of a marking depends on the marking alone.
+//! Only dead markings are preserved, and not their distances. The set depends only on the marking.
 
 use crate::instance::choices::{Member, Roles};
 use crate::instance::net::{ComponentId, Move, Net, NetPlaceId};
@@ -29,13 +32,13 @@ use paramcheck_text::limits::{Budget, Stop};
 #[derive(Clone, Debug)]
 pub(super) struct Stubborn<'a> {
     net: &'a Net,
-    /// Per transition the places it is on, and whether it changes the component.
+    /// For each transition, its input places, and whether it changes their component.
     moves: Vec<Vec<Place>>,
-    /// Per place the transitions that leave it for another.
+    /// For each place, the transitions that leave it for another.
     leaving: IndexVec<NetPlaceId, Vec<Action>>,
-    /// Per place the transitions that need it and stay.
+    /// For each place, the transitions that read it without leaving it.
     needing: IndexVec<NetPlaceId, Vec<Action>>,
-    /// Per place the transitions that enter it from another.
+    /// For each place, the transitions that enter it from another.
     entering: IndexVec<NetPlaceId, Vec<Action>>,
 }
 
@@ -50,7 +53,7 @@ struct Place {
 /// Memory for the search.
 #[derive(Default)]
 pub(super) struct Search {
-    /// Per transition in which search it was last taken into the set.
+    /// For each transition, the number of the last search that added it to the set.
     taken: Vec<u32>,
     search: u32,
     is_enabled: Vec<bool>,
@@ -60,7 +63,7 @@ pub(super) struct Search {
 
 impl<'a> Stubborn<'a> {
     /// # Errors
-    /// `budget` ended before `net` was prepared.
+    /// The budget was exhausted before `net` was prepared.
     pub(super) fn new(net: &'a Net, budget: &Budget) -> Result<Self, Stop> {
         let mut step = budget.pace();
         let lists = || net.per_place(Vec::new());
@@ -90,7 +93,7 @@ impl<'a> Stubborn<'a> {
         Ok(Stubborn { net, moves, leaving, needing, entering })
     }
 
-    /// Calls `take` with what a set must have if it has this collective.
+    /// Calls `take` with the transitions that this quantified interaction adds to a set.
     fn around<S: State>(&self, roles: &Roles, layout: &Layout, state: &S, mut take: impl FnMut(&[Action])) {
         let here = |member: &Member| layout.state_of(state, member.component);
         let place = |member: &Member| self.net.place(member.component, here(member));
@@ -108,7 +111,7 @@ impl<'a> Stubborn<'a> {
         }
     }
 
-    /// Leaves in `enabled`, the transitions enabled in `state`, those of a stubborn set.
+    /// Restricts `enabled`, the transitions enabled in `state`, to a stubborn set.
     pub(super) fn reduce<S: State>(
         &self,
         layout: &Layout,
@@ -139,9 +142,9 @@ impl<'a> Stubborn<'a> {
         std::mem::swap(enabled, &mut search.set);
     }
 
-    /// The stubborn set around `seed`, if it has fewer enabled transitions than the best so far. One that has
-    /// an enabled transition with a smaller number contains the whole set around that one, which was computed
-    /// before: it can't be better.
+    /// Computes the stubborn set of `seed`, and keeps it if it has fewer enabled transitions than the best so
+    /// far. A set with a lower-numbered enabled transition contains that transition's set, which was computed
+    /// earlier, so it cannot be better.
     fn grow<S: State>(&self, layout: &Layout, state: &S, seed: Action, search: &mut Search) {
         let Search { taken, search: number, is_enabled, open, set } = search;
         if *number == u32::MAX {

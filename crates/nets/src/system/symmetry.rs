@@ -1,22 +1,25 @@
-//! Symmetry reduction: components, or groups of components, that can be exchanged without any difference.
+//! Symmetry reduction for interchangeable components and groups of components.
 //!
-//! An exchange of components of the same types is an *automorphism* of a net if it maps the transitions (as
-//! what they do to components) onto themselves, each as often as it is there. It then maps reachable markings
-//! onto reachable markings, and one marking represents all those that exchanges make of it (its orbit). Error
-//! formulas must not distinguish them: deadlock, counts and formulas over components can't; patterns are
-//! checked like transitions. So are collectives, each as a whole: who may do what in it, hence its regions too.
-//! So are the relations and predicates that an error speaks of. No exchange keeps document order.
+//! An exchange of components of the same types is an *automorphism* of a net if it preserves the multiset of
+//! transitions, viewed as their effects on components. It then maps reachable markings to reachable markings,
+//! so one marking can represent its whole orbit.
 //!
-//! [`Symmetry::new`] first searches exchanges of two components alone (leaves of a star). Then it searches
-//! those of two groups by following transitions from one pair of components to the next (a leaf with a fork
-//! of its own, a subtree). Each exchange is verified on all transitions that it touches. Groups that are
-//! interchangeable form a [`Family`]. A marking's representative has the groups of each family in ascending
-//! order of their states, inner families first. What corresponds in two groups has the same order in the
-//! inner families of both, so that they stay in order when groups are exchanged. So all markings of an orbit
-//! have the same representative.
+//! The error formulas must be invariant too. Deadlock, counts and formulas over components always are.
+//! Patterns are checked like transitions, and so are the relations and predicates that an error uses. Each
+//! quantified interaction is checked as a whole, with the options of all its members, which covers its
+//! regions. No exchange preserves document order.
 //!
-//! Sound whatever is found, for a representative is always made by automorphisms. How many are found only
-//! decides how many markings are saved.
+//! [`Symmetry::new`] first tries exchanges of two single components (leaves of a star). It then tries
+//! exchanges of two groups (a leaf with its own fork, a subtree), following transitions from one pair of
+//! components to the next. Each exchange is verified on all transitions that it affects. Interchangeable
+//! groups form a [`Family`].
+//!
+//! The representative of a marking sorts the groups of each family by their states, inner families first.
+//! Corresponding components have the same order in the inner families of both groups, so exchanging groups
+//! keeps them sorted. All markings of an orbit therefore have the same representative.
+//!
+//! The reduction is sound even if the search misses exchanges, because representatives are always obtained by
+//! automorphisms. Missing some only makes it less effective.
 
 use crate::system::petri::MarkingLayout;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -36,29 +39,29 @@ use paramcheck_text::limits::{Budget, Stop};
 #[cfg(test)]
 mod tests;
 
-/// How many comparisons of transitions the search of exchanges may take.
+/// The maximum number of transition comparisons in the search for exchanges.
 const MAX_WORK: usize = 2_000_000;
-/// The bits of a group, at most: its states are sorted as one word.
+/// The maximum number of bits of a group, whose states are sorted as one word.
 const MAX_BITS: u32 = 64;
 
-/// Interchangeable groups of components: the first of each group, the second of each, … correspond.
+/// Interchangeable groups of components. Components at the same position in their groups correspond.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Family {
     /// The groups, at least two, all of one length and disjoint.
     pub groups: Vec<Vec<ComponentId>>,
 }
 
-/// What can be exchanged in a net.
+/// The symmetries found in a net.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Symmetry {
     /// Inner families before those whose groups contain them.
     families: Vec<Family>,
 }
 
-/// Whether components, or groups of them, are found in `net` that can be exchanged without any difference to `error`.
+/// Whether interchangeable components or groups that `error` cannot distinguish are found in `net`.
 ///
 /// # Errors
-/// `budget` ended before that was known.
+/// The budget is exhausted.
 pub fn is_symmetric(system: &System, net: &Net, error: &ErrorFormula, budget: &Budget) -> Result<bool, Stop> {
     Ok(!Symmetry::new(system, net, &Layout::of_net(net), &[error], budget)?.families().is_empty())
 }
@@ -67,7 +70,7 @@ impl Symmetry {
     /// The exchanges found in `net` that no formula of `errors` distinguishes.
     ///
     /// # Errors
-    /// `budget` ended before all were looked for.
+    /// The budget was exhausted before all were looked for.
     pub(crate) fn new(
         system: &System,
         net: &Net,
@@ -83,7 +86,7 @@ impl Symmetry {
         finder.find_single(&mut step)?;
         finder.find_groups(&mut step)?;
         let bits = |group: &[ComponentId]| group.iter().map(|id| layout.bits_of(*id)).sum::<u32>();
-        // Without groups of no bits, and those that do not fit into a word.
+        // Drop the groups that take no bits or do not fit into a word.
         finder.families.retain(|family| (1..=MAX_BITS).contains(&bits(&family.groups[0])));
         Ok(Symmetry { families: finder.families })
     }
@@ -93,7 +96,7 @@ impl Symmetry {
         &self.families
     }
 
-    /// Makes `state` its own representative.
+    /// Replaces `state` by its representative.
     pub(crate) fn normalize<S: State>(&self, layout: &Layout, state: &mut S, keys: &mut Vec<u64>) {
         for family in &self.families {
             keys.clear();
@@ -128,33 +131,34 @@ define_index! {
     struct FamilyId;
 }
 
-/// What exchanges must keep, with its components ascending. Each has the states that match, or its role in a tuple,
-/// or two numbers for its move, or three for each move in a collective.
+/// An object that exchanges must preserve, with its components in ascending order. Each component has its
+/// matching states (pattern), its position (tuple), two numbers for its move (transition), or three numbers
+/// per move (quantified interaction).
 type Item = (ItemKind, Vec<(ComponentId, Vec<usize>)>);
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum ItemKind {
-    /// A transition or a collective.
+    /// A transition or a quantified interaction.
     Step,
     Pattern(PatternGroupId),
     /// A tuple of this relation or predicate.
     Tuple(SymbolId),
 }
 
-/// How many comparisons a look at an item counts for: a collective may have all components.
+/// The cost of comparing an item. A quantified interaction may involve all components.
 fn cost(item: &Item) -> usize {
     1 + item.1.len() / 8
 }
 
-/// Called for every little piece of work; may end it.
+/// A callback for each small unit of work, which may abort the search.
 type Pace<'a> = &'a mut dyn FnMut() -> Result<(), Stop>;
 
 struct Finder<'a> {
     net: &'a Net,
     items: IndexVec<ItemId, Item>,
-    /// How often each is there.
+    /// The multiplicity of each item.
     counts: FxHashMap<Item, usize>,
-    /// Per component the items that it takes part in.
+    /// For each component, the items that it takes part in.
     items_of: IndexVec<ComponentId, Vec<ItemId>>,
     families: Vec<Family>,
     /// The last family of each component.
@@ -225,7 +229,7 @@ impl<'a> Finder<'a> {
         {
             return false;
         }
-        // An exchange is its own inverse, so that it is enough if each image is there as often.
+        // An exchange is its own inverse, so it suffices that each item's image has the same multiplicity.
         for &component in image.keys() {
             for &number in &self.items_of[component] {
                 let item = &self.items[number];
@@ -255,7 +259,7 @@ impl<'a> Finder<'a> {
                 if self.work > MAX_WORK {
                     break;
                 }
-                // To be interchangeable is transitive, so one member is enough.
+                // Interchangeability is transitive, so testing one member suffices.
                 if self.items_of[members[0]].len() == self.items_of[id].len()
                     && self.is_automorphism(&[(members[0], id)])
                 {
@@ -297,7 +301,7 @@ impl<'a> Finder<'a> {
                 let (ours, theirs): (Vec<_>, Vec<_>) = pairs.into_iter().unzip();
                 match groups.first() {
                     None => groups.extend([ours, theirs]),
-                    // Another exchange of the same group; one that meets those before is none.
+                    // Another exchange of the same group. It must not overlap the earlier ones.
                     Some(first) if *first == ours => {
                         if groups.iter().flatten().all(|id| !theirs.contains(id)) {
                             groups.push(theirs);
@@ -319,8 +323,8 @@ impl<'a> Finder<'a> {
         Ok(())
     }
 
-    /// The exchange that exchanges these two, and whatever must be exchanged with them; `None` where none is
-    /// found. The pairs are ascending by their first components, which are those on the side of `one`.
+    /// Extends the exchange of `one` and `other` to an automorphism, or returns `None`. The pairs are sorted
+    /// by their first components, which are on the side of `one`.
     fn follow(
         &mut self,
         one: ComponentId,
@@ -344,7 +348,7 @@ impl<'a> Finder<'a> {
             let mut is_used = FxHashSet::default();
             for &number in &self.items_of[ours] {
                 let item = &self.items[number];
-                // Its counterpart: what does the same, as far as the correspondence is known.
+                // Find an item that matches under the correspondence known so far.
                 let mut matching = None;
                 for &candidate in &self.items_of[theirs] {
                     self.work += cost(item);
@@ -374,7 +378,8 @@ impl<'a> Finder<'a> {
         Ok(self.is_automorphism(&pairs).then_some(pairs))
     }
 
-    /// Which further components correspond if these two items do; `None` if they can't.
+    /// The further pairs of components that must correspond for these two items to match; `None` if they
+    /// cannot match.
     fn correspond(
         &self,
         item: &Item,
@@ -410,8 +415,8 @@ impl<'a> Finder<'a> {
         is_consistent.then_some(more)
     }
 
-    /// Adds a family if no other has a part of one of its groups only, and if its groups correspond in such a
-    /// way that their inner families do, in their order.
+    /// Adds a family, unless one of its groups splits another family, or the inner families of its groups
+    /// cannot be aligned in order.
     fn add(&mut self, mut groups: Vec<Vec<ComponentId>>) {
         let contains = |group: &[ComponentId], inner: &Family| {
             inner.groups.iter().flatten().all(|id| group.contains(id))
@@ -436,8 +441,8 @@ impl<'a> Finder<'a> {
         self.families.push(Family { groups });
     }
 
-    /// Lets those of `other` that are interchangeable themselves correspond to those of `first` in their
-    /// order: else what is in order in one group would not be in the other. Whether that is possible.
+    /// Reorders the interchangeable components of `other` to match their order in `first`; otherwise a sorted
+    /// group would be unsorted after an exchange. Returns whether that succeeded.
     fn align(&mut self, first: &[ComponentId], other: &mut [ComponentId]) -> bool {
         let mut image: FxHashMap<ComponentId, ComponentId> =
             first.iter().copied().zip(other.iter().copied()).collect();

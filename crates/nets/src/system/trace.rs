@@ -1,7 +1,7 @@
-//! Firing sequences, and their replay by the plain semantics.
+//! Firing sequences, and their replay by the reference semantics.
 //!
-//! The replay uses nothing of the search: no index, no compact markings. What a trace claims is
-//! believed only after it.
+//! The replay shares no index or packed marking with the search. A trace is trusted only after it has been
+//! replayed.
 
 use thiserror::Error;
 
@@ -14,31 +14,31 @@ mod tests;
 /// A firing sequence of an instance from its initial marking.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
-    /// The transitions fired; of a collective, the choice that was made.
+    /// The transitions fired. For a quantified interaction, this is the choice that was taken.
     pub steps: Vec<NetTransition>,
     /// The markings passed: the initial one, and one after each step.
     pub markings: Vec<Marking>,
 }
 
-/// What is wrong with a trace. Steps count from 1, as in output; step 0 is the initial marking.
+/// The reason why a trace is invalid. Steps count from 1, as in the output; step 0 is the initial marking.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub enum ReplayError {
     /// The net has no such transition.
     #[error("step {step}: the instance has no such transition")]
     NoTransition {
-        /// Which step.
+        /// The number of the step.
         step: usize,
     },
     /// Some component is not in the state that the transition leaves, or takes part twice.
     #[error("step {step}: the transition is not enabled")]
     NotEnabled {
-        /// Which step.
+        /// The number of the step.
         step: usize,
     },
-    /// The trace has another marking.
+    /// The recorded marking differs from the one reached.
     #[error("step {step}: the recorded state differs from the state reached")]
     OtherMarking {
-        /// Which step.
+        /// The number of the step.
         step: usize,
     },
 }

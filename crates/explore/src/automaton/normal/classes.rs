@@ -1,4 +1,4 @@
-//! What the form of a formula says about it.
+//! Syntactic classes of formulas.
 //!
 //! Safety and guarantee: Sistla, *Safety, liveness and fairness in temporal logic*, Formal Aspects of
 //! Computing 6 (1994); Manna and Pnueli, *A hierarchy of temporal properties*, PODC 1990. Pure eventuality
@@ -6,12 +6,12 @@
 
 use super::{Arena, Node, NormalId};
 
-/// The classes a formula is seen to be in. It may be in others.
+/// The classes to which a formula belongs syntactically. Semantically it may belong to more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Classes {
-    /// No `U`: a run that violates it has a prefix all of whose continuations do.
+    /// No `U`: every violating run has a bad prefix.
     pub is_safety: bool,
-    /// No `R`: a run that satisfies it has a prefix all of whose continuations do.
+    /// No `R`: every satisfying run has a good prefix.
     pub is_guarantee: bool,
     /// A run satisfies it if a suffix does.
     pub is_eventual: bool,

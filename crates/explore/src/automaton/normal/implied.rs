@@ -1,13 +1,13 @@
-//! Which formulas follow from which, as far as their form shows it.
+//! Syntactic implication between formulas.
 //!
 //! Somenzi and Bloem, *Efficient Büchi automata from LTL formulae*, CAV 2000, section 3: the least relation
-//! with the rules below, and two for the classes of Etessami and Holzmann. It is sound and quick, and far
-//! from complete.
+//! closed under the rules below, two of which use the classes of Etessami and Holzmann. It is sound and fast,
+//! but far from complete.
 
 use super::{Arena, Node, NormalId, always, never};
 
 impl Arena {
-    /// Whether `left` is seen to imply `right`.
+    /// Whether `left` syntactically implies `right`.
     pub fn implies(&mut self, left: NormalId, right: NormalId) -> bool {
         if left == right || left == never() || right == always() {
             return true;
@@ -26,7 +26,7 @@ impl Arena {
     fn implies_by_form(&mut self, left: NormalId, right: NormalId) -> bool {
         let (from, to) = (self.nodes[left].clone(), self.nodes[right].clone());
         match (&from, &to) {
-            // Both sides must be taken apart completely: first those where nothing is chosen.
+            // Apply the rules that involve no choice first.
             (Node::Or(parts), _) => return parts.iter().all(|part| self.implies(*part, right)),
             (_, Node::And(parts)) => return parts.iter().all(|part| self.implies(left, *part)),
             _ => {}
@@ -36,7 +36,7 @@ impl Arena {
             Node::And(parts) => parts.iter().any(|part| self.implies(*part, right)),
             Node::Until(hold, goal) => self.implies(*hold, right) && self.implies(*goal, right),
             Node::Release(_, kept) => self.implies(*kept, right),
-            // What is eventual holds now if it does later.
+            // A pure eventuality holds now if it holds later.
             Node::Next(inner) => self.classes[right].is_eventual && self.implies(*inner, right),
             _ => false,
         };
@@ -47,7 +47,7 @@ impl Arena {
             Node::Or(parts) => parts.iter().any(|part| self.implies(left, *part)),
             Node::Until(_, goal) => self.implies(left, *goal),
             Node::Release(goal, kept) => self.implies(left, *goal) && self.implies(left, *kept),
-            // What is universal holds later if it does now.
+            // A purely universal formula holds later if it holds now.
             Node::Next(inner) => self.classes[left].is_universal && self.implies(left, *inner),
             _ => false,
         };

@@ -1,9 +1,9 @@
-//! Making formulas, and simplifying them as they are made.
+//! Constructors that simplify formulas as they build them.
 //!
-//! The rules are those of Somenzi and Bloem, *Efficient Büchi automata from LTL formulae*, CAV 2000, section
-//! 3 (SB), and of Etessami and Holzmann, *Optimizing Büchi automata*, CONCUR 2000, section 4 (EH). ≤ is
-//! implication as far as the form shows it ([`Arena::implies`]). Each rule stands where it is applied; its
-//! dual is applied in the function for the dual operator.
+//! The rules are from Somenzi and Bloem, *Efficient Büchi automata from LTL formulae*, CAV 2000, section 3
+//! (SB), and Etessami and Holzmann, *Optimizing Büchi automata*, CONCUR 2000, section 4 (EH). ≤ is syntactic
+//! implication ([`Arena::implies`]). Each rule is stated where it is applied; the constructor of the dual
+//! operator applies its dual.
 
 use self::Connective::{And, Or};
 use super::{Arena, Node, NormalId, always, never};
@@ -138,7 +138,7 @@ impl Arena {
                 return absorbing;
             }
             if self.merges_two(&mut flat, connective) {
-                // One part less: this ends.
+                // The recursion terminates because there is one operand fewer.
                 return self.joined(flat, connective);
             }
         }
@@ -150,8 +150,8 @@ impl Arena {
         }
     }
 
-    /// φ & ψ = φ if φ ≤ ψ (SB): takes away what follows from another part. Whether nothing can satisfy the
-    /// parts: φ & ψ = false if φ ≤ !ψ (SB).
+    /// Removes redundant operands: φ & ψ = φ if φ ≤ ψ (SB). Returns whether the result is constant: φ & ψ =
+    /// false if φ ≤ !ψ (SB). Disjunctions are dual.
     fn drops_implied(&mut self, parts: &mut Vec<NormalId>, connective: Connective) -> bool {
         let mut at = 0;
         while let Some(&part) = parts.get(at) {
@@ -180,7 +180,7 @@ impl Arena {
         false
     }
 
-    /// Makes one part of two, where a rule of SB says how; whether it did.
+    /// Merges two operands if a rule of SB applies. Returns whether one did.
     fn merges_two(&mut self, parts: &mut Vec<NormalId>, connective: Connective) -> bool {
         for second in 1..parts.len() {
             for first in 0..second {
@@ -245,7 +245,7 @@ impl Arena {
         }
     }
 
-    /// φ, of `G φ`.
+    /// The operand φ, if `id` is `G φ`.
     fn globally_of(&self, id: NormalId) -> Option<NormalId> {
         match self.nodes[id] {
             Node::Release(goal, kept) if goal == never() => Some(kept),
@@ -253,7 +253,7 @@ impl Arena {
         }
     }
 
-    /// φ, of `F φ`.
+    /// The operand φ, if `id` is `F φ`.
     fn finally_of(&self, id: NormalId) -> Option<NormalId> {
         match self.nodes[id] {
             Node::Until(hold, goal) if hold == always() => Some(goal),

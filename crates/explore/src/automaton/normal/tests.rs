@@ -22,7 +22,7 @@ fn written(arena: &Arena, id: NormalId) -> Formula<Atom> {
     }
 }
 
-/// A word of a few letters. Where a run has ended no step is taken, and so it stays.
+/// A short random lasso word with a step at every position.
 fn word(random: &mut Random) -> Word {
     let length = 1 + random.below(5) as usize;
     let letters = (0..length).map(|_| vec![random.number() & 0b11_1111]).collect();
@@ -54,15 +54,15 @@ fn formulas_mean_the_same_in_normal_form_and_their_negations_the_opposite() {
 }
 
 #[test]
-fn what_is_seen_to_follow_follows() {
-    let (mut seen, mut vain) = (0, 0);
+fn syntactic_implication_is_sound() {
+    let (mut seen, mut unproved) = (0, 0);
     for seed in 0..6000 {
         let mut random = Random::new(seed);
         let [left, right] = [0, 1].map(|_| random::formula(&mut random, 1 + seed % 3));
         let mut arena = Arena::with_rewriting(seed % 2 == 0);
         let (from, to) = (arena.add(&left), arena.add(&right));
         if !arena.implies(from, to) {
-            vain += 1;
+            unproved += 1;
             continue;
         }
         for _ in 0..10 {
@@ -71,7 +71,7 @@ fn what_is_seen_to_follow_follows() {
             seen += usize::from(from != to && from != never() && to != always());
         }
     }
-    assert!(seen > 500 && vain > 500, "{seen} {vain}");
+    assert!(seen > 500 && unproved > 500, "{seen} {unproved}");
 }
 
 fn p(atom: u32) -> Formula<Atom> {
@@ -137,7 +137,7 @@ fn classes_are_those_of_the_form() {
         ];
         let words: Vec<&str> = words.iter().filter(|(is, _)| *is).map(|(_, word)| *word).collect();
         assert_eq!(words.join(" "), expected, "{formula:?}");
-        // The negation of what is safe is a guarantee.
+        // The negation of a safety formula is a guarantee.
         let negation = arena.negation(id);
         assert_eq!(arena.classes(negation).is_guarantee, classes.is_safety, "{formula:?}");
     }

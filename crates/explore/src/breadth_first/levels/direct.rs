@@ -1,7 +1,7 @@
-//! Small searches: a successor is taken in as soon as it is made.
+//! Direct insertion for small searches: each successor is inserted as soon as it is generated.
 //!
-//! While there is one shard nothing is gained by sorting successors first, and those that would wait take
-//! memory. One thread does it: such a search takes milliseconds, unless states are much work.
+//! With a single shard, sorting successors first gains nothing and costs memory. One thread suffices, because
+//! such a search takes milliseconds unless states are expensive to expand.
 
 use std::ops::ControlFlow;
 
@@ -13,20 +13,20 @@ use paramcheck_text::limits::Stop;
 
 /// States of at least this [work](crate::system::Hints::weight) are shared among threads.
 pub const WORTH_SHARING: usize = 16;
-/// How many states are visited between two checks of the limits.
+/// The number of states visited between two checks of the limits.
 const BATCH: usize = 1 << 8;
 
 impl<T: TransitionSystem> Search<'_, T> {
-    /// Whether successors are taken in as they are made. It does not depend on the number of threads. (Where
-    /// a goal holds at the start, nothing more is to be found.)
+    /// Whether successors are inserted directly. This does not depend on the number of threads. Level 0 is
+    /// excluded, because no successors are needed if the goals hold initially.
     pub(super) fn is_direct(&self) -> bool {
         self.level > 0 && self.found.visited.shard_count() == 1 && self.system.hints().weight < WORTH_SHARING
     }
 
-    /// Makes the successors of the level's states, and takes in what is new; until all goals are reached,
-    /// where that is the end. False if there are too many.
+    /// Expands the level's states and inserts the new successors, until all required goals are reached.
+    /// Returns `false` if the state limit is exceeded.
     pub(super) fn expand_level(&mut self) -> Result<bool, End> {
-        // Nothing is left to be done there.
+        // The lanes have no work left.
         self.lanes.clear();
         while self.is_direct()
             && self.found.visited.left(self.level) > 0
@@ -46,12 +46,12 @@ impl<T: TransitionSystem> Search<'_, T> {
                 Some(Rejected::States) => return Ok(false),
                 None => {}
             }
-            self.found.visited.divide_if_crowded();
+            self.found.visited.divide_if_overfull();
         }
         Ok(true)
     }
 
-    /// Makes the successors of some states.
+    /// Expands one batch of states.
     fn expand_some(&mut self, seen: &mut Seen<T::State>) -> Result<Option<Rejected>, Stop> {
         let Search { system, goals, limits, budget, level, expanded, made, scratch, found, .. } = self;
         let memory = limits.memory.unwrap_or(usize::MAX);

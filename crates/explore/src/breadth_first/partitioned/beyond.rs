@@ -1,19 +1,19 @@
-//! The level that does not fit within the limit of states.
+//! The scan of the level that exceeds the state limit.
 //!
-//! One machine evaluates the part of it that it found first. Workers find another part, which changes with their
-//! number. So they look through all of it, without keeping it: each makes the successors of its last states once
-//! more, and tries the goals that are not reached yet. Such a goal holds in no nearer state, so a successor in
-//! which it holds is new. What is reached thus includes what one machine reaches, with the trace of a search
-//! without a limit.
+//! A single process evaluates the part of this level that it found first. Workers would find a different
+//! part, depending on their number. So they scan the whole level without storing it: each generates the
+//! successors of its last states again and tests the goals that are still open. An open goal holds in no
+//! nearer state, so a successor that satisfies it is new. The cluster thus reaches every goal that a single
+//! process reaches, with the same trace as an unlimited search.
 //!
-//! A successor may be made many times, so nothing can be counted here. Only the *witnesses* enter the tally: the
-//! greatest state for each goal.
+//! A successor may be generated many times, so nothing can be counted here. Only the *witnesses* enter the
+//! tally: the greatest state for each goal.
 
 use itertools::Itertools;
 
 use super::Search;
 use super::tally::Tally;
-use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK, far_more, flow};
+use crate::breadth_first::exploration::{End, Seen, WORK_PER_CHECK, evaluation_allowance, flow};
 use crate::breadth_first::parallel;
 use crate::breadth_first::visited::Visited;
 use crate::system::{Domain, Expanded, State, TransitionSystem};
@@ -27,7 +27,8 @@ impl<T: TransitionSystem> Search<'_, T> {
             return Ok(End::StateLimit);
         }
         let mut own = Tally::new(self.goals.len());
-        let mut looks: Vec<_> = self.partitions.iter().map(|one| (&one.visited, own.clone())).collect();
+        let mut looks: Vec<_> =
+            self.partitions.iter().map(|partition| (&partition.visited, own.clone())).collect();
         parallel::each(self.threads(), &mut looks, |(visited, found)| {
             *found = Tally::of(self.level + 1, self.witnesses(visited));
         });
@@ -49,13 +50,13 @@ impl<T: TransitionSystem> Search<'_, T> {
         Ok(self.conclusion().unwrap_or(End::StateLimit))
     }
 
-    /// For each open goal, the greatest successor of a worker's last states in which it holds. It gives up when
-    /// the budget ends, or when telling dead states takes far more work than the search did.
+    /// For each open goal, the greatest successor of a worker's last states that satisfies it. Gives up if
+    /// the budget is exhausted, or if detecting dead states takes far more work than the search did.
     fn witnesses(&self, visited: &Visited<T::State>) -> Seen<T::State> {
         let Search { system, goals, budget, .. } = *self;
         let open: Vec<usize> = self.tally.goals.iter().positions(|goal| goal.first.is_none()).collect();
         let weight = system.hints().weight + open.iter().map(|&goal| goals[goal].weight).sum::<usize>();
-        let most = far_more(self.tally.transitions.max(self.limits.max_states as u64));
+        let most = evaluation_allowance(self.tally.transitions.max(self.limits.max_states as u64));
         let (mut outer, mut inner) = (T::Scratch::default(), T::Scratch::default());
         let mut seen = Seen::new(goals.len());
         let (mut work, mut goes_on) = (0, !open.is_empty());

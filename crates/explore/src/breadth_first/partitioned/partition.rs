@@ -1,7 +1,7 @@
-//! The states of one worker: it makes their successors into parcels, and takes in the parcels that it gets.
+//! The states of one worker, which sends their successors in parcels and inserts the states it receives.
 //!
-//! A parcel holds states, then the actions that led to them (for the sleep-set rule; four in a word), then how
-//! many states these are, and the sender's [`News`].
+//! A parcel contains states, the actions that led to them (for the sleep-set rule; four per word), the number
+//! of states, and the sender's [`Status`].
 
 use super::tally::Tally;
 use crate::breadth_first::exploration::{Seen, WORDS_PER_CHECK, WORK_PER_CHECK, flow};
@@ -10,33 +10,33 @@ use crate::cluster::{self, Checkpoints, Parcel, Shape};
 use crate::system::{Goal, State, TransitionSystem};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// How many words a worker sends in a round: a word for so many states that it has, at least, and at most. More
-/// make fewer rounds and better use of the cache, and take memory.
+/// A worker sends one word per `ROUND_FRACTION` stored states in each round, within the two bounds below.
+/// Larger rounds are fewer and use the cache better, but take more memory.
 const ROUND_FRACTION: usize = 16;
 const MIN_ROUND: usize = 1 << 15;
 const MAX_ROUND: usize = 1 << 22;
-/// How many states are expanded between two looks at how much there is to send.
+/// The maximum number of states expanded between two checks of the parcel sizes.
 const AT_ONCE: usize = 1 << 9;
 const LASTS_PER_WORD: usize = 4;
 
-/// What the parcels of a round say of all workers.
+/// The status of all workers, summed over the parcels of a round.
 #[derive(Default)]
-pub(super) struct News {
-    /// How many states they had before it.
+pub(super) struct Status {
+    /// The number of states stored before the round.
     pub(super) states: usize,
-    /// How many of the level are still to be expanded.
+    /// The number of states of the level that remain to be expanded.
     pub(super) left: u64,
-    /// How many actions are enabled in the others of the level.
+    /// The number of enabled steps in the states of the level expanded so far.
     pub(super) transitions: u64,
     pub(super) is_stopped: bool,
 }
 
-impl News {
-    pub(super) fn of(parcels: &[Parcel]) -> Option<News> {
-        parcels.iter().try_fold(News::default(), |sum, parcel| {
+impl Status {
+    pub(super) fn of(parcels: &[Parcel]) -> Option<Status> {
+        parcels.iter().try_fold(Status::default(), |sum, parcel| {
             let [states, left, transitions, is_stopped] = *parcel.last_chunk()?;
             let is_stopped = sum.is_stopped || is_stopped != 0;
-            Some(News {
+            Some(Status {
                 states: sum.states + states as usize,
                 left: sum.left + left,
                 transitions: sum.transitions + transitions,
@@ -48,7 +48,7 @@ impl News {
 
 pub(super) struct Partition<S> {
     pub(super) visited: Visited<S>,
-    /// Per peer: what is to be sent, or to be taken in.
+    /// The outgoing or incoming parcel for each peer.
     pub(super) parcels: Vec<Parcel>,
     /// Its number in this process.
     worker: usize,
@@ -56,7 +56,7 @@ pub(super) struct Partition<S> {
     width: usize,
     memory: Option<usize>,
     buckets: Vec<Bucket<S>>,
-    /// Since the last tally.
+    /// The statistics since the last tally.
     pub(super) seen: Seen<S>,
     stop: Option<Stop>,
     is_full: bool,
@@ -79,7 +79,7 @@ impl<S: State> Partition<S> {
         }
     }
 
-    /// Takes in the initial states that it owns.
+    /// Inserts the initial states that this worker owns.
     pub(super) fn start(&mut self, initial: &[S], shape: Shape) {
         let peer = shape.process * shape.workers + self.worker;
         self.visited.begin_level();
@@ -87,7 +87,7 @@ impl<S: State> Partition<S> {
         self.insert(initial.len(), own.map(|state| (state.clone(), None)));
     }
 
-    /// Evaluates the next states of a level, and fills the parcels; `keeps` their successors or not.
+    /// Evaluates the next states of `level`. If `keeps` is set, puts their successors into the parcels.
     pub(super) fn expand<T: TransitionSystem<State = S>>(
         &mut self,
         system: &T,
@@ -144,9 +144,9 @@ impl<S: State> Partition<S> {
         self.seal(&lasts, level);
     }
 
-    /// Adds to each parcel what comes behind its states.
+    /// Appends the trailer to each parcel.
     fn seal(&mut self, lasts: &[Vec<Last>], level: usize) {
-        let news = [
+        let status = [
             self.visited.len() as u64,
             self.visited.left(level) as u64,
             self.seen.transitions,
@@ -157,12 +157,12 @@ impl<S: State> Partition<S> {
                 |some: &[Last]| some.iter().rfold(0, |word, &last| word << Last::BITS | u64::from(last));
             parcel.extend(lasts.chunks(LASTS_PER_WORD).map(word));
             parcel.push(lasts.len() as u64);
-            parcel.extend(news);
+            parcel.extend(status);
         }
     }
 
-    /// Adds what is new in the parcels, and empties them.
-    pub(super) fn take_in(&mut self) {
+    /// Inserts the new states from the parcels, and empties the parcels.
+    pub(super) fn receive(&mut self) {
         let (mut parcels, width) = (std::mem::take(&mut self.parcels), self.width);
         let count = |parcel: &Parcel| parcel.last_chunk().map_or(0, |&[count, _, _, _, _]| count as usize);
         let states = parcels.iter().flat_map(|parcel| {
@@ -177,13 +177,13 @@ impl<S: State> Partition<S> {
         self.parcels = parcels;
     }
 
-    /// Adds what is new of at most `count` states, each with an action that leads there.
+    /// Inserts those of at most `count` states that are new. Each comes with an action that leads to it.
     fn insert(&mut self, count: usize, states: impl Iterator<Item = (S, Option<u32>)>) {
         let Partition { visited, buckets, .. } = self;
         visited.divide(visited.len() + count);
         buckets.resize_with(visited.shard_count(), Bucket::new);
         states.for_each(|(state, action)| buckets[visited.shard_of(&state)].push(state, action));
-        // As much again was in parcels.
+        // The parcels took the same amount again.
         let waiting = 2 * buckets.iter().map(Bucket::bytes).sum::<usize>();
         let buckets = std::slice::from_mut(buckets);
         if self.memory.is_some_and(|limit| visited.bytes_with(buckets) + waiting > limit) {
@@ -194,7 +194,7 @@ impl<S: State> Partition<S> {
         self.peak_bytes = self.peak_bytes.max(visited.bytes() + waiting);
     }
 
-    /// Where it stands, and what it has seen since the last time, which was in this level.
+    /// The worker's status, and its statistics since the last call, which belong to `level`.
     pub(super) fn tally(&mut self, level: usize) -> Tally {
         let fresh = Seen::new(self.seen.goals.len());
         let seen = Tally::of(level, std::mem::replace(&mut self.seen, fresh));
@@ -202,7 +202,7 @@ impl<S: State> Partition<S> {
         Tally { stop, is_cut: is_full || seen.is_cut, states: self.visited.len(), peak_bytes, ..seen }
     }
 
-    /// Keeps the length of `tally`, its words, and the states of a level.
+    /// Saves a checkpoint: the length of `tally`, its words, and the states of `level`.
     pub(super) fn save(&mut self, checkpoints: &dyn Checkpoints, job: u64, level: usize, tally: &[u64]) {
         let (parts, length) = (self.visited.parts(level, usize::MAX), [tally.len() as u64]);
         let states = parts.iter().flat_map(|part| self.visited.states_of(part)).map(State::words);
@@ -211,8 +211,8 @@ impl<S: State> Partition<S> {
         self.stop = self.stop.or(saved.err());
     }
 
-    /// Reads so many levels, or as many as a search within `max_states` keeps: at least one. Gives how many, and
-    /// then the words of the tally that was kept with the last.
+    /// Loads `levels` levels, or as many as fit within `max_states`, but at least one. Returns their number,
+    /// followed by the words of the last level's tally.
     pub(super) fn load(
         &mut self,
         checkpoints: &dyn Checkpoints,

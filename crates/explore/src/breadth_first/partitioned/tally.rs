@@ -1,4 +1,4 @@
-//! What some workers have seen, as words that can be sent, kept and added up.
+//! The statistics of a set of workers, which can be summed, and serialized as words.
 
 use std::cmp::Reverse;
 
@@ -10,9 +10,9 @@ use paramcheck_text::limits::Stop;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Tally {
-    /// Why one of them must end.
+    /// The reason why some worker must stop.
     pub(super) stop: Option<Stop>,
-    /// Whether one of them has left out states.
+    /// Whether some worker has omitted states.
     pub(super) is_cut: bool,
     pub(super) states: usize,
     pub(super) peak_bytes: usize,
@@ -26,7 +26,7 @@ impl Tally {
         Tally { goals: vec![GoalFound { count: 0, undecided: 0, first: None }; goals], ..Tally::default() }
     }
 
-    /// Of what was seen in a level.
+    /// The tally for the statistics of one level.
     pub(super) fn of<S: State>(level: usize, Seen { is_cut, transitions, dead, goals }: Seen<S>) -> Self {
         let goals = goals.into_iter().map(|(count, undecided, greatest)| GoalFound {
             count,

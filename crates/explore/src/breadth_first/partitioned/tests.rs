@@ -1,4 +1,5 @@
-//! The search by several processes against that by one, on random graphs, with faults at every round.
+//! Compares the distributed search with the single-process search on random graphs, with failures injected at
+//! every round.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -123,7 +124,7 @@ fn plain() -> Report<[u64; 1]> {
 #[derive(Debug, Default)]
 struct Store(Mutex<BTreeMap<(u64, usize, usize), Parcel>>);
 
-/// A process with checkpoints, to which something may happen at a round.
+/// A process with checkpoints that may fail in a given round.
 #[derive(Debug)]
 struct Process<'a> {
     cluster: &'a dyn Cluster,
@@ -162,7 +163,7 @@ impl Cluster for Process<'_> {
         self.stamps.lock().unwrap().push(stamp);
         let got = self.cluster.exchange(stamp, parcels, budget);
         match fault {
-            // After it has sent: the others get a round further, and may keep a level more.
+            // It fails after sending, so the others advance one more round and may save one more level.
             Some((_, Stop::Lost)) => return Err(Stop::Lost),
             Some((_, stop)) => budget.switch.stop(stop),
             None => {}
@@ -402,7 +403,7 @@ fn different_jobs_get_no_result_and_end_what_follows() {
 }
 
 #[test]
-fn who_withdraws_gives_the_others_the_reason() {
+fn a_withdrawing_process_reports_its_reason() {
     simulate(3, 2, |cluster| {
         let (job, options) = (Job::of(cluster), Options::default());
         match cluster.shape().process {

@@ -1,4 +1,4 @@
-//! States taken in one by one, while those of the level before are gone through.
+//! Direct insertion of single states while the previous level is expanded.
 
 use std::ops::Range;
 
@@ -6,7 +6,7 @@ use crate::breadth_first::table::{Hash, MAX_ENTRIES};
 use crate::breadth_first::visited::{Shard, grown_states, last};
 use crate::system::State;
 
-/// Why states were not taken in.
+/// The reason why states were rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::breadth_first) enum Rejected {
     /// There are more than allowed.
@@ -15,14 +15,14 @@ pub(in crate::breadth_first) enum Rejected {
     Memory,
 }
 
-/// A shard, and how much may come into it.
+/// A shard, with the limits on its growth.
 pub(in crate::breadth_first) struct Intake<'a, S> {
     shard: &'a mut Shard<S>,
-    /// Where the level that is gone through starts and ends.
+    /// The range of the level being expanded.
     level: Range<usize>,
     most: usize,
     memory: usize,
-    /// With fewer states than that nothing need be checked.
+    /// Below this number of states, the limits need no check.
     room: usize,
     rejected: Option<Rejected>,
 }
@@ -33,7 +33,7 @@ impl<'a, S: State> Intake<'a, S> {
         Intake { shard, level, most: most.min(MAX_ENTRIES), memory, room: 0, rejected: None }
     }
 
-    /// The next state of the level that is gone through, and an action that leads there.
+    /// The next state to expand, and an action that leads to it.
     #[inline]
     pub(in crate::breadth_first) fn next(&mut self) -> Option<(S, Option<u32>)> {
         let shard = &mut *self.shard;
@@ -46,12 +46,12 @@ impl<'a, S: State> Intake<'a, S> {
         Some((shard.states[position].clone(), u32::from(last).checked_sub(1)))
     }
 
-    /// Why something was refused, if it was.
+    /// The reason why a state was rejected, if any was.
     pub(in crate::breadth_first) fn rejected(&self) -> Option<Rejected> {
         self.rejected
     }
 
-    /// Takes in a state that the action leads to, if it is new and there is room.
+    /// Inserts `state`, reached by `action`, if it is new and there is room.
     #[inline]
     pub(in crate::breadth_first) fn take(&mut self, state: S, action: u32) {
         if self.shard.states.len() < self.room || self.has_room() {
@@ -64,7 +64,7 @@ impl<'a, S: State> Intake<'a, S> {
     fn has_room(&mut self) -> bool {
         if self.rejected.is_none() {
             let states = self.shard.states.len();
-            // At least until something grows.
+            // This covers the states up to the next reallocation.
             let more = grown_states(states) - states;
             if states > self.most {
                 self.rejected = Some(Rejected::States);

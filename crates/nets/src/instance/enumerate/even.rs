@@ -1,25 +1,25 @@
-//! The most even rewriting tree of a size: the balanced one of a binary tree, and of a ring of stars the one
-//! whose stars have as many leaves as the ring has stars, spread evenly.
+//! The most even rewriting tree of a size. For binary trees this is the balanced tree. For a ring of stars,
+//! it spreads the leaves evenly, with as many leaves per star as the ring has stars.
 //!
-//! Predicates that need each other belong together; the nodes of a tree that are connected through such
-//! predicates are a *stretch*: the ring of a ring of stars, a list of leaves, all of a binary tree. What a
-//! stretch leads to is a *part*, which begins a stretch of its own. The *extent* of a tree is the height of its
-//! first stretch, plus the greatest extent of the parts of that. A tree is most even if its parts are (each
-//! among the trees of its predicate and size), and then, of several,
+//! A *stretch* is a maximal connected set of tree nodes whose predicates are mutually recursive: the ring in
+//! a ring of stars, a list of leaves, or a whole binary tree. A *part* is a subtree directly below a stretch,
+//! and begins a new stretch. The *extent* of a tree is the height of its first stretch plus the greatest
+//! extent of that stretch's parts. A tree is most even if each part is most even for its predicate and size,
+//! and if it minimizes, in this order:
 //!
-//! 1. its extent is least,
-//! 2. the greatest extent of the parts of its first stretch is least,
-//! 3. a sum of squares is least: of the heights of all its stretches that do not branch, and of the sizes of all
-//!    subtrees that begin or continue a stretch that does,
-//! 4. its first stretch has the fewest nodes; so there are no idle rounds.
+//! 1. its extent,
+//! 2. the greatest extent of the parts of its first stretch,
+//! 3. the sum of the squared heights of its nonbranching stretches, and of the squared sizes of all subtrees
+//!    that begin or continue a branching stretch,
+//! 4. the number of nodes in its first stretch, which excludes idle rounds.
 //!
-//! What is left is decided by the order of the rules in the text, then by sizes, the larger first. Every
-//! component starts in the first state allowed.
+//! Ties are broken by the source order of the rules, then by size, larger first. Every component starts in
+//! its first allowed state.
 //!
-//! No trees are listed. Here, from callees to callers, it is found out which heights of stretches go with which
-//! extents of parts, per predicate and size. [`plan`] then minimizes the squares, for those predicates and
-//! sizes that may occur. For rules of two predicate atoms the time is quadratic in the size, once per height
-//! and extent that is possible.
+//! No trees are enumerated. This module computes the possible pairs of stretch height and part extent for
+//! each predicate and size, from callees to callers. [`plan`] then minimizes the squares for the predicates
+//! and sizes that can occur. For rules with two predicate atoms, the time is quadratic in the size for each
+//! possible height and extent.
 
 use paramcheck_model::rule::{PredicateId, RuleId};
 use paramcheck_model::system::System;
@@ -38,10 +38,10 @@ const MAX_STEPS: u64 = 100_000_000;
 /// Its tables have at most this many cells.
 const MAX_CELLS: usize = 4_000_000;
 
-/// Why the most even tree was not found.
+/// The reason why the most even tree was not found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotEven {
-    /// The budget ended.
+    /// The budget is exhausted.
     Stopped(Stop),
     /// It would take too many steps, or too much memory.
     TooExpensive,
@@ -53,11 +53,11 @@ impl From<Stop> for NotEven {
     }
 }
 
-/// The most even tree of `system` with exactly `size` components (see the module's text); `None` where there is
-/// none of this size. It is one of those that [`trees`](super::trees) lists.
+/// The most even tree of `system` with exactly `size` components, as defined in the module documentation, or
+/// `None` if no tree has this size. It is among those that [`trees`](super::trees) lists.
 ///
 /// # Errors
-/// It was not found within `budget` and the limits here.
+/// The budget is exhausted, or the search exceeds its limits on steps or memory.
 pub fn most_even(system: &System, size: usize, budget: &Budget) -> Result<Option<RewritingTree>, NotEven> {
     let sizes = Sizes::new(system, size, &mut || budget.check())?;
     if !sizes.of_predicate(system.root).contains(size) {
@@ -72,14 +72,14 @@ pub fn most_even(system: &System, size: usize, budget: &Budget) -> Result<Option
     plan::tree(system, &sizes, &shapes, size, &mut work).map(Some)
 }
 
-/// What may still be done.
+/// The remaining work allowance.
 struct Work<'a> {
     budget: &'a Budget,
     left: u64,
 }
 
 impl Work<'_> {
-    /// Before so many steps.
+    /// Charges `steps` steps in advance.
     fn spend(&mut self, steps: usize) -> Result<(), NotEven> {
         self.left = self.left.checked_sub(steps as u64 + 1).ok_or(NotEven::TooExpensive)?;
         self.budget.check()?;
@@ -87,12 +87,12 @@ impl Work<'_> {
     }
 }
 
-/// How a tree can begin.
+/// The shape of the top of a tree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Shape {
     /// The height of its first stretch, in nodes.
     height: u32,
-    /// The greatest extent of the parts of that.
+    /// The greatest extent of that stretch's parts.
     parts: u32,
 }
 
@@ -102,12 +102,12 @@ impl Shape {
     }
 }
 
-/// Shapes of which none is at most another in both numbers, by height.
+/// A Pareto front of shapes, sorted by height.
 #[derive(Clone, Debug, Default)]
 struct Front(Vec<Shape>);
 
 impl Front {
-    /// Adds a shape; false where another is as good.
+    /// Adds a shape. Returns `false` if it is dominated.
     fn insert(&mut self, new: Shape) -> bool {
         let after = self.0.partition_point(|old| old.height <= new.height);
         if after > 0 && self.0[after - 1].parts <= new.parts {
@@ -131,16 +131,16 @@ impl Front {
     }
 }
 
-/// Which shapes there are.
+/// The possible shapes of all predicates and sizes.
 struct Shapes {
     calls: Calls,
-    /// To which component of [`Calls::components`] a predicate belongs.
+    /// The index of each predicate's component in [`Calls::components`].
     component: IndexVec<PredicateId, SccId>,
     /// Per component whether some rule has several predicate atoms of the component.
     branches: IndexVec<SccId, bool>,
     /// By predicate and size, with parts that are most even.
     fronts: IndexVec<PredicateId, Vec<Front>>,
-    /// Of these the best.
+    /// The best shape of each front.
     best: IndexVec<PredicateId, Vec<Option<Shape>>>,
 }
 
@@ -173,12 +173,12 @@ impl Shapes {
         Ok(shapes)
     }
 
-    /// Whether the predicate is one of the rule's stretch.
+    /// Whether `predicate` continues the stretch of `rule`.
     fn is_inside(&self, system: &System, rule: RuleId, predicate: PredicateId) -> bool {
         self.component[system.rules[rule].head] == self.component[predicate]
     }
 
-    /// Finds the shapes of predicates that need each other; those that they lead to are known.
+    /// Computes the shapes of mutually recursive predicates. Those of their other callees must be known.
     fn of_component(
         &mut self,
         system: &System,
@@ -195,7 +195,7 @@ impl Shapes {
             for combined in &mut combined {
                 work.spend(0)?;
                 let Some(children) = total.checked_sub(combined.created) else { continue };
-                // A rule that only passes on within the stretch needs the shapes of this very size.
+                // A passing rule within the stretch needs the shapes of this same size.
                 if combined.created == 0 && combined.atoms.len() == 1 {
                     let predicate = combined.atoms[0];
                     if self.is_inside(system, combined.rule, predicate) {
@@ -238,7 +238,7 @@ impl Shapes {
         Ok(())
     }
 
-    /// What a child of `predicate` with `size` components adds to a rule's shape.
+    /// The contribution to a rule's shape of a child of `predicate` with `size` components.
     fn child(&self, predicate: PredicateId, size: usize, is_inside: bool) -> Front {
         if is_inside {
             return self.fronts[predicate][size].clone();
@@ -253,12 +253,12 @@ struct Combined {
     rule: RuleId,
     created: usize,
     atoms: Vec<PredicateId>,
-    /// For 0, 1, 2, … atoms from the left, by what they have together, as far as it is known.
+    /// The shapes known so far of the first 0, 1, 2, … atoms, by their total size.
     prefixes: Vec<Vec<Front>>,
 }
 
 impl Combined {
-    /// Nothing is known yet; `None` where the rule is in no tree of at most `size` components.
+    /// Empty tables, or `None` if the rule occurs in no tree of at most `size` components.
     fn new(system: &System, rule: RuleId, size: usize) -> Option<Self> {
         let definition = &system.rules[rule];
         let created = definition.instance_atoms().count();
@@ -283,7 +283,8 @@ impl Combined {
         for (position, &predicate) in self.atoms.iter().enumerate() {
             let is_inside = shapes.is_inside(system, self.rule, predicate);
             if position == 0 {
-                // Read again where it is needed: within the stretch, not all of this size may be known yet.
+                // This is recomputed when needed, because shapes of this size within the stretch may still be
+                // missing.
                 self.prefixes[1][total] = shapes.child(predicate, total, is_inside);
                 continue;
             }

@@ -1,5 +1,4 @@
-//! Which sizes the subtrees of each predicate can have, up to a bound: what the enumeration of trees
-//! is guided by. Nothing here builds trees.
+//! The possible subtree sizes of each predicate, up to a bound. They guide the enumeration of trees.
 
 use std::collections::VecDeque;
 
@@ -90,8 +89,8 @@ pub(super) struct RuleSizes {
 }
 
 impl Sizes {
-    /// The least sets that the rules allow: of predicates that need each other together, callees first.
-    /// `step` is called for every rule looked at, and may end the work.
+    /// Computes the least fixed point, one strongly connected component at a time, callees first. `step` is
+    /// called for every rule evaluated, and may abort.
     pub(super) fn new<E>(
         system: &System,
         bound: usize,
@@ -137,7 +136,7 @@ impl Sizes {
         Ok(Sizes { bound, predicates, rules })
     }
 
-    /// The greatest size that is known of: no set has a greater one.
+    /// The greatest size that the sets cover.
     pub(super) fn bound(&self) -> usize {
         self.bound
     }
@@ -156,11 +155,11 @@ define_index! {
     pub(super) struct SccId;
 }
 
-/// Which predicates need which.
+/// The call graph of the predicates.
 pub(super) struct Calls {
-    /// Predicates that need each other, together; callees before callers.
+    /// The groups of mutually recursive predicates, callees before callers.
     pub(super) components: IndexVec<SccId, Vec<PredicateId>>,
-    /// Per predicate the rules with an atom of it whose head is in the same component.
+    /// For each predicate, the rules that call it from within its own group.
     pub(super) again: IndexVec<PredicateId, Vec<RuleId>>,
 }
 

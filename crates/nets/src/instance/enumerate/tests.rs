@@ -164,9 +164,9 @@ fn an_ended_budget_ends_the_enumeration_wherever_it_is() {
     assert_eq!(ended(100), Ok(trees(&system, 6).next()));
 }
 
-/// A row of rules that only pass on may be as long as the text.
+/// A chain of passing rules may be as long as the source text.
 #[test]
-fn long_rows_of_passing_rules_are_gone_through_soon() {
+fn long_chains_of_passing_rules_are_fast() {
     let rules: String = (0..20_000).map(|number| format!("A{number}() <- A{}();", number + 1)).collect();
     let text = format!("component C {{ states s; init s; }} S() <- A0(); {rules} A20000() <- new x . C(x);");
     let system = paramcheck_model::lower::load(&text).system.unwrap();
@@ -175,7 +175,7 @@ fn long_rows_of_passing_rules_are_gone_through_soon() {
     assert_eq!(smallest_tree(&system), tree);
 }
 
-/// What [`cheapest`] is defined by: all rules are gone through in their order, again and again.
+/// The reference implementation of [`cheapest`]: it iterates over all rules in order, up to a fixed point.
 fn round_by_round(system: &System) -> IndexVec<PredicateId, Option<Cheapest>> {
     let mut best: IndexVec<PredicateId, Option<Cheapest>> = system.predicates.iter().map(|_| None).collect();
     loop {

@@ -1,4 +1,5 @@
-//! A net as a hypergraph: vertices are components, an edge per transition, collective, local pattern and tuple.
+//! A net as a hypergraph. Vertices are components, and there is an edge for each transition, quantified
+//! interaction, local pattern and tuple.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ define_index! {
     pub(super) struct LabelId;
 }
 
-/// A good mixture of all bits (the finalizer of splitmix64).
+/// Mixes all bits of a word (the finalizer of splitmix64).
 pub(super) fn mix(word: u64) -> u64 {
     let mut z = word.wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -26,23 +27,23 @@ pub(super) fn mix(word: u64) -> u64 {
 
 /// A net as a hypergraph with labeled ends.
 pub(super) struct Graph {
-    /// Per vertex a number for what it is: equal for equal types and initial states, and ordinals
-    /// of twins (see [`Graph::new`]).
+    /// The initial color of each vertex, determined by its type, its initial state and its ordinal among
+    /// vertices with the same neighborhood (see [`Graph::new`]).
     pub(crate) colors: Vec<u32>,
-    /// Per vertex its type and initial state, as written in a form.
+    /// For each vertex, its type and initial state, as written in a form.
     kinds: IndexVec<ComponentId, [u32; 2]>,
     /// The edges.
     pub(crate) edges: IndexVec<EdgeId, Edge>,
-    /// Per vertex its edges, and its label in each.
+    /// For each vertex, its edges, and its label in each.
     pub(crate) incident: IndexVec<ComponentId, Vec<(EdgeId, LabelId)>>,
-    /// Per label what it means, as written in a form.
+    /// The content of each label, as written in a form.
     labels: IndexVec<LabelId, Vec<u32>>,
 }
 
 /// An edge.
 pub(super) struct Edge {
-    /// 0 for a transition, 1 and more for patterns of a group, the greatest number for a collective, those
-    /// below it for the tuples of relations.
+    /// 0 for a transition, 1 plus the group for a pattern, `u32::MAX` for a quantified interaction, and
+    /// values just below that for tuples of relations.
     pub(crate) kind: u32,
     /// The vertices, each once, with their labels.
     pub(crate) ends: Vec<(ComponentId, LabelId)>,
@@ -52,11 +53,11 @@ pub(super) struct Edge {
 type RawEnd = (ComponentId, Vec<u32>);
 
 impl Graph {
-    /// The hypergraph of `net` with these tuples of its relations.
+    /// The hypergraph of `net` with the given tuples of its relations.
     ///
-    /// Vertices with the same neighborhood (*twins*, such as the leaves of a star) are numbered within
-    /// their class, and the number becomes part of their color. Twins can be swapped whatever the rest
-    /// does, so it does not matter which gets which number; and the search need not try.
+    /// Vertices with the same neighborhood, such as the leaves of a star, are numbered within their class,
+    /// and the number becomes part of their color. They can always be swapped, so any numbering will do, and
+    /// the search need not try the others.
     pub(crate) fn new(net: &Net, tuples: &[(SymbolId, Tuple)]) -> Graph {
         let kinds: IndexVec<ComponentId, [u32; 2]> = net
             .components()
@@ -121,7 +122,7 @@ impl Graph {
         graph
     }
 
-    /// By type, initial state and ordinal among twins.
+    /// Colors by type, initial state and ordinal among vertices with the same neighborhood.
     fn initial_colors(&self) -> Vec<u32> {
         let mut ordinals: FxHashMap<Vec<u32>, u32> = FxHashMap::default();
         let keys: Vec<([u32; 2], u32)> = self
@@ -140,8 +141,8 @@ impl Graph {
         keys.iter().map(color).collect()
     }
 
-    /// What `vertex` is, and all about its edges but its own name. Vertices with equal surroundings can be
-    /// swapped; they are not in one edge, for each would name the other there.
+    /// The kind of `vertex` and its edges, without its own name. Vertices with equal surroundings can be
+    /// swapped. They never share an edge, because each would name the other.
     fn surroundings(&self, vertex: ComponentId, kind: [u32; 2]) -> Vec<u32> {
         let mut edges: Vec<Vec<u32>> = self.incident[vertex]
             .iter()
@@ -170,7 +171,7 @@ impl Graph {
         self.kinds.len()
     }
 
-    /// How much there is to be looked at: vertices and ends of edges.
+    /// The size of the graph: vertices plus edge ends.
     pub(crate) fn weight(&self) -> u64 {
         self.len() as u64 + self.edges.iter().map(|edge| edge.ends.len() as u64).sum::<u64>()
     }

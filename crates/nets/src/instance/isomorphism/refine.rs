@@ -1,16 +1,15 @@
-//! Color refinement: colors by neighborhood, until they distinguish no more vertices.
+//! Color refinement: splits color classes by neighborhood until they are stable.
 //!
-//! A *coloring* gives each vertex a number: how many vertices have a smaller one. So vertices with a
-//! color of their own have the position they will have in a form. Everything here depends on a graph only
-//! up to isomorphism.
+//! In a *coloring*, the color of a vertex is the number of vertices with a smaller color. So a unique color
+//! is also the vertex's position in a form. All functions here are invariant under isomorphism.
 
 use super::graph::{EdgeId, Graph, mix};
 use crate::instance::net::ComponentId;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// Refines `colors` as far as neighborhoods distinguish vertices. The result is a hash of what was seen on
-/// the way: other graphs, or vertices that were individualised, nearly always have another. `work` grows by
-/// the number of ends visited; `None` where it grows beyond `limit`.
+/// Refines `colors` until they are stable. Returns a hash of the refinement steps, which almost always
+/// differs for other graphs or other individualized vertices. Adds the number of edge ends visited to `work`,
+/// and returns `None` if that exceeds `limit`.
 pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u64) -> Option<u64> {
     let mut seen = 0_u64;
     let mut count = distinct(colors);
@@ -48,7 +47,7 @@ pub(super) fn refine(graph: &Graph, colors: &mut [u32], work: &mut u64, limit: u
     }
 }
 
-/// Gives `vertex` a color of its own, before those of the color it had.
+/// Gives `vertex` a unique color, ordered before the rest of its class.
 pub(super) fn individualize(colors: &mut [u32], vertex: ComponentId) {
     let Some(&own) = colors.get(vertex.index()) else { return };
     for (other, color) in colors.iter_mut().enumerate() {
@@ -58,7 +57,7 @@ pub(super) fn individualize(colors: &mut [u32], vertex: ComponentId) {
     }
 }
 
-/// How many colors there are.
+/// The number of distinct colors.
 fn distinct(colors: &[u32]) -> usize {
     let mut is_used = vec![false; colors.len()];
     for &color in colors {
@@ -69,8 +68,8 @@ fn distinct(colors: &[u32]) -> usize {
     is_used.into_iter().filter(|used| *used).count()
 }
 
-/// The smallest set of vertices that share a color, of several the one with the smallest color; `None`
-/// where each has its own.
+/// The smallest color class with several vertices, with ties broken by color. Returns `None` if all colors
+/// are unique.
 pub(super) fn target_cell(colors: &[u32]) -> Option<Vec<ComponentId>> {
     let mut sizes = vec![0_usize; colors.len()];
     for &color in colors {

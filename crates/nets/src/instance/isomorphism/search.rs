@@ -1,9 +1,9 @@
-//! The least form over all ways to break ties, without those that are known to be the same.
+//! The search for the least form over all ways to break ties, pruned by automorphisms.
 //!
-//! A node of the search tree is a refined coloring; below it, each vertex of one cell gets a color of its
-//! own. At a leaf every vertex has its own, which is a form. Paths are compared by what refinement saw on
-//! them, then by their forms; the least wins. Two leaves with one form show an *automorphism*, a way to
-//! map the graph to itself: what is below its images need not be seen again.
+//! A node of the search tree is a refined coloring, and each child individualizes one vertex of a cell. At a
+//! leaf all colors are unique, which determines a form. Paths are ordered by their refinement hashes, then by
+//! their forms, and the least wins. Two leaves with the same form reveal an automorphism, and subtrees that
+//! are images of explored ones are skipped.
 
 use super::graph::Graph;
 use super::refine::{individualize, refine, target_cell};
@@ -11,10 +11,10 @@ use crate::instance::net::ComponentId;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::Budget;
 
-/// No more automorphisms are remembered: they only save work.
+/// The maximum number of automorphisms stored. They only serve for pruning.
 const MAX_AUTOMORPHISMS: usize = 256;
 
-/// The least form of `graph`; `None` where it takes more than `limit` work or `budget` ends.
+/// The least form of `graph`; `None` if it takes more than `limit` work or `budget` ends.
 pub(super) fn least_form(graph: &Graph, limit: u64, budget: &Budget) -> Option<Vec<u32>> {
     let mut colors = graph.colors.clone();
     let mut search = Search { graph, work: 0, best: None, automorphisms: Vec::new() };
@@ -37,30 +37,30 @@ struct Search<'a> {
 /// A node of the search tree.
 struct Level {
     colors: Vec<u32>,
-    /// The vertices to be individualised in turn.
+    /// The vertices to individualize in turn.
     cell: Vec<ComponentId>,
     next: usize,
 }
 
 /// The least leaf so far.
 struct Leaf {
-    /// The vertices individualised.
+    /// The individualized vertices.
     path: Vec<ComponentId>,
-    /// What refinement saw after each.
+    /// The refinement hash after each of them.
     seen: Vec<u64>,
     form: Vec<u32>,
-    /// Per position the vertex.
+    /// For each position, the vertex.
     order: Vec<ComponentId>,
 }
 
 impl Search<'_> {
-    /// The whole search below `root`; `None` where it was ended.
+    /// Searches the tree below `root`. Returns `None` if a limit is reached.
     fn levels(&mut self, root: Level, limit: u64, budget: &Budget) -> Option<()> {
         let mut levels = vec![root];
         let mut path: Vec<ComponentId> = Vec::new();
         let mut seen: Vec<u64> = Vec::new();
         while let Some(depth) = levels.len().checked_sub(1) {
-            // One vertex was individualised at each level above.
+            // One vertex was individualized at each level above.
             path.truncate(depth);
             seen.truncate(depth);
             let level = &mut levels[depth];
@@ -88,7 +88,8 @@ impl Search<'_> {
                 Some(cell) => levels.push(Level { colors, cell, next: 0 }),
                 None => {
                     if let Some(common) = self.leaf(&path, &seen, &colors) {
-                        // What is left between here and there looks the same as below the best leaf.
+                        // The rest of the subtree below the common ancestor is an image of the best leaf's
+                        // subtree.
                         levels.truncate(common + 1);
                     }
                 }
@@ -97,8 +98,8 @@ impl Search<'_> {
         Some(())
     }
 
-    /// Compares a leaf with the best one. Where they have the same form, gives how many vertices their
-    /// paths have in common.
+    /// Compares a leaf with the best one. If their forms are equal, returns the length of the common prefix
+    /// of their paths.
     fn leaf(&mut self, path: &[ComponentId], seen: &[u64], colors: &[u32]) -> Option<usize> {
         self.work += self.graph.weight();
         let form = self.graph.form(colors);
@@ -126,7 +127,7 @@ impl Search<'_> {
     }
 }
 
-/// Whether automorphisms that leave every vertex of `path` in its place map `vertex` to one of `earlier`.
+/// Whether the automorphisms that fix `path` pointwise map `vertex` to one of `earlier`.
 fn is_known(
     automorphisms: &[Automorphism],
     path: &[ComponentId],
@@ -138,7 +139,7 @@ fn is_known(
         return false;
     }
     let fixes = |map: &&Automorphism| path.iter().all(|&v| map.get(v) == Some(&v));
-    // All that `vertex` can be mapped to.
+    // Compute the orbit of `vertex`.
     let maps: Vec<&Automorphism> = automorphisms.iter().filter(fixes).collect();
     let count = automorphisms.first().map_or(0, IndexVec::len);
     let mut is_reached = vec![false; count];

@@ -103,7 +103,7 @@ impl Random {
     }
 }
 
-/// The least way to write a net down, over all orders of its components: a definition, not a method.
+/// The reference form: the least encoding of a net over all orders of its components.
 type Naive = (
     Vec<(TypeId, StateId)>,
     Vec<Vec<(usize, TransitionId)>>,
@@ -138,7 +138,7 @@ fn naive_form(net: &Net) -> Naive {
     all.min().expect("there is an order")
 }
 
-/// Holds canonical forms against the definition.
+/// Checks canonical forms against the reference form. Returns the number of classes.
 fn compare(nets: &[Net]) -> usize {
     let mut by_naive: BTreeMap<Naive, CanonicalForm> = BTreeMap::new();
     for net in nets {
@@ -151,7 +151,7 @@ fn compare(nets: &[Net]) -> usize {
 }
 
 #[test]
-fn forms_are_as_the_definition_says_on_random_nets() {
+fn forms_match_the_definition_on_random_nets() {
     let mut random = Random(7);
     let mut nets = Vec::new();
     for _ in 0..1500 {
@@ -171,7 +171,7 @@ fn forms_are_as_the_definition_says_on_random_nets() {
 }
 
 #[test]
-fn forms_are_as_the_definition_says_on_instances() {
+fn forms_match_the_definition_on_instances() {
     let texts = [
         // Trees whose leaves look alike, patterns, two ways to start.
         "component N { states a, b; init a, b; a -p-> b; b -q-> a; }
@@ -233,7 +233,7 @@ fn renamed_nets_have_the_same_form() {
 }
 
 #[test]
-fn nets_that_colors_cannot_tell_apart_have_different_forms() {
+fn nets_with_equal_colorings_have_different_forms() {
     let two = |one: Vec<_>, other: Vec<_>| [one, other].concat();
     let pairs = [
         (6, cycle(0..6), two(cycle(0..3), cycle(3..6))),
@@ -275,12 +275,12 @@ fn labels_and_repetitions_count() {
 
 #[test]
 fn large_and_symmetric_nets_are_decided_or_given_up() {
-    // All leaves can be swapped: thousands are no trouble.
+    // All leaves are interchangeable, so thousands of them are cheap.
     let star = |leaves: usize| graph(leaves + 1, (1..=leaves).map(|leaf| (0, leaf)));
     assert!(form(&star(20)).is_some());
     assert!(form(&star(5000)).is_some());
     assert_ne!(form(&star(20)), form(&star(21)));
-    // Long rings and thousands of pairs are given up where they take too much.
+    // Long rings and thousands of pairs exceed the work limit.
     let within =
         |net: &Net, limit| search::least_form(&graph::Graph::new(net, &[]), limit, &Budget::unlimited());
     let ring = graph(1000, cycle(0..1000));

@@ -91,7 +91,7 @@ fn formulas_over_components_are_evaluated() {
 }
 
 #[test]
-fn what_takes_too_long_is_not_decided() {
+fn expensive_formulas_are_undecided() {
     let system = token_ring();
     let net = unfold(&system, &trees(&system, 40).next().unwrap());
     let formula = || ErrorFormula::Not(Box::new(common_to_sets(&system, 40)));
@@ -111,7 +111,8 @@ fn what_takes_too_long_is_not_decided() {
 fn work_on_many_markings_of_a_net_ends_too() {
     let system = token_ring();
     let net = unfold(&system, &trees(&system, 12).next().unwrap());
-    // Somebody is busy and not busy: whoever and whatever sets are tried. Each marking alone is no trouble.
+    // Some component is both busy and not busy, so all components and sets must be tried. Each single marking
+    // is affordable.
     let variable = |number| Variable::new(number).expect("few variables");
     let mut builder = Builder::default();
     let busy = SetTerm::States(builder.set((None, "busy".to_owned()), &[(TypeId::new(0), StateId::new(1))]));

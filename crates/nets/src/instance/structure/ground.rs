@@ -1,8 +1,8 @@
-//! Grounding: the quantifiers of a structural formula written out over the components of one instance.
+//! Grounding: expands the quantifiers of a structural formula over the components of one instance.
 //!
-//! No marking changes a relation, so all that is left are conditions on the states of single components
-//! ([`ground`]). Where the marking is given too, a truth value is left ([`holds`]). This is the definition of what
-//! a formula means: every component and every set is tried.
+//! Relations do not depend on the marking, so only conditions on the states of single components remain
+//! ([`ground`]). If the marking is given too, the result is a truth value ([`holds`]). This is the reference
+//! semantics of a formula: it tries every component and every set.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +14,11 @@ use paramcheck_model::error::wsks::{MAX_VARIABLES, Order, Variable};
 use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 
-/// How many subformulas are looked at for one marking.
+/// The maximum number of subformula evaluations for one marking.
 const MAX_WORK: u64 = 5_000_000;
-/// How many are looked at for all markings at once.
+/// The maximum number of subformula evaluations for grounding without a marking.
 const MAX_GROUND_WORK: u64 = 50_000_000;
-/// No ground formula has more conditions on components.
+/// The maximum number of conditions on components in a ground formula.
 pub const MAX_CONDITIONS: usize = 100_000;
 
 /// A formula without variables. No proper part of it is a constant.
@@ -26,7 +26,7 @@ pub const MAX_CONDITIONS: usize = 100_000;
 pub enum Ground {
     /// Always, or never.
     Constant(bool),
-    /// The component is in one of these states, ascending: some of its states, not all.
+    /// The component is in one of these states. They are ascending, and a proper subset of its states.
     In(ComponentId, Vec<StateId>),
     /// All of these.
     And(Vec<Ground>),
@@ -44,19 +44,20 @@ impl Ground {
     }
 }
 
-/// What `formula` says of the markings of `net`, an instance of `system`; `None` where that is too much work, or
-/// more than [`MAX_CONDITIONS`].
+/// Grounds `formula` in `net`, an instance of `system`. Returns `None` if that is too expensive, or gives
+/// more than [`MAX_CONDITIONS`] conditions.
 pub fn ground(system: &System, net: &Net, formula: &StructuralFormula) -> Option<Ground> {
     Grounder::new(system, net, formula, None).ground(formula.whole)
 }
 
-/// Whether `formula` holds in `marking`; `None` where that is too much work.
+/// Whether `formula` holds in `marking`; `None` if that is too expensive.
 pub fn holds(system: &System, net: &Net, formula: &StructuralFormula, marking: &Marking) -> Option<bool> {
     Grounder::new(system, net, formula, Some(marking)).holds(formula.whole)
 }
 
-/// Components that make `formula` true in `marking`: the first that do for each `ex1` and `ex2` that is under no
-/// universal quantifier. None where it is false; where the work ends, those found until then.
+/// The components that make `formula` true in `marking`: the first witness of each `ex1` and `ex2` that is
+/// not under a universal quantifier. The set is empty if the formula is false, and partial if the work limit
+/// is reached.
 pub fn witnesses(
     system: &System,
     net: &Net,
@@ -74,7 +75,7 @@ struct Grounder<'a> {
     formula: &'a StructuralFormula,
     relations: Relations,
     marking: Option<&'a Marking>,
-    /// Per variable the number of its component, or a bit for each member.
+    /// For each variable, the number of its component, or a bit for each member.
     values: [usize; MAX_VARIABLES],
     work: u64,
 }
@@ -142,7 +143,7 @@ impl<'a> Grounder<'a> {
         })
     }
 
-    /// That a component is in a set, or (`sign` is false) that it is not.
+    /// The condition that component `id` is in `set`, negated if `sign` is false.
     fn member(&self, id: ComponentId, set: &Set, sign: bool) -> Ground {
         let places = match set {
             Set::Variable(set) => {
@@ -193,7 +194,7 @@ impl<'a> Grounder<'a> {
     }
 }
 
-/// The conjunction or disjunction of `parts`. None is made after one that decides it.
+/// The conjunction or disjunction of `parts`, with short-circuit evaluation.
 fn connect(is_and: bool, parts: impl IntoIterator<Item = Option<Ground>>) -> Option<Ground> {
     let (mut open, mut size) = (Vec::new(), 0);
     for part in parts {

@@ -1,7 +1,8 @@
-//! Structural formulas, evaluated by their automaton on the tree of one instance.
+//! Evaluates structural formulas by running their automaton on the tree of one instance.
 //!
-//! Each node keeps the term that it had in the last marking. Only those on the way from a changed component to the
-//! root are made again, and only as far as they change. So a quantifier over sets costs no enumeration of sets.
+//! Each node caches its term from the previous marking. Terms are recomputed only on the paths from changed
+//! components to the root, and only as long as they change. Quantifiers over sets therefore need no
+//! enumeration of sets.
 
 use std::sync::Arc;
 
@@ -16,9 +17,9 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::IndexVec;
 use paramcheck_text::limits::Budget;
 
-/// The work on new terms in all markings of a net, in looks at a budget.
+/// The work limit for new terms over all markings of a net, in budget checks.
 const MAX_WORK: u64 = 5_000;
-/// No more terms of nodes are remembered.
+/// The maximum number of cached node terms.
 const MAX_REMEMBERED: usize = 1 << 18;
 
 /// A formula, prepared for the markings of one net.
@@ -27,7 +28,7 @@ pub(super) struct OnTree {
     system: System,
     terms: Terms,
     nodes: Vec<Node>,
-    /// Empty before the first.
+    /// The previous marking; initially empty.
     last: Marking,
     remembered: usize,
     has_failed: bool,
@@ -39,7 +40,7 @@ struct Node {
     variables: IndexVec<VariableId, ComponentId>,
     term: TermId,
     is_stale: bool,
-    /// Its term by those of its atoms.
+    /// The node's term, by the terms of its atoms.
     known: FxHashMap<Vec<TermId>, TermId>,
 }
 

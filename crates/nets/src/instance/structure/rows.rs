@@ -1,8 +1,9 @@
-//! First-order structural formulas, evaluated on rows of bits: a bit for each component.
+//! Evaluates first-order structural formulas on rows of bits, with one bit per component.
 //!
-//! A set of states is a row per marking, a relation a row per component. So the innermost quantifier takes 64
-//! components at once, and k quantifiers over n components take at most nᵏ⁻¹ · n/64 steps. An outer quantifier tries
-//! only those components that the literals allow whose variables are bound already.
+//! A set of states is one row per marking, and a relation is one row per component. The innermost quantifier
+//! thus handles 64 components at once, and k quantifiers over n components take at most nᵏ⁻¹ · n/64 steps. An
+//! outer quantifier tries only the components that are consistent with the literals whose variables are
+//! already bound.
 
 use std::sync::{Arc, OnceLock};
 
@@ -14,11 +15,12 @@ use paramcheck_model::system::System;
 use paramcheck_text::bits::ones;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// How many subformulas are looked at for one marking.
+/// The maximum number of subformula evaluations for one marking.
 const MAX_WORK: u64 = 5_000_000;
-/// With more components the rows of a relation are too many bits.
+/// The maximum number of components. Beyond it, the rows of a relation take too much memory.
 const MAX_COMPONENTS: usize = 1 << 12;
-/// Where a marking may take more steps, terms are tried first: their cost grows with the tree alone.
+/// If a marking may take more steps than this, terms are tried first, because their cost depends only on the
+/// tree.
 const MAX_STEPS: usize = 1 << 18;
 const BITS: usize = u64::BITS as usize;
 
@@ -28,9 +30,9 @@ pub(super) struct Rows {
     formula: Arc<StructuralFormula>,
     relations: Relations,
     /// The row of all components.
-    everybody: Vec<u64>,
+    all_components: Vec<u64>,
     has_quantifier: IndexVec<SubformulaId, bool>,
-    /// Per literal x R y and component c: the row of x R c, and that of c R y. Made when first needed.
+    /// For each literal x R y and component c, the rows of x R c and of c R y. Computed on demand.
     related: IndexVec<SubformulaId, Vec<[OnceLock<Vec<u64>>; 2]>>,
 }
 
@@ -103,19 +105,19 @@ impl Rows {
             related.push(vec![Default::default(); if is_relation { count } else { 0 }]);
         }
         let relations = Relations::of_formula(system, net, formula);
-        let everybody = row(count, |_| true).collect();
-        Some(Rows { formula: Arc::clone(formula), relations, everybody, has_quantifier, related })
+        let all_components = row(count, |_| true).collect();
+        Some(Rows { formula: Arc::clone(formula), relations, all_components, has_quantifier, related })
     }
 
-    /// Whether it holds in `marking`; `None` where that is too much work.
+    /// Whether it holds in `marking`; `None` if that is too expensive.
     pub(super) fn holds(&self, net: &Net, marking: &Marking) -> Option<bool> {
         let has = |set: &Set, id: ComponentId| match set {
             Set::States(places) => places.contains(&(net.components()[id].component_type, marking[id])),
             Set::CreatedBy(predicate) => self.relations.creator(id) == *predicate,
-            // Nothing binds one.
+            // Formulas evaluated here bind no set variables.
             Set::Variable(_) => false,
         };
-        let (count, words) = (marking.len(), self.everybody.len());
+        let (count, words) = (marking.len(), self.all_components.len());
         let mut unary = Vec::with_capacity(self.formula.subformulas.len() * words);
         for subformula in &self.formula.subformulas {
             match subformula {
@@ -146,16 +148,17 @@ impl Rows {
     }
 }
 
-/// In one marking. Recursion is bounded by the parser's limit on nesting.
+/// An evaluation in one marking. Recursion is bounded by the parser's limit on nesting.
 struct Evaluation<'a> {
     rows: &'a Rows,
-    /// A row per subformula: where its atom holds, if that has at most one variable.
+    /// For each subformula that is an atom with at most one variable, the row of components that satisfy it.
     unary: Vec<u64>,
     values: [ComponentId; MAX_VARIABLES],
     work: u64,
 }
 
-/// Which components of one word may, as `variable`, give a subformula the value `wanted`?
+/// A request for the components of one word that, as values of `variable`, may give a subformula the value
+/// `wanted`.
 #[derive(Clone, Copy)]
 struct Query {
     variable: Variable,
@@ -191,7 +194,7 @@ impl Evaluation<'_> {
     }
 
     fn some_component(&mut self, variable: Variable, body: SubformulaId, wanted: bool) -> Option<bool> {
-        for (word, all) in self.rows.everybody.iter().enumerate() {
+        for (word, all) in self.rows.all_components.iter().enumerate() {
             for bit in ones(all & self.possible(body, Query { variable, word, wanted, inner: 0 })?) {
                 self.values[variable.index()] = ComponentId::new(word * BITS + bit);
                 if !self.rows.has_quantifier[body] || self.holds(body)? == wanted {
@@ -202,7 +205,7 @@ impl Evaluation<'_> {
         Some(false)
     }
 
-    /// All that do, and perhaps more; without a quantifier in the subformula, no more.
+    /// A superset of the components that match `query`. It is exact if the subformula has no quantifier.
     fn possible(&mut self, id: SubformulaId, query: Query) -> Option<u64> {
         self.work = self.work.checked_sub(1)?;
         match &self.rows.formula.subformulas[id] {
@@ -228,7 +231,7 @@ impl Evaluation<'_> {
         }
     }
 
-    /// For which components of the word an atom holds; `None` where it has an inner variable.
+    /// The components of the word that satisfy `atom`; `None` if it has an inner variable.
     fn word(&self, id: SubformulaId, atom: &Atom, Query { variable, word, inner, .. }: Query) -> Option<u64> {
         let (x, y) = match *atom {
             Atom::In(x, _) => (x, x),
@@ -262,6 +265,6 @@ impl Evaluation<'_> {
     }
 
     fn unary(&self, id: SubformulaId, word: usize) -> u64 {
-        self.unary[id.index() * self.rows.everybody.len() + word]
+        self.unary[id.index() * self.rows.all_components.len() + word]
     }
 }

@@ -1,7 +1,7 @@
-//! Terms to rewriting trees: total, without recursion, and with a place for whatever is wrong.
+//! The parser for terms. It is total and not recursive, and every error has a span.
 //!
-//! The tokens are those of rewriting systems, read by [`Input`]. Each node is checked against the system at
-//! once, so that diagnostics can name what fits there.
+//! It uses the tokens of rewriting systems, read by [`Input`]. Each node is checked against the system
+//! immediately, so that diagnostics can list the valid alternatives.
 
 use itertools::Itertools;
 
@@ -21,19 +21,19 @@ use super::{MAX_TERM_SIZE, choices};
 /// The longest list of names in a message.
 const MAX_LISTED: usize = 8;
 
-/// The rewriting tree that `text` writes as a term (see the module's text), its nodes in preorder.
+/// Parses `text` as a term, and returns its rewriting tree with the nodes in preorder.
 ///
 /// # Errors
-/// What is wrong, with places in `text`: what can't be read, and what is no rewriting tree of `system`.
-/// A tree of more than [`MAX_TERM_SIZE`] nodes or components is refused.
+/// `text` has a syntax error, is not a rewriting tree of `system`, or has more than [`MAX_TERM_SIZE`] nodes
+/// or components. The spans refer to `text`.
 pub fn parse_term(system: &System, text: &str) -> Result<RewritingTree, Vec<Diagnostic>> {
     let read =
         read(Rewriting, text, |input| Parser { system, input, nodes: Vec::new(), components: 0 }.term());
-    // What is no token comes before what is no tree.
-    if read.diagnostics.is_empty() { read.value.map_err(|wrong| vec![wrong]) } else { Err(read.diagnostics) }
+    // Lexical errors take precedence.
+    if read.diagnostics.is_empty() { read.value.map_err(|error| vec![error]) } else { Err(read.diagnostics) }
 }
 
-/// What was read, or what is wrong.
+/// A parsed value, or a diagnostic.
 type Parsed<T> = Result<T, Diagnostic>;
 
 struct Parser<'a> {
@@ -41,7 +41,7 @@ struct Parser<'a> {
     input: Input<'a, Rewriting>,
     /// The tree so far, in preorder.
     nodes: Vec<TreeNode>,
-    /// How many components these create.
+    /// The number of components that these nodes create.
     components: usize,
 }
 
@@ -49,7 +49,7 @@ struct Parser<'a> {
 struct Open<'a> {
     node: usize,
     rule: &'a Rule,
-    /// Where the rule is named.
+    /// The span of the rule's name.
     span: Span,
     /// The parenthesis before the children.
     parenthesis: Span,
@@ -67,7 +67,7 @@ impl<'a> Parser<'a> {
                 continue;
             }
             self.no_children(rule, span)?;
-            // Behind a complete subtree comes a sibling, or the end of the parent.
+            // A complete subtree is followed by a sibling, or by the end of its parent.
             while let Some(parent) = open.last() {
                 if self.has_sibling(parent)? {
                     break;
@@ -114,7 +114,8 @@ impl<'a> Parser<'a> {
         let expected = format!("a rule of `{}`", shortened(&wanted.name));
         let (mut span, name) = self.expect(TokenKind::Name, &expected, rules)?;
         let word = shortened(name);
-        let named = std::iter::once(wanted).chain(&system.predicates).find(|one| one.name == name);
+        let named =
+            std::iter::once(wanted).chain(&system.predicates).find(|predicate| predicate.name == name);
         let Some(named) = named else {
             let message = format!("the system has no predicate `{word}`");
             let help = nearest(system, name).map_or_else(rules, |near| format!("did you mean `{near}`?"));
@@ -126,30 +127,31 @@ impl<'a> Parser<'a> {
             let (place, digits) = self.expect(TokenKind::Number, &what, || rules_of(system, named))?;
             (span, number) = (span.to(place), Some(digits));
         }
-        let wrong = |message, label: &str| Err(problem(message, span, label).help(rules()));
+        let error = |message, label: &str| Err(problem(message, span, label).help(rules()));
         if named.name != wanted.name {
             let label = format!("expected {expected}");
             let Some(parent) = parent else {
-                return wrong(format!("the tree must begin with {expected}, not a rule of `{word}`"), &label);
+                return error(format!("the tree must begin with {expected}, not a rule of `{word}`"), &label);
             };
             let above = shortened(&parent.rule.label);
             let message = format!("this child of `{above}` must be {expected}, not a rule of `{word}`");
-            return wrong(message, &label).map_err(|found| found.label(parent.span, "parent rule"));
+            return error(message, &label).map_err(|found| found.label(parent.span, "parent rule"));
         }
         let Some(digits) = number else {
             return match wanted.rules[..] {
                 [rule] => Ok((rule, span)),
-                _ => wrong(format!("missing rule number after `{word}`"), "this predicate has several rules"),
+                _ => error(format!("missing rule number after `{word}`"), "this predicate has several rules"),
             };
         };
         let label = format!("{name}.{}", digits.trim_start_matches('0'));
         match wanted.rules.iter().find(|&&rule| system.rules[rule].label == label) {
             Some(&rule) => Ok((rule, span)),
-            None => wrong(format!("`{word}` has no rule {}", shortened(digits)), "unknown rule number"),
+            None => error(format!("`{word}` has no rule {}", shortened(digits)), "unknown rule number"),
         }
     }
 
-    /// `[s, t]`: a state per component that may start in several; nothing where there is none.
+    /// Parses `[s, t]`: a state for each component with several initial states. The list is absent if there
+    /// is no such component.
     fn initial(&mut self, rule: &Rule, rule_span: Span) -> Parsed<Vec<StateId>> {
         let system = self.system;
         // Every atom has at least one state; those with one have no choice.
@@ -202,7 +204,7 @@ impl<'a> Parser<'a> {
         Ok(initial)
     }
 
-    /// `^3`; once where there is none.
+    /// Parses `^3`. The default is 1.
     fn repetitions(&mut self, rule: &Rule, rule_span: Span) -> Parsed<usize> {
         if self.take(Symbol::Caret).is_none() {
             return Ok(1);
@@ -212,7 +214,7 @@ impl<'a> Parser<'a> {
         let mut atoms = rule.predicate_atoms();
         let repeats =
             matches!((atoms.next(), atoms.next()), (Some(atom), None) if atom.predicate == rule.head);
-        // What does not fit is too large in any case.
+        // A number that overflows is too large anyway.
         match digits.parse().unwrap_or(usize::MAX) {
             0 => Err(problem(format!("`{label}` cannot be repeated 0 times"), span, "must be at least 1")),
             count if count > 1 && !repeats => {
@@ -253,15 +255,16 @@ impl<'a> Parser<'a> {
         let message = format!("`{}` must be followed by {below}, in parentheses", shortened(&rule.label));
         let found = problem(message, self.input.gap(), "expected `(`").label(span, "this rule");
         let help = predicates().next().map_or_else(String::new, |first| rules_of(system, first));
-        Err(helped(found, help))
+        Err(with_help(found, help))
     }
 
-    /// Whether another child of `parent` follows, behind its comma. Else its closing parenthesis is read.
+    /// Consumes the comma before the next child of `parent`, or its closing parenthesis. Returns whether a
+    /// child follows.
     fn has_sibling(&mut self, parent: &Open<'_>) -> Parsed<bool> {
         let wanted = parent.rule.predicate_atoms().count();
         let label = shortened(&parent.rule.label);
         let read = self.children(parent);
-        let wrong = |message, place, expected| {
+        let error = |message, place, expected| {
             Err(problem(message, place, expected).label(parent.span, "parent rule"))
         };
         if let Some(next) = parent.rule.predicate_atoms().nth(read) {
@@ -270,18 +273,18 @@ impl<'a> Parser<'a> {
             }
             let next = shortened(&self.system.predicates[next.predicate].name);
             let message = format!("`{label}` takes {wanted} children, {}", only(read));
-            return wrong(message, self.here(), format!("expected `,` and a rule of `{next}`"));
+            return error(message, self.here(), format!("expected `,` and a rule of `{next}`"));
         }
         if self.input.at(Symbol::Comma) {
             let plural = if wanted == 1 { "" } else { "ren" };
             let message = format!("`{label}` takes only {wanted} child{plural}");
-            return wrong(message, self.here(), "expected `)`".to_owned());
+            return error(message, self.here(), "expected `)`".to_owned());
         }
         self.close(parent.parenthesis, Symbol::RightParen)?;
         Ok(false)
     }
 
-    /// How many children of `parent` are read.
+    /// The number of children of `parent` parsed so far.
     fn children(&self, parent: &Open<'_>) -> usize {
         self.nodes[parent.node].children.len()
     }
@@ -297,13 +300,13 @@ impl<'a> Parser<'a> {
         Err(found.label(open, "to close this"))
     }
 
-    /// The place of this symbol, if it is the next token, which is then read.
+    /// Consumes `symbol` if it is the next token, and returns its span.
     fn take(&mut self, symbol: Symbol) -> Option<Span> {
         let is_there = self.input.at(symbol);
         is_there.then(|| self.next().0)
     }
 
-    /// A token of this kind, its place and text.
+    /// Consumes a token of this kind, and returns its span and text.
     fn expect(
         &mut self,
         kind: TokenKind,
@@ -314,7 +317,7 @@ impl<'a> Parser<'a> {
             return Ok(self.next());
         }
         let message = format!("expected {what}, found {}", self.found());
-        Err(helped(problem(message, self.here(), format!("expected {what}")), help()))
+        Err(with_help(problem(message, self.here(), format!("expected {what}")), help()))
     }
 
     fn next(&mut self) -> (Span, &'a str) {
@@ -323,12 +326,12 @@ impl<'a> Parser<'a> {
         next
     }
 
-    /// How the next token is called in a message.
+    /// The description of the next token in a message.
     fn found(&self) -> String {
         if self.input.is_at_end() { "the end of the term".to_owned() } else { self.input.found() }
     }
 
-    /// The place of the next token; at the end, that just behind the last one.
+    /// The span of the next token, or the position after the last token.
     fn here(&self) -> Span {
         if self.input.is_at_end() { self.input.gap() } else { self.input.peek().span }
     }
@@ -339,7 +342,7 @@ fn problem(message: impl Into<String>, span: Span, label: impl Into<String>) -> 
 }
 
 /// With `help`, unless that is empty.
-fn helped(found: Diagnostic, help: String) -> Diagnostic {
+fn with_help(found: Diagnostic, help: String) -> Diagnostic {
     if help.is_empty() { found } else { found.help(help) }
 }
 

@@ -1,6 +1,7 @@
-//! The collectives of a rewriting tree: regions become lists of components.
+//! Unfolds the quantified interactions of a rewriting tree, turning regions into lists of components.
 //!
-//! In document order what an atom creates is an interval, and so is every region but `in`, which is several.
+//! In document order, the components that an atom creates form an interval. So does every region except `in`,
+//! which is a union of intervals.
 
 use std::ops::Range;
 
@@ -14,8 +15,8 @@ use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
 use paramcheck_text::index::Idx;
 
-/// All collectives, in preorder of the tree, but those in which a named component lacks its port; and the
-/// components in document order, if that was needed.
+/// The quantified interactions in preorder of the tree, except those in which a named component lacks its
+/// port. Also returns the document order, if it was needed.
 pub(super) fn quantified_interactions<E>(
     system: &System,
     tree: &RewritingTree,
@@ -35,8 +36,9 @@ pub(super) fn quantified_interactions<E>(
     Ok((quantified_interactions, document.map_or_else(Vec::new, |document| document.order)))
 }
 
-/// How many components all collectives name or have in their regions, saturating. Each counts once for
-/// every two sets of `some` that may be picked before it: that is the work of numbering the choices.
+/// The total number of components that quantified interactions name or have in their regions, saturating.
+/// Each is weighted by half the number of subsets of the `some` participants (at least 1), which reflects the
+/// work of numbering the choices.
 pub(super) fn size<E>(
     system: &System,
     tree: &RewritingTree,
@@ -72,7 +74,7 @@ struct Document<'a> {
     layout: &'a Layout,
     /// The components in document order.
     order: Vec<ComponentId>,
-    /// Per node where in `order` each of its atoms begins, and where the last one ends.
+    /// For each node, the start of each of its atoms in `order`, followed by the end of the last.
     borders: Vec<Vec<usize>>,
     parents: Vec<Option<usize>>,
 }

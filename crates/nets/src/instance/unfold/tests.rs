@@ -78,7 +78,7 @@ fn a_very_deep_tree_is_unfolded() {
 }
 
 #[test]
-fn wrong_trees_are_told_from_right_ones() {
+fn invalid_trees_are_rejected() {
     let (system, tree) = ring_of(3);
     let broken = |change: &dyn Fn(&mut Vec<TreeNode>)| {
         let mut nodes = tree.nodes.clone();
@@ -99,7 +99,7 @@ fn wrong_trees_are_told_from_right_ones() {
 #[test]
 fn work_is_ended_wherever_it_is() {
     let (system, tree) = ring_of(20);
-    // Ends at the step with this number; whether there was one.
+    // Unfolds the tree, but aborts after `left` steps.
     let ended = |mut left: usize| {
         let step = &mut || {
             left = left.checked_sub(1).ok_or(Stop::Time)?;
@@ -109,7 +109,7 @@ fn work_is_ended_wherever_it_is() {
         layout.transition_count(&system, &tree, step)?;
         layout.net(&system, &tree, step)
     };
-    // Each of the twenty nodes is a step when components are made, transitions counted, and made.
+    // Each of the 20 nodes takes a step in each of three passes: components, counting, and transitions.
     for steps in 0..60 {
         assert!(ended(steps).is_err(), "{steps}");
     }

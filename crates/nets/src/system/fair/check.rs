@@ -1,6 +1,6 @@
-//! Whether a lasso is a fair run that violates a live property, by the plain semantics.
+//! Checks by the reference semantics that a lasso is a fair run that violates a liveness property.
 //!
-//! The lasso is of doubtful origin. Nothing of the search is used: no graph, no packed markings.
+//! The lasso is untrusted. The check shares neither graphs nor packed markings with the search.
 
 use std::borrow::Cow;
 
@@ -16,49 +16,49 @@ use paramcheck_model::live::{Fairness, Liveness, Places, Strength};
 use paramcheck_model::system::System;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// Why a lasso is not accepted. Steps count from 1; transitions are given by name.
+/// The reason why a lasso is rejected. Steps count from 1, and transitions are given by name.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum Rejection {
-    /// Its steps are none of the net.
+    /// Its steps are not a firing sequence of the net.
     #[error(transparent)]
     Steps(#[from] ReplayError),
-    /// Its loop is none.
+    /// Its cycle is empty or not closed.
     #[error("the cycle is empty or does not return to its first state")]
     OpenLoop,
-    /// It has no loop, and the property is `terminates`.
+    /// It has no cycle, and the property is `terminates`.
     #[error("the run terminates, so it satisfies the property")]
     Ends,
-    /// It has no loop, but must go on.
+    /// It has no cycle, but the run must continue.
     #[error("the run cannot end here: `{0}` is enabled and is not declared unfair")]
     GoesOn(String),
-    /// The loop is not weakly fair.
+    /// The cycle is not weakly fair.
     #[error("the cycle is not fair: `{0}` is weakly fair and continuously enabled, but is never taken")]
     Weak(String),
-    /// The loop is not strongly fair.
+    /// The cycle is not strongly fair.
     #[error("the cycle is not fair: `{0}` is strongly fair and enabled before step {1}, but is never taken")]
     Strong(String, usize),
-    /// A component is named where none belongs, or none that the property speaks of.
+    /// The starving component is missing, superfluous, or of a type that the property does not cover.
     #[error("the starving component does not match the property")]
     Component,
-    /// The waiting does not begin where it is said to.
+    /// The wait does not begin at the claimed step.
     #[error("the wait does not begin after step {0}")]
     NotWaiting(usize),
-    /// What is waited for happens.
+    /// The goal is reached.
     #[error("the goal is reached after step {0}")]
     Served(usize),
-    /// The goal of `possible` is not lost.
+    /// The goal of `possible` is still reachable.
     #[error("the goal is still reachable from the last state")]
     StillPossible,
-    /// Not decided: too many markings behind the end, or too many steps in one.
+    /// Undecided: too many markings are reachable from the end, or one has too many steps.
     #[error("there are too many states or steps to check")]
     StateLimit,
-    /// Not decided: the budget ended.
+    /// Undecided: the budget is exhausted.
     #[error("{0}")]
     Stopped(Stop),
 }
 
 impl Rejection {
-    /// Whether a limit ended the check: the lasso may be right.
+    /// Whether a limit ended the check, in which case the lasso may still be valid.
     pub fn is_undecided(&self) -> bool {
         matches!(self, Rejection::StateLimit | Rejection::Stopped(_))
     }
@@ -83,23 +83,24 @@ pub fn check(
     if loop_from.is_some_and(|from| from >= trace.steps.len() || trace.markings[from] != last) {
         return Err(Rejection::OpenLoop);
     }
-    let judge = Judge { system, net, fairness, lasso, budget };
-    judge.waiting(live)?;
+    let checker = Checker { system, net, fairness, lasso, budget };
+    checker.waiting(live)?;
     match (live, *loop_from) {
         (Liveness::PossibleSome(goal) | Liveness::PossibleEach(goal), _) => {
-            judge.lost(last, goal, max_states)
+            checker.lost(last, goal, max_states)
         }
-        (_, Some(from)) => judge.fair_loop(from),
+        (_, Some(from)) => checker.fair_loop(from),
         (Liveness::Terminates, None) => Err(Rejection::Ends),
-        (_, None) => match judge.steps(&last)?.find(|step| strength(net, fairness, step) != Strength::Unfair)
-        {
-            Some(step) => Err(Rejection::GoesOn(net.step_name(system, &step))),
-            None => Ok(()),
-        },
+        (_, None) => {
+            match checker.steps(&last)?.find(|step| strength(net, fairness, step) != Strength::Unfair) {
+                Some(step) => Err(Rejection::GoesOn(net.step_name(system, &step))),
+                None => Ok(()),
+            }
+        }
     }
 }
 
-struct Judge<'a> {
+struct Checker<'a> {
     system: &'a System,
     net: &'a Net,
     fairness: &'a Fairness,
@@ -107,8 +108,8 @@ struct Judge<'a> {
     budget: &'a Budget,
 }
 
-impl Judge<'_> {
-    /// Whether the lasso's component is in one of `places`; if it has none, whether somebody is.
+impl Checker<'_> {
+    /// Whether the lasso's component is in one of `places` or, if it has none, whether any component is.
     fn is_in(&self, marking: &Marking, places: &Places) -> bool {
         let is_there =
             |id: ComponentId| places.contains(&(self.net.components()[id].component_type, marking[id]));
@@ -122,7 +123,7 @@ impl Judge<'_> {
             .ok_or(Rejection::StateLimit)
     }
 
-    /// The waiting begins where the lasso says, and never ends.
+    /// Checks that the wait begins at the claimed step and never ends.
     fn waiting(&self, live: &Liveness) -> Result<(), Rejection> {
         let Lasso { ref trace, loop_from, component, waits_from } = *self.lasso;
         let fits = match live {
@@ -147,14 +148,15 @@ impl Judge<'_> {
         if !begins {
             return Err(Rejection::NotWaiting(waits_from));
         }
-        // The whole loop comes again, also what of it lies before the waiting.
+        // The whole cycle repeats, including any part before the wait begins.
         let mut later = waits_from.min(loop_from.unwrap_or(waits_from))..trace.markings.len();
         later
             .find(|&step| self.is_in(&trace.markings[step], goal))
             .map_or(Ok(()), |step| Err(Rejection::Served(step)))
     }
 
-    /// The loop is fair to every transition. Two with the same effect count as one: a run can alternate.
+    /// Checks that the cycle is fair to every transition. Two with the same effect count as one, because a
+    /// run can alternate between them.
     fn fair_loop(&self, from: usize) -> Result<(), Rejection> {
         let effect = |step: &NetTransition| {
             step.moves.iter().map(|one| (one.component, one.from, one.to)).sorted().collect_vec()
@@ -178,7 +180,7 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// No marking in `goal` is reached from `last`.
+    /// Checks that no marking in `goal` is reachable from `last`.
     fn lost(&self, last: Marking, goal: &Places, max_states: usize) -> Result<(), Rejection> {
         let mut seen = FxHashSet::from_iter([last.clone()]);
         let mut open = vec![last];

@@ -1,4 +1,4 @@
-//! The quick forms of errors against their definition.
+//! Compares the fast forms of error formulas with their definition.
 
 use super::*;
 use crate::instance::enumerate::trees;

@@ -9,7 +9,7 @@ use paramcheck_text::limits::{Budget, Stop};
 /// smaller.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub(super) fn dependent(net: &Net, budget: &Budget) -> Result<Vec<u64>, Stop> {
     let count = net.transitions().len();
     let groups = count.div_ceil(64);

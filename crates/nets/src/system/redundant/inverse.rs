@@ -1,18 +1,17 @@
 //! Transitions that only reverse others.
 //!
-//! Let transition t be the only one that puts component c into state q, where c is not initially, and let no
-//! transition need c in q and leave it there. While c is in q, it has not moved since t. Suppose that
-//! meanwhile none of the other components that t moved can have moved again either. Then the last t may be
-//! left out of any run to such a marking, for what comes after it needs nothing of it. So the marking before
-//! t, all else being as it is, is reachable in one step less: t *can be undone* in q.
+//! Let t be the only transition that puts component c into the noninitial state q, and let no transition
+//! require q without leaving it. While c is in q, it has not moved since t. Suppose that the other components
+//! that t moved cannot have moved since then either. Then no later step depends on the last t, so it can be
+//! removed from any run to such a marking. The marking with t's effect reversed is therefore reachable in one
+//! step fewer: t *can be undone* in q.
 //!
-//! A transition that has the same effect as one or more of these undone, one after the other, leads to a
-//! marking that is nearer than the one where it is enabled. So it is redundant: dining philosophers who put
-//! down their forks.
+//! A transition whose effect is to undo a sequence of such transitions leads to a marking nearer to the
+//! initial one, so it is redundant. An example is a dining philosopher who puts down both forks.
 //!
-//! That the others can't have moved follows from the *concurrency relation*: pairs of places that may be
-//! marked together. It is over-approximated by what transitions do to pairs (Kovalyov, *Concurrency relations
-//! and the safety problem for Petri nets*, 1992), which is sound here.
+//! The *concurrency relation*, the pairs of places that may be marked together, shows that the other
+//! components cannot have moved. It is over-approximated by propagating pairs through transitions (Kovalyov,
+//! *Concurrency relations and the safety problem for Petri nets*, 1992), which is sound here.
 
 use fixedbitset::FixedBitSet;
 
@@ -21,15 +20,15 @@ use paramcheck_model::component::StateId;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// In nets with more transitions times words of places, none is searched for.
+/// The analysis is skipped if the number of transitions times the words per set of places exceeds this.
 const MAX_WORK: usize = 1 << 14;
-/// How many transitions are undone for one, at most.
+/// The maximum number of transitions that one transition may undo.
 const MAX_INVERSES: usize = 64;
 
 /// The transitions that are redundant everywhere.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub(super) fn redundant(net: &Net, budget: &Budget) -> Result<Vec<NetTransitionId>, Stop> {
     if net.transitions().len() * net.place_count().div_ceil(64) > MAX_WORK {
         return Ok(Vec::new());
@@ -60,7 +59,7 @@ fn reverses(
         if moved.peek().is_none() {
             return undone > 0;
         }
-        // What is undone must be known to be there.
+        // The places that an undone transition marks must be known to be marked.
         let is_there = |m: &&Move| m.from == m.to || at.contains(&(m.component, m.to));
         let next = moved
             .filter_map(|(now, _)| undoable[net.place(now.0, now.1)])
@@ -75,7 +74,7 @@ fn reverses(
     }
 }
 
-/// Per place the transition that can be undone while it is marked.
+/// For each place, the transition that can be undone while it is marked.
 fn undoable(net: &Net, budget: &Budget) -> Result<IndexVec<NetPlaceId, Option<NetTransitionId>>, Stop> {
     let together = Concurrency::new(net, budget)?;
     let mut undoable = net.per_place(None);
@@ -101,8 +100,8 @@ fn undoable(net: &Net, budget: &Budget) -> Result<IndexVec<NetPlaceId, Option<Ne
     Ok(undoable)
 }
 
-/// Whether all components that `last` moves are where it put them, while the one of them that it put into
-/// `state` is there.
+/// Whether all components that `last` moves remain in their target states for as long as `component` remains
+/// in `state`.
 fn stays(
     net: &Net,
     together: &Concurrency,
@@ -114,7 +113,7 @@ fn stays(
     let mut next = moved.flat_map(|moved| {
         net.transitions_of(moved.component).iter().filter(move |id| {
             let moves = &net.transitions()[**id].moves;
-            // What moves the component itself leaves its state.
+            // A transition that involves `component` itself takes it out of `state`.
             moves.iter().any(|m| (m.component, m.from) == (moved.component, moved.to))
                 && moves.iter().all(|m| m.component != component)
         })
@@ -157,13 +156,14 @@ impl Concurrency {
         self.rows[one].contains(other.index())
     }
 
-    /// What is marked together after the transition, if it may happen; whether there is anything new.
+    /// Adds the pairs that are marked together after `transition`, if it may fire. Returns whether any is
+    /// new.
     fn fire(&mut self, net: &Net, transition: &NetTransition) -> bool {
         let before = || transition.moves.iter().map(|m| net.place(m.component, m.from));
         if !before().all(|one| before().all(|other| self.has(one, other))) {
             return false;
         }
-        // What may be marked with all of them, and stays.
+        // The places that may be marked together with the whole pre-set, and remain marked.
         let mut others = FixedBitSet::with_capacity(self.rows.len());
         others.insert_range(..);
         for place in before() {

@@ -1,10 +1,9 @@
 //! Sequences of two transitions that other sequences can replace.
 //!
-//! The second transition t of two, after u, is redundant if other transitions t′, u′, of which u′ has a
-//! greater number than t, lead from the states of components that u and t need to those where u and t lead (a
-//! parent hears its left child first, then its right one, or the other sequence round). It is redundant too
-//! if one transition does so, or none at all (u and t reverse each other): then the marking is no further
-//! away.
+//! A transition t is redundant after u if another sequence t′, u′ is enabled whenever u, t is, has the same
+//! effect, and u′ has a greater number than t. For example, a parent may hear from its two children in either
+//! order. It is also redundant if a single transition has that effect, or if t reverses u, because the
+//! resulting marking is then no further away.
 
 use std::cmp::Reverse;
 use std::hash::BuildHasher;
@@ -16,16 +15,16 @@ use crate::instance::net::{ComponentId, Move, Net, NetTransition, NetTransitionI
 use paramcheck_model::component::StateId;
 use paramcheck_text::limits::{Budget, Stop};
 
-/// With more pairs of transitions that share a component, none is searched.
+/// The analysis is skipped if more pairs of transitions share a component.
 const MAX_PAIRS: usize = 1 << 16;
 /// Sequences with more moves are left out.
 const MAX_MOVES: usize = 16;
 
-/// How many other sequences with the same effect are compared, those with the greatest second transitions
+/// The maximum number of other sequences with the same effect that are compared, greatest second transition
 /// first.
 const MAX_REPLACEMENTS: usize = 32;
 
-/// What some transitions do to a component: the state that it must be in before, and its state after them.
+/// The effect of a sequence on one component: the required state, and the resulting state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Change {
     component: ComponentId,
@@ -35,10 +34,10 @@ struct Change {
 
 /// One transition, or two, one after the other.
 struct Sequence {
-    /// Its changes, of all components that take part, are those of [`Sequences`] from here on, this many.
+    /// The range in [`Sequences`] of its changes, one for each participating component.
     start: usize,
     len: usize,
-    /// Of its effect. Sequences with the same effect have the same.
+    /// The hash of its effect.
     hash: u64,
     first: NetTransitionId,
     second: Option<NetTransitionId>,
@@ -77,15 +76,15 @@ impl Sequences {
                 }
             }
         }
-        // Those with the same effect together: sequences of one transition first, then the greatest second
-        // ones.
+        // Group by effect: single transitions first, then by descending second transition.
         sequences
             .list
             .sort_unstable_by_key(|sequence| (sequence.hash, sequence.second.map(Reverse), sequence.first));
         Ok(sequences)
     }
 
-    /// Adds a transition and then another, if that one is enabled then. The changes of the first are `one`.
+    /// Adds the sequence `first`, `second` if the two can fire in this order. The changes of `first` are at
+    /// `one`.
     fn extend(
         &mut self,
         first: NetTransitionId,
@@ -111,7 +110,7 @@ impl Sequences {
 
     /// Adds a sequence whose changes are those from `start` on.
     fn add(&mut self, start: usize, first: NetTransitionId, second: Option<NetTransitionId>) {
-        // A sum, for the order of changes means nothing; of squares, for these hashes are linear.
+        // A sum, because the order of changes is irrelevant. The hashes are squared because they are linear.
         let hashes = effect(&self.changes[start..]).map(|change| FxBuildHasher.hash_one(change));
         let hash = hashes.fold(0_u64, |sum, hash| sum.wrapping_add(hash.wrapping_mul(hash)));
         self.list.push(Sequence { start, len: self.changes.len() - start, hash, first, second });
@@ -150,7 +149,7 @@ fn can_replace(one: &[Change], other: &[Change]) -> bool {
 /// Pairs of transitions of which the second is redundant after the first.
 ///
 /// # Errors
-/// `budget` ended.
+/// The budget is exhausted.
 pub(super) fn redundant(net: &Net, budget: &Budget) -> Result<Vec<(NetTransitionId, NetTransitionId)>, Stop> {
     let meeting = net.components().indices().map(|component| net.transitions_of(component).len().pow(2));
     if meeting.sum::<usize>() > MAX_PAIRS {

@@ -5,8 +5,7 @@ use crate::instance::enumerate::trees;
 use crate::instance::unfold::unfold;
 use paramcheck_model::lower::load;
 
-/// The transitions left out after each, by their names: rule's interaction and participants do not matter,
-/// numbers do.
+/// The pairs of transition numbers in which the second is skipped after the first.
 fn left_out(net: &Net) -> Vec<(usize, usize)> {
     let budget = Budget::unlimited();
     let after = After::independent(net, &budget).unwrap().refined(net, &budget).unwrap();
@@ -45,17 +44,17 @@ fn of_two_orders_with_one_effect_the_second_is_left_out() {
     let [a, b] = ["001101", "002201"].map(number);
     let [b_after_a, a_after_b] = ["013201", "023101"].map(number);
     let found = left_out(&net);
-    // Of the two ways from none to both the one whose second step has the greater number stays.
+    // Of the two paths from `none` to `both`, the one whose second step has the greater number is kept.
     let ways = [(a, b_after_a), (b, a_after_b)];
     let stays = ways.iter().max_by_key(|way| way.1).unwrap();
     let goes = ways.iter().min_by_key(|way| way.1).unwrap();
     assert!(found.contains(goes) && !found.contains(stays), "{ways:?}, {found:?}");
-    // Saying b and going back changes what nothing else changes: that stays.
+    // No other sequence has the effect of `b` followed by `back`, so it is kept.
     assert!(!found.contains(&(b_after_a, number("031"))), "{found:?}");
 }
 
 #[test]
-fn what_is_taken_back_is_left_out() {
+fn undoing_transitions_are_skipped() {
     let net = net("
         component C { states s, t, u; init s; s -go-> t; t -back-> s; t -on-> u; s -jump-> u; }
         Main() <- new x, y, z . <go(x) + back(x) + on(x) + jump(x) + go(y) + back(y) + on(y) + jump(y) + go(z) + back(z) + on(z) + jump(z)> (C(x), C(y), C(z));
@@ -76,7 +75,7 @@ fn what_is_taken_back_is_left_out() {
     assert_eq!(own.into_iter().collect::<BTreeSet<_>>(), expected);
 }
 
-/// Philosophers `count`, who take one fork after the other, and put both down.
+/// A ring of `count` philosophers, who take their forks one by one and put both down at once.
 fn philosophers(count: usize) -> Net {
     let system = load(include_str!("../../../../../examples/philosophers/alt-philo-sym.rws")).system.unwrap();
     let tree = trees(&system, 2 * count).next().unwrap();
@@ -98,7 +97,7 @@ fn putting_down_both_forks_is_never_needed() {
 }
 
 #[test]
-fn what_others_may_have_used_is_not_taken_back() {
+fn observed_transitions_are_not_undone() {
     // The lamp that x lights may have been looked at by y meanwhile: without it, y would not be where it is.
     let seen = |sees: &str| {
         net(&format!(
@@ -114,8 +113,8 @@ fn what_others_may_have_used_is_not_taken_back() {
 }
 
 #[test]
-fn what_others_may_have_moved_on_is_not_taken_back() {
-    // y may have used what x put down, and put down the like, without which x could not go on.
+fn overwritten_transitions_are_not_undone() {
+    // y may have taken what x put down and replaced it, and x depends on the replacement.
     let text = |takes: &str| {
         format!(
             "component C {{ states s, t; init s; s -put-> t; t -back-> s; }}
@@ -124,7 +123,7 @@ fn what_others_may_have_moved_on_is_not_taken_back() {
              Main() <- new x, l, y . <put(x) fill(l) + back(x) take(l){takes}> (C(x), Box(l), D(y));"
         )
     };
-    // Who takes part in what is redundant, the boxes left out.
+    // The participants of redundant transitions, except the boxes.
     let redundant = |takes: &str| {
         let net = net(&text(takes));
         let found = inverse::redundant(&net, &Budget::unlimited()).unwrap();

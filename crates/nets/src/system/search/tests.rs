@@ -91,10 +91,10 @@ fn limits_end_the_search_as_values() {
     assert_eq!(limited(125), (End::Exhausted, 125, Reach::Unreached));
     assert_eq!(limited(124), (End::StateLimit, 124, Reach::Undecided));
     assert_eq!(limited(0), (End::StateLimit, 0, Reach::Undecided));
-    // A marking that can't be judged ends the search, when its successors are already there.
+    // An undecided marking ends the search, after its successors have been inserted.
     let found = search(&net, |_| None, 9, &unlimited);
     assert_eq!((found.end, found.states, found.reach(0)), (End::Undecided, 4, Reach::Undecided));
-    // One that is accepted at the same distance counts, whichever is evaluated first.
+    // A goal marking at the same distance takes precedence, regardless of the order of evaluation.
     let last = |marking: &Marking| marking.iter().position(|state| state.index() == 1);
     let goal = |marking: &Marking| last(marking).map_or(Some(false), |first| (first == 1).then_some(true));
     assert_eq!(trace(search(&net, goal, 9, &unlimited)).steps.len(), 1);

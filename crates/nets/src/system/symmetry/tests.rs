@@ -1,4 +1,4 @@
-//! Which exchanges are found, by name.
+//! Tests of the families that are found, by component name.
 
 use super::*;
 use crate::instance::enumerate::trees;
@@ -99,7 +99,7 @@ const CHAINS: &str = "
         (T(a), T[s1](b), T(c), T(d), T(e), T[s1](f), T(g), T(h), T(i));";
 
 #[test]
-fn what_exchanges_make_of_a_marking_has_the_same_representative() {
+fn an_orbit_has_one_representative() {
     let two_levels = format!(
         "{TYPES} S() <- new h . (Hub(h), T(h), T(h), T(h));
          T(h) <- new g . <give(h) get(g)> (Hub(g), U(g), U(g));

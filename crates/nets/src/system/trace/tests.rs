@@ -1,4 +1,4 @@
-//! Tests of the replay: wrong traces are refused.
+//! Tests that the replay rejects invalid traces.
 
 use super::*;
 use crate::instance::enumerate::trees;

@@ -1,9 +1,9 @@
-//! From shapes to the tree: per predicate and size that occurs in it, how its first stretch divides the
-//! components among its nodes and parts so that the squares are least.
+//! Builds the tree from the shapes. For each predicate and size, it distributes the components among the
+//! nodes and parts of the first stretch so as to minimize the sum of squares.
 //!
-//! Stretches whose parts have at most the same extent share a table of layers: which predicates with which sizes
-//! can stand with at most one, two, … nodes below and including them. Layers are filled from the lowest up,
-//! components of predicates from callees to callers.
+//! Stretches with the same bound on the extent of their parts share a table of layers. Layer k holds the
+//! predicates and sizes that fit into a stretch of height at most k. Layers are filled bottom-up, and groups
+//! of predicates from callees to callers.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -18,7 +18,7 @@ use paramcheck_text::index::IndexVec;
 use super::super::sizes::{SccId, Sizes};
 use super::{NotEven, Shape, Shapes, Work};
 
-/// What is minimized, in this order.
+/// The cost to minimize, ordered lexicographically.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Cost {
     /// The sum of the squares of sizes.
@@ -64,7 +64,7 @@ struct Sums {
 }
 
 impl Sums {
-    /// Those of no atom.
+    /// The sums of the empty list of atoms.
     fn nothing() -> Self {
         Sums { from: 0, cells: vec![Some(Division::default())] }
     }
@@ -73,8 +73,8 @@ impl Sums {
         self.cells.get(sum.checked_sub(self.from)?).copied().flatten()
     }
 
-    /// Those with one atom more, which can have these sizes (ascending), up to `most`. Of equal cost is the
-    /// one with the smaller last atom.
+    /// The sums up to `most` after adding an atom with the given sizes (ascending). Ties go to the smaller
+    /// last atom.
     fn then(&self, child: &[(usize, Cost)], most: usize) -> Self {
         let (Some((least, _)), Some((greatest, _))) = (child.first(), child.last()) else {
             return Sums { from: 0, cells: Vec::new() };
@@ -97,9 +97,9 @@ impl Sums {
     }
 }
 
-/// Which trees and parts may occur, by predicate and size.
+/// The predicates and sizes that may occur in the tree.
 struct Wanted {
-    /// Those with a node of their predicate.
+    /// Those that may occur at any node.
     seen: IndexVec<PredicateId, Vec<bool>>,
     /// Those that begin a stretch.
     begins: IndexVec<PredicateId, Vec<bool>>,
@@ -165,7 +165,7 @@ impl<'a> Planner<'a> {
         Ok(planner)
     }
 
-    /// Which trees and parts may occur in a tree of `size` components.
+    /// Finds the predicates and sizes that may occur in a tree of `size` components.
     fn wanted(&self, size: usize, work: &mut Work<'_>) -> Result<Wanted, NotEven> {
         let none = || self.system.predicates.iter().map(|_| vec![false; size + 1]).collect();
         let mut wanted = Wanted { seen: none(), begins: none() };
@@ -193,8 +193,7 @@ impl<'a> Planner<'a> {
         Ok(wanted)
     }
 
-    /// The predicates of a rule's children, with the sizes that they may have where all have `size` with what
-    /// the rule creates.
+    /// The predicates of a rule's children, with their possible sizes in a subtree of `size` components.
     fn children(
         &self,
         rule: RuleId,
@@ -211,7 +210,7 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// The layers for trees of these predicates of one component, of these sizes and heights, which exist.
+    /// The layers for `tops`, which must be feasible and belong to one strongly connected component.
     fn stretches(&self, tops: &[Top], parts: u32, work: &mut Work<'_>) -> Result<Vec<Layer>, NotEven> {
         let height = tops.iter().map(|top| top.height).max().unwrap_or(0);
         let mut layers: Vec<Layer> = vec![Layer::new(); height];
@@ -237,7 +236,7 @@ impl<'a> Planner<'a> {
         Ok(layers)
     }
 
-    /// Adds to `layer` the nodes of the stretch that can stand below a node, within `most`.
+    /// Adds to `layer` the possible children of a node within its stretch whose shape is at most `most`.
     fn add_children(
         &self,
         predicate: PredicateId,
@@ -262,7 +261,7 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
-    /// Chooses at each node of a layer, the one below being filled.
+    /// Chooses the best rule for each node of `layer`, given the complete layer `below`.
     fn fill(&self, layer: &mut Layer, below: &Layer, parts: u32, work: &mut Work<'_>) -> Result<(), NotEven> {
         let mut greatest: BTreeMap<PredicateId, usize> = BTreeMap::new();
         for &(predicate, size) in layer.keys() {
@@ -340,7 +339,7 @@ fn divide(sums: &[Sums], total: usize) -> Vec<usize> {
     sizes
 }
 
-/// A node to be made.
+/// A node that remains to be built.
 struct Open {
     parent: Option<usize>,
     predicate: PredicateId,
@@ -349,7 +348,7 @@ struct Open {
     stretch: Option<Shape>,
 }
 
-/// The most even tree of `size` components, of which there is one.
+/// The most even tree of `size` components, which must exist.
 pub(super) fn tree(
     system: &System,
     sizes: &Sizes,

@@ -1,4 +1,4 @@
-//! The most even tree against all trees of small sizes, and what it looks like where one knows.
+//! Compares the most even tree with all trees of small sizes, and with known results.
 
 use std::collections::BTreeMap;
 
@@ -51,8 +51,8 @@ const MUTUAL: &str = "
     B() <- (L(), A()) | new x . <p(x)> N(x);
     L() <- new x . <p(x)> (N(x), L()) | new x . <p(x)> N(x);";
 
-/// The most even trees by the definition alone: all trees of a predicate and size, those with uneven parts left
-/// out, by what is minimized.
+/// A reference implementation: it enumerates all trees of a predicate and size, drops those with uneven
+/// parts, and takes the minimum.
 struct Naive<'a> {
     system: &'a System,
     component: Vec<u32>,
@@ -121,7 +121,7 @@ impl<'a> Naive<'a> {
         Some(self.whole(self.component[self.head(tree, 0)], tree.size(), stretch))
     }
 
-    /// What is minimized of a tree that begins with a stretch.
+    /// The key to minimize for a tree that begins with the given stretch.
     fn whole(&self, component: u32, size: usize, (height, parts, squares, nodes): Key) -> Key {
         let own = if self.branches(component) { size * size } else { height * height };
         (height + parts, parts, squares + own, nodes)
