@@ -177,7 +177,7 @@ pc_manager *pc_gta_manager(const pc_gta *a) { return (pc_manager *)gta(a)->ss[0]
 
 unsigned pc_gta_diagram(const pc_gta *a, unsigned left, unsigned right) {
   StateSpace *space = &gta(a)->ss[0];
-  return BDD_ROOT(space->bddm, space->behavior[(size_t)left * space->rs + right]);
+  return BDD_ROOT(space->bddm, space->behaviour[(size_t)left * space->rs + right]);
 }
 
 /* ---- diagrams ---- */
