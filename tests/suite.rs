@@ -1,4 +1,4 @@
-//! The one test binary: everything that looks at the program from outside of a module.
+//! The single binary for all integration tests.
 
 #![allow(clippy::disallowed_methods, reason = "tests write their own fixtures")]
 

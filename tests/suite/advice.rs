@@ -1,4 +1,4 @@
-//! What is advised where a question is open: who follows it has an answer.
+//! Advice for unknown results: following it leads to a verdict.
 
 use std::time::Duration;
 
@@ -25,8 +25,8 @@ const VOTES: &str = include_str!("../../examples/unknown/votes.rws");
 const WHOSE_VOTE: &str = include_str!("../../examples/unknown/whose-vote.rws");
 const THIEF: &str = include_str!("../cases/classic/loose-mutex-thief.rs");
 
-/// An error of a text, which is open with these options, and what is said about it. It is asked without
-/// pairs, as MONA would be: they prove most of these small models.
+/// Checks an error whose result is unknown, and returns the advice. Lemmas are disabled, as with MONA,
+/// because they prove most of these small models.
 fn open(text: &str, error: &str, options: &Tuning) -> (System, NamedError, Unresolved, Advice) {
     let system = system(text);
     let error = system.error_named(error).unwrap();
@@ -39,13 +39,13 @@ fn open(text: &str, error: &str, options: &Tuning) -> (System, NamedError, Unres
     (system, error, unknown, advice)
 }
 
-/// Few states: nothing here is found by searching long.
-fn quick() -> Tuning {
+/// A low state limit: these tests need no long search.
+fn fast() -> Tuning {
     Tuning { max_states: 20_000, ..Tuning::default() }
 }
 
 #[test]
-fn who_follows_the_advice_to_remember_has_a_proof() {
+fn suggested_history_states_give_a_proof() {
     let cases = [
         (PIPE, "late", "Cell", "eof"),
         (PIPE, "deadlock", "Cell", "eof"),
@@ -53,7 +53,7 @@ fn who_follows_the_advice_to_remember_has_a_proof() {
         (FIFO, "overtaken", "Cell", "a"),
     ];
     for (text, error, component, state) in cases {
-        let (system, error, _, advice) = open(text, error, &quick());
+        let (system, error, _, advice) = open(text, error, &fast());
         let [Suggestion::History(found)] = &advice.suggestions[..] else {
             panic!("{:?}", advice.suggestions)
         };
@@ -72,10 +72,10 @@ fn is_proved(system: &System, error: &NamedError) {
     assert!(proved.certificate.is_some());
 }
 
-/// Where no type alone can remember enough.
+/// History states in a single component type do not suffice here.
 #[test]
-fn two_types_may_have_to_remember() {
-    let (system, error, _, advice) = open(TWO_CELLS, "late", &quick());
+fn two_types_may_need_history_states() {
+    let (system, error, _, advice) = open(TWO_CELLS, "late", &fast());
     let [Suggestion::History(found)] = &advice.suggestions[..] else { panic!("{:?}", advice.suggestions) };
     let visited = found.memories.iter().map(|memory| match memory.history {
         History::Visited(state) => system.state_name(memory.component, state),
@@ -83,8 +83,8 @@ fn two_types_may_have_to_remember() {
     });
     assert_eq!(visited.collect::<Vec<_>>(), ["Shelf.mark", "Cell.eof"]);
     is_proved(&found.system, &found.error);
-    // For sets neither of them suffices alone.
-    let mut by_sets = quick();
+    // Without lemmas, neither history suffices alone.
+    let mut by_sets = fast();
     by_sets.invariants.exclusive = false;
     for memory in found.memories.iter().filter(|_| is_long()) {
         let after = with_history(&system, &error, memory.component, memory.history).unwrap();
@@ -93,27 +93,27 @@ fn two_types_may_have_to_remember() {
     }
 }
 
-/// The same question has the same advice however much time there is: what it may cost is counted. A run that
-/// must end has less of it.
+/// The search for advice is limited by work, so extra time changes nothing. An expired budget gives less
+/// advice.
 #[test]
 fn advice_does_not_depend_on_time() {
     let hour = Budget::for_duration(Duration::from_secs(3600));
     let slow = is_long().then_some((TWO_CELLS, "late"));
     for (text, error) in [(PIPE, "late")].into_iter().chain(slow) {
-        let (system, error, unknown, advice) = open(text, error, &quick());
-        let again = advise(&system, &error, &unknown, &Tuning { budget: hour.clone(), ..quick() });
+        let (system, error, unknown, advice) = open(text, error, &fast());
+        let again = advise(&system, &error, &unknown, &Tuning { budget: hour.clone(), ..fast() });
         assert_eq!(again.suggestions, advice.suggestions, "{}", error.name);
         let over = Budget::for_duration(Duration::ZERO);
-        let less = advise(&system, &error, &unknown, &Tuning { budget: over, ..quick() });
+        let less = advise(&system, &error, &unknown, &Tuning { budget: over, ..fast() });
         assert_eq!(less.suggestions, [], "{}", error.name);
     }
 }
 
-/// Where nothing is settled by remembering, at least what could be remembered is named.
+/// If no history gives a proof, the advice still names the states that could be recorded.
 #[test]
 #[ignore = "the search for advice is long"]
-fn slow_what_could_be_remembered_is_named() {
-    let (system, _, _, advice) = open(DETECTION, "early", &quick());
+fn slow_possible_history_states_are_named() {
+    let (system, _, _, advice) = open(DETECTION, "early", &fast());
     // No invariant of any kind excludes this error, so larger bounds are not suggested.
     let [Suggestion::Order(memorable), Suggestion::Sizes(_)] = &advice.suggestions[..] else {
         panic!("{advice:?}")
@@ -125,20 +125,20 @@ fn slow_what_could_be_remembered_is_named() {
     assert_eq!(names, ["Node.ab", "Node.pw", "Node.pb", "Tok.no", "Tok.w", "Tok.b"]);
 }
 
-/// As a person follows it: what can't happen after the mark is left out, and the errors are as they were.
+/// The model omits the steps that cannot follow the end mark, as a user would. Its errors are unchanged.
 #[test]
 fn the_advice_can_be_followed_by_hand() {
     let system = system(PIPE_CLOSED);
     for error in ["deadlock", "late", "twoeof", "losteof"] {
         let error = system.error_named(error).unwrap();
-        let status = decide(&system, &error, &quick()).unwrap().status;
+        let status = decide(&system, &error, &fast()).unwrap().status;
         assert!(matches!(status, Status::Proved(_)), "{}: {status:?}", error.name);
     }
 }
 
 #[test]
-fn a_candidate_is_near_to_what_is_reached() {
-    let (_, _, unknown, advice) = open(PIPE, "late", &quick());
+fn the_nearest_reachable_state_is_reported() {
+    let (_, _, unknown, advice) = open(PIPE, "late", &fast());
     let (candidate, nearest) = (unknown.candidate.unwrap(), advice.nearest.unwrap());
     assert!(nearest.is_of_all);
     let [differing] = nearest.differing[..] else { panic!("{nearest:?}") };
@@ -147,16 +147,16 @@ fn a_candidate_is_near_to_what_is_reached() {
 
 #[test]
 fn the_default_invariants_are_advised_if_they_were_not_tried() {
-    // By default it is proved; with traps alone it is open.
+    // The default invariants prove this error; traps alone do not.
     let invariants = InvariantChoice::only([InvariantKind::TRAP]);
-    let options = Tuning { invariants, ..quick() };
+    let options = Tuning { invariants, ..fast() };
     let (_, _, _, advice) = open(THIEF, "lost", &options);
     assert_eq!(advice.suggestions, [Suggestion::DefaultInvariants]);
 }
 
 #[test]
 #[ignore = "the search for advice is long"]
-fn slow_what_is_too_large_wants_more_states() {
+fn slow_a_higher_state_limit_is_suggested() {
     let options = Tuning { max_states: 5_000, sweep_states: Some(0), ..Tuning::default() };
     let text = format!("{PIPE} error many = late & #empty >= 15; error stuck = deadlock & #empty >= 15;");
     let suggestions = |error| {
@@ -172,12 +172,11 @@ fn slow_what_is_too_large_wants_more_states() {
     assert!(is_as_expected, "{found:?}");
 }
 
-/// With ports of their own for phases. A barrier of two phases in a tree is proved so as well, which takes
-/// long.
+/// Separate ports per phase give a proof. They also prove a two-phase barrier in a tree, but slowly.
 #[test]
 #[ignore = "the search for advice is long"]
-fn slow_phases_of_one_port_are_told_apart() {
-    let (system, error, _, advice) = open(ONE_PORT, "late", &quick());
+fn slow_a_port_is_split_by_phase() {
+    let (system, error, _, advice) = open(ONE_PORT, "late", &fast());
     let [Suggestion::SplitPorts(found)] = &advice.suggestions[..] else { panic!("{:?}", advice.suggestions) };
     assert_eq!((found.never_fired.all, found.never_fired.never, found.never_fired.others), (8, 4, 3));
     assert!(found.phases.mixes(&found.never_fired.example.combination));
@@ -185,20 +184,20 @@ fn slow_phases_of_one_port_are_told_apart() {
     let split = found.phases.split(&system);
     let status = decide(&split, &error, &Tuning::default()).unwrap().status;
     assert!(matches!(&status, Status::Proved(proved) if proved.certificate.is_some()), "{status:?}");
-    // As a person follows it.
+    // The same change, made by hand.
     let by_hand = super::support::system(TWO_PORTS);
-    let status = decide(&by_hand, &by_hand.error_named("late").unwrap(), &quick()).unwrap().status;
+    let status = decide(&by_hand, &by_hand.error_named("late").unwrap(), &fast()).unwrap().status;
     assert!(matches!(status, Status::Proved(_)), "{status:?}");
 }
 
 #[test]
 fn ports_are_not_split_before_dead_interactions_were_tried() {
     let invariants = InvariantChoice { dead_interactions: false, ..InvariantChoice::default() };
-    let (_, _, _, advice) = open(ONE_PORT, "late", &Tuning { invariants, ..quick() });
+    let (_, _, _, advice) = open(ONE_PORT, "late", &Tuning { invariants, ..fast() });
     assert!(!advice.suggestions.iter().any(|one| matches!(one, Suggestion::SplitPorts(_))), "{advice:?}");
 }
 
-/// Who follows advice about invariants comes to an end: what was tried is not advised, nor what was in use.
+/// Following the advice about invariants terminates: no choice is suggested twice.
 #[test]
 fn advice_about_invariants_is_not_circular() {
     let mut followed = 0;
@@ -244,11 +243,11 @@ fn advice_about_invariants_is_not_circular() {
     assert!(followed > 0);
 }
 
-/// Who counts votes, and not whose they were, is told so; who remembers it has a proof.
+/// The model counts votes without recording the voters. The advice is to record them, which gives a proof.
 #[test]
 #[ignore = "the search for advice is long"]
-fn slow_who_counts_what_comes_from_several_is_told_to_remember_whose_it_was() {
-    let (system, _, _, advice) = open(VOTES, "mixed", &quick());
+fn slow_one_port_per_partner_is_suggested() {
+    let (system, _, _, advice) = open(VOTES, "mixed", &fast());
     let found = advice.suggestions.iter().find_map(|one| match one {
         Suggestion::PortPerPartner(shared) => Some(shared),
         _ => None,

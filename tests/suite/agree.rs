@@ -1,6 +1,7 @@
-//! The direct engine against its naive twin and against exhaustive exploration, on random systems.
+//! Compares the direct engine with its reference implementation and with exhaustive exploration, on random
+//! systems.
 //!
-//! See [`support::scale`] for how many. Whatever fails prints the seed and the system.
+//! [`support::scale`] sets the number of systems. A failure prints the seed and the system.
 
 use paramcheck_explore::breadth_first::End;
 use paramcheck_invariants::direct::{Direct, Outcome};
@@ -18,7 +19,8 @@ fn choices() -> Vec<Vec<InvariantKind>> {
     single.chain([vec![Kind::TRAP, Kind::MUTEX], Kind::all_up_to(2)]).collect()
 }
 
-/// Same verdict, and where it is open a candidate of the same size. The kinds of invariants take turns.
+/// The verdicts agree, as do the sizes of potential counterexamples. The seed selects the kinds of
+/// invariants.
 #[test]
 fn engine_agrees_with_its_naive_reference() {
     let (choices, mut compared) = (choices(), 0);
@@ -48,13 +50,13 @@ fn engine_agrees_with_its_naive_reference() {
     assert_enough!(compared > 30, "{compared} compared");
 }
 
-/// With dead interactions dropped the engine proves just what its twin proves.
+/// With dead interactions dropped, the engine proves exactly the same errors as the reference implementation.
 #[test]
 fn dead_interactions_agree_with_the_naive_reference() {
     let mut compared = 0;
     for seed in support::seeds(40, 300) {
         let Some((text, system)) = random::system(seed) else { continue };
-        // All kinds together are slow, and hide each other's faults.
+        // Using all kinds together is slow, and one kind can hide a bug in another.
         let kinds = if seed % 8 == 0 {
             InvariantKind::all_up_to(2)
         } else {
@@ -82,8 +84,8 @@ fn dead_interactions_agree_with_the_naive_reference() {
     assert_enough!(compared > 30, "{compared} compared");
 }
 
-/// What is proved is not reached in any small instance; what is violated was replayed. Certificates are
-/// rechecked and traces replayed by `decide` itself: a fault would be an internal bug.
+/// No small instance reaches an error that was proved unreachable. `decide` itself rechecks certificates and
+/// replays traces, and reports a failure as an internal bug.
 #[test]
 fn verdicts_survive_exploration() {
     let (mut proved, mut violated) = (0, 0);

@@ -1,5 +1,4 @@
-//! Other verifiers as back ends: that they answer as the program itself does, and that no answer is trusted
-//! unchecked.
+//! External verifiers: their verdicts agree with ours, and their counterexamples are replayed.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Backend, CheckResult};
@@ -17,7 +16,7 @@ pub(super) mod instances;
 mod processes;
 mod texts;
 
-/// Whether what is demanded holds, by a back end that has an answer; a violation has been replayed.
+/// Whether the query holds according to `backend`, which must reach a verdict. Replays any counterexample.
 fn holds(
     backend: &dyn Backend,
     name: &str,

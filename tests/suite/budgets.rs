@@ -159,7 +159,7 @@ fn lowering_is_bounded_without_a_budget() {
 fn preparing_a_thousand_agents_stops() {
     for name in ["hostile-pick-two.labs", "hostile-stigmergy.labs", "hostile-all-pairs.labs"] {
         let system = labs(name);
-        // What comes before the compiler needs this many checks.
+        // The phases before compilation need this many budget checks.
         let before = (0..).map(|log| 1 << log).find(|checks| {
             let budget = work(*checks);
             let analyze = |triples| packed::analysis::analyze(&system, &triples, Default::default(), &budget);
@@ -223,7 +223,7 @@ fn a_message_with_many_receivers_stops_when_the_budget_ends() {
     let mut halt = |budget: Budget| engine.space(&budget).count(&initial, &mut scratch).halt;
     assert_eq!(halt(work(3)), Some(Halt::Stopped(Stop::Work)));
     assert_eq!(halt(Budget::for_duration(std::time::Duration::ZERO)), Some(Halt::Stopped(Stop::Time)));
-    // One step can be replayed although all of them are too many.
+    // A single step can be replayed, although there are too many steps to list.
     let state = engine.unpack(initial.words());
     assert_eq!(steps_within(&system, &state, MAX_FEW_VALUES), Err(step::Halt::TooMany));
     let mut executed: Vec<_> = system.instances.indices().map(|id| (id, 1)).collect();

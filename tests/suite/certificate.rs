@@ -1,4 +1,5 @@
-//! The certificate checker: proofs written by hand are accepted; spoilt, stolen and forged ones are not.
+//! The certificate checker accepts handwritten proofs, and rejects corrupted ones, forged ones and those of
+//! other models.
 
 use std::fs;
 use std::path::Path;
@@ -27,7 +28,7 @@ const RING: &str = "
     Chain(x1, x2) <- new y . <out(x1) in(y)> (Node(x1), Chain(y, x2));
     error exclusion = #busy >= 2;";
 
-/// A lock that any number of leaves know.
+/// A lock shared by any number of leaves.
 const STAR: &str = "
     component Hub  { states free, taken; init free; free -grant-> taken; taken -back-> free; }
     component Leaf { states out, inside; init out; out -enter-> inside; inside -leave-> out; }
@@ -156,8 +157,8 @@ fn ring_exclusion() -> Certificate {
     )
 }
 
-/// One leaf at a time: `free` and all `inside` places are a mutex.
-fn star_symmetric_group() -> Certificate {
+/// At most one leaf is inside: `free` and all `inside` places form a mutex.
+fn star_exclusion() -> Certificate {
     let parts = vec![
         part("Star.1", "h", "mutex", "Hub", &["free"]),
         part("Leaves.1", "x", "mutex", "Leaf", &["inside"]),
@@ -228,9 +229,9 @@ fn dead_moved() -> Certificate {
     certificate
 }
 
-/// The same by a sum: a leaf inside weighs 1 more than outside, a hub taken 1 less than free. Whether the hub
-/// is free is not known at the root, where the lower bound is for either case.
-fn star_symmetric_group_by_sum() -> Certificate {
+/// Proves the same error by a linear invariant, in which `inside` and `free` weigh 1. The state of the hub is
+/// unknown at the root, so the lower bound there covers both cases.
+fn star_exclusion_by_sum() -> Certificate {
     let weigh = |mut part: Part| {
         part.weights = Some(vec![1]);
         part
@@ -260,7 +261,7 @@ fn star_symmetric_group_by_sum() -> Certificate {
     )
 }
 
-/// Small kinds.
+/// The kinds of invariants with small ranges.
 const KINDS: [Kind; 8] = [
     ("trap", 1, (0, 0)),
     ("mutex", 1, (0, 2)),
@@ -272,20 +273,16 @@ const KINDS: [Kind; 8] = [
     ("modulo:3", 0, (0, 2)),
 ];
 
-/// The proofs by hand, each with its model and the same model made wrong.
+/// The handwritten proofs, each with its model and a broken variant of that model.
 fn proofs_by_hand() -> Vec<(&'static str, String, Certificate)> {
     vec![
         (RING, RING.replace("(Node(x1), Node[busy](x2))", "(Node(x1), Node(x2))"), ring_deadlock()),
         (RING, RING.replace("(Node(x1), Node[busy](x2))", "(Node[*](x1), Node[busy](x2))"), ring_exclusion()),
+        (STAR, STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"), star_exclusion()),
         (
             STAR,
             STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"),
-            star_symmetric_group(),
-        ),
-        (
-            STAR,
-            STAR.replace("inside -leave-> out;", "inside -leave-> out; out -> inside;"),
-            star_symmetric_group_by_sum(),
+            star_exclusion_by_sum(),
         ),
         (DEAD, DEAD.replace("init u", "init w"), dead_moved()),
     ]
@@ -310,7 +307,7 @@ fn proofs_by_hand_are_accepted() {
     }
 }
 
-/// The edits after which the proofs by hand still are proofs, and why.
+/// Whether a handwritten proof remains valid after `edit`.
 fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
     let proof = |which: &Which| match which {
         Which::Main => &certificate.proof,
@@ -319,11 +316,12 @@ fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
     if certificate.proof.sets[0].kind == "linear:3" {
         let marked = |position: &usize| proof(&Which::Main).configurations[*position].refuting[0].marked;
         match edit {
-            // Lower bounds imply lower ones.
+            // A lower bound implies every smaller one.
             Edit::AddClaim(_, position, claim) => return claim.marked < marked(position),
-            // Where three or more are inside, two suffice; so does a sum that is 1 too large.
+            // If three or more leaves are inside, it suffices to claim two, or a sum that exceeds the initial
+            // one by 1.
             Edit::ChangeMarked(_, 3, _, 2) | Edit::ChangeMarked(_, 11, _, 1) => return true,
-            // Fewer than two inside need not be refuted.
+            // Configurations with fewer than two leaves inside need no refutation.
             Edit::ChangeMarked(_, position @ (8 | 9), _, lower) => return *lower < marked(position),
             Edit::RemoveClaim(_, 8 | 9, _) => return true,
             _ => {}
@@ -339,10 +337,11 @@ fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
         ("exclusion", Edit::RemoveClaim(Which::Main, position @ (12 | 13), 0)) => {
             certificate.proof.configurations[*position].error.counts[0] < 2
         }
-        // While C is in `a`, `b` is not marked, indeed.
+        // The claim is true: `b` is unmarked while C is in `a`.
         ("moved", Edit::AddClaim(Which::Main, 0, claim)) => claim.marked == 0,
-        // Larger siphons: what enters `t` leaves `w`, `t` is entered from nowhere once `p r` is dropped,
-        // `v` from `t` only, `w` is entered from nowhere, `b` is entered together with `v`.
+        // These edits give larger siphons. Every transition into `t` leaves `w`, and none enters `t` once
+        // `p r` is dropped. `v` is entered only from `t`, `w` is never entered, and `b` is entered together
+        // with `v`.
         ("moved", Edit::ToggleInPart(which, _, state)) => matches!(
             (which, state.as_str()),
             (Which::Dropped(0), "t") | (Which::Dropped(1), "v" | "w" | "b") | (Which::Main, "t" | "v" | "w")
@@ -352,7 +351,7 @@ fn is_harmless(certificate: &Certificate, edit: &Edit) -> bool {
 }
 
 #[test]
-fn spoilt_proofs_are_rejected() {
+fn corrupted_proofs_are_rejected() {
     for (model, _, certificate) in proofs_by_hand() {
         let system = support::system(model);
         for edit in forge::edits(&system, &certificate) {
@@ -364,11 +363,11 @@ fn spoilt_proofs_are_rejected() {
 }
 
 #[test]
-fn rejections_say_what_is_wrong() {
+fn rejections_give_their_reason() {
     let system = support::system(RING);
     let reject = |edit: Edit| {
-        let spoilt = edit.apply(&system, &ring_deadlock());
-        verdict(&system, &spoilt).expect_err("the proof is spoilt").to_string()
+        let corrupted = edit.apply(&system, &ring_deadlock());
+        verdict(&system, &corrupted).expect_err("the proof is corrupted").to_string()
     };
     let texts = [
         (Edit::Header("version"), "the certificate's version is `3`, but it should be `2`"),
@@ -418,7 +417,7 @@ fn malformed_documents_are_clean_errors() {
         assert!(read(&json.replacen(from, to, 1)).is_err(), "{from} to {to}");
     }
     assert!(read("").is_err() && read(&"[".repeat(1_000_000)).is_err());
-    // What can be read but means nothing here.
+    // Documents that parse, but are meaningless for this model.
     let system = support::system(RING);
     for (from, to) in [
         ("\"set\":0", "\"set\":3"),
@@ -453,21 +452,21 @@ fn malformed_documents_are_clean_errors() {
 #[test]
 fn dropped_interactions_must_be_of_the_model() {
     let system = support::system(DEAD);
-    let spoil = |change: &dyn Fn(&mut DroppedInteraction)| {
+    let corrupt = |change: &dyn Fn(&mut DroppedInteraction)| {
         let mut certificate = dead_moved();
         change(&mut certificate.dropped[1]);
         verdict(&system, &certificate).expect_err("the dropped interaction is not the model's")
     };
     let rejections = [
-        spoil(&|dropped| dropped.interaction = 2),
-        spoil(&|dropped| dropped.interaction = usize::MAX),
-        spoil(&|dropped| dropped.rule = "Three.2".to_owned()),
-        spoil(&|dropped| dropped.combination.truncate(1)),
-        spoil(&|dropped| dropped.combination[0].component = "C".to_owned()),
-        spoil(&|dropped| dropped.combination[0].from = "s".to_owned()),
-        spoil(&|dropped| dropped.combination[0].to = "s".to_owned()),
-        spoil(&|dropped| dropped.combination.swap(0, 1)),
-        spoil(&|dropped| *dropped = dead_moved().dropped.swap_remove(0)),
+        corrupt(&|dropped| dropped.interaction = 2),
+        corrupt(&|dropped| dropped.interaction = usize::MAX),
+        corrupt(&|dropped| dropped.rule = "Three.2".to_owned()),
+        corrupt(&|dropped| dropped.combination.truncate(1)),
+        corrupt(&|dropped| dropped.combination[0].component = "C".to_owned()),
+        corrupt(&|dropped| dropped.combination[0].from = "s".to_owned()),
+        corrupt(&|dropped| dropped.combination[0].to = "s".to_owned()),
+        corrupt(&|dropped| dropped.combination.swap(0, 1)),
+        corrupt(&|dropped| *dropped = dead_moved().dropped.swap_remove(0)),
     ];
     for rejection in rejections {
         assert!(matches!(rejection, Rejection::Dropped { index: 1, .. }), "{rejection}");
@@ -487,8 +486,8 @@ fn nothing_proves_that_a_broken_system_is_safe() {
     for (_, broken, certificate) in proofs_by_hand() {
         let system = support::system(&broken);
         assert!(verdict(&system, &certificate).is_err(), "{}", certificate.error);
-        for (edit, spoilt) in forge::mutations(&system, &certificate) {
-            assert!(verdict(&system, &spoilt).is_err(), "{}: {edit}", certificate.error);
+        for (edit, corrupted) in forge::mutations(&system, &certificate) {
+            assert!(verdict(&system, &corrupted).is_err(), "{}: {edit}", certificate.error);
         }
         for (forgery, forged) in forge::forgeries(&certificate) {
             assert!(verdict(&system, &forged).is_err(), "{}: {forgery}", certificate.error);
@@ -517,8 +516,8 @@ fn the_checker_alone_can_prove() {
     }
 }
 
-/// Tries to prove whatever random systems have; the explorer must not find what was proved away.
-/// Returns how many errors were proved and how many are reached (and so were not).
+/// Tries to prove the errors of random systems, and asserts that the explorer reaches no proved error.
+/// Returns the numbers of proofs and of reachable errors.
 fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, usize) {
     let (mut proved, mut reached) = (0, 0);
     for seed in seeds {
@@ -543,14 +542,14 @@ fn prove_random_systems(seeds: std::ops::Range<u64>, limits: Limits) -> (usize, 
 }
 
 #[test]
-fn what_the_checker_accepts_is_never_reached() {
+fn certified_errors_are_unreachable() {
     let (proved, reached) = prove_random_systems(support::seeds(12, 100), Limits { sets: 50, steps: 50 });
     assert_enough!(proved >= 10 && reached >= 5, "{proved} proofs, {reached} errors reached");
 }
 
-/// The checker and the engine must not share a mistake: the checker sees the model and the document. That it
-/// sees no other crate is Cargo's to enforce; that its own crate depends on no other, and that it does not
-/// read models, is here.
+/// The checker must not share a bug with the engine, so it sees only the model and the certificate. Cargo
+/// enforces the declared dependencies. This test checks that list, and that the checker does not load models
+/// itself.
 #[test]
 fn the_checker_imports_nothing_of_the_engine() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/certificate");

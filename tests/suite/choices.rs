@@ -1,5 +1,5 @@
-//! Collectives of instances: regions against a second reading, numbered choices and triples against the list of
-//! all choices, and numbers of markings against published ones.
+//! Quantified interactions in instances. Compares regions with a reference implementation, numbered choices
+//! and triples with the list of all choices, and numbers of markings with published figures.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -63,7 +63,7 @@ fn five_processes_have_the_published_numbers_of_markings() {
     }
 }
 
-/// Per node and per component the positions of the atoms that lead there from the root.
+/// Returns the address of each node and component: the positions of the atoms on its path from the root.
 fn addresses(system: &System, tree: &RewritingTree, net: &Net) -> [Vec<Vec<usize>>; 2] {
     let (mut nodes, mut components) = (vec![vec![]; tree.nodes.len()], vec![vec![]; net.components().len()]);
     for (number, node) in tree.nodes.iter().enumerate() {
@@ -82,7 +82,7 @@ fn addresses(system: &System, tree: &RewritingTree, net: &Net) -> [Vec<Vec<usize
 }
 
 #[test]
-fn regions_are_what_addresses_say() {
+fn regions_agree_with_addresses() {
     each_instance(|name, system, tree, net| {
         let [nodes, components] = addresses(system, tree, net);
         assert!(net.document_order().is_sorted_by_key(|id| &components[id.index()]), "{name}");
@@ -133,7 +133,7 @@ fn numbered_choices_are_those_of_the_definition() {
             });
             let numbered = own.flat_map(|roles| roles.transitions(roles.all()));
             assert_eq!(numbered.map(|step| step.moves).counts(), all, "{name}");
-            // The beginning of one choice with the end of another is a choice only if it is listed.
+            // A prefix of one choice followed by a suffix of another is a choice only if it is listed.
             for (one, other) in quantified_interaction.choices().take(6).tuple_windows() {
                 for (end, start) in (0..=one.len()).cartesian_product(0..=other.len()) {
                     let mixed = [&one[..end], &other[start..]].concat();
@@ -147,7 +147,7 @@ fn numbered_choices_are_those_of_the_definition() {
 }
 
 #[test]
-fn triples_do_what_the_net_does() {
+fn triples_agree_with_the_net() {
     each_instance(|name, system, _, net| {
         let structure = encode(system, net).unwrap();
         let evolution = Evolution::new(&structure);
@@ -205,7 +205,7 @@ fn reductions_reduce() {
 }
 
 #[test]
-fn regions_tell_nets_apart() {
+fn regions_distinguish_nets() {
     let nets = |region: &str| {
         let system = system(&format!(
             "component A {{ states a, b; init a, b; a -go-> b; guard free: a; }}

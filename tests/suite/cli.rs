@@ -1,7 +1,7 @@
-//! The program as a user sees it: streams, exit codes, files.
+//! Tests of the command line: output streams, exit codes and files.
 //!
-//! Every test starts the built binary. Times are redacted; nothing depends on how long a run takes,
-//! except that a child that should end is waited for generously.
+//! Every test starts the built binary. Times are redacted. No test depends on the duration of a run, apart
+//! from generous timeouts for child processes.
 
 mod advice;
 #[cfg(unix)]

@@ -1,5 +1,5 @@
-//! Formulas over components (`wsks { … }`): what the library makes of them, against the definition of truth
-//! evaluated over explicit components and sets of components.
+//! Formulas over components (`wsks { … }`): compares the library's evaluation with a brute-force evaluation
+//! over explicit components and sets.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ pub(super) mod random;
 use super::support::scale::{assert_enough, seeds};
 use brute::{Components, truth};
 
-/// Three types; `s` and `t` are states of two of them, `one` is a type and a state's neighbor.
+/// A system with three component types. Two of them have states called `s` and `t`.
 pub(super) const SYSTEM: &str = "
 component A { states s, t, u; init s; s -p-> t; t -p-> u; u -p-> s; }
 component B { states s, t, w; init *; s -p-> t; t -p-> w; w -p-> s; }
@@ -48,13 +48,13 @@ fn components(error: &NamedError) -> &ComponentFormula {
     formula
 }
 
-/// How many components are of each color.
+/// Counts the components of each color.
 fn colors(formula: &ComponentFormula, components: &Components) -> Vec<u64> {
     let colors = formula.colors().iter();
     colors.map(|places| components.iter().filter(|place| places.contains(*place)).count() as u64).collect()
 }
 
-/// The truth of a combination of counts.
+/// Evaluates a Boolean combination of counts.
 fn counted(formula: &ErrorFormula, components: &Components) -> bool {
     match formula {
         ErrorFormula::Count(count) => {
@@ -72,20 +72,21 @@ fn counted(formula: &ErrorFormula, components: &Components) -> bool {
     }
 }
 
-/// Components at random places, `count` of them.
+/// Generates `count` components in random states.
 fn some_components(system: &System, count: usize, rng: &mut SmallRng) -> Components {
     let places: Vec<_> = system
         .types
         .enumerate()
         .flat_map(|(id, component)| component.states.indices().map(move |state| (id, state)))
         .collect();
-    // Few different places, so that there are several components at one.
+    // Use few distinct states, so that several components share one.
     let some: Vec<_> =
         (0..rng.random_range(1..=4)).map(|_| places[rng.random_range(0..places.len())]).collect();
     (0..count).map(|_| some[rng.random_range(0..some.len())]).collect()
 }
 
-/// Whether the three ways agree on a formula for these components.
+/// Asserts that brute force, evaluation by colors and the reduction to counts agree on each list of
+/// components. Returns how often the formula holds, and whether it has a reduction.
 fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
     let (definition, error) = read(system, text);
     let ErrorExpression::Wsks(wsks) = &definition.body else { panic!("not a formula over components") };
@@ -110,7 +111,7 @@ fn check(system: &System, text: &str, all: &[Components]) -> (usize, bool) {
 }
 
 #[test]
-fn random_formulas_mean_what_they_should() {
+fn random_formulas_agree_with_brute_force() {
     let system = system();
     let (mut held, mut failed, mut reduced, mut changing) = (0, 0, 0, 0);
     for seed in seeds(80, 800) {
@@ -128,7 +129,8 @@ fn random_formulas_mean_what_they_should() {
         reduced += usize::from(is_reduced);
         changing += usize::from(yes > 0 && yes < all.len());
     }
-    // The test is not vacuous: both answers, formulas with both, and mostly with counts.
+    // The test is not vacuous: both truth values occur, some formulas take both, and enough are reduced to
+    // counts.
     assert_enough!(held > 200 && failed > 200, "{held} {failed}");
     assert_enough!(changing > 10 && reduced > 20, "{changing} {reduced}");
 }
@@ -151,7 +153,7 @@ fn counts_above_the_threshold_make_no_difference() {
             let Ok(expected) = formula.holds(&counts, 400_000) else { continue };
             let capped: Vec<u64> = counts.iter().map(|&count| count.min(threshold)).collect();
             assert_eq!(formula.holds(&capped, 400_000), Ok(expected), "{text}: {counts:?}");
-            // One component of each color's first place, as often as the color counts.
+            // Put all components of a color in that color's first state.
             let components: Components = formula
                 .colors()
                 .iter()
@@ -168,7 +170,7 @@ fn counts_above_the_threshold_make_no_difference() {
 }
 
 #[test]
-fn what_is_printed_is_read_back() {
+fn printed_formulas_parse_again() {
     let system = system();
     for seed in 0..500 {
         let (text, _) = random::formula(&mut SmallRng::seed_from_u64(2_000_000 + seed));
@@ -187,7 +189,7 @@ fn what_is_printed_is_read_back() {
     }
 }
 
-/// The number of components at each place, in the order `A.s A.t A.u B.s B.t B.w One.only`.
+/// Builds components from their counts per state, in the order `A.s A.t A.u B.s B.t B.w One.only`.
 fn at(system: &System, counts: [usize; 7]) -> Components {
     let places = system
         .types
@@ -197,7 +199,7 @@ fn at(system: &System, counts: [usize; 7]) -> Components {
 }
 
 #[test]
-fn known_formulas_mean_what_is_known() {
+fn known_formulas_have_the_expected_values() {
     let system = system();
     let holds = |text: &str, counts: [usize; 7]| {
         let components = at(&system, counts);
@@ -208,7 +210,7 @@ fn known_formulas_mean_what_is_known() {
     };
     let nothing = [0; 7];
     for (text, counts, expected) in [
-        // No components: nothing exists, everything holds of all; but there is the empty set.
+        // Without components, `ex1` is false and `all1` is true, but the empty set exists.
         ("ex1 x: true", nothing, false),
         ("all1 x: false", nothing, true),
         ("ex2 X: true", nothing, true),
@@ -216,13 +218,13 @@ fn known_formulas_mean_what_is_known() {
         ("ex2 X: X = A", nothing, true),
         ("ex2 X: X != A", nothing, false),
         ("true", nothing, true),
-        // States of several types, types, one state of one type.
+        // States shared by several types, whole types, and qualified states.
         ("ex1 x: x in s", [0, 0, 0, 1, 0, 0, 0], true),
         ("ex1 x: x in A.s", [0, 0, 0, 1, 0, 0, 0], false),
         ("all1 x: x in B", [0, 0, 0, 1, 1, 1, 0], true),
         ("A.s sub s & !(s sub A.s)", [1, 0, 0, 1, 0, 0, 0], true),
         ("A = B", [1, 0, 0, 1, 0, 0, 0], false),
-        // Hidden names: the innermost counts.
+        // Shadowing: the innermost binding wins.
         ("ex1 x: x in A & (ex1 x: x in B)", [1, 0, 0, 1, 0, 0, 0], true),
         ("all1 x: x in A => (all2 x: x sub A | ex1 y: y in x & y notin A)", [2, 0, 0, 1, 0, 0, 0], true),
         ("ex2 s: ex1 x: x in s & x in A.t", [0, 1, 0, 0, 0, 0, 0], true),
@@ -232,10 +234,10 @@ fn known_formulas_mean_what_is_known() {
         ("ex1 x, y: x != y & all1 z: z = x | z = y", [1, 1, 0, 0, 0, 0, 0], true),
         ("ex1 x, y: x != y & all1 z: z = x | z = y", [1, 1, 0, 0, 0, 0, 1], false),
         ("ex1 x: all1 y: y = x", [0, 0, 0, 0, 0, 0, 1], true),
-        // A set that is neither empty nor everything needs two.
+        // A nonempty proper subset needs two components.
         ("ex2 X: X sub A & X != A & ex1 x: x in X", [1, 0, 0, 5, 0, 0, 0], false),
         ("ex2 X: X sub A & X != A & ex1 x: x in X", [1, 1, 0, 0, 0, 0, 0], true),
-        // Alternation: every set has a larger one, but for the largest.
+        // Alternation: every set except the full one has a proper superset.
         ("all2 X: ex2 Y: X sub Y & (X = Y => all1 x: x in X)", [2, 0, 0, 1, 0, 0, 0], true),
         ("all2 X: ex1 x: x notin X", [2, 0, 0, 1, 0, 0, 0], false),
         // An equivalence, an implication.
@@ -263,7 +265,7 @@ fn reductions_are_small_where_formulas_are() {
     assert_eq!(reduced("all1 x: x in w | x in u"), "#A.s + #A.t + #B.s + #B.t + #One.only == 0");
 }
 
-/// Thirteen classes of states would be too many; of the type that has twelve of them there is no component.
+/// Thirteen classes of states would be too many, but twelve belong to a type that has no components.
 #[test]
 fn types_without_components_make_no_cases() {
     let states: Vec<String> = (0..12).map(|number| format!("s{number}")).collect();
@@ -292,11 +294,11 @@ fn too_many_cases_are_rejected_not_guessed() {
         "a `wsks` formula distinguishes 5 classes of states, each counted up to 8, which gives more than \
          4096 cases"
     );
-    // Together with other errors as well.
+    // The formula is also rejected as part of a larger error.
     let joined = ErrorFormula::Or(vec![ErrorFormula::Deadlock, ErrorFormula::Not(Box::new(error.formula))]);
     assert!(joined.counting().is_err());
     assert!(ErrorFormula::Deadlock.counting().is_ok());
-    // Sixty-four variables are a threshold of 2^64.
+    // Sixty-four variables give a huge threshold.
     let names: Vec<String> = (0..63).map(|number| format!("X{number}")).collect();
     let all = names.iter().map(|name| format!("x in {name}")).collect::<Vec<_>>().join(" | ");
     let (_, error) = read(&system, &format!("ex2 {}: ex1 x: {all}", names.join(", ")));
@@ -306,7 +308,7 @@ fn too_many_cases_are_rejected_not_guessed() {
 }
 
 #[test]
-fn colors_are_the_places_that_a_formula_cannot_tell_apart() {
+fn colors_group_indistinguishable_states() {
     let system = system();
     let colors = |text: &str| {
         let (_, error) = read(&system, text);

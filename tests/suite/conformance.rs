@@ -47,7 +47,7 @@ fn compare_diagnostics(entry: &Entry, diagnostics: &[Diagnostic]) {
     if !notes["line"].is_null() {
         let Diagnostic { message, help, labels, .. } = diagnostics.iter().find(|it| it.is_error()).unwrap();
         assert_eq!(notes["line"], entry.source.line_column(labels[0].span.start).0, "{name}");
-        // A message that names the right spelling needs no help.
+        // A message that names the correct spelling needs no help.
         assert!(help.is_some() || message.contains("is written"), "{name}: {message}");
         let text = format!("{message} {}", help.as_deref().unwrap_or_default());
         assert!(notes["hint"].as_str().is_none_or(|hint| text.contains(hint)), "{name}: {text}");

@@ -1,5 +1,5 @@
-//! Every model of the repository: its verdicts against exhaustive exploration of all instances, as far as a
-//! number of states reaches. Nothing may contradict, and what exploration sees must be what is expected.
+//! Compares the verdicts on the repository's models with exhaustive exploration of all instances, up to a
+//! state limit. Exploration must agree with both the verdicts and the expected results.
 
 use std::fs;
 use std::path::Path;
@@ -16,14 +16,14 @@ use super::replay::{case_text, check, is_counterexample, model};
 use super::support::scale::every;
 use super::support::{case, errors, expected, system};
 
-/// States visited per model, in all instances together: this decides how far each is explored.
+/// The maximum number of states per model, summed over all instances.
 const STATES: usize = 20_000;
-/// No model is explored further.
+/// The maximum instance size.
 const SIZES: usize = 16;
 
 const PLAN: Plan = Plan { max_size: SIZES, max_states: STATES, threads: 1 };
 
-/// A model with its verdicts and what exploration saw.
+/// A model with its verdicts and the results of exploration.
 struct Checked {
     name: String,
     errors: Vec<NamedError>,
@@ -33,7 +33,7 @@ struct Checked {
 }
 
 impl Checked {
-    /// Compares everything about one model; a contradiction ends the test.
+    /// Checks and explores one model. Panics on a contradiction.
     fn new(folder: &str, file: &str, engine: EngineChoice) -> Checked {
         let name = format!("{folder}/{file}");
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(&name);
@@ -51,17 +51,17 @@ impl Checked {
         Checked { name, errors, sweep, agreements, verdicts }
     }
 
-    /// What must be so whatever the model.
+    /// Asserts the conditions that hold for every model.
     fn check(&self) {
         let Checked { name, errors, sweep, agreements, verdicts } = self;
-        // Exploration has seen something: an instance at least.
+        // At least one instance was explored.
         let explored: usize = sweep.sizes.iter().map(|seen| seen.instances).sum();
         assert!(explored > 0, "{name}: {:?}", sweep.end);
         for (error, (agreement, verdict)) in errors.iter().zip(agreements.iter().zip(verdicts)) {
             match (&verdict.status, agreement.smallest) {
                 (Status::Proved(_) | Status::Unknown(_), None) => {}
                 (Status::Violated(violated), Some((size, _))) if violated.tree.size() == size => {}
-                // The smallest violations are small, and exploration would have found others.
+                // All smallest counterexamples are small enough for exploration to find.
                 other => panic!("{name}: {}: {other:?}", error.name),
             }
         }
@@ -186,7 +186,7 @@ fn classic() {
     cases("classic", 6, &EngineChoice::Direct);
 }
 
-/// Their expected results go beyond [`STATES`].
+/// The expected results of these models need more than [`STATES`] states.
 #[test]
 fn quantified_interactions() {
     examples("tests/cases/collectives", 13);
@@ -202,8 +202,9 @@ fn table1_by_mona() {
     cases("table1", 6, &EngineChoice::Mona(MonaSetup { worker, memory: None }));
 }
 
-/// Every × of the paper's Table 1, where traps and mutexes leave a candidate, is resolved: as violated, with
-/// a trace that replays from its document alone, or as unknown after exploration as far as is expected.
+/// Every × in the paper's Table 1 is a potential counterexample that traps and mutexes do not exclude. Each
+/// is either violated, with a trace that replays from JSON alone, or unknown after exploration up to the
+/// expected size.
 #[test]
 fn every_cross_of_table_1_is_resolved() {
     let mut violated = 0;
@@ -245,7 +246,7 @@ fn a_proof_about_another_model_is_reported_as_a_contradiction() {
 /// Exploration alone exposes a wrong proof by MONA.
 #[cfg(all(feature = "mona", unix))]
 #[test]
-fn a_lying_engine_is_found_out() {
+fn a_wrong_proof_is_detected() {
     use std::os::unix::fs::PermissionsExt;
 
     use paramcheck_verdict::MonaSetup;

@@ -1,4 +1,4 @@
-//! Sequential emulation: triple structures, and the programs made of them for others.
+//! Sequential emulation: triple structures, and the programs generated from them for external verifiers.
 
 mod agents;
 mod program;

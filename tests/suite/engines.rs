@@ -1,10 +1,9 @@
-//! The two engines and the stand-alone program `mona` on the same questions: models of every family and
-//! random ones, every error, every kind of invariant alone and several sets of kinds.
+//! Compares the two engines and the standalone `mona` program on the same queries. These cover the corpus and
+//! random models, every error, every kind of invariant alone, and several combinations of kinds.
 //!
-//! Where MONA finds a marking, that is decoded (κ-normalization undone) and looked at with the net's own
-//! definitions: it must be in the error, and all subsets of the places of its net are tried for one that
-//! refutes it. It is never smaller than the direct engine's, which is the smallest there is. What one of
-//! the engines does not get done with is counted, and must stay rare.
+//! A marking found by MONA is decoded (undoing κ-normalization) and checked against the net. It must satisfy
+//! the error, and no subset of the places may refute it. Its instance is never smaller than the direct
+//! engine's, which is minimal. Queries that an engine does not finish are counted, and must remain rare.
 
 #[cfg(unix)]
 mod limits;
@@ -40,7 +39,8 @@ use super::support::subsets::{MAX_PLACES, in_all_invariants};
 use super::support::tools::Limits;
 use super::support::{self, NoExplorer, random};
 
-/// The limits for one question. Memory is what stops MONA, so the open questions do not depend on the machine.
+/// The limits for one query. MONA reaches the memory limit first, so the results do not depend on the
+/// machine.
 #[derive(Clone, Copy)]
 struct Allowance {
     time: Duration,
@@ -51,7 +51,7 @@ const FOR_MODELS: Allowance = Allowance { time: Duration::from_secs(400), memory
 /// Small, since some random formulas would keep MONA busy for minutes.
 const FOR_RANDOM: Allowance = Allowance { time: Duration::from_secs(60), memory: 24 << 20 };
 
-/// The one question about a model that takes MONA more than this memory.
+/// The only query on the corpus for which MONA exceeds the memory limit.
 const TOO_LARGE: &str = "tests/cases/more/tree3-wave.rs, deadlock by at-least:2";
 
 /// Every kind alone, the paper's pair, and all together.
@@ -61,7 +61,7 @@ fn choices() -> Vec<Vec<InvariantKind>> {
     single.chain([vec![Kind::TRAP, Kind::MUTEX], Kind::all_up_to(2)]).collect()
 }
 
-/// One question, with the model's name.
+/// One query, with the model's name.
 struct Case<'a> {
     name: &'a str,
     system: &'a System,
@@ -76,7 +76,7 @@ impl Case<'_> {
     }
 }
 
-/// Every model there is, of `examples/` and of the cases that have a meaning, with its name.
+/// The valid models of `examples/` and of the test cases, with their names.
 fn corpus() -> Vec<(String, System)> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let cases = ["table1", "more", "classic"].map(|folder| root.join("tests/cases").join(folder));
@@ -93,31 +93,31 @@ fn corpus() -> Vec<(String, System)> {
             }
         }
     }
-    // Collectives and structure have tests of their own.
+    // Quantified interactions and structural errors have their own tests.
     models.retain(|(name, system)| {
         !system.has_quantified_interactions() && !name.starts_with("examples/structure")
     });
-    // Those of the paper are among the examples once more, with comments.
+    // Remove duplicates: the paper's models also appear among the examples.
     models.sort_by(|one, other| other.0.cmp(&one.0));
     let mut seen = HashSet::new();
     models.retain(|(_, system)| seen.insert(format!("{system:?}")));
     models
 }
 
-/// What was compared.
+/// Statistics on the comparisons.
 #[derive(Debug, Default)]
 struct Tally {
     unsatisfiable: usize,
     satisfiable: usize,
-    /// Of the satisfiable ones, those whose marking was tried against all subsets of places.
+    /// The number of witnesses that were checked against all subsets of places.
     refutations_tried: usize,
-    /// Of the questions about what never fires, those where there is something.
+    /// The number of queries in which a dead interaction was dropped.
     dropped: usize,
-    /// Questions without an answer, and what stood in the way.
+    /// The undecided queries, each with its reason.
     open: Vec<String>,
 }
 
-/// Calls `ask` for each question, on as many threads as there are processors.
+/// Calls `ask` for each case, on one thread per processor.
 fn for_each<T: Sync>(cases: &[T], ask: impl Fn(&T, &mut Tally) + Sync) -> Tally {
     let tally = Mutex::new(Tally::default());
     let next = AtomicUsize::new(0);
@@ -149,7 +149,7 @@ fn means(allowance: Allowance) -> Means {
     }
 }
 
-/// MONA's answer: `None` where nothing satisfies the question.
+/// Returns MONA's witness, or `None` if the query is unsatisfiable.
 fn ask_mona(query: &Query, allowance: Allowance) -> Result<Option<Witness>, String> {
     let asked = mona::Query { store: &query.store, formula: query.formula, successors: query.kappa };
     let decision = mona::decide(&asked, &means(allowance)).map_err(|failed| failed.to_string())?;
@@ -159,7 +159,7 @@ fn ask_mona(query: &Query, allowance: Allowance) -> Result<Option<Witness>, Stri
     })
 }
 
-/// The direct engine's answer: the size of its candidate, if there is one.
+/// Returns the size of the direct engine's potential counterexample, if there is one.
 fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, String> {
     let invariants = InvariantChoice::only(case.kinds.iter().copied());
     let budget = Budget::for_duration(allowance.time);
@@ -171,7 +171,7 @@ fn ask_direct(case: &Case<'_>, allowance: Allowance) -> Result<Option<usize>, St
     }
 }
 
-/// Looks at what satisfies a question; the number of components of its instance.
+/// Checks a witness against the net, and returns the size of its instance.
 fn check_witness(case: &Case<'_>, query: &Query, witness: &Witness, tally: &mut Tally) -> usize {
     let about = case.about();
     let (tree, marking) = query.decode(witness).unwrap_or_else(|error| panic!("{about}: {error}"));
@@ -187,7 +187,7 @@ fn check_witness(case: &Case<'_>, query: &Query, witness: &Witness, tally: &mut 
     tree.size()
 }
 
-/// Compares the engines, and the stand-alone program too where that is wanted.
+/// Compares the engines, and also the standalone program if `alone_too` is set.
 fn compare(case: &Case<'_>, alone_too: bool, allowance: Allowance, tally: &mut Tally) {
     let about = case.about();
     let query = query(case.system, Goal::Error(&case.error.formula), &case.kinds, &[]).unwrap();
@@ -203,33 +203,36 @@ fn compare(case: &Case<'_>, alone_too: bool, allowance: Allowance, tally: &mut T
         Ok(Some(_)) => tally.satisfiable += 1,
         Err(how) => tally.open.push(format!("{about}, directly: {how}")),
     }
-    for (who, result) in
+    for (engine, result) in
         [Some(("MONA", mona)), alone.map(|result| ("mona alone", result))].into_iter().flatten()
     {
         match result {
-            Err(how) => tally.open.push(format!("{about}, {who}: {how}")),
+            Err(how) => tally.open.push(format!("{about}, {engine}: {how}")),
             Ok(witness) => {
                 let size = witness.map(|witness| check_witness(case, &query, &witness, tally));
                 if let Ok(direct) = direct {
                     assert_eq!(
                         direct.is_some(),
                         size.is_some(),
-                        "{about}: directly {direct:?}, {who} {size:?}"
+                        "{about}: directly {direct:?}, {engine} {size:?}"
                     );
-                    assert!(direct <= size, "{about}: {who} has a smaller one of {size:?}, not {direct:?}");
+                    assert!(
+                        direct <= size,
+                        "{about}: {engine} has a smaller one of {size:?}, not {direct:?}"
+                    );
                 }
             }
         }
     }
 }
 
-/// Some formulas of random systems are hard for MONA; none of their questions is for the direct engine.
+/// MONA may leave up to `most` queries undecided. The direct engine must decide all.
 fn check_open(tally: &Tally, most: usize) {
     assert_enough!(tally.open.len() <= most, "{} open, at most {most}", tally.open.len());
     assert!(!tally.open.iter().any(|open| open.contains(", directly: ")), "{tally:#?}");
 }
 
-/// The questions about a system, by each of the choices of kinds.
+/// The queries for each error of a system and each choice of kinds.
 fn cases<'a>(name: &'a str, system: &'a System, choices: &[Vec<InvariantKind>]) -> Vec<Case<'a>> {
     let ask = |(error, kinds): (NamedError, &Vec<InvariantKind>)| Case {
         name,
@@ -245,7 +248,7 @@ fn cases<'a>(name: &'a str, system: &'a System, choices: &[Vec<InvariantKind>]) 
 fn engines_agree_on_all_models() {
     let models = corpus();
     let cases = models.iter().flat_map(|(name, system)| cases(name, system, &choices()));
-    // The steps are prime to the number of choices, so each choice has its turn.
+    // The strides are coprime to the number of choices, so every choice is sampled.
     let is_exhaustive = std::env::var_os("PARAMCHECK_ALONE").is_some();
     let cases: Vec<_> =
         if is_exhaustive { cases.enumerate().collect() } else { every(163, 7, cases).enumerate().collect() };
@@ -262,7 +265,7 @@ fn engines_agree_on_all_models() {
 fn engines_agree_on_random_systems() {
     let systems = random_systems(8, 100);
     let choices = choices();
-    // One choice of kinds per question; over all systems each has its turn with each of the errors.
+    // Each query uses one choice of kinds. The choices rotate over systems and errors.
     let mut queries = Vec::new();
     for (turn, (name, system)) in systems.iter().enumerate() {
         for (position, error) in support::errors(system).into_iter().enumerate() {
@@ -298,7 +301,7 @@ fn engines_agree_on_structure() {
     compare_small(systems, |system| system.errors.iter().cloned().collect());
 }
 
-/// Compares the engines on these errors of those systems that are small: one kind per question, each in its turn.
+/// Compares the engines on the given errors of the small systems. The queries cycle through the kinds.
 fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<NamedError>) {
     systems.retain(|(_, system)| support::is_small(system));
     let mut kinds = InvariantKind::all_up_to(2).into_iter().cycle();
@@ -314,9 +317,9 @@ fn compare_small(mut systems: Vec<(String, System)>, errors: fn(&System) -> Vec<
 }
 
 #[test]
-fn engines_agree_on_what_never_fires_in_quantified_interactions() {
+fn engines_agree_on_dead_quantified_interactions() {
     let mut jobs = random_quantified_interactions(10, 50);
-    // A formula per combination and choice: on words they are cheap.
+    // Each combination and choice needs its own formula, which is cheap only on words (κ ≤ 1).
     jobs.retain(|(_, system)| system.kappa() <= 1 && support::is_small(system));
     let trap = [InvariantKind::TRAP];
     let tally = for_each(&jobs, |(name, system), tally| compare_dead(name, system, &trap, FOR_RANDOM, tally));
@@ -324,14 +327,14 @@ fn engines_agree_on_what_never_fires_in_quantified_interactions() {
     assert_enough!(tally.dropped > 0, "{tally:?}");
 }
 
-/// Random systems with collectives, with their texts in their names.
+/// Random systems with quantified interactions. Each name includes the model's text.
 fn random_quantified_interactions(short: u64, long: u64) -> Vec<(String, System)> {
     let systems =
         support::seeds(short, long).map(|seed| (seed, random::quantified_interaction::system(seed)));
     systems.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system)).collect()
 }
 
-/// The direct engine works with the counts that a formula over components stands for, MONA with the formula.
+/// The direct engine reduces a formula over components to counts, whereas MONA uses the formula itself.
 #[test]
 fn engines_agree_on_random_formulas_over_components() {
     let system = components::system();
@@ -353,14 +356,14 @@ fn engines_agree_on_random_formulas_over_components() {
     assert_enough!(tally.unsatisfiable > 5 && tally.satisfiable > 5, "{tally:?}");
 }
 
-/// Random systems, with their texts in their names.
+/// Random systems. Each name includes the model's text.
 fn random_systems(short: u64, long: u64) -> Vec<(String, System)> {
     let named = |seed| random::system(seed).map(|(text, system)| (format!("seed {seed}\n{text}"), system));
     support::seeds(short, long).filter_map(named).collect()
 }
 
-/// Compares what the engines make of a system's questions if interactions that never fire are dropped,
-/// with `allowance` for each engine and question.
+/// Compares the engines on a system's errors with dead interactions dropped. `allowance` applies per engine
+/// and query.
 fn compare_dead(
     name: &str,
     system: &System,
@@ -376,9 +379,9 @@ fn compare_dead(
         let budget = Budget::for_duration(allowance.time);
         let direct = Direct::new(system).decide(&case.error, &invariants, &mut NoExplorer, &budget);
         match &direct {
-            // Nothing was dropped: nothing new.
+            // Other tests cover proofs that drop nothing.
             Outcome::Proved { dropped: 0, .. } => continue,
-            // What is dropped in the end does not depend on the error: once is enough.
+            // The final set of dropped interactions does not depend on the error, so one comparison suffices.
             Outcome::PotentialCounterexample { .. } if is_candidate_compared => continue,
             Outcome::PotentialCounterexample { .. } => is_candidate_compared = true,
             _ => {}
@@ -412,7 +415,7 @@ fn engines_agree_on_interactions_that_never_fire_in_models() {
     let pair = vec![InvariantKind::TRAP, InvariantKind::MUTEX];
     let mut jobs = Vec::new();
     for (name, system) in corpus().into_iter().filter(|(name, _)| name.starts_with("tests")) {
-        // A question about each interaction by all kinds is too much for most models.
+        // For most models, a query per interaction with all kinds is too expensive.
         if name.contains("unknown") {
             jobs.push((name.clone(), system.clone(), InvariantKind::all_up_to(2)));
         }

@@ -1,4 +1,4 @@
-//! The evaluator of formulas against the definition of truth.
+//! Compares the evaluator of WSκS formulas with their reference semantics.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use super::support::evaluate::{Domain, EvaluateError, Valuation, evaluate};
 
 const STEPS: u64 = 1_000_000;
 
-/// Evaluates by trying all subsets and nodes: the definition, without three values.
+/// Evaluates a formula in two-valued logic, by enumerating all subsets and nodes.
 fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -> bool {
     let nodes = |x: NodeVariable, part: FormulaId| -> usize {
         let with = |path: &NodePath| {
@@ -60,7 +60,7 @@ fn naive(store: &Store, id: FormulaId, domain: &Domain, valuation: &Valuation) -
     }
 }
 
-/// A random formula over two variables of each order; whatever is free has a value.
+/// A random formula over two variables of each order. The caller gives values to all four.
 fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaId {
     use rand::RngExt;
     let nodes: Vec<NodeVariable> = (0..2).map(paramcheck_text::index::Idx::new).collect();
@@ -114,7 +114,7 @@ fn random(store: &mut Store, rng: &mut impl rand::Rng, depth: usize) -> FormulaI
 }
 
 #[test]
-fn random_formulas_are_what_the_definition_says() {
+fn random_formulas_agree_with_the_definition() {
     use rand::{RngExt, SeedableRng};
     let mut values = [0, 0];
     for seed in 0..400 {

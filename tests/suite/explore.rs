@@ -1,4 +1,4 @@
-//! Exploration of the corpus: errors are reached at the size expected, and nowhere else.
+//! Exploration of the corpus: each error is first reached at the expected size, or not at all.
 
 use paramcheck_nets::system::petri::MarkingLayout;
 use std::collections::BTreeSet;
@@ -32,7 +32,7 @@ use super::support::plain::{self, Plain, numbers};
 use super::support::scale::assert_enough;
 use super::support::{case, errors, expected, random, seeds, with_quantified_interactions};
 
-/// Sizes explored of systems without the error.
+/// The maximum size explored for an unreachable error.
 const SIZES: usize = 6;
 
 fn explore_folder(folder: &str) {
@@ -75,10 +75,11 @@ fn classic() {
     explore_folder("classic");
 }
 
-/// In how many markings an error holds, in how many that is not decided, and how near the nearest is.
+/// The number of markings that satisfy an error, the number in which it is undecided, and the distance to the
+/// nearest.
 type Reach = (u64, u64, Option<usize>);
 
-/// The answer of the naive explorer on an instance, error by error.
+/// The reference explorer's results for each error of an instance.
 fn expected_reach(
     system: &System,
     net: &Net,
@@ -108,7 +109,8 @@ fn expected_reach(
     Some((plain, reach))
 }
 
-/// Explores an instance in several ways and compares with the naive twin; false if it has too many markings.
+/// Compares several kinds of search with the reference explorer. Returns false if the instance has too many
+/// markings.
 fn compare(system: &System, net: &Net, name: &str) -> bool {
     let errors = errors(system);
     let Some((plain, expected)) = expected_reach(system, net, &errors, 3_000) else { return false };
@@ -131,7 +133,7 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
                 assert_eq!(evaluate(system, net, &error.formula, &marking), Some(true), "{name}");
             }
         }
-        // `deadlock` comes first: a dead marking is one, or a termination.
+        // `deadlock` is the first error. A dead marking is either a deadlock or a proper termination.
         assert_eq!(found.dead, found.errors[0].count + found.terminated, "{name}");
         let traces: Vec<_> = found.errors.into_iter().map(|reach| reach.trace).collect();
         assert_eq!(first.get_or_insert_with(|| traces.clone()), &traces, "{name}: {threads} threads");
@@ -139,7 +141,7 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     compare_refined(net, &plain, name);
     compare_directed(system, net, &plain, &expected, name);
     compare_markings(net, &plain, name);
-    // At a limit there is no answer: an error counts as not reached only if all states were explored.
+    // An error counts as unreachable only if all states were explored, never after a limit.
     for max_states in [1, 2, plain.distances.len() - 1, plain.distances.len()] {
         for (error, (_, _, nearest)) in errors.iter().zip(&expected) {
             let limits = Limits { max_states, ..Limits::new(&unlimited) };
@@ -168,7 +170,7 @@ fn compare(system: &System, net: &Net, name: &str) -> bool {
     true
 }
 
-/// Directed search finds the same errors, whatever it is drawn to.
+/// Directed search finds the same errors for any target marking.
 fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach], name: &str) {
     let unlimited = Budget::unlimited();
     let markings: Vec<_> = plain.distances.keys().collect();
@@ -190,7 +192,7 @@ fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach
                 assert!(found.states <= markings.len(), "{name}");
             }
         }
-        // At a limit there is no answer, or one that replays.
+        // Under a state limit, any trace that is found must replay.
         let few = markings.len() / 2;
         let cut = find_directed(system, net, &error.formula, &target, few, &unlimited).unwrap();
         let replays = |trace: &Trace| nearest.is_some() && replay(net, trace).is_ok();
@@ -201,7 +203,7 @@ fn compare_directed(system: &System, net: &Net, plain: &Plain, expected: &[Reach
     }
 }
 
-/// A marking is reached if the naive twin sees it, by a shortest way.
+/// A marking is reached, by a shortest path, if and only if the reference explorer visits it.
 fn compare_markings(net: &Net, plain: &Plain, name: &str) {
     let unlimited = Budget::unlimited();
     let limits = Limits::new(&unlimited);
@@ -222,11 +224,11 @@ fn compare_markings(net: &Net, plain: &Plain, name: &str) {
     }
 }
 
-/// How many markings' distances are compared.
+/// The maximum number of markings whose distances are compared.
 const MAX_COMPARED: usize = 50;
 
-/// What is prepared for large searches alone, from the beginning: every marking is found, and as near as it
-/// is.
+/// Enables the optimizations for large searches from the start. Every marking must still be found at its true
+/// distance.
 fn compare_refined(net: &Net, plain: &Plain, name: &str) {
     let layout = Layout::of_net(net);
     let unlimited = Budget::unlimited();
@@ -247,7 +249,7 @@ fn compare_refined(net: &Net, plain: &Plain, name: &str) {
     }
 }
 
-/// Compares the instances of the smallest sizes of `system`, some of each.
+/// Compares up to `some` instances of each of the smallest sizes of `system`.
 fn compare_sizes(system: &System, sizes: usize, some: usize, name: &str) -> usize {
     let mut compared = 0;
     let smallest = smallest_size(system) as usize;
@@ -261,7 +263,7 @@ fn compare_sizes(system: &System, sizes: usize, some: usize, name: &str) -> usiz
 }
 
 #[test]
-fn engine_is_what_its_naive_reference_says_on_the_corpus() {
+fn engine_agrees_with_the_reference_on_the_corpus() {
     let mut models: Vec<String> =
         ["table1", "more", "classic"].into_iter().flat_map(expected).map(|entry| entry.0).collect();
     models.dedup();
@@ -271,7 +273,7 @@ fn engine_is_what_its_naive_reference_says_on_the_corpus() {
 }
 
 #[test]
-fn engine_is_what_its_naive_reference_says_on_random_systems() {
+fn engine_agrees_with_the_reference_on_random_systems() {
     let mut compared = 0;
     for seed in seeds(80, 800) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -295,7 +297,7 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
                 let target = net.components().iter().map(|one| StateId::new(one.state_count - 1)).collect();
                 let found = find_directed(&system, &net, &error.formula, &target, 5_000, &unlimited).unwrap();
                 match nearest.end {
-                    // It may have gone another way, and to its limit.
+                    // Directed search may take another path and reach its limit.
                     End::Reached if found.incomplete.is_some() => {}
                     End::Reached => {
                         reached += 1;
@@ -316,8 +318,7 @@ fn directed_search_finds_what_breadth_first_search_finds_in_larger_instances() {
     assert_enough!(reached > 100 && unreached > 100, "{reached}, {unreached}");
 }
 
-/// The representative of a marking by trying all exchanges again and again: the least marking that can be
-/// reached by them.
+/// The representative of a marking: the minimum of its orbit under all exchanges of symmetric groups.
 fn least_by_exchanges(marking: &[usize], families: &[Family]) -> Vec<usize> {
     let mut seen = BTreeSet::from([marking.to_vec()]);
     let mut open = vec![marking.to_vec()];
@@ -337,8 +338,8 @@ fn least_by_exchanges(marking: &[usize], families: &[Family]) -> Vec<usize> {
     seen.pop_first().unwrap()
 }
 
-/// Explores an instance with reductions and compares with the naive twin; how many families there were, or
-/// `None` if it has too many markings.
+/// Compares reduced searches with the reference explorer. Returns the number of symmetric families, or `None`
+/// if the instance has too many markings.
 fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
     let errors = errors(system);
     let (plain, expected) = expected_reach(system, net, &errors, 2_000)?;
@@ -363,7 +364,7 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
             assert!(!shortest || Some(trace.steps.len()) == nearest, "{name}: shortest");
         }
     };
-    // Stubborn sets: the same dead markings.
+    // Stubborn sets preserve the dead markings.
     let deadlock = System::deadlock();
     let stubborn = explore(true, false, &[&deadlock.formula]);
     assert!(stubborn.states <= plain.distances.len(), "{name}");
@@ -381,12 +382,12 @@ fn compare_reduced(system: &System, net: &Net, name: &str) -> Option<usize> {
         assert_eq!(reach.count, *holds, "{name}, {}", error.name);
         check_trace(error, reach, *nearest, !is_sound);
     }
-    // Symmetry: one marking per orbit, the same answers, shortest traces.
+    // Symmetry reduction keeps one marking per orbit, and preserves verdicts and shortest traces.
     let symmetric = explore(false, true, &formulas);
     let orbits: BTreeSet<_> =
         plain.distances.keys().map(|marking| least_by_exchanges(marking, &symmetric.families)).collect();
     assert_eq!(symmetric.states, orbits.len(), "{name}: orbits by {:?}", symmetric.families);
-    // An exchange may bring a marking nearer to the initial one, where components start differently.
+    // If components have different initial states, an exchange may move a marking closer to the initial one.
     assert!(Some(&symmetric.depth) <= plain.distances.values().max(), "{name}");
     for ((error, reach), (_, undecided, nearest)) in errors.iter().zip(&symmetric.errors).zip(&expected) {
         if *undecided == 0 {
@@ -440,7 +441,7 @@ fn reductions_keep_the_results_on_random_systems() {
     assert_enough!(compared > 300 && symmetric > 100, "{compared}, {symmetric}");
 }
 
-/// Chains of three, whose ends are interchangeable, in an order that is not the same in each.
+/// Interchangeable chains of three components, which are not all declared in the same order.
 const CHAINS: &str = "
     component T { states s0, s1; init s0; s0 -p-> s1; }
     S() <- new a, b, c, d, e, f, g, h, i .

@@ -1,5 +1,5 @@
-//! Other verifiers on agents: their answers, and this program's own; the runs that they find are replayed by
-//! the rules on the way, or are no answers.
+//! Compares external verifiers with our engine on LAbS. A counterexample counts only if the reference
+//! semantics replays it.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ use crate::suite::support::dialogue::{Function, said_within};
 use crate::suite::support::scale::is_sampled;
 use crate::suite::support::tools::Limits;
 
-/// A back end whose tools are run here.
+/// A back end and the limits under which it runs.
 struct Tool {
     backend: &'static dyn Backend,
     limits: Limits,
@@ -62,7 +62,7 @@ impl Tool {
     }
 }
 
-/// How many answers there were.
+/// The number of results per verdict.
 #[derive(Debug, Default)]
 struct Count {
     proved: usize,
@@ -70,7 +70,7 @@ struct Count {
     none: usize,
 }
 
-/// Holds what a back end answers about the properties of a system against what is expected of each.
+/// Compares the verdicts of a back end on the properties of a system with the expected ones.
 fn compare(
     (what, system, properties): (&str, &System, &[Property]),
     tool: &Tool,
@@ -135,7 +135,7 @@ fn z3_agrees() {
     assert!(count.proved > 10 && count.violated > 10, "{count:?}");
 }
 
-/// Bounded runs, against this program's own answers.
+/// Compares bounded runs with our engine's verdicts.
 #[test]
 #[ignore = "runs ESBMC"]
 fn esbmc_agrees_on_bounded_runs() {
@@ -169,7 +169,7 @@ fn esbmc_agrees_on_bounded_runs() {
     assert!(count.proved > 2 && count.violated > 2, "{count:?}");
 }
 
-/// What leaves the language is found, replayed, and keeps all properties from being proved.
+/// A runtime error is found and replayed, and prevents the proof of any property.
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn faults_are_found() {

@@ -1,4 +1,4 @@
-//! Structures with variables, guards and assignments, made by hand: no language of models has them yet.
+//! Handwritten triple structures with variables, guards and assignments.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::backend::{Backend, CheckResult, Next, Unknown, nusmv, spin, z3};
@@ -33,7 +33,7 @@ fn or(left: Expression, right: Expression) -> Expression {
     Expression::Any(Box::new([left, right]))
 }
 
-/// A structure of one agent with the program counter 0, 1, …, the last of which is final; each has one offer.
+/// Builds a structure with one agent. Its locations 0, 1, … have one offer each, and the last is final.
 struct Builder(Structure);
 
 impl Builder {
@@ -90,8 +90,8 @@ impl Builder {
     }
 }
 
-/// These agree on whether a demand holds.
-fn say(backends: &[&dyn Backend], expected: bool, structure: &Structure, demand: Demand) {
+/// Asserts that all `backends` give the expected verdict.
+fn assert_verdict(backends: &[&dyn Backend], expected: bool, structure: &Structure, demand: Demand) {
     let query = Query { name: "q".to_owned(), demand };
     for backend in backends {
         let found = holds(*backend, "data", structure, &query, Schedule::Any);
@@ -99,14 +99,14 @@ fn say(backends: &[&dyn Backend], expected: bool, structure: &Structure, demand:
     }
 }
 
-/// Spin, NuSMV and Z3 agree on whether a demand holds. (Others may not know.)
-fn all_say(expected: bool, structure: &Structure, demand: Demand) {
-    say(&[&spin::Spin, &nusmv::NuSmv, &z3::Z3], expected, structure, demand);
+/// Asserts that Spin, NuSMV and Z3 give the expected verdict. Other back ends may give up.
+fn assert_all(expected: bool, structure: &Structure, demand: Demand) {
+    assert_verdict(&[&spin::Spin, &nusmv::NuSmv, &z3::Z3], expected, structure, demand);
 }
 
-/// The same where numbers are divided, of which Spacer may know nothing.
-fn all_but_z3_say(expected: bool, structure: &Structure, demand: Demand) {
-    say(&[&spin::Spin, &nusmv::NuSmv], expected, structure, demand);
+/// Asserts that Spin and NuSMV give the expected verdict. Spacer may give up on division.
+fn assert_all_but_z3(expected: bool, structure: &Structure, demand: Demand) {
+    assert_verdict(&[&spin::Spin, &nusmv::NuSmv], expected, structure, demand);
 }
 
 fn at(location: usize) -> Condition {
@@ -115,8 +115,8 @@ fn at(location: usize) -> Condition {
 
 #[test]
 #[ignore = "runs Spin, NuSMV and Z3"]
-fn a_swap_is_made_at_once() {
-    // x, y := y, x; and where x is 2 the end is reached.
+fn assignments_are_simultaneous() {
+    // x, y := y, x. The final location can be entered when x is 2.
     let structure = Builder::new(2, &["swap", "stop"])
         .variable((0, 3), &[1])
         .variable((0, 3), &[2])
@@ -131,29 +131,29 @@ fn a_swap_is_made_at_once() {
             &[],
         )
         .0;
-    all_say(false, &structure, Demand::Never(at(1)));
+    assert_all(false, &structure, Demand::Never(at(1)));
     // Swapping may go on forever.
-    all_say(false, &structure, Demand::Eventually(at(1)));
-    all_say(true, &structure, Demand::Eventually(Condition::Can(vec![Idx::new(1)])));
+    assert_all(false, &structure, Demand::Eventually(at(1)));
+    assert_all(true, &structure, Demand::Eventually(Condition::Can(vec![Idx::new(1)])));
 }
 
 #[test]
 #[ignore = "runs Spin, NuSMV and Z3"]
-fn values_out_of_bounds_are_no_steps() {
-    // x counts from -1 to 3, and can't go further.
+fn values_out_of_bounds_disable_a_step() {
+    // x counts from -1 to 3, and then blocks.
     let next = binary(variable(0), Operator::Add, number(1));
     let structure = Builder::new(2, &["count"])
         .variable((-1, 3), &[-1])
         .step((0, 0), 0, Expression::TRUE, &[(0, next)])
         .0;
-    all_say(false, &structure, Demand::Never(Condition::Stuck));
-    all_say(true, &structure, Demand::Eventually(Condition::Stuck));
+    assert_all(false, &structure, Demand::Never(Condition::Stuck));
+    assert_all(true, &structure, Demand::Eventually(Condition::Stuck));
 }
 
 #[test]
 #[ignore = "runs Spin, NuSMV and Z3"]
-fn guards_ask_for_values_before_the_step() {
-    // x goes from 0 to 4 by ones, y adds up what x was: at the end x is 4 and y is 6.
+fn guards_read_the_values_before_the_step() {
+    // x counts from 0 to 4, and y sums the previous values of x. At the end, x is 4 and y is 6.
     let less = binary(variable(0), Operator::Less, number(4));
     let next = binary(variable(0), Operator::Add, number(1));
     let sum = binary(variable(1), Operator::Add, variable(0));
@@ -168,20 +168,20 @@ fn guards_ask_for_values_before_the_step() {
             .step((1, 2), 1, Expression::Not(Box::new(less.clone())), &[])
             .0
     };
-    all_say(false, &ends(6), Demand::Never(at(1)));
-    all_say(true, &ends(6), Demand::Eventually(at(1)));
-    // x is 0 again then.
-    all_say(true, &ends(6), Demand::Never(at(2)));
+    assert_all(false, &ends(6), Demand::Never(at(1)));
+    assert_all(true, &ends(6), Demand::Eventually(at(1)));
+    // By then, x is 0 again.
+    assert_all(true, &ends(6), Demand::Never(at(2)));
     for wrong in [5, 7] {
-        all_say(true, &ends(wrong), Demand::Never(at(1)));
-        all_say(false, &ends(wrong), Demand::Eventually(at(1)));
+        assert_all(true, &ends(wrong), Demand::Never(at(1)));
+        assert_all(false, &ends(wrong), Demand::Eventually(at(1)));
     }
 }
 
 #[test]
 #[ignore = "runs Spin and NuSMV"]
-fn a_quotient_by_zero_is_no_value() {
-    // x is 0 or 7 or -7; 10 / x is 1 or -1, and no step where there is no value.
+fn division_by_zero_is_undefined() {
+    // x is 0, 7 or -7. So 10 / x is 1, -1 or undefined, and an undefined value disables the step.
     let quotient = || binary(number(10), Operator::Divide, variable(0));
     let remainder = || binary(variable(0), Operator::Remainder, number(4));
     let structure = Builder::new(5, &["a"])
@@ -189,7 +189,7 @@ fn a_quotient_by_zero_is_no_value() {
         .step((0, 1), 0, binary(quotient(), Operator::Equal, number(1)), &[])
         .step((0, 2), 0, binary(quotient(), Operator::Equal, number(-1)), &[])
         .step((0, 3), 0, binary(remainder(), Operator::Equal, number(-3)), &[])
-        // Not strict: the right side is not evaluated.
+        // The disjunction short-circuits: its right side is not evaluated.
         .step(
             (0, 4),
             0,
@@ -201,7 +201,7 @@ fn a_quotient_by_zero_is_no_value() {
         )
         .0;
     for location in 1..=4 {
-        all_but_z3_say(false, &structure, Demand::Never(at(location)));
+        assert_all_but_z3(false, &structure, Demand::Never(at(location)));
     }
     let never = Builder::new(3, &["a"])
         .variable((0, 7), &[0])
@@ -209,11 +209,11 @@ fn a_quotient_by_zero_is_no_value() {
         .step((0, 1), 0, Expression::TRUE, &[(0, quotient())])
         .step((0, 2), 0, Expression::Not(Box::new(binary(quotient(), Operator::Less, number(100)))), &[])
         .0;
-    all_but_z3_say(true, &never, Demand::Never(Condition::Or(vec![at(1), at(2)])));
+    assert_all_but_z3(true, &never, Demand::Never(Condition::Or(vec![at(1), at(2)])));
 }
 
 #[test]
-fn what_would_overflow_is_rejected() {
+fn possible_overflow_is_rejected() {
     let square = binary(variable(0), Operator::Multiply, variable(0));
     let structure = Builder::new(2, &["a"])
         .variable((0, 100_000), &[0])

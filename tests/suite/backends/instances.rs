@@ -1,4 +1,4 @@
-//! Spin and NuSMV on instances of rewriting systems, by way of triples, against the explorer.
+//! Compares Spin and NuSMV with the explorer on instances of rewriting systems, encoded as triples.
 
 use std::fs;
 use std::path::Path;
@@ -29,7 +29,7 @@ const MAX_COMPONENTS: usize = 6;
 /// Instances with more reachable markings are left out.
 const MAX_STATES: usize = 20_000;
 
-/// A back end finds just those errors that are reached.
+/// Asserts that `backend` finds exactly the reachable errors.
 pub(crate) fn check(
     backend: &dyn Backend,
     name: &str,
@@ -46,7 +46,7 @@ pub(crate) fn check(
     }
 }
 
-/// Spin and NuSMV do.
+/// Runs [`check`] with Spin and NuSMV.
 pub(crate) fn check_all(name: &str, system: &System, net: &Net, errors: &[NamedError], reached: &[bool]) {
     let backends: [&dyn Backend; 2] = [&spin::Spin, &nusmv::NuSmv];
     for backend in backends {

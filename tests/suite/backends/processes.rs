@@ -1,5 +1,5 @@
-//! Spin and NuSMV on processes and choreographies, by way of triples, against the native answers; and the
-//! runs that they find, retraced by the rules.
+//! Compares Spin and NuSMV with the interpreter on processes and choreographies, encoded as triples. The
+//! reference semantics replays their counterexamples.
 
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,8 @@ use crate::suite::support::{BARREN, barren};
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::RoundRobin, Schedule::WeaklyFair, Schedule::StronglyFair];
 
-/// Under a schedule that matters for the check, a back end answers as the interpreter does.
+/// Compares a back end with the interpreter under each schedule that is relevant to a property. Returns the
+/// number of comparisons.
 fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Schedule]) -> usize {
     let budget = Budget::unlimited();
     let structure = encode(system, &budget).unwrap();
@@ -33,7 +34,7 @@ fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Sche
     with_interpreter(system, &budget, |interpreter| {
         let space = explore_with(interpreter, system, 20_000, &budget);
         assert_eq!(space.lts.incomplete, None, "{name}");
-        // Temporal logic is not asked of others.
+        // LTL properties are not passed to external verifiers.
         for check in system.checks.iter().filter(|check| query_of_check(check).is_some()) {
             for &schedule in schedules {
                 let is_fair = matches!(schedule, Schedule::WeaklyFair | Schedule::StronglyFair);
@@ -56,7 +57,7 @@ fn compare(backend: &dyn Backend, name: &str, system: &System, schedules: &[Sche
     count
 }
 
-/// The run that a back end finds, if any, replayed on the structure.
+/// Returns the counterexample of a back end, if any, after replaying it on the structure.
 fn ask(
     backend: &dyn Backend,
     (name, structure, check, schedule): (&str, &Structure, &Check, Schedule),
@@ -68,7 +69,7 @@ fn ask(
     let (result, outputs) = said(backend, &program);
     match result {
         CheckResult::Proved => {
-            // Nothing but the state is in Spin's states then.
+            // In this case, Spin's states correspond one to one to ours.
             let is_plain = schedule == Schedule::Any
                 && check.goal == Goal::NoDeadlock
                 && structure.silent().next().is_none();
@@ -130,7 +131,7 @@ fn nusmv_agrees() {
 #[test]
 #[ignore = "runs NuSMV and Z3"]
 fn each_fairness_level_proves_more_than_the_one_below() {
-    // The second agent is enabled always in the first system, and in every other state in the second.
+    // The second agent is always enabled in the first system, and in every other state in the second.
     let cases = [
         ("A = tick.A; system A | done.0;", [false, true, true]),
         ("A = tick.(tock.A + 'go.A); system (A | go.done.0) \\ {go};", [false, false, true]),
@@ -148,7 +149,7 @@ fn each_fairness_level_proves_more_than_the_one_below() {
     }
 }
 
-/// Where no agent can take part in any step, whatever is assumed of the order.
+/// Systems in which no agent can take any step, under any schedule.
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn all_agree_where_nothing_can_happen() {
@@ -161,7 +162,7 @@ fn all_agree_where_nothing_can_happen() {
     }
 }
 
-/// Small random systems, most of them with parallel compositions inside of agents.
+/// Small random systems, most with parallel composition inside an agent.
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn all_agree_on_random_systems() {

@@ -1,4 +1,4 @@
-//! The programs for Spin and NuSMV as texts.
+//! The text of the programs generated for Spin and NuSMV.
 
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::NotWritable;
@@ -13,7 +13,7 @@ use paramcheck_text::limits::Budget;
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::RoundRobin, Schedule::WeaklyFair, Schedule::StronglyFair];
 
-/// Both texts of a check of a system.
+/// Returns the Promela and SMV programs for one property of a model.
 fn texts(model: &str, check: &str, schedule: Schedule) -> [String; 2] {
     let system = load(model, Language::Ccs).system.unwrap();
     let structure = encode(&system, &Budget::unlimited()).unwrap();
@@ -21,18 +21,18 @@ fn texts(model: &str, check: &str, schedule: Schedule) -> [String; 2] {
     let program = Program { model: "model.ccs", structure: &structure, query: &query, schedule };
     let rejected = Err(NotWritable::OneProcess);
     let promela = promela(&program, &Budget::unlimited());
-    // Spin is not queried about fairness.
+    // There is no Promela program under fairness.
     let promela = if promela == rejected { String::new() } else { promela.unwrap() };
     [promela, smv(&program, &Budget::unlimited()).unwrap()]
 }
 
 #[test]
-fn they_can_be_read() {
+fn programs_match_their_snapshots() {
     let model = include_str!("../../../examples/ccs/2pc.ccs");
     let [promela, smv] = texts(model, "no_surprise", Schedule::Any);
     insta::assert_snapshot!("promela", promela);
     insta::assert_snapshot!("smv", smv);
-    // An agent that forks and joins, turns, and a question about all runs.
+    // An agent that forks and joins, a round-robin schedule, and a liveness property.
     let model = "A = a.(b.0 | c.0); d.A; B = 'd.B; system A | B; check d = eventually did 'd;";
     let [promela, smv] = texts(model, "d", Schedule::RoundRobin);
     insta::assert_snapshot!("promela_in_turns", promela);
@@ -41,7 +41,7 @@ fn they_can_be_read() {
 }
 
 #[test]
-fn they_are_linear() {
+fn program_size_is_linear() {
     let model = |cells: usize| {
         let cell = |number: usize| {
             let next = (number + 1) % cells;
@@ -62,7 +62,7 @@ fn they_are_linear() {
             assert_eq!(sizes[0][0] == 0, is_fair && check == "one");
             for language in usize::from(sizes[0][0] == 0)..2 {
                 let [small, middle, large] = sizes.map(|sizes| sizes[language] as f64);
-                // Twice as much, but that numbers become longer.
+                // The size doubles, plus a little because numbers get longer.
                 assert!(middle / small < 2.2 && large / middle < 2.2, "{check}, {schedule:?}: {sizes:?}");
             }
         }

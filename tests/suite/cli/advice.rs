@@ -10,7 +10,7 @@ use crate::suite::support::scale;
 
 const FOLDED: &str = "tests/cases/open/folded.rs";
 
-/// The model with the component types that an advice spells out in place of its own.
+/// Replaces the component types of `model` with those that `advice` suggests.
 fn with_types(model: &str, advice: &str) -> String {
     let mut model = model.to_owned();
     for component in advice.split("\n  component ").skip(1) {
@@ -21,7 +21,7 @@ fn with_types(model: &str, advice: &str) -> String {
     model
 }
 
-/// Follows every advice of a call. Returns the first two words of each, and the number of types that it replaces.
+/// Follows each suggestion of a call. Returns its first two words and the number of types that it replaces.
 fn follow(name: &str, model: &str, options: &[&str]) -> Vec<(String, usize)> {
     let (folder, text) = (folder(name), fs::read_to_string(model).unwrap());
     let document = document(&run(&[&[model, "--json"], options].concat()), 3);

@@ -1,4 +1,4 @@
-//! Other verifiers as engines: real ones, and fake ones that fail or lie.
+//! External verifiers as engines: real ones, and fakes that fail or report wrong verdicts.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -14,7 +14,7 @@ use crate::suite::support::tools::Scratch;
 const TWO_PHASE: &str = "examples/ccs/2pc.ccs";
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 
-/// The program with these folders of tools and nothing else but the most usual programs.
+/// Runs the program with only the tools in `folder` and the standard system programs.
 fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
         .args(arguments)
@@ -31,27 +31,28 @@ fn run_with_tools(folder: &Path, arguments: &[&str]) -> Run {
     }
 }
 
-/// A folder with a program of this name that is a shell script.
+/// Creates a folder with an executable shell script called `name`.
 fn fake(name: &str, script: &str) -> Scratch {
     let folder = Scratch::new();
     add_fake(&folder, name, script);
     folder
 }
 
-/// One more of them.
+/// Adds an executable shell script to `folder`.
 fn add_fake(folder: &Scratch, name: &str, script: &str) {
     let path = folder.path().join(name);
     fs::write(&path, format!("#!/bin/sh\n{script}\n")).unwrap();
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
-/// What is left in the folder for temporary files, beside the tool: nothing but bug reports.
+/// Lists the files in `folder` other than the tool. Only bug reports may remain after a run.
 fn left_in(folder: &Path, tool: &str) -> Vec<String> {
     let names = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap());
     names.filter(|name| name != tool).collect()
 }
 
-/// The reason that a fake NuSMV leaves for not knowing about the deadlock of 2PC, which there is.
+/// Checks the reachable deadlock of 2PC with a fake NuSMV. Returns the reason and the text of the unknown
+/// result.
 fn reason_with(script: &str, more: &[&str]) -> (String, String) {
     let folder = fake("NuSMV", script);
     let arguments = ["check", TWO_PHASE, "-p", "deadlock", "--engine", "nusmv", "--json"];
@@ -65,12 +66,12 @@ fn reason_with(script: &str, more: &[&str]) -> (String, String) {
     (text("reason"), text("text"))
 }
 
-/// The words of the reason why a back end does not know of 2PC, with a fake tool that fails.
+/// Checks 2PC with a fake tool that fails. Returns the text of the unknown result.
 fn unknown_with(backend: &str, tool: &str, script: &str) -> String {
     unknown_in(&fake(tool, script), backend, script)
 }
 
-/// The same with the fake tools of a folder.
+/// Like [`unknown_with`], but uses the fake tools in `folder`.
 fn unknown_in(folder: &Scratch, backend: &str, script: &str) -> String {
     let arguments = ["check", TWO_PHASE, "-p", "no_rollback", "--engine", backend, "--json"];
     let run = run_with_tools(folder.path(), &arguments);
@@ -110,7 +111,7 @@ fn a_missing_output_file_is_reported() {
     assert!(words.contains("tcc writes no verifier: exit code 0: no output"), "{words}");
 }
 
-/// What NuSMV would say of a run with these steps.
+/// A script that prints NuSMV's output for a run with these steps.
 fn claim(verdict: &str, steps: &[&str]) -> String {
     let mut text = format!("cat <<'END'\n-- invariant !(bad)  is {verdict}\n-> State: 1.1 <-\n");
     for (number, step) in steps.iter().enumerate() {
@@ -120,9 +121,9 @@ fn claim(verdict: &str, steps: &[&str]) -> String {
 }
 
 #[test]
-fn a_tool_that_lies_is_found_out() {
+fn invalid_tool_output_is_detected() {
     let code = |script: &str| reason_with(script, &[]).0;
-    // Prints nothing, or what is not understood, or fails after its verdict, or has two.
+    // The tool prints nothing, prints garbage, fails after its verdict, or prints two verdicts.
     assert_eq!(code("exit 0"), "engine-failed");
     assert_eq!(code("head -c 100000 /dev/urandom"), "engine-failed");
     assert_eq!(code("echo '-- invariant !(bad)  is true'; exit 1"), "engine-failed");
@@ -131,7 +132,7 @@ fn a_tool_that_lies_is_found_out() {
     let (kind, words) = reason_with("echo 'no license' >&2; exit 7", &[]);
     assert_eq!(kind, "engine-failed");
     assert!(words.contains("exit code 7: no license"), "{words}");
-    // Claims a violation: no run, steps that there are not, steps in another order, too few steps.
+    // The tool claims a violation with no trace, or with unknown, reordered or missing steps.
     assert_eq!(code("echo '-- invariant !(bad)  is false'"), "engine-failed");
     assert_eq!(code(&claim("false", &["t9999"])), "engine-failed");
     assert_eq!(code(&claim("false", &["tausend"])), "engine-failed");
@@ -145,15 +146,15 @@ fn a_tool_that_lies_is_found_out() {
 }
 
 #[test]
-fn a_tool_that_takes_too_much_is_ended() {
+fn a_tool_that_exceeds_a_limit_is_killed() {
     let limited = ["--time-limit", "1"];
-    // Hangs, with children that hang, and does not mind signals.
+    // The tool and its children hang, and ignore signals.
     assert_eq!(reason_with("trap '' TERM INT; sleep 600 & sleep 600", &limited).0, "time-limit");
-    // Writes forever.
+    // The tool writes forever.
     let (code, words) = reason_with("yes", &[]);
     assert_eq!(code, "engine-failed");
     assert!(words.contains("wrote more than 64 MiB"), "{words}");
-    // Eats memory: all of it in one child, which waits for the end of a line without one.
+    // The tool exhausts memory: `tail` buffers a line that never ends.
     assert_eq!(reason_with("exec tail /dev/zero", &["--memory-limit", "200"]).0, "memory-limit");
 }
 
@@ -167,8 +168,8 @@ fn no_child_process_survives() {
     wait_until_gone(&child);
 }
 
-/// Starts a call that queries a tool forever, and waits until the tool runs, with a child of its own.
-/// Signals have their usual effect, whatever the parent of the tests has done to them.
+/// Starts a call whose tool never ends, and waits until the tool has started a child. Resets the signal
+/// handling inherited from the test runner.
 fn start_endless(folder: &Path) -> std::process::Child {
     let child = Command::new("env")
         .args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")])
@@ -191,7 +192,7 @@ fn send(signal: &str, child: &std::process::Child) {
     assert!(Command::new("kill").args([signal, &child.id().to_string()]).status().unwrap().success());
 }
 
-/// Whatever requests the end, once or several times at once, tools end and nothing is left.
+/// After any termination signal, or several at once, the tools end and no files remain.
 #[test]
 fn signals_end_tools_too() {
     for signals in [&["-INT"][..], &["-TERM"], &["-HUP"], &["-TERM", "-HUP", "-TERM"], &["-HUP", "-HUP"]] {
@@ -229,11 +230,11 @@ fn a_hangup_is_ignored_under_nohup() {
     }
     send("-HUP", &child);
     fs::write(folder.path().join("heard"), "").unwrap();
-    // Not 130: the tool has come to its end, and has printed nothing.
+    // The exit code is not 130: the tool finished, and printed nothing.
     assert_eq!(child.wait().unwrap().code(), Some(3));
 }
 
-/// Killed children may wait for a moment until somebody notices.
+/// Waits until the process `pid` is gone or is a zombie.
 fn wait_until_gone(pid: &str) {
     let state = || fs::read_to_string(format!("/proc/{}/stat", pid.trim()));
     let begin = Instant::now();
@@ -245,7 +246,7 @@ fn wait_until_gone(pid: &str) {
 
 #[test]
 fn contradictions_are_bugs() {
-    // 2PC does stop, and `done` does hold.
+    // 2PC does deadlock, so this verdict is wrong.
     let folder = fake("NuSMV", "echo '-- invariant !(bad)  is true'");
     let arguments = ["check", TWO_PHASE, "-p", "deadlock", "--engine", "all"];
     let run = run_with_tools(folder.path(), &arguments);
@@ -258,7 +259,7 @@ fn contradictions_are_bugs() {
     for part in ["MODULE main", "-- invariant !(bad)  is true", "COORD", "-p deadlock"] {
         assert!(text.contains(part), "{part}: {text}");
     }
-    // How tools ended is reported in words, and no line ends with blanks.
+    // The report describes the exit status of each tool in words, and has no trailing spaces.
     assert!(text.contains("NuSMV -source commands: exit code 0, standard output\n"), "{text}");
     assert!(!text.contains("Some(") && !text.lines().any(|line| line.ends_with(' ')), "{text}");
 }
@@ -286,7 +287,7 @@ fn a_missing_engine_is_reported() {
     assert!(errors.contains("explicit, spin, nusmv"), "{errors}");
 }
 
-/// The program with the tools that tests use.
+/// Runs the program with the real verifiers.
 fn run_with_all(arguments: &[&str]) -> Run {
     let own = Path::new(env!("CARGO_MANIFEST_DIR")).join("target/tools");
     let output = Command::new(env!("CARGO_BIN_EXE_paramcheck"))
@@ -331,7 +332,7 @@ fn all_engines_agree() {
     }
 }
 
-/// Tests that go through the binary use no records, so this one calls every verifier in every run.
+/// Tests of the binary use no recorded outputs, so this one calls every verifier on every run.
 #[test]
 #[ignore = "runs Spin, NuSMV, ESBMC and Z3"]
 fn every_installed_verifier_is_called() {

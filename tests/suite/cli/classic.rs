@@ -1,4 +1,4 @@
-//! The classic systems: the table of what decides them.
+//! The table of classic systems, which lists the invariants that prove each property.
 
 use itertools::Itertools;
 use serde_json::Value;
@@ -6,7 +6,7 @@ use serde_json::Value;
 use super::{file, folder, run, run_with};
 use crate::suite::support::{self, scale};
 
-/// The row of a model, from its results.
+/// Builds the table row of a model from its results.
 fn row(model: &str) -> String {
     let path = support::read(model).name;
     let output = run(&[&path, "--json", "--max-states", "10000"]).output;
@@ -33,7 +33,7 @@ fn row(model: &str) -> String {
 }
 
 #[test]
-fn the_table_says_what_decides_each_case() {
+fn the_table_lists_the_invariants_of_each_proof() {
     let models =
         ["classic", "collectives"].into_iter().flat_map(support::expected).map(|entry| entry.0).dedup();
     let rows =
@@ -43,7 +43,7 @@ fn the_table_says_what_decides_each_case() {
     }
 }
 
-/// Any number of coins, of which one throws itself and `others`.
+/// A model with any number of coins. One coin is thrown together with `others`.
 fn coins(name: &str, others: &str) -> String {
     let text = format!(
         "component Coin {{ states head, tail; init head; * -throw-> head; * -throw-> tail; }}
@@ -55,12 +55,12 @@ fn coins(name: &str, others: &str) -> String {
 
 #[test]
 fn steps_beyond_counting_are_not_counted() {
-    let said = run_with(&["step", &coins("many-choices", "all throw"), "--size", "70"], "").output_of(0);
-    assert!(said.contains("more than can be counted") && !said.contains("1844674407"), "{said}");
+    let printed = run_with(&["step", &coins("many-choices", "all throw"), "--size", "70"], "").output_of(0);
+    assert!(printed.contains("more than can be counted") && !printed.contains("1844674407"), "{printed}");
 }
 
 #[test]
-fn an_instance_with_too_many_ways_to_pick_is_not_made() {
+fn an_instance_with_too_many_choices_is_rejected() {
     let model = coins("many-picks", &"some throw ".repeat(5));
     let run = run_with(&["step", &model, "--size", "1000"], "");
     assert!(run.code == 2 && run.errors.contains("transitions"), "{run:?}");

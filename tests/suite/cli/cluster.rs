@@ -1,7 +1,7 @@
-//! Several processes that explore together, over loopback.
+//! Distributed exploration by several processes on the loopback interface.
 //!
-//! A process with a hosts file or a checkpoint first hashes its executable. In a debug build that takes longer than
-//! most of these searches, so the short mode starts few processes.
+//! A process with a hosts file or a checkpoint first hashes its executable. In a debug build, that takes
+//! longer than most of these searches, so the short mode starts few processes.
 
 mod agents;
 mod faults;
@@ -25,7 +25,7 @@ struct Hosts {
 
 impl Hosts {
     fn new(processes: usize) -> Hosts {
-        // Below the ports that the system deals out, at a loopback address that is this test program's own.
+        // The ports are below the ephemeral range, and the loopback address is unique to this test process.
         static PORT: AtomicU16 = AtomicU16::new(20_000);
         let host = Ipv4Addr::from(0x7f40_0000 + std::process::id());
         Hosts::of(
@@ -54,14 +54,14 @@ impl Hosts {
     }
 }
 
-/// Waits for all at once: one whose output is not read would hold up the others.
+/// Waits for all children concurrently, because a child with unread output would block the others.
 fn wait(children: impl IntoIterator<Item = Child>) -> Vec<Run> {
     let read = |child: Child| std::thread::spawn(|| output(child.wait_with_output().unwrap()));
     let readers: Vec<_> = children.into_iter().map(read).collect();
     readers.into_iter().map(|reader| reader.join().unwrap()).collect()
 }
 
-/// Makes one call in so many processes. What they say of the cluster is in lines that begin with `cluster: `.
+/// Runs one call in `processes` processes. Their messages about the cluster begin with `cluster: `.
 pub(super) fn together(arguments: &[&str], processes: usize, workers: usize) -> Vec<Run> {
     let hosts = Hosts::new(processes);
     let children = hosts.start_all(&[arguments, &["--workers", &workers.to_string()]].concat());

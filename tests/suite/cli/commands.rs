@@ -48,7 +48,7 @@ fn options_may_precede_their_command() {
     for call in [["-q", "--size", "3", "explore", MUX], ["--size=3", "-q", "--color=never", "explore", MUX]] {
         assert_eq!(run(&call).output_of(0), expected);
     }
-    // Here the word is a value, and a file.
+    // Here `explore` is first an option's value, then a file name.
     assert!(run(&["-p", "explore", MUX]).errors_of(2).contains("no property `explore`"));
     assert!(run(&["-q", "--", "explore"]).errors_of(2).contains("cannot read `explore`"));
 }
@@ -81,7 +81,7 @@ fn the_manual_page_has_every_command() {
 }
 
 #[test]
-fn a_reader_that_has_seen_enough_is_no_failure() {
+fn a_closed_pipe_is_not_a_failure() {
     for call in [
         &["--help"][..],
         &["explain"],
@@ -126,7 +126,7 @@ fn a_full_disk_is_reported() {
     }
 }
 
-/// A mistake that is found after parsing gets the same usage line as one that the parser finds.
+/// A mistake found after parsing gets the same usage line as a parse error.
 #[test]
 fn mistakes_are_reported_with_the_usage_of_their_command() {
     let ring = "examples/ring.rs";
@@ -171,7 +171,7 @@ fn ctrl_c_ends_every_command_with_its_exit_code() {
         let mut child = command(call).stdin(Stdio::piped()).spawn().unwrap();
         // Held open here: `wait` would close the child's input.
         let input = child.stdin.take();
-        // The key is caught once the program's table of signals shows it.
+        // Wait until the process status shows a handler for SIGINT.
         let status = format!("/proc/{}/status", child.id());
         let catches = || {
             let text = fs::read_to_string(&status).unwrap();

@@ -20,7 +20,7 @@ fn an_output_file_is_replaced_only_by_a_complete_picture() {
     assert!(errors.contains("E0005"), "{errors}");
 }
 
-/// `PARAMCHECK_UPDATE=docs/pictures` draws them again. Look at them before you commit them.
+/// `PARAMCHECK_UPDATE=docs/pictures` redraws the figures. Look at them before you commit them.
 #[test]
 fn the_figures_of_the_documents_are_up_to_date() {
     const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";

@@ -1,8 +1,8 @@
-//! The choice of the engine.
+//! Engine selection.
 
-/// A formula that is true needs no child, where there is MONA.
+/// If MONA is built in, a trivially true formula needs no child process.
 #[test]
-fn a_library_without_mona_says_so() {
+fn the_library_reports_that_mona_is_missing() {
     use paramcheck_invariants::outcome::MonaFailure;
     use paramcheck_text::limits::Budget;
     use paramcheck_wsks::formula::Store;
@@ -16,16 +16,16 @@ fn a_library_without_mona_says_so() {
     if IS_BUILT {
         assert!(result.is_ok());
     } else {
-        let gave_out = result.unwrap_err();
-        assert_eq!(gave_out.what, MonaFailure::NotBuilt);
+        let failure = result.unwrap_err();
+        assert_eq!(failure.what, MonaFailure::NotBuilt);
         let words = "this build does not include MONA; run mona/vendor, then build with --features mona";
-        assert_eq!(gave_out.to_string(), words);
+        assert_eq!(failure.to_string(), words);
     }
 }
 
 #[cfg(not(feature = "mona"))]
 #[test]
-fn without_mona_the_program_says_so() {
+fn the_program_reports_that_mona_is_missing() {
     let run = super::run(&[super::MUX, "--engine", "mona"]);
     assert!(run.code == 2 && run.errors.contains("--features mona"), "{run:?}");
     assert_eq!(super::run(&["-q", super::MUX, "--engine", "all"]).code, 0);
@@ -102,7 +102,7 @@ mod with_mona {
     }
 
     #[test]
-    fn what_is_too_large_for_a_formula_is_left_to_the_other_engine() {
+    fn an_oversized_formula_suggests_the_direct_engine() {
         let run = run_with(&ASK, large(300));
         assert_eq!(run.code, 3, "{}", run.output);
         assert!(run.output.contains("no formula for MONA") && run.output.contains("--engine direct"));
@@ -121,7 +121,7 @@ mod with_mona {
         pids.filter(is_worker).collect()
     }
 
-    /// Starts a long run and waits until MONA works for it.
+    /// Starts a long run and waits until it has a MONA worker.
     #[cfg(target_os = "linux")]
     fn start(folder_name: &str) -> (std::process::Child, u32) {
         let model = file(&folder(folder_name), "large.rs", large(20));
@@ -144,7 +144,7 @@ mod with_mona {
     #[cfg(target_os = "linux")]
     #[test]
     fn a_killed_mona_is_an_honest_unknown() {
-        // The first may be about to end by itself: then the next is killed.
+        // The first worker may exit by itself, so keep killing its successors.
         let (mut child, _) = start("killed-worker");
         while child.try_wait().unwrap().is_none() {
             for worker in workers(child.id()) {

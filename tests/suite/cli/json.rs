@@ -7,13 +7,13 @@ use super::{HERMAN, MUX, RING, Run, THIEF, file, folder, run, run_with};
 const PHILOSOPHERS: &str = "examples/philosophers/alt-philo-sym.rws";
 const LEADER: &str = "tests/cases/labs/examples/leader.labs";
 
-/// The document of a run of checking.
+/// Parses the JSON output of `check`, and asserts the exit code.
 #[track_caller]
 pub(super) fn document(run: &Run, code: i32) -> Value {
     document_of("check", run, code)
 }
 
-/// The document of a run of `command`.
+/// Parses the JSON output of `command`, and asserts the exit code.
 #[track_caller]
 pub(super) fn document_of(command: &str, run: &Run, code: i32) -> Value {
     assert_eq!((run.code, run.errors.as_str()), (code, ""), "{}", run.output);

@@ -25,7 +25,8 @@ fn detail<'a>(result: &'a Value, key: &str) -> &'a Value {
 
 #[test]
 fn variables_that_a_property_does_not_depend_on_are_sliced_away() {
-    // All birds hear each other in this grid, so 64 states stand for 64 million. The trace has the positions again.
+    // All birds hear each other in this grid, so 64 states represent 64 million. The trace restores the
+    // positions.
     let flock = "tests/cases/labs/examples/flock.labs";
     let call = [flock, "birds=3", "grid=10", "delta=13", "--schedule", "round-robin"];
     let bounded = [&call[..], &["-p", "Consensus", "--max-steps", "12"]].concat();
@@ -119,7 +120,7 @@ fn rare_initial_values_are_found_for_simulation() {
     let none = text.replace("e + f = 1998", "e + f = 1999");
     let errors = run_with(&simulated, &none).errors;
     assert!(errors.contains("no values satisfy all assumptions"), "{errors}");
-    // These are too many to list, and solutions are too rare to be sampled.
+    // There are too many combinations to list, and too few solutions to find by sampling.
     let rare = text.replace("0..1000; f: 0..1000", "0..10000; f: 0..10000").replace("1998", "19998");
     let errors = run_with(&simulated, &rare).errors;
     assert!(errors.contains("random samples satisfies all assumptions"), "{errors}");

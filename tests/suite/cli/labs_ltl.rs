@@ -6,7 +6,7 @@ use paramcheck_labs::{Parameters, load};
 
 use super::{file, folder, run};
 
-/// Two counters that go round, each by itself.
+/// Two independent cyclic counters.
 const COUNTERS: &str = "system { spawn = A: 2 }
 agent A { interface = x: 0; u: undef
   Behavior = x <- (x + 1) % 3; Behavior }
@@ -58,7 +58,7 @@ fn other_verifiers_and_bounded_runs_are_unsupported() {
 }
 
 #[test]
-fn what_could_be_misread_is_rejected() {
+fn ambiguous_formulas_are_rejected() {
     let path = file(&folder("labs-ltl-wrong"), "counters.labs", COUNTERS);
     let errors = |formula: &str| run(&["check", &path, "-p", &format!("P = {formula}")]).errors_of(2);
     let wrong = [

@@ -1,4 +1,4 @@
-//! Runs that are ended: by time, memory or Ctrl-C.
+//! Runs that are stopped by the time limit, the memory limit or Ctrl-C.
 
 use super::{THIEF, run};
 #[cfg(target_os = "linux")]
@@ -6,11 +6,11 @@ use super::{file, folder};
 #[cfg(target_os = "linux")]
 use crate::suite::support::scale;
 
-/// How long a run whose limit has passed is waited for: only one that hangs takes so long.
+/// The timeout for a run that has passed its limit. Only a run that hangs takes this long.
 #[cfg(target_os = "linux")]
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(240);
 
-/// Runs the program to its end: the exit code, both outputs and the most resident memory seen, in KiB.
+/// Runs the program to completion. Returns the exit code, both outputs and the peak resident memory in KiB.
 #[cfg(target_os = "linux")]
 #[track_caller]
 fn ends(arguments: &[&str]) -> (i32, String, u64) {
@@ -44,7 +44,7 @@ fn names(count: usize) -> Vec<String> {
     (0..count).map(|number| format!("x{number}")).collect()
 }
 
-/// One rule with that many components, and the interactions given.
+/// A model with one rule that has `count` components and the given interactions.
 #[cfg(target_os = "linux")]
 fn wide(count: usize, interactions: &str) -> String {
     let names = names(count);
@@ -68,9 +68,9 @@ fn many_rules(count: usize) -> String {
     )
 }
 
-/// A chain of so many predicates that only hand on to the next one, and one component at its end.
+/// A chain of `count` predicates that only call the next one, with one component at the end.
 #[cfg(target_os = "linux")]
-fn handed_on(count: usize) -> String {
+fn delegating_chain(count: usize) -> String {
     let rules: String = (0..count).map(|number| format!("A{number}() <- A{}();\n", number + 1)).collect();
     format!(
         "component Box {{ states empty, full; init empty; empty -fill-> full; }}\n\
@@ -78,10 +78,10 @@ fn handed_on(count: usize) -> String {
     )
 }
 
-/// What a run with a short limit may come to: an answer before the limit, or none because of it.
+/// Asserts that a run with a short time limit either exits with `result` or reports the limit.
 #[cfg(target_os = "linux")]
 #[track_caller]
-fn keeps_the_time(model: &str, rest: &[&str], result: i32) {
+fn assert_obeys_time_limit(model: &str, rest: &[&str], result: i32) {
     for limit in scale::every(3, 1, ["0.1", "0", "1"]) {
         let (code, output, _) = ends(&[&["-q", model, "--time-limit", limit], rest].concat());
         assert!(code == 3 && output.contains("time limit") || code == result, "{code}: {output}");
@@ -98,9 +98,9 @@ fn time_runs_out_in_every_phase() {
         ("wide-clique-100.rs", "deadlock", 0),
     ];
     for (model, error, result) in cases {
-        keeps_the_time(&format!("tests/cases/found/{model}"), &["--error", error], result);
+        assert_obeys_time_limit(&format!("tests/cases/found/{model}"), &["--error", error], result);
     }
-    // While the many successors of one state, each of many components, are put in order for symmetry.
+    // The time runs out while symmetry reduction canonicalizes the many large successors of one state.
     if scale::is_long() {
         let model = "tests/cases/found/limit-count.rs";
         let (code, output, _) = ends(&["-q", model, "--error", "many", "--time-limit", "3"]);
@@ -108,7 +108,7 @@ fn time_runs_out_in_every_phase() {
     }
 }
 
-/// The same for larger models of these kinds: what looks at no limit would go on for hours.
+/// On these larger models, any phase that ignores the limit would run for hours.
 #[cfg(target_os = "linux")]
 #[test]
 fn time_runs_out_in_rules_without_bound() {
@@ -120,17 +120,17 @@ fn time_runs_out_in_rules_without_bound() {
         ("interaction.rs", wide(1500, &format!("<{}>", participants.join(" ")))),
         ("pairs.rs", wide(300, &format!("<{}>", pairs.join(" + ")))),
         ("rules.rs", many_rules(20_000)),
-        ("chain.rs", handed_on(30_000)),
+        ("chain.rs", delegating_chain(30_000)),
     ];
     for (name, text) in models {
         let model = file(&folder, name, text);
-        // All are violated: nothing is enabled at the start, or after one step.
-        keeps_the_time(&model, &[], 1);
+        // All models deadlock, initially or after one step.
+        assert_obeys_time_limit(&model, &[], 1);
     }
 }
 
-/// Instances whose number of states grows sixtyfold with each clock, and whose states are large. There
-/// is one token, but siphons alone can't know that.
+/// A model with large states, whose state space grows sixtyfold with each clock. It has one token, but
+/// siphons alone cannot prove that.
 #[cfg(target_os = "linux")]
 fn endless() -> String {
     let list = |count: usize, separator: &str, item: &dyn Fn(usize) -> String| {
@@ -152,8 +152,8 @@ fn endless() -> String {
     )
 }
 
-/// The arguments for [`endless`] in the file `model`: what siphons leave open, and a search that
-/// would fill any memory.
+/// The arguments for [`endless`] in the file `model`. Siphons give no proof, and the search would exhaust any
+/// memory.
 #[cfg(target_os = "linux")]
 fn search(model: &str) -> [&str; 7] {
     [model, "--error", "two", "--invariants", "siphon", "--max-states", "1000000000000"]
@@ -228,7 +228,7 @@ fn memory_runs_out() {
     assert!(run.output.contains("memory limit was reached"), "{}", run.output);
 }
 
-/// A bound that only large instances reach: what is made of these counts too.
+/// Only large instances reach this error. The memory for building them counts toward the limit.
 #[cfg(target_os = "linux")]
 #[test]
 fn memory_runs_out_with_large_instances() {
@@ -236,13 +236,13 @@ fn memory_runs_out_with_large_instances() {
     let (code, output, peak) = ends(&call);
     assert_eq!(code, 3, "{output}");
     assert!(output.contains("memory limit was reached"), "{output}");
-    // Half as much again for evidence, and what is taken between two looks, on a busy machine.
+    // Allow 50% extra for evidence, plus the allocations between two polls on a busy machine.
     assert!(peak < 200 * 1024, "{peak} KiB");
 }
 
 #[cfg(target_os = "linux")]
 #[test]
-fn a_request_to_end_is_heeded_with_large_instances() {
+fn sigterm_is_obeyed_with_large_instances() {
     let call = ["-q", "tests/cases/found/limit-count.rs", "--error", "many"];
     let mut child = super::command(&call).spawn().unwrap();
     wait_until_busy(&child);
@@ -254,8 +254,8 @@ fn a_request_to_end_is_heeded_with_large_instances() {
     assert!(output.contains("interrupted"), "{output}");
 }
 
-/// Waits until the program is where it can be interrupted. When it is not there yet, it ends at once and
-/// without a document; so this waits until it has used some time.
+/// Waits until the program has used some processor time. If interrupted earlier, it would exit at once,
+/// without a JSON document.
 #[cfg(target_os = "linux")]
 pub(super) fn wait_until_busy(child: &std::process::Child) {
     let stat = format!("/proc/{}/stat", child.id());
@@ -268,7 +268,7 @@ pub(super) fn wait_until_busy(child: &std::process::Child) {
     }
 }
 
-/// Ctrl-C, as far as the program can tell.
+/// Sends SIGINT, as Ctrl-C does.
 #[cfg(target_os = "linux")]
 pub(super) fn press(child: &std::process::Child) {
     let pid = child.id().to_string();
@@ -320,8 +320,8 @@ fn ctrl_c_ends_the_wait_for_input() {
     let mut child = super::command(&["-"]).stdin(std::process::Stdio::piped()).spawn().unwrap();
     // Held open here: `wait` would close the child's input.
     let input = child.stdin.take();
-    // Caught or not yet, the key ends the program; only before it is caught it may be ignored, as it is
-    // for programs that a script puts into the background.
+    // Repeat the signal: until the handler is installed, SIGINT may be ignored, as in a script's background
+    // jobs.
     let status = loop {
         if let Some(status) = child.try_wait().unwrap() {
             break status;

@@ -1,11 +1,11 @@
-//! Names and terms far longer than any column: every command still prints its whole answer.
+//! Every command prints its complete output, even for extremely long names and terms.
 
 use itertools::{Itertools, iproduct};
 
 use super::{file, folder, run, run_with};
 use crate::suite::support::scale;
 
-/// Longer than what `format!` can pad to.
+/// A length above the maximum width of `format!`.
 const LENGTH: usize = 70_000;
 
 #[test]
@@ -79,7 +79,7 @@ fn terms_of_processes_may_be_long() {
 
 #[test]
 fn projections_are_written_whole_or_not_at_all() {
-    // Each definition doubles what the one before it is.
+    // Each definition is twice as large as the previous one.
     let definition = |number: usize| format!("P{number} = P{0}; P{0};\n", number - 1);
     let definitions: String = (1..=40).map(definition).collect();
     let text = format!("P0 = {}@x + b@[x, y];\n{definitions}system P40;", "a".repeat(LENGTH));

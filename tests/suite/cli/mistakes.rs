@@ -1,4 +1,4 @@
-//! What a newcomer got wrong: each text of `tests/cases/newcomer`, and what is said about it.
+//! The diagnostics for the mistakes of a new user, collected in `tests/cases/newcomer`.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -6,7 +6,7 @@ use std::path::Path;
 use super::{command, finish};
 
 #[test]
-fn mistakes_of_newcomers_are_met_with_messages_that_help() {
+fn common_mistakes_get_helpful_messages() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases/newcomer");
     let mut names: Vec<String> = std::fs::read_dir(&folder)
         .unwrap()

@@ -99,7 +99,7 @@ fn no_command_overwrites_an_input_under_any_name() {
     let mut count = 0;
     for (line, inputs, extension) in WRITERS {
         for input in inputs {
-            // The links have a fitting extension, so only their identity can be the reason.
+            // The links have a valid extension, so they can be rejected only for being an input.
             let [soft, hard, chain] = ["soft", "hard", "chain"].map(|name| format!("{name}.{extension}"));
             symlink(input, folder.join(&soft)).unwrap();
             fs::hard_link(folder.join(input), folder.join(&hard)).unwrap();

@@ -35,7 +35,7 @@ impl Lasso {
         Lasso { states, cycle: random.below(5) as usize }
     }
 
-    /// One atom per state, and then forever none. A choreography can express this.
+    /// A run with one atom per state, followed by no atoms forever. A choreography can express this.
     fn sequence(atoms: &[usize]) -> Lasso {
         let states = atoms.iter().map(|atom| [0, 1, 2].map(|other| other == *atom));
         Lasso { states: states.chain([[false; 3]]).collect(), cycle: atoms.len() }

@@ -29,7 +29,7 @@ fn a_time_limit_gives_unknown() {
     }
 }
 
-/// Whenever time is up, in the first check or before it, the second has been violated.
+/// The second property is reported as violated, whether the time runs out during the first or before it.
 #[test]
 fn violations_count_when_time_is_up_while_another_check_is_decided() {
     let long = "(did a & did b) | ".repeat(500);
@@ -87,17 +87,16 @@ fn triples_are_those_of_the_figures() {
     let open = "tests/cases/emulation/2pc-open.ccs";
     insta::assert_snapshot!("figure-3", run(&["emit", open, "--as", "triples"]).output_of(0));
     insta::assert_snapshot!("figure-3-dot", run(&["emit", open, "--as", "triples-dot"]).output_of(0));
-    // Without restricted actions of their own, agents have triples left over that nothing enables; they are
-    // gray.
+    // Agents have no restrictions of their own, so some of their triples are never enabled. These are gray.
     let restricted = run(&["emit", TWO_PHASE, "--as", "triples-dot"]).output_of(0);
-    let is_grey = |label: &str| {
+    let is_gray = |label: &str| {
         let of_it = |line: &&str| line.contains(&format!("<td>{label}</td>"));
         restricted.lines().filter(of_it).map(|line| line.contains("fontcolor=\"gray65\"")).collect::<Vec<_>>()
     };
-    assert_eq!(is_grey("nok"), [true]);
-    assert_eq!(is_grey("tau (rollback)"), [true, true]);
-    assert_eq!(is_grey("ok"), [false]);
-    assert_eq!(is_grey("λ start"), [false, false]);
+    assert_eq!(is_gray("nok"), [true]);
+    assert_eq!(is_gray("tau (rollback)"), [true, true]);
+    assert_eq!(is_gray("ok"), [false]);
+    assert_eq!(is_gray("λ start"), [false, false]);
     insta::assert_snapshot!("figure-5", run(&["emit", STOCK, "--as", "triples"]).output_of(0));
 }
 
@@ -108,7 +107,7 @@ fn the_papers_triples_are_printed_with_their_faults() {
     insta::assert_snapshot!("paper", paper(text).output_of(0));
     let open = "tests/cases/emulation/2pc-open.ccs";
     insta::assert_snapshot!("paper-2pc", run(&["emit", open, "--as", "triples-paper"]).output_of(0));
-    // The lines that lose what follows.
+    // The triples that lose their continuation.
     let losing = |text: &str| {
         let output = paper(text).output_of(0);
         let lines = output.lines().filter(|line| line.contains("the continuation is lost"));

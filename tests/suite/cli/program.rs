@@ -9,15 +9,15 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Proved: deadlock by traps, lost only by traps and mutexes together. Warned of: a state that nothing
-/// enters.
+/// Traps prove `deadlock`; `lost` needs both traps and mutexes. The model has a warning about a state that is
+/// never entered.
 pub(crate) const THIEF: &str = "tests/cases/classic/loose-mutex-thief.rs";
-/// Proved: deadlock, critical, lost.
+/// A model in which `deadlock`, `critical` and `lost` are proved.
 pub(crate) const MUX: &str = "tests/cases/classic/mux-array.rs";
-/// Violated: one, in two components.
+/// A model in which `one` is violated with two components.
 pub(crate) const HERMAN: &str = "tests/cases/classic/herman-ring.rs";
 
-/// What a run of the program came to.
+/// The output and exit code of a run of the program.
 #[derive(Debug)]
 pub(crate) struct Run {
     /// Standard output, times redacted.
@@ -29,14 +29,14 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    /// The standard output of a run that must end with `code` and say nothing else.
+    /// Returns standard output. Asserts the exit code, and that standard error is empty.
     #[track_caller]
     pub(crate) fn output_of(self, code: i32) -> String {
         assert_eq!((self.code, self.errors.as_str()), (code, ""), "{}", self.output);
         self.output
     }
 
-    /// As [`Run::output_of`], of a model with warnings, which are all else that is said.
+    /// Like [`Run::output_of`], but standard error must contain warnings and no errors.
     #[track_caller]
     pub(crate) fn output_beside_warnings(self, code: i32) -> String {
         assert_eq!(self.code, code, "{}", self.errors);
@@ -44,7 +44,7 @@ impl Run {
         self.output
     }
 
-    /// The messages of a run that must end with `code` and print nothing.
+    /// Returns standard error. Asserts the exit code, and that standard output is empty.
     #[track_caller]
     pub(crate) fn errors_of(self, code: i32) -> String {
         assert_eq!((self.code, self.output.as_str()), (code, ""), "{}", self.errors);
@@ -52,7 +52,7 @@ impl Run {
     }
 }
 
-/// The program, in the repository's folder, away from the settings of whoever runs the tests.
+/// A command that runs the program in the repository's root, without the user's terminal settings.
 pub(crate) fn command(arguments: &[impl AsRef<OsStr>]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paramcheck"));
     command.args(arguments).current_dir(env!("CARGO_MANIFEST_DIR"));
@@ -73,14 +73,14 @@ pub(crate) fn run_with(arguments: &[impl AsRef<OsStr>], input: impl AsRef<[u8]>)
     let mut command = command(arguments);
     let mut child = command.stdin(Stdio::piped()).spawn().unwrap();
     match child.stdin.take().unwrap().write_all(input.as_ref()) {
-        // A program that refuses the call may end before it has read anything.
+        // The program may reject the call and exit before it reads any input.
         Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => {}
         written => written.unwrap(),
     }
     checked(arguments, output(child.wait_with_output().unwrap()))
 }
 
-/// The run, whose output must be one JSON document that conforms to the schema if `--json` was given.
+/// Returns `run`. With `--json`, first asserts that the output is one document that conforms to the schema.
 pub(crate) fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
     if arguments.iter().any(|argument| argument.as_ref() == "--json") && !run.output.is_empty() {
         let document = serde_json::from_str(&run.output).expect("one JSON document");
@@ -89,8 +89,8 @@ pub(crate) fn checked(arguments: &[impl AsRef<OsStr>], run: Run) -> Run {
     run
 }
 
-/// Makes a call with longer and longer time limits, until a run `is_enough`; else gives the last one. So a test
-/// of what gets done before a limit asks nothing of the machine's speed.
+/// Repeats a call with increasing time limits until `is_enough` accepts a run, or else returns the last run.
+/// This makes a test independent of the machine's speed.
 pub(crate) fn with_enough_time(call: impl Fn(&str) -> Run, is_enough: impl Fn(&Run) -> bool) -> Run {
     ["0.25", "1", "4", "16", "64"].into_iter().map(&call).find(is_enough).unwrap_or_else(|| call("256"))
 }
@@ -125,7 +125,7 @@ pub(crate) fn folder(name: &str) -> PathBuf {
     path
 }
 
-/// A file with these contents in a fresh folder.
+/// Writes a file in `folder`, and returns its path.
 pub(crate) fn file(folder: &Path, name: &str, contents: impl AsRef<[u8]>) -> String {
     let path = folder.join(name);
     fs::write(&path, contents).unwrap();

@@ -8,7 +8,7 @@ use super::{file, folder, run, run_with};
 
 const ALLOCATION: &str = "tests/cases/rcheck/models/allocation-seed.rcp";
 
-/// A sender, and a receiver that has the choice.
+/// A sender, and a receiver with a nondeterministic choice.
 pub(super) const CHOICE: &str = "enum channel {c}
 agent A local: n : 0..1 init: n = 0 repeat: ( ping: {true} c! (true)()[n := 1] )
 agent B local: on : bool init: !on repeat: ( yes: {true} c? [on := true] + no: {true} c? [] )
@@ -94,7 +94,7 @@ fn forged_traces_are_rejected() {
 }
 
 #[test]
-fn the_pictures_of_the_guide_are_what_is_drawn() {
+fn the_pictures_of_the_guide_are_up_to_date() {
     let is_drawn = |name: &str, call: &[&str]| {
         let path = format!("docs/pictures/{name}.svg");
         assert!(run(call).output_of(0) == fs::read_to_string(&path).unwrap(), "{path} is out of date");

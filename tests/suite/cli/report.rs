@@ -1,4 +1,4 @@
-//! `paramcheck report`: what is written where. What the pages show is tested in a browser, in `web/`.
+//! The files that `paramcheck report` writes. Browser tests in `web/` cover the content of the pages.
 
 use std::fs;
 use std::io::Read;
@@ -10,7 +10,7 @@ use super::serve::ENDLESS;
 use super::{RING, command, file, folder, run};
 
 #[test]
-fn a_name_brings_no_markup_and_fills_no_gap() {
+fn file_names_are_escaped() {
     let model = file(&folder("report-name"), "<img src=x>{{script}}.rs", RING);
     let html = run(&["report", &model]).output_of(0);
     assert!(html.contains("<title>&lt;img src=x&gt;{{script}}.rs</title>"));

@@ -7,7 +7,7 @@ fn version() {
     let first = format!("paramcheck {}\n", env!("CARGO_PKG_VERSION"));
     assert_eq!(run(&["-V"]).output_of(0), first);
     let long = run(&["--version"]).output_of(0);
-    // A commit may stand behind the version.
+    // A commit hash may follow the version.
     assert!(long.starts_with(first.trim_end()), "{long}");
     let is_gpl = long.contains("with MONA") && long.contains("GNU General Public License");
     let is_free = long.contains("without MONA") && long.contains("MIT or Apache-2.0");

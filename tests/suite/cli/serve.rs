@@ -1,6 +1,7 @@
-//! `paramcheck serve` as a program sees it: who is refused, limits, and that work ends with whoever asked.
+//! The HTTP interface of `paramcheck serve`: rejected requests, limits, and cancellation when a client
+//! disconnects.
 //!
-//! What a person sees is tested in a browser, in `web/`.
+//! Browser tests in `web/` cover the user interface.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -14,7 +15,7 @@ use serde_json::{Value, json};
 
 use super::{RING, command, file, folder, run};
 
-/// More states than can be visited, and 12^4 sums to work out in each.
+/// A model with too many states to visit, and 12^4 sums to evaluate in each.
 pub(super) const ENDLESS: &str = "system { environment = sum: 0  spawn = A: 12 }
 agent A { interface = x: 0 Behavior = { x <- (x * 3 + sum + id + 1) % 101; sum <-- (sum + x) % 97 }; Behavior }
 check { Meet = always forall A a, forall A b, forall A c, forall A d, x of a + x of b + x of c + x of d != 1000 }";
@@ -38,7 +39,7 @@ impl Served {
         Served { child, client: Client::new(&address) }
     }
 
-    /// The folder in `/proc` of the one process that works for it, once there is one.
+    /// Waits for the server's only worker process, and returns its folder in `/proc`.
     fn worker(&self) -> std::path::PathBuf {
         let parent = format!("PPid:\t{}\n", self.child.id());
         eventually(|| {
@@ -63,7 +64,7 @@ impl Client {
         Client { host: host.to_owned(), home: format!("/{token}") }
     }
 
-    /// In HTTP/1.0, whose answers come without chunks.
+    /// Sends a request in HTTP/1.0, so that the response is not chunked.
     fn send(&self, path: &str, headers: &str, body: &str) -> TcpStream {
         let mut stream = TcpStream::connect(&self.host).unwrap();
         let request =
@@ -180,7 +181,7 @@ fn work_ends_when_its_connection_closes() {
         let served = Served::start(&[]);
         let stream = served.call(call, &about("m.labs", ENDLESS));
         let worker = served.worker();
-        // Once it runs by itself it is stopped, so that it can't end by itself.
+        // After the worker's `exec`, suspend it so that it cannot exit by itself.
         eventually(|| fs::read_to_string(worker.join("cmdline")).unwrap().contains("\0api\0").then_some(()));
         signal("STOP", &worker);
         drop(stream);
@@ -217,7 +218,7 @@ fn the_examples_in_the_program_are_those_of_the_folder() {
 }
 
 #[test]
-fn what_cannot_be_served_is_said_at_once() {
+fn startup_errors_are_reported_immediately() {
     let served = Served::start(&[]);
     let port = served.host.split_once(':').unwrap().1;
     assert!(run(&["serve", "--port", port]).errors_of(2).contains("cannot listen on port"));

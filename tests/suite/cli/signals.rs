@@ -1,4 +1,4 @@
-//! Signals while files are written, and input that does not come.
+//! Signals that arrive while files are written, and input that never arrives.
 
 use std::fs;
 use std::path::Path;
@@ -10,17 +10,17 @@ use crate::suite::support::scale;
 
 const UNTIDY: &str = include_str!("../../cases/found/temp-left.rs");
 
-/// Every signal that requests the end, alone and in pairs as session managers send them.
+/// Every termination signal, alone and in pairs as session managers send them.
 const SIGNALS: [&[&str]; 5] = [&["-TERM"], &["-INT"], &["-HUP"], &["-TERM", "-HUP"], &["-INT", "-INT"]];
 
-/// The program, with signals as they usually are, whatever the parent of the tests has done to them.
+/// Starts the program, and resets the signal handling inherited from the test runner.
 fn start(call: &[&str]) -> Child {
     let mut child = Command::new("env");
     child.args(["--default-signal=HUP,INT,TERM", env!("CARGO_BIN_EXE_paramcheck")]).args(call);
     child.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap()
 }
 
-/// Sends the signals to a program that may have ended, and waits for its end.
+/// Sends the signals to a program that may already have exited, and waits for it.
 fn end(mut child: Child, signals: &[&str]) -> ExitStatus {
     for &signal in signals {
         let _ = Command::new("kill").args([signal, &child.id().to_string()]).stderr(Stdio::null()).status();
@@ -68,7 +68,7 @@ fn signals_leave_whole_files_and_no_others() {
     let tidy = super::run_with(&["fmt", "-"], UNTIDY).output_of(0);
     let mut interrupted = 0;
     for round in 0..25 {
-        // A signal may come too late, so the short mode goes on until one has not.
+        // A signal may arrive too late, so the short mode continues until one interrupts the program.
         if round >= SIGNALS.len() && interrupted > 0 && !scale::is_long() {
             break;
         }
@@ -78,7 +78,7 @@ fn signals_leave_whole_files_and_no_others() {
             ["fmt", "--write"].into_iter().chain(paths.iter().map(String::as_str)).collect();
         let before = names(&folder);
         let mut child = start(&call);
-        // In another place each time: a file is being written.
+        // Wait until the program is writing files. Each round waits for a different file.
         while fs::read_to_string(&paths[round]).unwrap() == UNTIDY && child.try_wait().unwrap().is_none() {}
         let code = end(child, SIGNALS[round % SIGNALS.len()]).code();
         assert!(matches!(code, Some(0 | 130)), "{code:?}");
@@ -93,7 +93,7 @@ fn signals_leave_whole_files_and_no_others() {
 }
 
 #[test]
-fn signals_leave_no_half_of_what_is_written() {
+fn signals_leave_no_partial_output() {
     let folder = folder("signals-output");
     let [output, certificate] = ["output", "certificate"].map(|name| folder.join(name));
     let [output, certificate] = [&output, &certificate].map(|path| path.to_str().unwrap());
@@ -117,7 +117,7 @@ fn signals_leave_no_half_of_what_is_written() {
 }
 
 #[test]
-fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
+fn waiting_for_input_obeys_the_time_limit() {
     let folder = folder("signals-input");
     let pipe = folder.join("pipe.rs");
     assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
@@ -136,7 +136,7 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
     ];
     let waiting = calls.map(|call| {
         let mut child = command(&[call, &limit].concat()).stdin(Stdio::piped()).spawn().unwrap();
-        // Held open here; a text that has begun makes no difference.
+        // The input stays open. Partial input makes no difference.
         let mut input = child.stdin.take().unwrap();
         let _ = std::io::Write::write_all(&mut input, b"// A text that never ends.\n");
         (call, child, input)
@@ -151,14 +151,14 @@ fn input_that_does_not_come_is_waited_for_as_long_as_the_limit_says() {
             "{call:?}: {errors}"
         );
     }
-    // A text that ends in time is read.
+    // Input that ends in time is read.
     let read = super::run_with(&["-", "--time-limit", "1000", "--error", "two", "-q"], UNTIDY);
     assert!(matches!(read.code, 0 | 1), "{}", read.errors);
 }
 
-/// A document is printed also where nothing has come to answer about.
+/// A JSON document is printed even if no model has arrived.
 #[test]
-fn input_that_does_not_come_is_part_of_a_document_that_is_interrupted() {
+fn an_interrupted_wait_for_input_gives_a_document() {
     let calls: [&[&str]; 9] = [
         &["-"],
         &["-", "--time-limit", "1000"],

@@ -51,7 +51,7 @@ const CALLS: &[&str] = &[
     "certify MODEL /dev/zero --json",
     "report MODEL -o out.html",
     "test .",
-    "api ask",
+    "api check",
     "api report",
     "api step",
 ];

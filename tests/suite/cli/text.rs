@@ -13,7 +13,7 @@ use crate::suite::support::scale;
 const FORGED: &str =
     "\r\nFORGED\nFORGED\rFORGED\u{1b}[1m\u{1b}]0;\u{7}\u{8}\u{c}\u{7f}\u{85}\u{9b}\u{2028}\u{202e}\u{2066}";
 
-/// A model with a violated property, and the commands that accept it. `@` stands for its file.
+/// A model with a violated property, and the commands that accept it. `@` is a placeholder for its file.
 struct Model {
     extension: &'static str,
     text: &'static str,
@@ -179,7 +179,7 @@ fn line_endings_change_no_output_and_are_kept_by_fmt() {
 fn comments_and_file_names_cannot_forge_output() {
     for model in MODELS {
         let folder = folder("forged-models");
-        // Every gap between two tokens gets all that a comment and white space may hold.
+        // Fill every gap between tokens with all the characters that comments and white space allow.
         let line =
             format!(" {} COMMENT{}\r\u{c}\u{85}\u{2028}", model.comment, FORGED.replace(['\r', '\n'], ""));
         let gap = if model.comment == "//" { format!("{line}/*COMMENT{FORGED}*/ ") } else { line };

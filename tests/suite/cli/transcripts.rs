@@ -105,7 +105,7 @@ fn is_ours(command: &str) -> bool {
     words.iter().any(|word| command.starts_with(word)) && !others.iter().any(|other| command.contains(other))
 }
 
-/// A line without what differs from run to run: numbers with a unit of time or memory, widths of columns.
+/// Normalizes a line by removing times, amounts of memory and column widths, which vary between runs.
 fn normal(line: &str) -> String {
     let words: Vec<_> = line.split_whitespace().collect();
     let mut result: Vec<&str> = Vec::new();
@@ -124,7 +124,7 @@ fn normal(line: &str) -> String {
     result.join(" ")
 }
 
-/// Whether the lines printed are those shown.
+/// Whether the printed lines match those on the page.
 fn agrees(shown: &[String], printed: &[String]) -> bool {
     let Some((first, rest)) = shown.split_first() else { return printed.is_empty() };
     if matches!(first.trim(), "…" | "...") {
@@ -138,8 +138,8 @@ fn agrees(shown: &[String], printed: &[String]) -> bool {
     is_equal && agrees(rest, others)
 }
 
-/// A folder in which the repository's folders are seen, for the files that commands write.
-fn workplace(name: &str) -> PathBuf {
+/// Creates a scratch folder with links to the repository's folders.
+fn scratch_folder(name: &str) -> PathBuf {
     let place = folder(name);
     for seen in ["examples", "tests", "docs"] {
         symlink(root().join(seen), place.join(seen)).unwrap();
@@ -199,7 +199,7 @@ fn apply_edits(lines: &[String], place: &Path) {
 
 /// Runs the commands of a page, and returns those whose output differs from the page, each with that output.
 fn differences(page: &str, with_slow: bool) -> Vec<(Call, Vec<String>)> {
-    let (place, is_test) = (workplace(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
+    let (place, is_test) = (scratch_folder(&page.replace('/', "-")), page.starts_with(TRANSCRIPTS));
     let lines = lines_of(page);
     let (mut found, mut next_line) = (Vec::new(), 0);
     for call in calls(&lines) {
@@ -354,6 +354,6 @@ fn the_usual_queries_about_structure_are_those_of_the_examples() {
 }
 
 #[test]
-fn the_page_about_liveness_shows_what_its_models_say() {
+fn the_page_about_liveness_shows_its_models() {
     assert_eq!(models_shown("docs/guides/liveness.md").len(), 6);
 }

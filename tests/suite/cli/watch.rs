@@ -1,4 +1,4 @@
-//! `--watch`, by a real process: it checks again after each change, until a signal ends it.
+//! `--watch` in a real process: it checks the model again after each change, until a signal ends it.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -9,10 +9,10 @@ use std::time::Duration;
 use super::limits::press;
 use super::{MUX, RING, command, file, folder, run};
 
-/// Longer than any machine needs; only a test that fails waits for it.
+/// A timeout that only a failing test reaches.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// A process that watches, and the lines that it prints.
+/// A process that runs with `--watch`, and the lines that it prints.
 struct Watching {
     child: Child,
     output: Receiver<String>,
@@ -46,7 +46,7 @@ impl Watching {
         note.to_owned()
     }
 
-    /// Presses Ctrl-C: the exit code.
+    /// Sends SIGINT, and returns the exit code.
     fn end(mut self) -> Option<i32> {
         press(&self.child);
         self.child.wait().unwrap().code()
@@ -64,22 +64,22 @@ fn lines(stream: impl Read + Send + 'static) -> Receiver<String> {
 }
 
 #[test]
-fn it_results_again_after_every_change() {
+fn the_model_is_checked_after_every_change() {
     let folder = folder("rerun");
     let path = file(&folder, "ring.rs", RING);
     let watching = Watching::start(&[&path, "--error", "exclusion", "--quiet", "--watch"]);
     assert_eq!(watching.line(), "proved    exclusion is unreachable, for all sizes");
-    assert_eq!(watching.note(), format!("waiting for a change of {path}; press Ctrl-C to stop"));
-    // Written in place.
+    assert_eq!(watching.note(), format!("waiting for changes to {path}; press Ctrl-C to stop"));
+    // Overwrite the file in place.
     fs::write(&path, RING.replace("Node(x), Node[busy](y)", "Node[busy](x), Node[busy](y)")).unwrap();
     assert_eq!(watching.note(), format!("{path} has changed"));
     assert!(watching.line().starts_with("violated  exclusion is reachable with 2 Node"));
-    // A new file in its place, as editors do.
+    // Replace the file by renaming, as editors do.
     let new = file(&folder, "new", RING);
     fs::rename(new, &path).unwrap();
     watching.note();
     assert!(watching.line().starts_with("proved    exclusion"));
-    // Mistakes do not end it, nor does it that the file is gone for a moment.
+    // Neither a syntax error nor a briefly missing file ends the process.
     fs::remove_file(&path).unwrap();
     fs::write(&path, "component").unwrap();
     watching.note();
@@ -87,7 +87,7 @@ fn it_results_again_after_every_change() {
     assert_eq!(watching.end(), Some(0));
 }
 
-/// What ends it from outside is reported as an interruption, as of every call.
+/// SIGTERM and SIGHUP are reported as interruptions, as in any other call.
 #[test]
 fn other_signals_than_ctrl_c_are_interruptions() {
     for (signal, code) in [("-TERM", 130), ("-HUP", 130), ("-INT", 0)] {

@@ -1,10 +1,10 @@
-//! The definition of truth, naively: over a list of components, sets being bit masks.
+//! The reference semantics of formulas over components. Sets are bit masks over a list of components.
 
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::syntax::ast::{Order, WsksFormula, WsksName, WsksRelation};
 use paramcheck_model::system::System;
 
-/// Components, each with its type and the state it is in.
+/// The type and the state of each component.
 pub(crate) type Components = Vec<(TypeId, StateId)>;
 
 #[derive(Clone, Copy)]
@@ -13,7 +13,7 @@ enum Value {
     Set(u32),
 }
 
-/// Whether a formula holds of these components (few: all their sets are tried).
+/// Whether `formula` holds. Enumerates all subsets, so there must be few components.
 pub(crate) fn truth(system: &System, formula: &WsksFormula, components: &Components) -> bool {
     assert!(components.len() < 32);
     Naive { system, components }.holds(formula, &mut Vec::new())

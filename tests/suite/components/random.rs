@@ -6,7 +6,7 @@ use rand::rngs::SmallRng;
 /// Variables in scope: name, and whether it is a set.
 type Scope = Vec<(&'static str, bool)>;
 
-/// A random formula, and how many set quantifiers it nests at most.
+/// Returns a random formula and the maximum nesting depth of its set quantifiers.
 pub(crate) fn formula(rng: &mut SmallRng) -> (String, usize) {
     let mut generator = Generator { rng, deepest: 0 };
     let text = generator.formula(&mut Vec::new(), 5, 0);
@@ -53,7 +53,7 @@ impl Generator<'_> {
             (true, true) => "ex2",
             (true, false) => "all2",
         };
-        // Names are taken again, also those of states and types, and those of variables of the other kind.
+        // Names are reused, to shadow states, types and variables of either order.
         let names: &[&str] = if is_set {
             &["X", "Y", "Z", "s", "A", "x"]
         } else {
@@ -75,7 +75,7 @@ impl Generator<'_> {
         format!("{word} {}: {body}", bound.join(", "))
     }
 
-    /// The names that mean what they are in scope as.
+    /// The names whose innermost binding has the given order.
     fn visible(scope: &Scope, is_set: bool) -> Vec<&'static str> {
         let mut names: Vec<&str> = scope.iter().map(|&(name, _)| name).collect();
         names.sort_unstable();
@@ -94,7 +94,7 @@ impl Generator<'_> {
         let constants = ["s", "t", "u", "A", "B", "One", "A.s", "B.s", "B.w", "One.only"];
         loop {
             let constant = self.pick(&constants);
-            // A variable may hide it.
+            // A variable may shadow the constant.
             if !scope.iter().any(|(name, _)| *name == constant) {
                 return constant.to_owned();
             }

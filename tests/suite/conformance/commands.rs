@@ -85,12 +85,12 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
 
     let request = json!({ "model": { "name": model, "text": text } }).to_string();
     let events: Vec<Value> = desk
-        .run(&["api", "ask"], &request, 0)
+        .run(&["api", "check"], &request, 0)
         .lines()
         .map(|line| serde_json::from_str(line).unwrap())
         .collect();
     let outcomes =
-        events.iter().filter(|event| event["event"] == "verdict").map(|event| &event["outcome"]["answer"]);
+        events.iter().filter(|event| event["event"] == "verdict").map(|event| &event["outcome"]["result"]);
     assert_eq!(verdicts(outcomes, "property"), expected, "the API");
 
     let mut editor = Editor::of_program(program);

@@ -26,7 +26,7 @@ fn declared(info: &Info) -> BTreeSet<Output> {
         .collect()
 }
 
-/// Whether an output is produced, for the whole model or for the property of `answer`.
+/// Whether an output is produced, for the whole model or for the property of `result`.
 fn is_produced(
     entry: &Entry,
     result: &CheckResult,
@@ -71,7 +71,7 @@ pub(super) fn try_all(entry: &Entry, result: &CheckResult) {
 pub(super) fn each_is_produced(language: &str) {
     let examples = entries_in("examples", language);
     let mut missing = declared(examples[0].language.info());
-    // It shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
+    // This picture shows an unknown liveness property, which no example has; `tests/transcripts` draws one.
     missing.remove(&Output { name: "limit", is_picture: true });
     for entry in &examples {
         for result in &run(entry).results {

@@ -1,4 +1,5 @@
-//! Every counterexample survives JSON, replays, steps and draws. Its forgeries do not replay.
+//! Every counterexample survives a JSON round trip, and can be replayed, stepped through and drawn. Forged
+//! variants do not replay.
 
 use paramcheck::{Budget, Trace};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};

@@ -1,5 +1,5 @@
-//! Programs of agents: what they look like, that strict compilers take them, that their runs are runs of the
-//! language, and that the texts for CADP have the form that they claim.
+//! Programs generated from LAbS. They match their snapshots, compile without warnings and follow the
+//! reference semantics. The output for CADP is well formed.
 
 use insta::assert_snapshot;
 
@@ -23,7 +23,7 @@ use crate::suite::labs::known::{each_run, rules, stores};
 use crate::suite::support::scale::is_sampled;
 use crate::suite::support::tools::{Scratch, output, program as tool};
 
-/// Two agents, one of which says a number, and the other repeats it.
+/// Two agents: one publishes a number, and the other reads it.
 const RUMOR: &str = "system { spawn = A: 2 }
 stigmergy S { link = true  v: 0 }
 agent A { interface = heard: [0, 1]  stigmergies = S
@@ -31,7 +31,7 @@ agent A { interface = heard: [0, 1]  stigmergies = S
 check { Few = always forall A a, heard of a < 6 }
 ";
 
-/// Leaves its array sooner or later.
+/// A model that eventually indexes outside its array.
 const FAULTY: &str = "system { environment = a[3]: 0..2  spawn = A: 2 }
 agent A { interface = i: undef; j: 0  Behavior = (i <- j ++ a[j] <-- j / 2); j <- j + [0..3]; Behavior }
 ";
@@ -40,7 +40,7 @@ fn system(text: &str) -> System {
     load(text, &Parameters::new()).system.unwrap()
 }
 
-fn made(system: &System, text: &str, rules: Rules, goal: Goal<'_>) -> AgentProgram {
+fn generate(system: &System, text: &str, rules: Rules, goal: Goal<'_>) -> AgentProgram {
     program(system, text, rules, goal, None, &Budget::unlimited()).unwrap()
 }
 
@@ -52,7 +52,7 @@ fn written<'a>(own: &'a AgentProgram) -> Program<'a> {
 #[test]
 fn programs_of_agents_are_as_shown() {
     let system = system(RUMOR);
-    let own = made(&system, RUMOR, Rules::default(), Goal::Property(&system.properties[0]));
+    let own = generate(&system, RUMOR, Rules::default(), Goal::Property(&system.properties[0]));
     let (budget, own) = (Budget::unlimited(), written(&own));
     assert_snapshot!("agents-promela", promela(&own, &budget).unwrap());
     assert_snapshot!("agents-smv", smv(&own, &budget).unwrap());
@@ -72,18 +72,18 @@ fn programs_of_agents_are_as_shown() {
 const STANDALONE: Options =
     Options { target: Target::Standalone, shape: Shape::Loop, liveness: Liveness::Termination };
 
-/// The run that a program prints, and how it ends, held against the rules.
-fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &str) -> usize {
-    let mut shown = said.lines().filter_map(|line| line.strip_prefix("   ")).map(|line| {
+/// Replays the run that a program prints, including its end, in the reference semantics. Returns its length.
+fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, printed: &str) -> usize {
+    let mut shown = printed.lines().filter_map(|line| line.strip_prefix("   ")).map(|line| {
         let values = line.split(", ").map(|value| value.split_once(" = ").unwrap().1.parse().unwrap());
         own.store(system, &State { values: values.collect(), ..State::default() })
     });
-    // Without variables nothing is shown, and nothing changes.
+    // A program without variables prints no values.
     let plain = || own.store(system, &State::default());
     let initial = shown.next().unwrap_or_else(plain).cells;
     let mut run = Run { initial, steps: Vec::new() };
     let mut endings = vec![Ending::Open];
-    let taken = said.lines().filter_map(|line| line.split_once(". [")?.1.split_once(']'));
+    let taken = printed.lines().filter_map(|line| line.split_once(". [")?.1.split_once(']'));
     for (number, _) in taken {
         let (label, is_fault) = own.meaning(triple(number.parse().unwrap())).unwrap();
         if is_fault {
@@ -93,29 +93,30 @@ fn replay(what: &str, system: &System, rules: Rules, own: &AgentProgram, said: &
         }
         run.steps.push((label.clone(), shown.next().unwrap_or_else(plain)));
     }
-    if endings == [Ending::Open] && (said.contains("stuck after") || said.contains("terminated after")) {
+    if endings == [Ending::Open] && (printed.contains("stuck after") || printed.contains("terminated after"))
+    {
         endings = vec![Ending::Stuck];
     }
     let replayed =
         endings.iter().any(|ending| replay_all(system, rules, &run, ending, &Budget::unlimited()).is_ok());
-    assert!(replayed, "{what}: no run\n{said}");
+    assert!(replayed, "{what}: no run\n{printed}");
     run.steps.len()
 }
 
-/// All programs by the strictest compiler, and their runs by a quick one.
+/// Compiles all programs with strict gcc options, and runs them with tcc, which is faster.
 #[test]
 #[ignore = "runs gcc and tcc"]
-fn programs_in_c_run_as_the_rules_say() {
+fn c_programs_follow_the_reference_semantics() {
     let folder = Scratch::new();
     let mut files = Vec::new();
     let mut steps = 0;
     let mut check = |what: &str, system: &System, rules: Rules| {
-        let made = program(system, "", rules, Goal::Fault, None, &Budget::unlimited());
-        let Ok(own) = made else { return };
+        let generate = program(system, "", rules, Goal::Fault, None, &Budget::unlimited());
+        let Ok(own) = generate else { return };
         let text = c(&written(&own), STANDALONE, &Budget::unlimited()).unwrap();
         let file = format!("program{}.c", files.len());
         std::fs::write(folder.path().join(&file), text).unwrap();
-        // With messages within steps, what is printed is no run by itself.
+        // With `is_sync`, messages are part of the steps, so the output alone cannot be replayed.
         for seed in (1..4).filter(|_| !rules.is_sync) {
             let mut tcc = tool("tcc");
             let call = tcc.current_dir(folder.path()).args(["-run", &file, &seed.to_string(), "40"]);
@@ -126,11 +127,11 @@ fn programs_in_c_run_as_the_rules_say() {
     check("faulty", &system(FAULTY), Rules::default());
     for models in ["points", "examples"] {
         each_run(models, |what, system, run| {
-            // What is very large takes long to compile, and shows nothing new.
+            // Very large programs compile slowly and add no coverage.
             if stores(run) < 3_000 && is_sampled(what, 16) {
                 let rules = rules(run)[0];
                 check(what, system, rules);
-                // Turns have conditions that nothing else has.
+                // Round-robin programs have additional conditions.
                 check(what, system, Rules { schedule: Turns::RoundRobin, ..rules });
             }
         });
@@ -142,7 +143,7 @@ fn programs_in_c_run_as_the_rules_say() {
     }
 }
 
-/// The words of a text for CADP; signals are one word each.
+/// Splits a text for CADP into tokens, without comments.
 fn words(text: &str) -> Vec<String> {
     let text: String =
         text.lines().filter(|line| !line.trim_start().starts_with("--")).collect::<Vec<_>>().join("\n");
@@ -165,8 +166,8 @@ fn words(text: &str) -> Vec<String> {
     words
 }
 
-/// Reads a module in LNT as far as its blocks go: each is closed by what opened it. Of every branch of
-/// `MAIN`, its signals and whether `DONE` comes after them.
+/// Checks that the blocks of an LNT module are balanced. Returns, for each branch of `MAIN`, its number of
+/// signals and whether `DONE` or `FAULT` follows them.
 fn read_lnt(text: &str) -> Vec<(usize, bool)> {
     let words = words(text);
     let mut open: Vec<&str> = Vec::new();
@@ -205,8 +206,8 @@ fn read_lnt(text: &str) -> Vec<(usize, bool)> {
     branches
 }
 
-/// Reads fixpoints in MCL: parentheses, brackets and braces are closed, each name is that of a fixpoint
-/// around it, with as many values as it has parameters. The fixpoints, in order, with how deep they are.
+/// Checks that an MCL formula has balanced brackets, and that each name refers to an earlier fixpoint with
+/// the right arity. Returns the fixpoints in order, with their depths.
 fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
     let words = words(text);
     let mut fixpoints: Vec<(String, String, usize)> = Vec::new();
@@ -253,12 +254,12 @@ fn read_mcl(text: &str) -> Vec<(String, String, usize)> {
 }
 
 #[test]
-fn texts_for_cadp_have_the_form_they_claim() {
+fn output_for_cadp_is_well_formed() {
     let (mut modules, mut formulas) = (0, 0);
     for models in ["points", "examples"] {
         each_run(models, |what, system, run| {
             let rules = rules(run)[0];
-            // Very large ones take long to write without optimization, and show nothing new.
+            // Very large modules are slow to generate in a debug build and add no coverage.
             let is_small = stores(run) < 3_000;
             if is_small && let Ok(text) = cadp::lnt(system, "", what, rules, &Budget::unlimited()) {
                 assert!(text.contains("-- not tested with CADP"), "{what}");
@@ -276,7 +277,7 @@ fn texts_for_cadp_have_the_form_they_claim() {
                     Modality::Always => &[("nu", "Inv")],
                     Modality::Eventually { .. } => &[("mu", "F")],
                     Modality::Fairly | Modality::FairlyInfinite => &[("nu", "Inv"), ("mu", "R")],
-                    Modality::Scope { .. } | Modality::Ltl(_) => panic!("{what}: these are refused"),
+                    Modality::Scope { .. } | Modality::Ltl(_) => panic!("{what}: these are rejected"),
                 };
                 assert_eq!(shape, expected, "{what}: {text}");
                 formulas += 1;

@@ -1,4 +1,4 @@
-//! Sequential programs: what other programs make of them is what the structure does.
+//! Sequential programs behave like their triple structures when they are run or verified.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fs;
@@ -30,9 +30,9 @@ mod results;
 mod sizes;
 mod standalone;
 
-/// Something to write programs of.
+/// A triple structure and its queries, from which programs are generated.
 struct Subject {
-    /// What it is, for messages.
+    /// The name used in assertion messages.
     name: String,
     structure: Structure,
     queries: Vec<Query>,
@@ -75,7 +75,7 @@ fn process(file: &str) -> Subject {
     }
 }
 
-/// The models of all folders of examples that end so.
+/// The examples with the given extension.
 fn examples(extension: &str) -> Vec<String> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut found = Vec::new();
@@ -96,7 +96,7 @@ fn examples(extension: &str) -> Vec<String> {
     found
 }
 
-/// A moment of a run: a state, who has the turn (with round-robin), what was done last.
+/// A point in a run: the state, the agent whose turn it is (under round-robin), and the last label.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Moment {
     state: State,
@@ -104,7 +104,7 @@ struct Moment {
     did: Option<LabelId>,
 }
 
-/// The plainest reading of what a program does, for comparison.
+/// The reference semantics of programs.
 struct Plain<'a> {
     structure: &'a Structure,
     evolution: Evolution<'a>,
@@ -156,7 +156,7 @@ impl<'a> Plain<'a> {
                     terms.iter().filter(|term| term.locations.contains(&moment.state.location(term.counter)));
                 comparison.holds(inside.map(|term| term.weight).sum(), *bound)
             }
-            // Of agents alone, whose programs are held against their rules.
+            // Only LAbS uses this condition, and its programs are compared with its own reference semantics.
             Condition::Holds(_) => panic!("{condition:?}"),
             Condition::Not(inner) => !self.holds(inner, moment),
             Condition::And(parts) => all(parts),
@@ -164,8 +164,8 @@ impl<'a> Plain<'a> {
         }
     }
 
-    /// How many steps the nearest moment with the condition is away, if there is one; how many moments there
-    /// are.
+    /// Returns the distance to the nearest moment that satisfies `condition`, if any, and the number of
+    /// reachable moments.
     fn search(&self, condition: &Condition) -> (Option<u32>, usize) {
         let mut distances: BTreeMap<Moment, u32> = BTreeMap::new();
         let mut queue: VecDeque<Moment> = VecDeque::new();
@@ -189,7 +189,7 @@ impl<'a> Plain<'a> {
         (nearest, distances.len())
     }
 
-    /// Whether some run avoids a condition forever, whatever is fair.
+    /// Whether some run, fair or not, avoids `condition` forever.
     fn can_avoid(&self, condition: &Condition) -> bool {
         let mut known: BTreeMap<Moment, Vec<Moment>> = BTreeMap::new();
         let mut open: Vec<Moment> =
@@ -207,7 +207,7 @@ impl<'a> Plain<'a> {
             open.extend(next.iter().cloned());
             known.insert(moment, next);
         }
-        // What is left when those without a way on are taken away again and again goes round.
+        // Repeatedly remove moments without successors. If any remain, there is a cycle.
         loop {
             let before = known.len();
             let left: Vec<Moment> = known.keys().cloned().collect();
@@ -222,7 +222,7 @@ impl<'a> Plain<'a> {
         }
     }
 
-    /// Whether a question is violated, as far as fairness does not matter.
+    /// Whether `query` is violated, ignoring fairness.
     fn is_violated(&self, query: &Query) -> bool {
         match &query.demand {
             Demand::Never(condition) => self.search(condition).0.is_some(),
@@ -231,8 +231,8 @@ impl<'a> Plain<'a> {
         }
     }
 
-    /// Follows the steps of a trace, from the initial state with these values, or else from any; where each
-    /// goes.
+    /// Replays a trace from the initial state with `values`, or from any initial state. Returns the moments
+    /// visited.
     fn follow(&self, triples: &[TripleId], values: Option<&Vec<i64>>) -> Option<Vec<Moment>> {
         let initial = self.initial().into_iter();
         let mut initial = initial.filter(|first| values.is_none_or(|values| first.state.values == *values));
@@ -251,7 +251,7 @@ pub(super) fn triple(number: usize) -> TripleId {
     TripleId::new(number)
 }
 
-/// No query.
+/// A query that is never violated.
 fn nothing() -> Query {
     Query { name: "nothing".to_owned(), demand: Demand::Never(Condition::Constant(false)) }
 }

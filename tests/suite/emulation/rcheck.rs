@@ -1,4 +1,4 @@
-//! R-CHECK: sequential programs against the engine, and a system that needs symmetry.
+//! R-CHECK: compares sequential programs with the engine, and checks a system that needs symmetry reduction.
 
 use std::collections::{HashMap, VecDeque};
 
@@ -21,24 +21,24 @@ pub(crate) mod random;
 
 const FAIRNESS: [Fairness; 3] = [Fairness::None, Fairness::Weak, Fairness::Strong];
 
-/// Decides a program by the definition of triples, breadth first.
+/// Decides a program by breadth-first search over the semantics of triples.
 pub(super) fn search(program: &Program<'_>) -> backend::CheckResult {
-    let Demand::Never(bad) = &program.query.demand else { panic!("it is a question of reachability") };
+    let Demand::Never(bad) = &program.query.demand else { panic!("expected a reachability query") };
     let evolution = Evolution::new(program.structure);
     let mut open: VecDeque<State> = evolution.initial().into();
-    let mut ways: HashMap<State, Vec<_>> = open.iter().map(|state| (state.clone(), Vec::new())).collect();
+    let mut paths: HashMap<State, Vec<_>> = open.iter().map(|state| (state.clone(), Vec::new())).collect();
     while let Some(state) = open.pop_front() {
-        let way = ways[&state].clone();
+        let path = paths[&state].clone();
         if bad.holds(
             program.structure,
             &Moment { state: &state, last: None, can: &|_| false, is_stuck: &|| false },
         ) {
-            return backend::CheckResult::Violated(Some(Counterexample::finite(way)));
+            return backend::CheckResult::Violated(Some(Counterexample::finite(path)));
         }
         for (triple, next) in evolution.successors(&state) {
-            ways.entry(next).or_insert_with_key(|next| {
+            paths.entry(next).or_insert_with_key(|next| {
                 open.push_back(next.clone());
-                [&way[..], &[triple]].concat()
+                [&path[..], &[triple]].concat()
             });
         }
     }
@@ -125,7 +125,7 @@ fn assert_programs_agree(cases: impl Iterator<Item = (String, Fairness)>, as_rch
                 assert!(holds(theirs) != Some(true) && ours[at] != Some(true), "{text}");
                 continue;
             }
-            // An observation of a send guard that divides has no program.
+            // A property that observes a send guard with a division cannot be translated.
             if matches!(theirs, Status::Unknown(why) if why.text.ends_with("may cause a runtime error")) {
                 continue;
             }

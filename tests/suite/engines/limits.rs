@@ -1,4 +1,4 @@
-//! Questions that are too much for MONA: each ends with the right reason, and leaves no process behind.
+//! Queries that are too hard for MONA: each ends with the correct reason, and no process remains.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -17,7 +17,7 @@ use paramcheck_wsks::engine::Wsks;
 
 use super::super::support::{NoExplorer, large_ring, system};
 
-/// A program that writes down its process, to be looked up later, and becomes the worker.
+/// A wrapper script that records its process ID and then executes the worker.
 struct Recorded {
     folder: PathBuf,
 }
@@ -29,7 +29,7 @@ impl Recorded {
         let recorded = Recorded { folder };
         let process = recorded.process().display().to_string();
         let program = env!("CARGO_BIN_EXE_paramcheck");
-        // Renamed, so that it is never seen half written.
+        // The script renames the file, so that it is never read half written.
         let text = format!(
             "#!/bin/sh\necho $$ >{process}.new && mv {process}.new {process}\nexec {program} \"$@\"\n"
         );
@@ -42,12 +42,12 @@ impl Recorded {
         self.folder.join("worker")
     }
 
-    /// The file with the number of the process started last.
+    /// The file with the ID of the most recent process.
     fn process(&self) -> PathBuf {
         self.folder.join("process")
     }
 
-    /// The last process started, waiting for the first.
+    /// Returns the ID of the most recent process. Waits if none has started yet.
     fn last(&self) -> String {
         loop {
             if let Ok(text) = fs::read_to_string(self.process()) {
@@ -85,7 +85,7 @@ fn failure(states: usize, recorded: &Recorded, means: &Means) -> (Unfinished, Fi
     (reason, engine.into_queries().pop().unwrap().finding)
 }
 
-/// The failure of MONA, which was at work on a subformula.
+/// Returns MONA's failure, which must have occurred in a subformula.
 #[track_caller]
 fn at_work(reason: Unfinished) -> MonaFailure {
     let Unfinished::Mona { what, at: Some(_) } = reason else { panic!("{reason:?}") };
@@ -97,7 +97,7 @@ fn time() {
     let recorded = Recorded::new("time");
     let budget = Budget::for_duration(Duration::from_secs(1));
     let (reason, finding) = failure(20, &recorded, &Means { budget, ..recorded.means() });
-    // Before the first subformula it is time itself that is the reason.
+    // If the time runs out before the first subformula, the reason is the plain time limit.
     assert!(
         matches!(&reason, Unfinished::Stopped(Stop::Time) | Unfinished::Mona { what: MonaFailure::Time, .. }),
         "{reason:?}"
@@ -127,8 +127,8 @@ fn interruption() {
     });
 }
 
-/// The first formula, without invariants, may have its answer before the signal comes; the second has
-/// work for hours.
+/// MONA may decide the first formula, which has no invariants, before the signal arrives. The second takes
+/// hours.
 #[test]
 fn a_signal_from_outside() {
     let recorded = Recorded::new("signal");
@@ -148,7 +148,7 @@ fn a_signal_from_outside() {
 
 #[test]
 fn a_system_too_large() {
-    // Before any process is started, and not as a failure of MONA.
+    // The system is rejected before any process starts, so this is not a failure of MONA.
     let system = system(&large_ring(300));
     let error = system.error_named("two").unwrap();
     let means = Means {

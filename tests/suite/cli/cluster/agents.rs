@@ -1,4 +1,4 @@
-//! LAbS and R-CHECK: several processes answer as one does.
+//! LAbS and R-CHECK: a cluster gives the same results as a single process.
 
 mod prefixes;
 mod random;
@@ -10,7 +10,7 @@ use super::{decided_alone, together};
 use crate::suite::cli::{Run, file, folder, run};
 use crate::suite::support::scale;
 
-/// Of 40 states one leaves the language, so one process alone meets the fault.
+/// One of the 40 states causes a runtime error, so only one process encounters it.
 const FAULTY_LABS: &str = "system { spawn = A: 1 }
 agent A { interface = x: 0; y: 0
     Behavior = x < 30 -> x <- x + 1; y <- 100 / (20 - x); Behavior }
@@ -20,7 +20,7 @@ const FAULTY_RCHECK: &str = "agent A local: x : 0..20 init: x = 0 repeat: {true}
 system = A(a, true)
 SPEC G a-x <= 20;";
 
-/// The condition has no value in one state, where it would be taken for false.
+/// The condition is undefined in one state, where it could be mistaken for false.
 const UNDEFINED_RCHECK: &str =
     "agent A local: x : 0..20 init: x = 0 repeat: up: {x < 20} *! (false)()[x := x + 1]
 system = A(a, true)
@@ -45,7 +45,7 @@ fn essence(run: &Run) -> Value {
     json!([run.code, (run.code == 0).then_some(counts), results.iter().map(result).collect::<Vec<_>>()])
 }
 
-/// Gives the exit code.
+/// Asserts that a cluster and a single process give the same results. Returns the exit code.
 fn assert_same(arguments: &[&str]) -> i32 {
     let arguments = [arguments, &["--json"]].concat();
     let plain = run(&arguments);
@@ -85,14 +85,14 @@ fn examples_of_rcheck_have_the_same_results() {
 }
 
 #[test]
-fn instances_that_are_alike_are_exchanged() {
+fn symmetric_instances_are_reduced() {
     let path = file(&folder("cluster-alike"), "alike.rcp", ALIKE_RCHECK);
     assert_eq!(assert_same(&["check", &path, "-p", "1", "--max-states", "200"]), 0);
     assert_eq!(assert_same(&["check", &path, "--error", "deadlock"]), 1);
 }
 
 #[test]
-fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
+fn runtime_errors_are_shared_and_survive_a_resume() {
     let folder = folder("cluster-met");
     let models = [("a.labs", FAULTY_LABS, 1), ("a.rcp", FAULTY_RCHECK, 1), ("b.rcp", UNDEFINED_RCHECK, 3)];
     for (name, text, code) in scale::every(3, 1, models) {
@@ -104,7 +104,7 @@ fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
             let with = |more: &[&str]| together(&[&call, more].concat(), 2, 1);
             with(&["--max-states", "12"]).iter().for_each(|one| assert_eq!(one.code, 3, "{call:?}"));
             let plain = essence(&run(&call[..3]));
-            // From the middle, then from the end.
+            // Resume from the middle of the search, then from its end.
             for one in [with(&["--resume"]), with(&["--resume"])].iter().flatten() {
                 assert_eq!(essence(one), plain, "{call:?}");
             }
@@ -113,7 +113,7 @@ fn what_one_process_meets_is_known_to_all_and_after_a_resume() {
 }
 
 #[test]
-fn what_each_process_decides_alone_is_named() {
+fn undistributed_properties_are_named() {
     for (path, alone, shared) in [
         ("examples/labs/robots.labs", "Moves", "NoCollision"),
         ("examples/rcheck/lock.rcp", "SPEC 2", "SPEC 3"),
@@ -128,7 +128,7 @@ fn what_each_process_decides_alone_is_named() {
 
 #[test]
 fn a_safety_property_that_takes_a_whole_run_is_named_too() {
-    // No value of the next state fulfils the second, but only a run with that state shows it.
+    // No successor can satisfy the second property, but this shows only in a run that includes the successor.
     let text = "agent A local: x : 0..3 init: x = 0 repeat: {true} *! (false)()[x := 3 - x]
         system = A(a, true)
         SPEC G a-x < 3;

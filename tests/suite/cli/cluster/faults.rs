@@ -1,6 +1,6 @@
 //! Processes that die, stall or reach a limit, and runs that are resumed.
 //!
-//! Moments are told by the checkpoints that have appeared, not by the clock.
+//! The tests synchronize on checkpoint files, not on the clock.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,11 +17,11 @@ use crate::suite::support::scale;
 /// Nine levels, and a deadlock in the last.
 const SMALL: [&str; 6] =
     ["check", "examples/philosophers/alt-philo-sym.rws", "--size", "16", "--error", "deadlock"];
-/// More states than any machine has room for.
+/// A state space too large for any machine.
 const ENDLESS: [&str; 6] =
     ["check", "examples/philosophers/alt-philo-asym.rws", "--size", "64", "--error", "deadlock"];
 
-/// Waits for something that must happen.
+/// Polls until the condition holds, and panics after five minutes.
 #[track_caller]
 pub(super) fn until(mut has_happened: impl FnMut() -> bool) {
     let begin = Instant::now();
@@ -32,7 +32,7 @@ pub(super) fn until(mut has_happened: impl FnMut() -> bool) {
 }
 
 #[track_caller]
-pub(super) fn assert_says(runs: &[Run], code: i32, text: &str) {
+pub(super) fn assert_reports(runs: &[Run], code: i32, text: &str) {
     for run in runs {
         assert!(
             run.code == code && run.errors.contains(text) && !run.errors.contains("panicked"),
@@ -43,15 +43,15 @@ pub(super) fn assert_says(runs: &[Run], code: i32, text: &str) {
 
 #[track_caller]
 fn assert_undecided(runs: &[Run], code: i32, text: &str) {
-    assert_says(runs, code, text);
+    assert_reports(runs, code, text);
     assert!(runs.iter().all(|run| run.output.contains("unknown   deadlock")), "{runs:#?}");
     assert!(runs.iter().all(|run| !run.output.contains("proved")), "{runs:#?}");
 }
 
-/// All answer [`SMALL`] as one process does without a cluster.
+/// Asserts that every run has the same output for [`SMALL`] as a single process.
 #[track_caller]
 fn assert_decided(runs: &[Run]) {
-    assert_says(runs, 1, ", level 8");
+    assert_reports(runs, 1, ", level 8");
     let expected = run(&SMALL).output;
     runs.iter().for_each(|run| assert_eq!(run.output, expected));
 }
@@ -60,7 +60,7 @@ fn resuming<'a>(call: &[&'a str], folder: &'a Path) -> Vec<&'a str> {
     [call, &["--checkpoint", folder.to_str().unwrap(), "--resume"]].concat()
 }
 
-/// The file in which the first worker of a process has kept a level.
+/// The checkpoint file of a level, written by the first worker of a process.
 fn kept(folder: &Path, process: usize, level: usize) -> Option<PathBuf> {
     let files = fs::read_dir(folder.join(format!("process-{process}"))).ok()?;
     files
@@ -69,7 +69,8 @@ fn kept(folder: &Path, process: usize, level: usize) -> Option<PathBuf> {
         .find(|path| path.to_str().unwrap().ends_with(&format!("-{level}-0.level")))
 }
 
-/// Starts three processes, and sends a signal to one when it has kept a level. Gives that one, and the others.
+/// Starts three processes, and signals one once it has saved the given level. Returns that process and the
+/// others.
 fn disturbed(
     call: &[&str],
     folder: &Path,
@@ -89,8 +90,8 @@ fn a_process_that_dies_leaves_the_others_without_a_verdict() {
     let (victim, others) = disturbed(&ENDLESS, &folder("cluster-dies"), (1, 2), Signal::KILL);
     let runs = wait(others);
     wait([victim]);
-    assert_undecided(&runs, 3, "broke off at level ");
-    assert_says(&runs, 3, "the connection to process 1 was lost");
+    assert_undecided(&runs, 3, "aborted at level ");
+    assert_reports(&runs, 3, "the connection to process 1 was lost");
     assert!(runs.iter().all(|run| run.output.contains("a process of the run was lost")), "{runs:#?}");
 }
 
@@ -101,7 +102,7 @@ fn a_run_killed_at_any_moment_is_resumed_to_the_same_result() {
         let (victim, others) = disturbed(&SMALL, &folder, moment, Signal::KILL);
         for run in wait(others) {
             // The kill may have come too late.
-            if run.code == 1 { assert_decided(&[run]) } else { assert_undecided(&[run], 3, "broke off") }
+            if run.code == 1 { assert_decided(&[run]) } else { assert_undecided(&[run], 3, "aborted") }
         }
         wait([victim]);
         assert_decided(&together(&resuming(&SMALL, &folder), 3, 1));
@@ -118,7 +119,7 @@ fn a_slow_process_does_no_harm() {
 
 #[test]
 fn a_silent_process_is_given_up() {
-    // On a slow machine a short patience may be over before the two have met.
+    // On a slow machine, a short `--patience` may expire before the processes connect.
     assert!(["1", "8", "64"].into_iter().any(is_given_up_after));
 }
 
@@ -135,7 +136,7 @@ fn is_given_up_after(seconds: &str) -> bool {
     let late = wait([silent]);
     if have_met {
         assert_undecided(&runs, 3, &format!("process 0 was silent for {seconds} s"));
-        assert_undecided(&late, 3, "broke off");
+        assert_undecided(&late, 3, "aborted");
     }
     have_met
 }
@@ -161,7 +162,7 @@ fn a_limit_in_one_process_ends_all() {
 }
 
 #[test]
-fn a_run_goes_on_with_a_higher_limit_and_keeps_what_it_has() {
+fn a_run_resumes_with_a_higher_limit() {
     let folder = folder("cluster-limit");
     let call = resuming(&SMALL, &folder);
     assert_undecided(&together(&[&call[..], &["--max-states", "300", "--quiet"]].concat(), 2, 2), 3, "");
@@ -186,7 +187,7 @@ fn a_damaged_checkpoint_is_named_and_can_be_removed() {
     fs::remove_file(damaged).unwrap();
     assert_decided(&together(&call, 2, 1));
     fs::write(folder.join("process-0/manifest.json"), "{").unwrap();
-    assert_says(&together(&call, 2, 1), 2, "manifest.json` is damaged");
+    assert_reports(&together(&call, 2, 1), 2, "manifest.json` is damaged");
 }
 
 #[test]
@@ -194,14 +195,14 @@ fn the_checkpoints_of_another_run_are_rejected_and_kept() {
     let folder = folder("cluster-another");
     let call = resuming(&SMALL, &folder);
     assert_decided(&[run(&call)]);
-    assert_says(&[run(&call[..call.len() - 1])], 2, "checkpoints of an earlier run");
+    assert_reports(&[run(&call[..call.len() - 1])], 2, "checkpoints of an earlier run");
     let model = file(&folder, "model.rs", fs::read_to_string(SMALL[1]).unwrap() + "\n");
     for (index, other, what) in [(1, &*model, "the model"), (3, "12", "--size")] {
         let mut call = call.clone();
         call[index] = other;
-        assert_says(&[run(&call)], 2, &format!("differs in: {what}\n"));
+        assert_reports(&[run(&call)], 2, &format!("differs in: {what}\n"));
     }
-    assert_says(&together(&call, 2, 2), 2, "differs in: --workers, the number of processes\n");
+    assert_reports(&together(&call, 2, 2), 2, "differs in: --workers, the number of processes\n");
     assert!(kept(&folder, 0, 8).is_some());
     assert_decided(&[run(&call)]);
 }

@@ -1,11 +1,11 @@
-//! How processes find each other, and what is refused before a run begins.
+//! The handshake between processes, and the calls that are rejected before a run begins.
 
 use std::io::Write;
 use std::net::TcpStream;
 use std::process::{Command, Stdio};
 
 use super::super::{RING, file, folder, run};
-use super::faults::{assert_says, until};
+use super::faults::{assert_reports, until};
 use super::{Hosts, together, wait};
 
 const CALL: [&str; 4] = ["explore", "examples/ring.rs", "--size", "4"];
@@ -15,7 +15,7 @@ fn call<'a>(more: &[&'a str]) -> Vec<&'a str> {
 }
 
 #[test]
-fn the_document_says_who_took_part() {
+fn the_document_describes_the_cluster() {
     for (process, run) in together(&call(&["--json"]), 3, 2).into_iter().enumerate() {
         let document: serde_json::Value = serde_json::from_str(&run.output_of(0)).unwrap();
         let number = |key: &str| document["cluster"][key].as_u64().unwrap();
@@ -38,7 +38,7 @@ fn either_may_come_first_and_strangers_are_ignored() {
             stranger.write_all(text.as_bytes()).unwrap();
             stranger
         });
-        assert_says(&wait([early, hosts.start(&CALL, 1 - first)]), 0, "level 3");
+        assert_reports(&wait([early, hosts.start(&CALL, 1 - first)]), 0, "level 3");
     }
 }
 
@@ -55,40 +55,41 @@ fn all_reject_one_that_differs() {
     ] {
         let hosts = Hosts::new(3);
         let runs = wait([hosts.start(&CALL, 0), hosts.start(&odd, 1), hosts.start(&CALL, 2)]);
-        assert_says(&runs, 2, &format!("differs from this one in: {what}\n"));
+        assert_reports(&runs, 2, &format!("differs from this one in: {what}\n"));
     }
     let hosts = Hosts::new(2);
     let others = Hosts::of([&hosts.addresses[..1], &Hosts::new(1).addresses].concat());
-    assert_says(&wait([hosts.start(&CALL, 0), others.start(&CALL, 1)]), 2, "in: the hosts\n");
+    assert_reports(&wait([hosts.start(&CALL, 0), others.start(&CALL, 1)]), 2, "in: the hosts\n");
 }
 
 #[test]
 fn another_executable_is_rejected() {
     let (hosts, copy) = (Hosts::new(2), folder("cluster-executable").join("paramcheck"));
     let usual = hosts.command(&CALL, 1);
-    // By a shell: a file that this process writes may be open in another test's child, and then can't be run.
+    // A shell makes the copy. If this process wrote the file, another test's child could inherit it open, and
+    // it could not be executed.
     let mut copying = Command::new("sh");
     copying.args(["-c", r#"cp "$0" "$1" && echo >> "$1""#]).arg(usual.get_program()).arg(&copy);
     assert!(copying.status().unwrap().success());
     let other = Command::new(&copy).args(usual.get_args()).stderr(Stdio::piped()).spawn().unwrap();
-    assert_says(&wait([hosts.start(&CALL, 0), other]), 2, "in: the program\n");
+    assert_reports(&wait([hosts.start(&CALL, 0), other]), 2, "in: the program\n");
     std::fs::remove_file(copy).unwrap();
 }
 
 #[test]
 fn a_number_given_twice_is_rejected() {
-    // The second can't listen, and tries to tell the first for a part of its patience only.
+    // The second process cannot listen. It spends only part of its `--patience` trying to notify the first.
     let (hosts, call) = (Hosts::new(2), call(&["--patience", "3600"]));
     let first = hosts.start(&call, 0);
     until(|| TcpStream::connect(&hosts.addresses[0]).is_ok());
-    assert_says(&wait([first, hosts.start(&call, 0)]), 2, "started with --process 0");
+    assert_reports(&wait([first, hosts.start(&call, 0)]), 2, "started with --process 0");
 }
 
 #[test]
 fn the_wait_for_the_others_ends() {
     let hosts = Hosts::new(2);
     let missing = format!("no response from process 1 ({})", hosts.addresses[1]);
-    assert_says(&wait([hosts.start(&call(&["--patience", "1"]), 0)]), 3, &missing);
+    assert_reports(&wait([hosts.start(&call(&["--patience", "1"]), 0)]), 3, &missing);
 }
 
 #[test]
@@ -106,7 +107,7 @@ fn wrong_calls_are_rejected() {
         (vec!["explore", "-", "--workers", "2"], "not standard input"),
         (vec![CALL[1], "--workers", "2", "--engine", "all"], "cannot be used with --engine"),
     ] {
-        assert_says(&[run(&call)], 2, message);
+        assert_reports(&[run(&call)], 2, message);
     }
 }
 
@@ -117,6 +118,6 @@ fn parameters_must_agree_but_not_their_order() {
         [(call("no=2", "yes=1"), 0, "level"), (call("no=1", "yes=2"), 2, "the parameters")]
     {
         let hosts = Hosts::new(2);
-        assert_says(&wait([hosts.start(&call("yes=1", "no=2"), 0), hosts.start(&other, 1)]), code, text);
+        assert_reports(&wait([hosts.start(&call("yes=1", "no=2"), 0), hosts.start(&other, 1)]), code, text);
     }
 }

@@ -1,4 +1,4 @@
-//! A limit that strikes one process is named by all, in every language and at every moment.
+//! All processes report a limit that any one of them reaches, in every language and in every round.
 
 use std::sync::atomic::{AtomicIsize, Ordering};
 use std::time::Duration;
@@ -14,7 +14,7 @@ use paramcheck_verdict::{Status, labs, rcheck};
 use super::{Hosts, checked, wait};
 use crate::suite::support::scale;
 
-/// The violation takes several searches: up to symmetry, and then for a shortest run.
+/// This violation takes several searches: one up to symmetry, then one for a shortest counterexample.
 const LABS: &str = "system { spawn = A: 2 }
 agent A { interface = x: 0; y: 0
     Behavior = x < 1 -> x, y <- x + 1, y + 1; Behavior }
@@ -60,7 +60,7 @@ fn rcheck_results(cluster: &dyn Cluster, memory: Option<u64>, budget: Budget) ->
     outcomes.into_iter().map(|outcome| word(outcome.status)).collect()
 }
 
-/// Does `work` in three threads that play the processes.
+/// Runs `work` in three threads that act as processes.
 fn in_three<T: Send>(work: impl Fn(usize, Dataflow) -> T + Sync) -> [T; 3] {
     let hosts = paramcheck_distributed::Hosts::parse(&Hosts::new(3).addresses.join("\n")).unwrap();
     let (work, patience) = (&work, Duration::from_secs(600));
@@ -79,7 +79,7 @@ fn in_three<T: Send>(work: impl Fn(usize, Dataflow) -> T + Sync) -> [T; 3] {
     })
 }
 
-/// A cluster in whose process 1 memory is full after so many rounds.
+/// A cluster whose process 1 runs out of memory after the given number of rounds.
 #[derive(Debug)]
 struct Filling(Dataflow, AtomicIsize);
 
@@ -115,14 +115,15 @@ fn a_limit_after_any_round_is_named_by_all() {
         for rounds in scale::every(7, 1, 1..whole.summary().rounds as isize) {
             let all = in_three(|_, dataflow| {
                 let cluster = Filling(dataflow, rounds.into());
-                (results(&cluster, None, Budget::unlimited()), cluster.0.summary().broke_off)
+                (results(&cluster, None, Budget::unlimited()), cluster.0.summary().abort_reason)
             });
-            for (found, broke_off) in &all {
+            for (found, abort_reason) in &all {
                 let is_right =
                     found.iter().zip(RIGHT).all(|(one, right)| [right, "memory-limit"].contains(one));
-                let is_named = broke_off.iter().all(|why| why == "process 1: the memory limit was reached");
+                let is_named =
+                    abort_reason.iter().all(|why| why == "process 1: the memory limit was reached");
                 assert!(is_right && is_named, "after {rounds} rounds: {all:?}");
-                breaks += usize::from(broke_off.is_some());
+                breaks += usize::from(abort_reason.is_some());
             }
         }
     }
@@ -140,25 +141,25 @@ fn a_limit_before_the_first_round_is_named_by_all() {
         &["check", "examples/ring.rs", "--size", "4"],
         &["explore", "examples/ring.rs", "--size", "4"],
     ];
-    // No machine is so fast, and no process so small.
+    // These limits are reached immediately on any machine.
     let limits = [["--time-limit", "0.000001"], ["--memory-limit", "14"]];
     for (call, limit) in scale::every(5, 1, iproduct!(calls, limits)) {
         let (hosts, call) = (Hosts::new(2), [call, &["--json"]].concat());
         for run in wait([hosts.start(&call, 0), hosts.start(&[&call[..], &limit].concat(), 1)]) {
             let run = checked(&call, run);
-            let said = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
-            let is_named = said.contains(&limit[0][2..]) && !said.contains("lost-process");
+            let printed = format!("{}{}", run.output, run.errors).replace(" limit", "-limit");
+            let is_named = printed.contains(&limit[0][2..]) && !printed.contains("lost-process");
             assert!(run.code == 3 && is_named, "{call:?} {limit:?}: {run:#?}");
         }
     }
 }
 
 #[test]
-fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
+fn workers_share_the_memory_limit() {
     for results in LANGUAGES {
         let with = |workers, bytes| results(&Dataflow::local(workers), Some(bytes), Budget::unlimited());
         let enough = (0..30).map(|bits| 1 << bits).find(|&bytes| with(1, bytes) == RIGHT).unwrap();
-        // So few states do not spread evenly.
+        // With few states, the distribution over the workers is uneven.
         assert!(with(16, enough).contains(&"memory-limit"));
         assert_eq!(with(16, 16 * enough), RIGHT);
         let all =
@@ -169,7 +170,7 @@ fn memory_is_divided_among_the_workers_and_its_end_ends_all() {
 
 #[test]
 fn a_fault_in_the_level_that_does_not_fit_is_found() {
-    // The first level has many rounds of successors, and from one of its states a step leaves the language.
+    // Expanding the first level takes many rounds, and one of its states causes a runtime error.
     let system = load_labs(
         "system { spawn = A: 1 }
         agent A { interface = x: 0..2000; y: 0  Behavior = y <- [0..100] + 1 / x }

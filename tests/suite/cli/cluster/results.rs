@@ -1,4 +1,5 @@
-//! Instances, processes and choreographies have the answers of one machine: counts, depths, verdicts, traces.
+//! Instances, processes and choreographies: a cluster gives the same counts, depths, verdicts and traces as
+//! one machine.
 
 use std::path::Path;
 
@@ -34,8 +35,8 @@ fn result(run: &Run) -> (i32, Value) {
     (run.code, document)
 }
 
-/// Compares a call by 1, 2 and 3 processes with the plain one. Gives how many rounds they took; `None` for a call
-/// that is refused.
+/// Compares a call in 1, 2 and 3 processes with the call without a cluster. Returns the minimum number of
+/// rounds, or `None` if the call is rejected.
 fn compare(arguments: &[&str]) -> Option<u64> {
     let arguments = [arguments, &["--json"]].concat();
     let plain = Some(result(&run(&arguments))).filter(|(code, _)| *code != 2)?;
@@ -56,12 +57,12 @@ fn is_shared(arguments: &[&str]) -> bool {
     compare(arguments) > Some(0)
 }
 
-/// The files below a folder that have this ending.
-fn models(path: &Path, ending: &str) -> Vec<String> {
+/// The files below `path` with the given extension.
+fn models(path: &Path, extension: &str) -> Vec<String> {
     match path.read_dir() {
-        Ok(entries) => entries.flat_map(|entry| models(&entry.unwrap().path(), ending)).sorted().collect(),
+        Ok(entries) => entries.flat_map(|entry| models(&entry.unwrap().path(), extension)).sorted().collect(),
         Err(_) => {
-            path.to_str().filter(|name| name.ends_with(ending)).map(str::to_owned).into_iter().collect()
+            path.to_str().filter(|name| name.ends_with(extension)).map(str::to_owned).into_iter().collect()
         }
     }
 }
@@ -82,7 +83,7 @@ fn examples_of_rewriting_systems() {
 
 #[test]
 fn examples_of_processes_and_choreographies() {
-    let models = [".ccs", ".chor"].map(|ending| models(Path::new("examples"), ending)).concat();
+    let models = [".ccs", ".chor"].map(|extension| models(Path::new("examples"), extension)).concat();
     let (sample, least) = (scale::every(30, 2, &models).collect_vec(), scale::count(1, 3) as usize);
     assert!(sample.iter().filter(|model| compare(&["check", model]).unwrap() > 0).count() >= least);
     assert!(is_shared(&["check", "examples/ccs/peterson.ccs", "--fairness", "weak"]));
@@ -94,11 +95,11 @@ fn examples_of_processes_and_choreographies() {
 #[test]
 #[ignore = "takes 11 s in a debug build"]
 fn slow_processes_in_turn_or_with_too_many_steps_for_tables_are_shared_and_resumed() {
-    // 257 times 257 ways to meet, of which a table has room for 65,536.
+    // There are 257 × 257 synchronizations, and a table holds only 65,536.
     let sum = |action, name| (0..257).map(|way| format!("{action}.w{way}.{name}")).join(" + ");
     let wide =
         format!(r"P = {}; Q = {}; system (e.P | Q) \ {{a, e}} | b.c.0 | d.0;", sum("a", "P"), sum("'a", "Q"));
-    // More states in turn than are kept with their transitions.
+    // Under round-robin, there are too many states to store with their transitions.
     let many = "P = a.P + b.Q; Q = c.P; system P ^ 11 | d.0 | (e.0 + f.0) ^ 4;".to_owned();
     for (text, schedule) in [(wide, &[][..]), (many, &["--schedule", "round-robin"])] {
         let folder = folder("cluster-interpreted");
@@ -151,19 +152,19 @@ fn random_systems() {
         shared[0] += usize::from(is_shared(&["check", &model, "--max-size", "4", "--reduction", reduction]));
     }
     for seed in scale::seeds(2, 16) {
-        let (ending, text) = match seed % 3 {
+        let (extension, text) = match seed % 3 {
             2 => ("chor", format!("system {}; a@x;\n", Generator::new(seed).choreography(4))),
             _ => ("ccs", Generator::new(seed).file()),
         };
         let checks = "check deadlock; check on = always !terminated; check once = always !(did a & can a);";
         shared[1] +=
-            usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{ending}"), text + checks)]));
+            usize::from(is_shared(&["check", &file(&folder, &format!("{seed}.{extension}"), text + checks)]));
     }
     assert!(shared.iter().all(|count| *count as u64 > scale::count(0, 2)), "{shared:?}");
 }
 
 #[test]
-fn what_each_process_decides_alone_is_named() {
+fn undistributed_properties_are_named() {
     let text = "P = a.b.P; system P; check deadlock; check soon = eventually did b;";
     let model = file(&folder("cluster-alone-processes"), "loop.ccs", text);
     assert_eq!(decided_alone(&["check", &model]), ["soon"]);

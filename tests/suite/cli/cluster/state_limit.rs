@@ -1,11 +1,12 @@
-//! Within `--max-states`, workers give each verdict that one machine gives, and no other than without a limit.
+//! Under `--max-states`, workers reach every verdict that one machine reaches, and never contradict an
+//! unlimited run.
 
 use serde_json::Value;
 
 use crate::suite::cli::{file, folder, run};
 use crate::suite::support::scale;
 
-/// Each has wide levels, and one violation in the middle.
+/// Each model has wide levels and one violation halfway through the search.
 const MODELS: [(&str, &str); 5] = [
     (
         "wide.ccs",

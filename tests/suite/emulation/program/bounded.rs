@@ -1,5 +1,5 @@
-//! Bounded model checking by ESBMC: it finds errors at the distance that the plain search finds, and none
-//! nearer.
+//! Bounded model checking: ESBMC finds each error at exactly the depth at which the reference search finds
+//! it.
 
 use paramcheck_emulation::query::{Demand, Query};
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
@@ -9,7 +9,7 @@ use paramcheck_text::limits::Budget;
 use super::{Plain, Subject, data, instances};
 use crate::suite::support::tools::Session;
 
-/// The quickest solver, and no library of C, whose reading would take most of the time.
+/// Selects the fastest solver, and omits the C library, whose parsing would dominate the time.
 const SETTINGS: [&str; 2] = ["--boolector", "--no-library"];
 
 /// Whether ESBMC reaches an error within the given number of steps.
@@ -19,17 +19,17 @@ pub(super) fn is_reached(subject: &Subject, query: &Query, schedule: Schedule, s
     let text = c(&subject.program(query, schedule), options, &Budget::unlimited()).unwrap();
     let mut session = Session::new();
     session.write("program.c", &text);
-    let said = session.output("esbmc", &[&["program.c"][..], &SETTINGS].concat());
-    match (said.contains("VERIFICATION FAILED"), said.contains("VERIFICATION SUCCESSFUL")) {
+    let printed = session.output("esbmc", &[&["program.c"][..], &SETTINGS].concat());
+    match (printed.contains("VERIFICATION FAILED"), printed.contains("VERIFICATION SUCCESSFUL")) {
         (true, false) => true,
         (false, true) => false,
-        _ => panic!("{}: {said}\n{text}", subject.name),
+        _ => panic!("{}: {printed}\n{text}", subject.name),
     }
 }
 
 #[test]
 #[ignore = "runs ESBMC"]
-fn esbmc_finds_what_is_near_and_nothing_nearer() {
+fn esbmc_finds_errors_at_their_exact_depth() {
     let mut subjects = data::subjects();
     subjects.extend(instances("examples/philosophers/alt-philo-sym.rws", 3..=3));
     let (mut near, mut far) = (0, 0);

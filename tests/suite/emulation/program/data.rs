@@ -1,4 +1,4 @@
-//! Structures with data, made by hand: guards, assignments, start and join triples, steps without an agent.
+//! A handwritten structure with guards, assignments, start and join triples, and steps without an agent.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::expression::{Assignment, Expression, Operator, Reference, Variable, VariableId};
@@ -69,8 +69,8 @@ fn place(name: &str, offers: &[u32], is_final: bool) -> Location {
     Location { offers: offers.iter().map(|&offer| OfferId(offer)).collect(), is_final, name: name.to_owned() }
 }
 
-/// Two agents: one divides and swaps, one forks into two halves that count, and joins them; a step without an
-/// agent resets.
+/// Two agents. One divides and swaps; the other forks into two counting branches and joins them. A step
+/// without an agent resets the variables.
 fn structure() -> Structure {
     let mut structure = Structure::default();
     for label in ["tau", "divide", "swap", "left", "right", "reset", "go??/\"%s\\", "done */"] {
@@ -189,7 +189,7 @@ fn structure() -> Structure {
     structure
 }
 
-/// The queries on it.
+/// The queries for the structure.
 pub(super) fn queries() -> Vec<Query> {
     let not = |condition| Condition::Not(Box::new(condition));
     let label = LabelId::new;
@@ -211,7 +211,7 @@ pub(super) fn queries() -> Vec<Query> {
     ]
 }
 
-/// The structure with its questions.
+/// The structure with its queries.
 pub(super) fn subjects() -> Vec<Subject> {
     vec![Subject { name: "data /* \\".to_owned(), structure: structure(), queries: queries() }]
 }

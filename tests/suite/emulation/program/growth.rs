@@ -1,4 +1,4 @@
-//! Texts grow with the structure, not faster.
+//! The size of a generated program is linear in the size of its structure.
 
 use itertools::iproduct;
 use paramcheck_emulation::writers::c::{Liveness, Options, Shape, Target, Verifier, c};
@@ -11,7 +11,7 @@ use paramcheck_text::limits::Budget;
 
 use super::{Subject, instances};
 
-/// The size of a structure: what its parts refer to, and the letters of its names.
+/// The size of a structure: its number of references plus the length of its labels.
 fn size(structure: &paramcheck_emulation::Structure) -> usize {
     let triples = structure.triples.iter().map(|triple| {
         1 + triple.entry.len() + triple.exit.len() + triple.assignments.len() + triple.agents.len()
@@ -21,7 +21,7 @@ fn size(structure: &paramcheck_emulation::Structure) -> usize {
     triples.sum::<usize>() + locations.map(|location| 1 + location.offers.len()).sum::<usize>() + names
 }
 
-/// Milner's scheduler: cells in a ring hand on a token.
+/// Milner's scheduler: cells in a ring pass a token.
 fn scheduler(cells: usize) -> Subject {
     let cell = |n: usize| {
         let (this, next) = (n + 1, (n + 1) % cells + 1);
@@ -43,7 +43,7 @@ fn scheduler(cells: usize) -> Subject {
     }
 }
 
-/// A small and a large one of each family.
+/// A small and a large member of each family.
 fn families() -> Vec<[Subject; 2]> {
     let files = ["examples/philosophers/alt-philo-sym.rws", "tests/cases/table1/token-ring.rs"];
     let mut found: Vec<_> = files.map(|file| [12, 192].map(|n| instances(file, n..=n).remove(0))).into();
@@ -83,7 +83,8 @@ fn programs_in_c_are_linear() {
                                 .unwrap();
                         text.len() as f64 / size(&subject.structure) as f64
                     });
-                    // Numbers have more digits, and what all programs have weighs less.
+                    // The margin allows for longer numbers. The fixed part of a program matters less in the
+                    // large one.
                     assert!(large < small * 1.25, "{file}, {options:?}, {schedule:?}: {small}, {large}");
                 }
             }

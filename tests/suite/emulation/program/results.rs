@@ -1,4 +1,4 @@
-//! What ESBMC and Z3 answer: proofs where there is something to prove, violations that replay.
+//! ESBMC and Z3 prove the properties that hold, and their counterexamples replay.
 
 use std::time::Duration;
 
@@ -15,8 +15,8 @@ use crate::suite::support::dialogue::said_within;
 use crate::suite::support::scale::is_long;
 use crate::suite::support::tools::Limits;
 
-/// Holds an answer against what is so; whether there was one.
-fn hold(
+/// Compares a back end's result with the known verdict. Returns whether the back end reached a verdict.
+fn assert_verdict(
     (backend, limits): (&dyn Backend, Limits),
     subject: &Subject,
     query: &Query,
@@ -40,7 +40,7 @@ fn hold(
 #[test]
 #[ignore = "runs Z3"]
 fn z3_agrees_with_exploration() {
-    // Outside of the sample, Spacer needs minutes for a few questions.
+    // Outside the sample, Spacer needs minutes for a few queries.
     let limits = if is_long() {
         Limits { time: Duration::from_secs(1), ..Limits::default() }
     } else {
@@ -49,14 +49,16 @@ fn z3_agrees_with_exploration() {
     let (mut asked, mut decided) = (0, 0);
     for Explored { subject, distances, .. } in &explored() {
         for (query, distance) in subject.queries.iter().zip(distances) {
-            decided += usize::from(hold((&Z3, limits), subject, query, Schedule::Any, distance.is_some()));
+            decided +=
+                usize::from(assert_verdict((&Z3, limits), subject, query, Schedule::Any, distance.is_some()));
             asked += 1;
         }
     }
     assert!(decided * 2 > asked && (decided == asked || is_long()), "{decided} of {asked}");
 }
 
-/// Models, checks and schedules that are answered in some seconds, and whether the check is violated.
+/// Cases that are decided within seconds: a model, a property, a schedule, and whether the property is
+/// violated.
 const KNOWN: &[(&str, &str, Schedule, bool)] = &[
     ("examples/ccs/2pc-unrestricted.ccs", "no_rollback", Schedule::Any, true),
     ("examples/ccs/2pc.ccs", "no_rollback", Schedule::Any, false),
@@ -68,7 +70,7 @@ const KNOWN: &[(&str, &str, Schedule, bool)] = &[
     ("examples/chor/news.chor", "closes", Schedule::RoundRobin, true),
 ];
 
-/// Those that are too much for induction.
+/// Cases that are too hard for ESBMC's induction.
 const FOR_SPACER: &[(&str, &str, Schedule, bool)] = &[
     ("examples/ccs/2pc-unrestricted.ccs", "outcome", Schedule::WeaklyFair, false),
     ("examples/ccs/peterson.ccs", "mutual_exclusion", Schedule::Any, false),
@@ -76,14 +78,15 @@ const FOR_SPACER: &[(&str, &str, Schedule, bool)] = &[
 
 #[test]
 #[ignore = "runs Z3 and ESBMC"]
-fn processes_are_decided_as_is_known() {
+fn processes_get_the_known_verdicts() {
     let backends: [(&dyn Backend, Vec<_>); 2] =
         [(&Esbmc, KNOWN.to_vec()), (&Z3, [KNOWN, FOR_SPACER].concat())];
     for (backend, known) in backends {
         for (file, check, schedule, is_violated) in &known {
             let subject = process(file);
             let query = subject.queries.iter().find(|query| query.name == *check).unwrap();
-            let decided = hold((backend, Limits::default()), &subject, query, *schedule, *is_violated);
+            let decided =
+                assert_verdict((backend, Limits::default()), &subject, query, *schedule, *is_violated);
             assert!(decided, "{} gives up on {check} of {file}", backend.about().name);
         }
     }
@@ -91,12 +94,17 @@ fn processes_are_decided_as_is_known() {
 
 #[test]
 #[ignore = "runs ESBMC"]
-fn data_is_decided_as_is_known() {
+fn structures_with_data_get_the_known_verdicts() {
     let subject = &data::subjects()[0];
     let plain = Plain::new(&subject.structure, Schedule::Any);
     for query in &subject.queries {
-        let decided =
-            hold((&Esbmc, Limits::default()), subject, query, Schedule::Any, plain.is_violated(query));
+        let decided = assert_verdict(
+            (&Esbmc, Limits::default()),
+            subject,
+            query,
+            Schedule::Any,
+            plain.is_violated(query),
+        );
         assert!(decided, "ESBMC gives up on {}", query.name);
     }
 }

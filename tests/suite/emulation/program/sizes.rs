@@ -27,20 +27,20 @@ use crate::suite::support::{case, errors, system};
 
 /// Larger instances are left out.
 const MAX_COMPONENTS: usize = 4;
-/// The same where everybody takes part: programs grow with the square of the size.
+/// The size limit for models with quantified interactions, whose programs grow quadratically.
 const MAX_WITH_QUANTIFIED_INTERACTIONS: usize = 3;
-/// What is further away than that, only errors are looked for.
+/// Beyond this depth, only reachable errors are searched for.
 const MAX_STEPS: u32 = 12;
 
-/// An instance as the explorer knows it.
+/// An instance and the explorer's results for it.
 pub(super) struct Explored {
-    /// Its programs.
+    /// The structure and the queries of the instance.
     pub subject: Subject,
-    /// How far away each question's error is, where it is reached.
+    /// The distance to each query's error, if it is reachable.
     pub distances: Vec<Option<u32>>,
-    /// How far away the furthest marking is.
+    /// The maximum distance to a reachable marking.
     depth: u32,
-    /// To be in the last marking of those that are so far away.
+    /// The condition that holds only in the last marking at that distance.
     at_last: Condition,
 }
 
@@ -57,7 +57,7 @@ pub(super) fn explored() -> Vec<Explored> {
         } else {
             MAX_COMPONENTS
         };
-        // Where all are larger, the smallest.
+        // If all instances exceed the limit, use the smallest.
         let mut sizes = (smallest..=most.max(smallest)).rev();
         let (size, tree) =
             sizes.find_map(|size| Some((size, trees(&model, size).take(size).last()?))).unwrap();
@@ -67,7 +67,7 @@ pub(super) fn explored() -> Vec<Explored> {
     all
 }
 
-/// Explores all of an instance.
+/// Explores an instance exhaustively.
 fn explore(name: &str, model: &System, net: &Net, errors: &[&ErrorFormula]) -> NetExploration {
     let found = explore_net(
         model,
@@ -82,7 +82,7 @@ fn explore(name: &str, model: &System, net: &Net, errors: &[&ErrorFormula]) -> N
     found
 }
 
-/// The condition of being in the marking that is reported last. No marking is further away.
+/// The condition that holds only in the last marking visited, which has the maximum distance.
 fn at_last(net: &Net) -> Condition {
     let mut last = None;
     assert!(reachable(net, usize::MAX, &Budget::unlimited(), |marking| last = Some(marking.clone())));
@@ -109,31 +109,31 @@ impl Explored {
         }
     }
 
-    fn hold(&self, query: &Query, steps: u32, expected: bool) {
+    fn assert_verdict(&self, query: &Query, steps: u32, expected: bool) {
         let found = is_reached(&self.subject, query, Schedule::Any, steps);
         assert_eq!(found, expected, "{}: {query:?} within {steps} steps", self.subject.name);
     }
 
-    /// ESBMC finds each error as near as it is and no nearer, and nothing where there is none; and it gets as
-    /// far as the explorer does, so that finding nothing means something.
+    /// Asserts that ESBMC finds each reachable error at exactly its distance, and no other error. It must
+    /// also reach the explorer's depth, so that a negative result is meaningful.
     fn check(&self) {
         let mut absent: BTreeMap<u32, Vec<Condition>> = BTreeMap::new();
         for (query, distance) in self.subject.queries.iter().zip(&self.distances) {
             let Demand::Never(condition) = &query.demand else { panic!("{query:?}") };
             if let Some(distance) = distance {
-                self.hold(query, *distance, true);
+                self.assert_verdict(query, *distance, true);
             }
             let within = distance.map_or(Some(self.depth.min(MAX_STEPS)), |found| found.checked_sub(1));
             if let Some(within) = within {
                 absent.entry(within).or_default().push(condition.clone());
             }
         }
-        // One question about all that is not to be found within as many steps.
+        // One query covers all conditions that must be unreachable within the same bound.
         for (steps, conditions) in absent {
-            self.hold(&never("absent", Condition::Or(conditions)), steps, false);
+            self.assert_verdict(&never("absent", Condition::Or(conditions)), steps, false);
         }
         if self.depth <= MAX_STEPS {
-            self.hold(&never("at_last", self.at_last.clone()), self.depth, true);
+            self.assert_verdict(&never("at_last", self.at_last.clone()), self.depth, true);
         }
     }
 }
@@ -150,7 +150,7 @@ fn esbmc_agrees_on_the_examples() {
     let count = |is_so: fn(&Explored) -> bool| instances.iter().filter(|instance| is_so(instance)).count();
     let violated = count(|instance| instance.distances.iter().any(Option::is_some));
     assert!(violated > 0 && violated < instances.len(), "{violated} of {}", instances.len());
-    // Of most of them every marking is within the bound.
+    // In most instances, every marking is within the bound.
     let whole = count(|instance| instance.depth <= MAX_STEPS);
     assert!(whole * 2 > instances.len(), "{whole} of {}", instances.len());
 }

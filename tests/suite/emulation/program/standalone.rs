@@ -1,4 +1,4 @@
-//! Programs in C that run by themselves: strict compilers have nothing to say, and what they do is a run.
+//! Standalone C programs compile without warnings, and print runs of their structures.
 
 use std::fs;
 use std::process::Command;
@@ -18,7 +18,7 @@ use crate::suite::support::{BARREN, barren};
 const STANDALONE: Options =
     Options { target: Target::Standalone, shape: Shape::Loop, liveness: Liveness::Termination };
 
-/// All files in one call of the compiler.
+/// Compiles all files in one call, and asserts that there are no warnings.
 fn compile(folder: &Scratch, files: &[String]) {
     let mut gcc = program("gcc");
     gcc.current_dir(folder.path()).args([
@@ -29,12 +29,12 @@ fn compile(folder: &Scratch, files: &[String]) {
         "-Wconversion",
         "-Werror",
     ]);
-    // It has to make code: only then does it complain of functions that are never called.
-    let said = output(gcc.args(["-S"]).args(files));
-    assert_eq!(said, "");
+    // gcc reports unused functions only if it generates code.
+    let printed = output(gcc.args(["-S"]).args(files));
+    assert_eq!(printed, "");
 }
 
-/// What a run prints, and its exit code.
+/// Runs a program, and returns its output and exit code.
 fn run(folder: &Scratch, file: &str, seed: u32, steps: u32) -> (String, i32) {
     let mut tcc: Command = program("tcc");
     let numbers = [seed.to_string(), steps.to_string()];
@@ -43,10 +43,10 @@ fn run(folder: &Scratch, file: &str, seed: u32, steps: u32) -> (String, i32) {
     (String::from_utf8(ran.stdout).unwrap(), ran.status.code().unwrap())
 }
 
-/// Holds a run against the structure: its steps are steps, and it ends as it claims.
-fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, said: &str, code: i32) {
+/// Replays a printed run on the structure, and checks the end that it reports.
+fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, printed: &str, code: i32) {
     let mut taken = Vec::new();
-    let mut lines = said.lines();
+    let mut lines = printed.lines();
     let mut end = Vec::new();
     let mut shown = Vec::new();
     for line in &mut lines {
@@ -66,23 +66,23 @@ fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, said: &str
         assert!(words.starts_with(&plain.structure.labels[label]), "{line}");
     }
     end.extend(lines);
-    let moments = plain.follow(&taken, shown.first()).unwrap_or_else(|| panic!("no run: {said}"));
+    let moments = plain.follow(&taken, shown.first()).unwrap_or_else(|| panic!("no run: {printed}"));
     if !plain.structure.variables.is_empty() {
         let values: Vec<&Vec<i64>> = moments.iter().map(|moment| &moment.state.values).collect();
-        assert_eq!(values, shown.iter().collect::<Vec<_>>(), "{said}");
+        assert_eq!(values, shown.iter().collect::<Vec<_>>(), "{printed}");
     }
     let last = &moments[taken.len()];
     let (Demand::Never(condition) | Demand::Eventually(condition)) = demand else {
-        panic!("{demand:?} is no question in C")
+        panic!("{demand:?} is not a query for C")
     };
     let holds: Vec<bool> = moments.iter().map(|moment| plain.holds(condition, moment)).collect();
-    assert!(!holds[..taken.len()].contains(&true), "it went on: {said}");
+    assert!(!holds[..taken.len()].contains(&true), "it went on: {printed}");
     let (words, expected) = match (demand, holds[taken.len()]) {
         (Demand::Never(_), true) => (vec![format!("violated at step {}", taken.len())], 1),
         (Demand::Eventually(_), true) => (vec![format!("holds at step {}", taken.len())], 0),
         _ if taken.len() == steps as usize => (vec![format!("{steps} steps used up")], 0),
         _ => {
-            assert_eq!(plain.steps(last).len(), 0, "{said}");
+            assert_eq!(plain.steps(last).len(), 0, "{printed}");
             let how = if plain.structure.is_terminated(&last.state) { "terminated" } else { "stuck" };
             let mut words = vec![format!("{how} after {} steps", taken.len())];
             let is_violated = asks && matches!(demand, Demand::Eventually(_));
@@ -92,14 +92,14 @@ fn replay(plain: &Plain<'_>, demand: &Demand, asks: bool, steps: u32, said: &str
             (words, i32::from(is_violated))
         }
     };
-    assert_eq!(end.len(), words.len(), "{said}");
+    assert_eq!(end.len(), words.len(), "{printed}");
     for (line, words) in end.iter().zip(words) {
-        assert!(line.ends_with(&words), "{said}");
+        assert!(line.ends_with(&words), "{printed}");
     }
-    assert_eq!(code, expected, "{said}");
+    assert_eq!(code, expected, "{printed}");
 }
 
-/// Writes, compiles and runs everything about some subjects; how many runs there were.
+/// Generates, compiles and runs all programs of the subjects. Returns the number of runs.
 fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
     let folder = Scratch::new();
     let mut files = Vec::new();
@@ -121,8 +121,8 @@ fn check(subjects: &[Subject], seeds: u32, steps: u32) -> usize {
     for (file, (subject, query, schedule, asks)) in files.iter().zip(cases) {
         let plain = Plain::new(&subject.structure, schedule);
         for seed in 0..seeds {
-            let (said, code) = run(&folder, file, seed, steps);
-            replay(&plain, &query.demand, asks, steps, &said, code);
+            let (printed, code) = run(&folder, file, seed, steps);
+            replay(&plain, &query.demand, asks, steps, &printed, code);
             runs += 1;
         }
     }
@@ -137,10 +137,10 @@ fn instances_run_as_their_structures_do() {
     assert!(check(&subjects, 1, 40) > 5);
 }
 
-/// Where no step is possible whatever happens, or only one, there is nothing to choose.
+/// Systems with at most one possible step, and hence no choice.
 #[test]
 #[ignore = "runs gcc and tcc"]
-fn what_has_no_choice_runs_too() {
+fn systems_without_choices_run_too() {
     let subject = |system: &str| {
         let model = load(&barren(system), Language::Ccs).system.unwrap();
         Subject {
@@ -150,7 +150,7 @@ fn what_has_no_choice_runs_too() {
         }
     };
     let subjects: Vec<Subject> = BARREN.into_iter().step_by(count(4, 1) as usize).map(subject).collect();
-    // Five checks and none, by two schedules, from two seeds.
+    // Five properties and the trivial query, two schedules, and two seeds.
     assert_eq!(check(&subjects, 2, 5), subjects.len() * 6 * 2 * 2);
 }
 

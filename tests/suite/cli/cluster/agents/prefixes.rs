@@ -1,4 +1,4 @@
-//! LAbS under `--max-steps`, and safety properties in `ltl`: several processes answer as one does.
+//! LAbS with `--max-steps` or LTL safety properties: a cluster gives the same results as a single process.
 
 use paramcheck_explore::cluster::{Cluster, simulate};
 use paramcheck_interface::{Options, Reason};
@@ -23,7 +23,7 @@ agent A { interface = x: 0
 const OPEN_SCOPE: &str = "from (x of 0 = 1) until (false), thereIs x of 1 = 7";
 const TRUE_SCOPE: &str = "from (x of 0 = 2) until (false), always x of 0 > 1";
 
-/// A system, a property, the most steps, and how the [`result`] begins.
+/// A system, a property, the maximum number of steps, and the expected prefix of the [`result`].
 const CASES: [(&str, &str, Option<usize>, &str); 16] = [
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(6), "Bounded"),
     (COUNTERS, "always x of 0 + x of 1 < 7", Some(7), "violated in 7"),
@@ -43,7 +43,7 @@ const CASES: [(&str, &str, Option<usize>, &str); 16] = [
     (FAULTY_LABS, "ltl G (x of 0 = 2 -> G !(y of 0 = 200))", None, "fault"),
 ];
 
-/// The system of `text` with these checks instead of its own.
+/// Replaces the properties of the model `text` with `checks`.
 fn with_checks(text: &str, checks: &str) -> String {
     format!("{}\ncheck {{ {checks} }}", text.split("check {").next().unwrap())
 }
@@ -75,7 +75,7 @@ fn result(
 }
 
 #[test]
-fn results_take_rounds_and_a_loss_in_any_makes_no_other() {
+fn a_lost_process_never_changes_a_verdict() {
     for (text, property, max_steps, expected) in CASES {
         let system = load(&with_checks(text, &format!("P = {property}")));
         let result = |cluster: Option<&dyn Cluster>| {
@@ -140,7 +140,7 @@ fn a_violation_takes_precedence_over_an_equally_near_fault() {
     assert_eq!(found, ["violated in 3"; 2]);
 }
 
-/// A random system, with safety properties in `ltl` beside its own.
+/// A random system with additional LTL safety properties.
 fn with_ltl(seed: u64) -> String {
     let text = crate::suite::labs::random::system(seed);
     let own = text.split_once("check {").unwrap().1.trim_end().trim_end_matches('}');
@@ -171,7 +171,7 @@ fn random_systems_have_the_same_results() {
             let all = simulate(1 + seed as usize % 3, 2, |cluster| {
                 result(Some(cluster), &system, property, &options).unwrap()
             });
-            // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
+            // The length of a bad prefix includes stuttering in a deadlock, but its trace does not.
             let is_like = |one: &str, other: &str| match one.strip_suffix(", stops") {
                 Some(_) if property.modality.is_unbounded() => other.starts_with("violated"),
                 open => one == other || open == Some(other),

@@ -1,4 +1,5 @@
-//! Random systems through the library: several workers answer as one does, and a loss proves nothing.
+//! Random systems, checked through the library: several workers agree with one, and a lost process never
+//! causes a wrong verdict.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -17,10 +18,11 @@ use crate::suite::emulation::rcheck::random::Systems;
 use crate::suite::support::scale::seeds;
 
 const MAX_STATES: usize = 2_000;
-/// In place of the length of a run that stops.
+/// Replaces the length of a run that ends in a deadlock.
 const STOPS: &str = "stops";
 
-/// Counts, and per question the length of its run or the reason; nothing of a system that is of no use here.
+/// The counts and, per property, the verdict or the length of the counterexample. `None` for an unsuitable
+/// system.
 type Results = Option<(String, Vec<String>)>;
 
 fn labs_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
@@ -57,7 +59,7 @@ fn rcheck_results(cluster: Option<&dyn Cluster>, text: &str) -> Results {
     let outcomes = rcheck::decide(&system, &goals, &options, &budget).ok()?;
     let results = outcomes.into_iter().enumerate().map(|(at, outcome)| match outcome.status.expect(text) {
         Status::Proved(_) => "proved".to_owned(),
-        // A bad prefix counts the repetitions of a state without steps, and its run does not show them.
+        // The length of a bad prefix includes stuttering in a deadlock, but its trace does not.
         Status::Violated(found)
             if at < system.specs.len() && found.run.end == paramcheck_interface::End::Deadlock =>
         {
@@ -102,7 +104,7 @@ fn systems_of_rcheck_have_the_same_results() {
     assert_same(|seed| Systems::new(seed).text(6), rcheck_results);
 }
 
-/// One worker, whose rounds fail after so many.
+/// A cluster of one worker that fails after the given number of rounds.
 #[derive(Debug)]
 pub(super) struct Failing(pub(super) AtomicUsize);
 
@@ -123,7 +125,7 @@ impl Cluster for Failing {
 }
 
 #[test]
-fn a_loss_in_any_round_makes_no_other_result() {
+fn a_loss_in_any_round_gives_no_wrong_result() {
     for text in [FAULTY_LABS, FAULTY_RCHECK, UNDEFINED_RCHECK, ALIKE_RCHECK] {
         let results = if text == FAULTY_LABS { labs_results } else { rcheck_results };
         let (_, plain) = results(None, text).unwrap();
