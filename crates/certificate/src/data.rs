@@ -35,7 +35,7 @@ pub const UNOBSERVED: &str = "*";
 pub struct Certificate {
     /// Always `paramcheck-certificate`.
     pub format: String,
-    /// [`VERSION`], or an earlier one.
+    /// The format version, which must be [`VERSION`].
     pub version: u32,
     /// The system's name.
     pub system: String,

@@ -7,7 +7,7 @@
 //!
 //! A single clause covers all triples, and the variable `choice` selects one. This is linear in the size of
 //! the structure, whereas a clause per triple would need a frame condition for every other counter. Spacer is
-//! also faster with this form, and with a one-hot encoding of locations (see `docs/reference/backends.md`).
+//! also faster with this form, and with a one-hot encoding of locations.
 //! Start and join triples are choices too, and steps wait until none is enabled. The choice after the last
 //! triple passes the turn.
 //!
@@ -47,8 +47,8 @@ pub enum Encoding {
 }
 
 impl Encoding {
-    /// Returns the encoding that is usually fastest for this kind of property (see
-    /// `docs/reference/backends.md`). Liveness duplicates every counter, which favors integers.
+    /// Returns the encoding that is usually fastest for this kind of property. Liveness duplicates every
+    /// counter, which favors integers.
     pub fn fastest(demand: &Demand) -> Encoding {
         match demand {
             Demand::Never(_) => Encoding::OneHot,

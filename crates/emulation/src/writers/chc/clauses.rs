@@ -364,7 +364,7 @@ impl Writer<'_> {
         }
         let _ = write!(body, "{}{}", all_of(&inner), ")".repeat(depth));
         // The invariants are proved together with the property. Nothing is trusted, and Spacer is much faster
-        // than with a clause per invariant (see `docs/reference/backends.md`).
+        // than with a clause per invariant.
         let ones = self.invariants(cells);
         let is_broken = (!ones.is_empty()).then(|| format!("(not {})", all_of(&ones)));
         parts.push(any_of(&[body].into_iter().chain(is_broken).collect::<Vec<_>>()));
