@@ -1,4 +1,4 @@
-//! Computes the first steps of a process term, by the process rules (thesis, Table 3.4).
+//! Computes the first steps of a process term, by the process rules (thesis, Table 3.3).
 //!
 //! A term is the residual process of an agent. Guards and calls disappear with the first step, so there are
 //! few terms, and the steps of each are computed once. A choice is resolved by its first step, not earlier.

@@ -2,7 +2,7 @@
 //!
 //! A value may be undefined. Reading a variable that the agent's type lacks also yields the undefined value.
 //! Arithmetic, comparisons, `and` and `!` propagate it, while `or` is true if either operand is true (thesis,
-//! Tables 3.5 and 3.6). Conditions are evaluated from left to right. The right operand causes no runtime
+//! Tables 3.4 to 3.6). Conditions are evaluated from left to right. The right operand causes no runtime
 //! error if the left operand of `and` is false or the left operand of `or` is true.
 
 use std::rc::Rc;
