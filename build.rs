@@ -1,14 +1,14 @@
-//! Gives the program what it was built from: `PARAMCHECK_BUILD`, the version with the commit and its day.
+//! Sets `PARAMCHECK_BUILD` to the version, followed by the commit and its date.
 //!
-//! `--version` prints it. Nothing is fetched. Outside a checkout (a package, an unpacked archive) there is no
-//! commit, and the version stands alone.
+//! `--version` prints it. Nothing is fetched. Outside a Git checkout, such as in a package or an unpacked
+//! archive, the value is only the version.
 
 use std::path::Path;
 use std::process::Command;
 
 fn main() {
     println!("cargo:rerun-if-changed=build.rs");
-    // They are in the program, and a new file among them would go unnoticed.
+    // The examples are embedded in the binary, and cargo would not otherwise notice a new one.
     println!("cargo:rerun-if-changed=examples");
     let version = std::env::var("CARGO_PKG_VERSION").unwrap_or_default();
     let build = match commit() {
@@ -18,19 +18,19 @@ fn main() {
     println!("cargo:rustc-env=PARAMCHECK_BUILD={build}");
 }
 
-/// The commit that is built, shortened, and its day.
+/// Returns the abbreviated hash and the date of the current commit.
 fn commit() -> Option<String> {
-    // Sources unpacked within another repository are not of its commit.
+    // If the sources were unpacked inside another repository, its commit does not describe them.
     let root = git(&["rev-parse", "--show-toplevel"])?;
     if Path::new(&root).canonicalize().ok()? != Path::new(".").canonicalize().ok()? {
         return None;
     }
-    // Every commit and checkout adds a line here, in worktrees as well, whose `.git` is a file.
+    // Every commit and checkout appends to this log, even in a worktree, where `.git` is a file.
     println!("cargo:rerun-if-changed={}", git(&["rev-parse", "--git-path", "logs/HEAD"])?);
     git(&["log", "-1", "--format=%h %cs"])
 }
 
-/// What Git prints, if it is there and succeeds.
+/// Runs Git and returns its output, or `None` if Git is missing or fails.
 fn git(arguments: &[&str]) -> Option<String> {
     let output = Command::new("git").args(arguments).output().ok()?;
     let text = String::from_utf8(output.stdout).ok()?.trim().to_owned();
