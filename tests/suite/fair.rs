@@ -1,5 +1,5 @@
-//! The search for fair cycles: compared with a fixpoint and NuSMV on random instances, and at its limits;
-//! lassos that are none; false verdicts, which `crosscheck` must see.
+//! Tests of the search for fair cycles: comparison with a fixpoint computation and NuSMV on random instances,
+//! resource limits, invalid lassos, and false verdicts that `crosscheck` must detect.
 
 mod nusmv;
 mod reference;
@@ -22,19 +22,19 @@ use super::support::random::{self, Random};
 use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
 
-/// A random instance with questions.
+/// A random instance with liveness properties.
 struct Case {
     text: String,
     system: System,
     net: Net,
-    /// The same with the choices of collectives listed.
+    /// The same net, with quantified interactions expanded.
     listed: Net,
     fairness: Fairness,
     lives: Vec<NamedLiveness>,
 }
 
 impl Case {
-    /// Every fifth has collectives.
+    /// Generates a case. Every fifth case has quantified interactions.
     fn new(seed: u64) -> Option<Case> {
         let (text, system) = if seed.is_multiple_of(5) {
             random::quantified_interaction::system(seed)
@@ -58,7 +58,7 @@ impl Case {
         check(&self.system, &self.net, live, fairness, lasso, usize::MAX, &Budget::unlimited())
     }
 
-    /// What the search says; a lasso must be accepted.
+    /// Runs the search, and asserts that any lasso passes the recheck.
     fn search(&self, live: &Liveness, fairness: &Fairness, max_states: usize) -> Outcome {
         let outcome = search(&self.net, live, fairness, max_states, &Budget::unlimited());
         if let Outcome::Violated(lasso) = &outcome {
@@ -74,7 +74,7 @@ impl Case {
 
 #[test]
 fn search_and_reference_agree() {
-    // By how many of the three rungs a property holds.
+    // Indexed by the number of fairness levels under which a property holds.
     let mut counts = [0; 4];
     for case in seeds(120, 1_500).filter_map(Case::new) {
         for NamedLiveness { form, .. } in &case.lives {
@@ -97,7 +97,7 @@ fn search_and_reference_agree() {
     assert_enough!(counts.iter().all(|&count| count >= 3), "{counts:?}");
 }
 
-/// A random walk, with random claims about it; its loop closes.
+/// A random run with random claims about it. If it has a cycle, the cycle is closed.
 fn random_lasso(net: &Net, random: &mut Random) -> Lasso {
     let (mut steps, mut markings) = (Vec::new(), vec![net.initial()]);
     for at in 0..random.below(10) {
@@ -134,7 +134,7 @@ fn search_and_check_agree_on_random_walks() {
             }
         }
     }
-    // All but wrong steps, an open loop and the two limits.
+    // Every kind of rejection occurs, except invalid steps, an open cycle and the two limits.
     assert_enough!(accepted > 100 && rejections.len() == 8, "{accepted}, {rejections:?}");
 }
 

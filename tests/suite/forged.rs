@@ -1,9 +1,9 @@
-//! The engine's certificates against the checker: what is in them is needed, and they prove nothing
-//! about systems that are broken.
+//! Tests the checker with altered certificates: their configurations are necessary, and they prove nothing
+//! about unsafe systems.
 //!
-//! Systems are broken by small changes of the model (more initial states, one more internal
-//! transition, one interaction less); where exploration then reaches the error, neither the old
-//! certificate nor any spoilt copy of it may be accepted.
+//! Systems are mutated by adding initial states, adding an internal transition or removing an interaction. If
+//! exploration then reaches the error, the checker must reject the original certificate and every corrupted
+//! copy.
 
 use paramcheck_certificate::check;
 use paramcheck_certificate::data::Certificate;
@@ -21,7 +21,7 @@ use super::support::forge::{self, Edit, Need};
 use super::support::random;
 use super::support::scale::{assert_enough, every};
 
-/// A system, an error that it does not reach, and the engine's reason.
+/// A system, an unreachable error, and the engine's certificate.
 struct Safe {
     name: String,
     system: System,
@@ -40,7 +40,7 @@ fn prove(name: String, system: &System, error: NamedError, budget: Budget) -> Op
     }
 }
 
-/// The proofs for a folder of cases; in the short mode, every `step`th.
+/// The proofs for a folder of cases. The short mode takes one in `step`.
 fn safe_cases(folder: &str, step: u64) -> Vec<Safe> {
     let mut safe = Vec::new();
     let proved =
@@ -54,7 +54,7 @@ fn safe_cases(folder: &str, step: u64) -> Vec<Safe> {
     safe
 }
 
-/// What is proved of random systems.
+/// The proofs that the engine finds for random systems.
 fn safe_random(seeds: std::ops::Range<u64>) -> Vec<Safe> {
     let mut safe = Vec::new();
     for seed in seeds {
@@ -75,21 +75,21 @@ fn is_accepted(system: &System, error: &NamedError, certificate: &Certificate) -
     check::check(system, error, certificate, &Budget::unlimited()).is_ok()
 }
 
-/// At most `most` of `items`, spread over all.
+/// An evenly spaced sample of at most `most` items.
 fn some<T>(items: Vec<T>, most: usize) -> impl Iterator<Item = T> {
     let step = items.len().div_ceil(most).max(1);
     items.into_iter().step_by(step)
 }
 
-/// Configurations are needed, unless another covers the same.
+/// Asserts that each configuration is necessary, unless another one subsumes it.
 fn check_that_configurations_are_needed(safe: &Safe) {
     let edits = forge::proofs(&safe.certificate).into_iter().flat_map(|(which, proof)| {
         let all: Vec<usize> = (0..proof.configurations.len()).collect();
         some(all, 12).map(move |position| (Edit::RemoveConfiguration(which, position), proof, position))
     });
     for (edit, proof, position) in edits {
-        let spoilt = edit.apply(&safe.system, &safe.certificate);
-        let is_accepted = is_accepted(&safe.system, &safe.error, &spoilt);
+        let corrupted = edit.apply(&safe.system, &safe.certificate);
+        let is_accepted = is_accepted(&safe.system, &safe.error, &corrupted);
         match forge::need(proof, position) {
             Need::Needed => assert!(!is_accepted, "{}: {edit}", safe.name),
             Need::Redundant => assert!(is_accepted, "{}: {edit}", safe.name),
@@ -98,7 +98,7 @@ fn check_that_configurations_are_needed(safe: &Safe) {
     }
 }
 
-/// Systems like `system`, each a little different.
+/// Small mutations of `system`.
 fn broken_variants(system: &System) -> Vec<System> {
     let mut variants = Vec::new();
     let mut everything_initial = system.clone();
@@ -141,7 +141,7 @@ fn without_interaction(system: &System, rule: RuleId, left_out: InteractionId) -
     variant
 }
 
-/// Breaks the system in some ways; returns in how many of them the error is reached.
+/// Mutates the system, and returns the number of mutants that reach the error.
 fn check_that_broken_systems_are_not_proved(safe: &Safe, variants: usize, edits: usize) -> usize {
     let mut broken = 0;
     for variant in some(broken_variants(&safe.system), variants) {
@@ -152,8 +152,8 @@ fn check_that_broken_systems_are_not_proved(safe: &Safe, variants: usize, edits:
         broken += 1;
         assert!(!is_accepted(&variant, &safe.error, &safe.certificate), "{}", safe.name);
         for edit in some(forge::edits(&variant, &safe.certificate), edits) {
-            let spoilt = edit.apply(&variant, &safe.certificate);
-            assert!(!is_accepted(&variant, &safe.error, &spoilt), "{}: {edit}", safe.name);
+            let corrupted = edit.apply(&variant, &safe.certificate);
+            assert!(!is_accepted(&variant, &safe.error, &corrupted), "{}: {edit}", safe.name);
         }
         for (forgery, forged) in forge::forgeries(&safe.certificate) {
             assert!(!is_accepted(&variant, &safe.error, &forged), "{}: {forgery}", safe.name);
@@ -162,11 +162,11 @@ fn check_that_broken_systems_are_not_proved(safe: &Safe, variants: usize, edits:
     broken
 }
 
-/// A certificate is about one system and one error.
+/// Asserts that a certificate is tied to one system and one error.
 fn check_that_headers_are_read(safe: &Safe) {
     for field in ["format", "version", "system", "error", "formula"] {
-        let spoilt = Edit::Header(field).apply(&safe.system, &safe.certificate);
-        assert!(!is_accepted(&safe.system, &safe.error, &spoilt), "{}: {field}", safe.name);
+        let corrupted = Edit::Header(field).apply(&safe.system, &safe.certificate);
+        assert!(!is_accepted(&safe.system, &safe.error, &corrupted), "{}: {field}", safe.name);
     }
     let json = serde_json::to_string(&safe.certificate).expect("certificates can be written");
     let read: Certificate = serde_json::from_str(&json).expect("and read");

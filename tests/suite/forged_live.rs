@@ -1,4 +1,5 @@
-//! The checker of live properties against forgeries, against mutations, and against the search for fair cycles.
+//! Tests the checker of liveness certificates with forgeries and mutations, and compares it with the search
+//! for fair cycles.
 
 use itertools::Itertools;
 use serde_json::{Value, json};
@@ -24,14 +25,15 @@ use super::support::random::{Random, live as random};
 use super::support::scale::assert_enough;
 use super::support::{case, seeds, system};
 
-/// Who has two coins gives one on and loses one. Everybody could go round in circles: it takes a ranking.
+/// A purse with two coins passes one on and loses the other. Every component can cycle locally, so the proof
+/// needs a ranking.
 const TOLL: &str = "
     component Purse { states none, one, two; init *; two -give-> none; none -get-> one; one -get-> two; }
     Ring() <- new x, z . <give(z) get(x)> (Chain(x, z));
     Chain(x, z) <- <give(x) get(z)> (Purse(x), Purse(z)) | new y . <give(x) get(y)> (Purse(x), Chain(y, z));
     live ends = terminates;";
 
-/// One rule sees both lamps on, and another owes that: it takes tuples.
+/// One rule sees both lamps on, and another has the matching fairness obligation, so the proof needs tuples.
 const LAMPS: &str = "
     component Lamp { states off, on, gone; init off; off -up-> on; on -down-> off; on -blow-> gone; }
     Room() <- new x, y . (Blink(x, y), Fuse(x, y));
@@ -40,7 +42,7 @@ const LAMPS: &str = "
     fair strong blow;
     live ends = terminates;";
 
-/// A question, under the fairness of its system, and what is offered as its proof.
+/// A property, under the fairness of its system, with an alleged proof.
 #[derive(Clone)]
 struct Offer {
     system: System,
@@ -60,7 +62,7 @@ impl Offer {
         Some(offer)
     }
 
-    /// Of a case or of a text.
+    /// The engine's proof for a model, given as a case name or as text.
     fn of(model: &str, name: &str) -> Offer {
         let system = if model.ends_with(".rs") { case(&format!("liveness/{model}")) } else { system(model) };
         Offer::by_engine(&system, &system.live_named(name).unwrap(), u64::MAX).expect(model)
@@ -82,13 +84,13 @@ impl Offer {
         assert!(reason.contains(why), "{reason}");
     }
 
-    /// Asks for another property, and says so in the header.
-    fn ask(&mut self, live: NamedLiveness) {
+    /// Replaces the property, and updates the certificate's header to match.
+    fn set_property(&mut self, live: NamedLiveness) {
         (self.proof.live, self.proof.property) = (live.name.clone(), live.text.clone());
         self.live = live;
     }
 
-    /// Grants less, and says so in the header.
+    /// Weakens the fairness assumption, and updates the certificate's header to match.
     fn demote(&mut self, strength: Strength, word: Word) {
         self.system.fairness = self.system.fairness.at_most(strength);
         if let Some(fairness) = &mut self.proof.fairness {
@@ -97,7 +99,7 @@ impl Offer {
         }
     }
 
-    /// Of each small instance that violates the property, whether the run that is found is infinite.
+    /// For each small instance that violates the property, whether the counterexample found is infinite.
     fn violations(&self) -> Vec<bool> {
         let Offer { system, live, .. } = self;
         let nets = (1..=4).flat_map(|size| trees(system, size).take(16)).map(|tree| unfold(system, &tree));
@@ -111,7 +113,7 @@ impl Offer {
     }
 }
 
-/// Between them they use every field of the document.
+/// Proofs that together use every field of a certificate.
 fn offers() -> [Offer; 5] {
     [
         (TOLL, "ends"),
@@ -123,14 +125,14 @@ fn offers() -> [Offer; 5] {
     .map(|(model, name)| Offer::of(model, name))
 }
 
-/// Makes a configuration say more, or something else, where it can; perhaps what another one says.
+/// Strengthens or alters the claims of a configuration if possible, perhaps by copying from another one.
 type Forgery = fn(&mut Configuration, &Configuration) -> Option<()>;
 
 fn mover(one: &mut Configuration) -> Option<&mut Slot> {
     one.places.iter_mut().find(|slot| matches!(slot.motion, Motion::Moves(_)))
 }
 
-/// The first state visited by one parameter, and the last by the next.
+/// The first state visited by one parameter, and the last state visited by the next.
 fn tuple(one: &Configuration) -> Option<Vec<(usize, String)>> {
     let [first, second] = &one.places[..] else { return None };
     let tuple = vec![(0, first.visited.first()?.clone()), (1, second.visited.last()?.clone())];
@@ -170,7 +172,7 @@ const FORGERIES: [(&str, Forgery); 11] = [
 ];
 
 #[test]
-fn no_configuration_that_is_needed_can_say_more() {
+fn necessary_configurations_cannot_be_strengthened() {
     let (mut tried, mut spare, mut needed) = (Vec::new(), 0, 0);
     for mut offer in offers() {
         // The engine compares fewer configurations with each other than the checker does.
@@ -210,7 +212,7 @@ fn rankings_are_checked() {
     for at in 0..toll.proof.sets.len() {
         toll.is_rejected("not closed", |it| scale(&mut it.proof.sets[at], 2));
     }
-    // The same edges, but now a step raises the ranking.
+    // The interactions are the same, but now a step increases the ranking.
     toll.is_rejected("not closed", |it| it.system = system(&TOLL.replace("init *;", "init *; one -> two;")));
     toll.is_rejected("not closed", |it| it.proof.sets.iter_mut().for_each(|set| set.slots.fill(None)));
 }
@@ -238,7 +240,7 @@ fn no_more_fairness_is_assumed_than_is_granted() {
         assert_eq!(result.is_ok(), is_accepted, "{assumed} for {granted}");
         assert!(matches!(result, Ok(()) | Err(Rejection::Fairness { .. })), "{result:?}");
     }
-    // Nor does it help to keep quiet about it.
+    // Omitting the assumption from the header does not help.
     Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.demote(Strength::Weak, Word::Weak));
     let ring = Offer::of("token-ring-work.rs", "served");
     ring.is_rejected("not closed", |it| it.demote(Strength::Progress, Word::None));
@@ -257,7 +259,7 @@ fn a_proof_is_of_one_property() {
     once.is_rejected("definition is", |it| {
         it.live = NamedLiveness { name: "once".to_owned(), ..again.clone() }
     });
-    once.is_rejected("ending: the proof", |it| it.ask(again));
+    once.is_rejected("ending: the proof", |it| it.set_property(again));
     once.is_rejected("ending: the proof", |it| it.demote(Strength::Unfair, Word::Unfair));
     once.is_rejected("ending: it is missing", |it| it.proof.ending = None);
     let quantified_interaction =
@@ -266,7 +268,7 @@ fn a_proof_is_of_one_property() {
 }
 
 #[test]
-fn what_a_proof_rests_on_is_checked() {
+fn auxiliary_proofs_are_checked() {
     let lock = Offer::of("root-lock.rs", "each");
     lock.is_rejected("never_proof: the proof", |it| it.proof.never.extend(it.proof.preferred.clone()));
     lock.is_rejected("never_proof: it is missing", |it| it.proof.never_proof = None);
@@ -283,7 +285,7 @@ fn what_a_proof_rests_on_is_checked() {
         it.proof.configurations.iter_mut().for_each(|one| one.claims.clear())
     });
     Offer::of(LAMPS, "ends").is_rejected("not closed", |it| it.proof.precision = Precision::Marking);
-    // More may wait than one; but then the root has a limit.
+    // Claiming that more components wait is allowed, but then the root has a limit.
     let ring = Offer::of("token-ring-work.rs", "served");
     ring.is_rejected("a limit at the root", |it| {
         it.proof.configurations.iter_mut().for_each(|one| one.waits = true)
@@ -291,7 +293,7 @@ fn what_a_proof_rests_on_is_checked() {
 }
 
 #[test]
-fn a_cut_that_keeps_everything_in_sight_ends_with_the_budget() {
+fn a_wide_cut_exhausts_the_budget() {
     let each = |separator, item: fn(usize) -> String| (0..30).map(item).join(separator);
     let (variables, atoms) =
         (each(", ", |i| format!("x{i}, y{i}")), each(", ", |i| format!("A(x{i}), A(y{i})")));
@@ -307,7 +309,7 @@ fn a_cut_that_keeps_everything_in_sight_ends_with_the_budget() {
     assert!(matches!(result, Err(Rejection::Stopped(Stop::Time | Stop::Work))), "{result:?}");
 }
 
-/// Pointers to all that is in `value`; the proofs of safety, which have tests of their own, count as one thing.
+/// The JSON pointers to all parts of `value`. Safety proofs have their own tests and count as single values.
 fn pointers(value: &Value, at: &str) -> Vec<String> {
     let inner = match value {
         _ if ["/ending", "/never_proof"].contains(&at) => Vec::new(),
@@ -318,7 +320,7 @@ fn pointers(value: &Value, at: &str) -> Vec<String> {
     inner.into_iter().flat_map(|(at, one)| pointers(one, &at).into_iter().chain([at])).collect()
 }
 
-/// Documents that differ from `proof` in one place, without end.
+/// An infinite sequence of documents that differ from `proof` in one value.
 fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<Item = LivenessCertificate> {
     let document = serde_json::to_value(proof).unwrap();
     let all = pointers(&document, "");
@@ -341,10 +343,11 @@ fn mutations(proof: &LivenessCertificate, mut random: Random) -> impl Iterator<I
     std::iter::repeat_with(mutate).flatten().filter(move |mutated| mutated != proof)
 }
 
-/// A mutation may still be a proof: it may say less, or change what is not used. But none proves what is false.
+/// A mutation may still be a proof, if it claims less or changes unused data. But no mutation proves a false
+/// property.
 #[test]
 fn a_thousand_mutations_prove_nothing_false() {
-    let spoilers: [fn(&mut Offer); 5] = [
+    let corruptions: [fn(&mut Offer); 5] = [
         |toll| toll.system = system(&TOLL.replace("init *;", "init *; one -> two;")),
         |lamps| lamps.demote(Strength::Weak, Word::Weak),
         |ring| ring.demote(Strength::Progress, Word::None),
@@ -357,24 +360,27 @@ fn a_thousand_mutations_prove_nothing_false() {
         },
     ];
     let mut rejected = 0;
-    for (seed, offer, spoil) in itertools::izip!(1.., offers(), spoilers) {
-        assert!(!offer.with(spoil).violations().is_empty(), "{seed}");
+    for (seed, offer, corrupt) in itertools::izip!(1.., offers(), corruptions) {
+        assert!(!offer.with(corrupt).violations().is_empty(), "{seed}");
         for proof in mutations(&offer.proof, Random::new(seed)).take(200) {
             let mutated = offer.with(|it| it.proof = proof);
             rejected += usize::from(mutated.check().is_err());
-            assert!(mutated.with(spoil).check().is_err(), "{:?}", mutated.proof);
+            assert!(mutated.with(corrupt).check().is_err(), "{:?}", mutated.proof);
         }
     }
     assert!((800..1_000).contains(&rejected), "{rejected}");
 }
 
-/// Questions near the one that was proved: less fairness, other properties, one more transition.
+/// Variants of the proved query: weaker fairness, other properties, or one more transition.
 fn neighbors(offer: &Offer, seed: u64) -> Vec<Offer> {
     let fairness_levels =
         [(Strength::Weak, Word::Weak), (Strength::Progress, Word::None), (Strength::Unfair, Word::Unfair)];
     let mut all = fairness_levels.map(|(strength, word)| offer.with(|it| it.demote(strength, word))).to_vec();
     all.extend(
-        random::queries(&offer.system, seed + 1).1.into_iter().map(|live| offer.with(|it| it.ask(live))),
+        random::queries(&offer.system, seed + 1)
+            .1
+            .into_iter()
+            .map(|live| offer.with(|it| it.set_property(live))),
     );
     for (id, component) in offer.system.types.enumerate() {
         for (one, to) in
@@ -401,7 +407,7 @@ fn checker_and_fair_cycles_agree_on_proofs_of_other_queries() {
             let result = near.check();
             let is_right = match result {
                 Ok(()) => near.violations().is_empty(),
-                // That is checked last: the proof about infinite runs has passed.
+                // This field is checked last, so the proof about infinite runs has been accepted.
                 Err(Rejection::Safety { field: "ending", .. }) => !near.violations().contains(&true),
                 Err(_) => true,
             };

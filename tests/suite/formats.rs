@@ -1,7 +1,7 @@
-//! Instances in the languages of other programs: that they are what the explorer explores.
+//! Tests that instances exported to other verifiers behave as they do in our explorer.
 //!
-//! Every model of the corpus is written at a few sizes and read by the program it is written for, which must
-//! agree on the number of states, on deadlock and on every error.
+//! Every model of the corpus is exported at a few sizes. The target verifier must agree on the number of
+//! states, on deadlock and on every error.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -33,12 +33,12 @@ mod spin;
 /// The folders of the corpus.
 const FOLDERS: [&str; 4] = ["examples", "tests/cases/table1", "tests/cases/more", "tests/cases/classic"];
 
-/// Instances with more reachable markings are left out.
+/// Instances with more reachable markings are skipped.
 const MAX_STATES: usize = 3_000;
-/// Larger instances are left out.
+/// Larger instances are skipped.
 const MAX_COMPONENTS: usize = 12;
 
-/// An instance and the explorer's answer on it.
+/// An instance with the explorer's results.
 struct Explored {
     /// Model and size, for messages.
     name: String,
@@ -48,12 +48,12 @@ struct Explored {
     errors: Vec<NamedError>,
     /// The number of reachable markings.
     states: usize,
-    /// Per error the number of reachable markings in it.
+    /// For each error, the number of reachable markings that satisfy it.
     reached: Vec<usize>,
 }
 
 impl Explored {
-    /// Explores an instance; `None` where it is too large.
+    /// Explores an instance. Returns `None` if it is too large.
     fn new(name: &str, system: &System, tree: RewritingTree) -> Option<Explored> {
         let net = unfold_within(system, &tree, 20_000)?;
         net.expanded(2_000).ok()?;
@@ -88,7 +88,7 @@ impl Explored {
     }
 }
 
-/// The models in a folder and those below it.
+/// Collects the models in a folder and its subfolders.
 fn models(folder: &Path, found: &mut BTreeSet<PathBuf>) {
     for entry in fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();
@@ -127,7 +127,7 @@ fn instances(name: &str, text: &str) -> Vec<Explored> {
 fn instances_of(name: &str, system: &System) -> Vec<Explored> {
     let mut found = Vec::new();
     for size in 1..=MAX_COMPONENTS {
-        // Not always the first one: others may have other initial states, or branch more.
+        // Do not always take the first tree. Others may have different initial states, or branch more.
         let Some(tree) = trees(system, size).take(size).last() else { continue };
         let Some(explored) = Explored::new(name, system, tree) else { break };
         if found.len() > 2 {
@@ -138,7 +138,7 @@ fn instances_of(name: &str, system: &System) -> Vec<Explored> {
     found
 }
 
-/// All formats agree on an instance.
+/// Asserts that all formats agree on an instance.
 fn check_all(explored: &Explored) {
     petri::check(explored);
     spin::check(explored);
@@ -171,13 +171,13 @@ fn all_agree_on_random_systems() {
     assert!(count > 0);
 }
 
-/// As [`check_all`], and as Horn clauses and in C too.
+/// Like [`check_all`], but also checks the Horn clauses and the C program.
 fn check_with_solvers(explored: &Explored) {
     check_all(explored);
     let Explored { name, system, net, errors, .. } = explored;
     let reached: Vec<bool> = explored.reached.iter().map(|count| *count > 0).collect();
     triples::check(&z3::Z3, name, system, net, errors, &reached);
-    // Induction need not prove the others.
+    // Induction may fail to prove the unreachable errors, so skip them.
     for (error, _) in errors.iter().zip(reached).filter(|(_, reached)| *reached) {
         triples::check(&esbmc::Esbmc, name, system, net, std::slice::from_ref(error), &[true]);
     }
@@ -211,7 +211,8 @@ fn tables_of_thousands_of_cases_are_read() {
     nusmv::check(&explored);
 }
 
-/// The cases that are tried unless `PARAMCHECK_SYSTEMS` is set: outcomes, picks with a broadcast, regions.
+/// The cases to try unless `PARAMCHECK_SYSTEMS` is set. They cover multiple outcomes, `some` with a
+/// broadcast, and regions.
 const QUANTIFIED_INTERACTIONS: [&str; 3] = ["coin-toss.rs", "illinois-blind.rs", "clusters.rs"];
 
 #[test]

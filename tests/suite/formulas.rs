@@ -1,5 +1,5 @@
-//! The formulas for rewriting trees, markings, invariants and errors against the Petri nets of all
-//! rewriting trees up to a size: the formulas agree with the nets.
+//! Compares the formulas for rewriting trees, markings, invariants and errors with the Petri nets of all
+//! small rewriting trees.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -49,7 +49,7 @@ fn affordable(folders: &[&str]) -> impl Iterator<Item = (String, System)> {
     models(folders).into_iter().filter(|(_, system)| is_long() || is_small(system))
 }
 
-/// The smallest trees of a system: up to `count`, with at most `components` more than the smallest.
+/// Up to `count` of the smallest trees of a system, at most `components` larger than the smallest.
 fn small_trees(system: &System, components: usize, count: usize) -> Vec<RewritingTree> {
     let smallest = usize::try_from(smallest_size(system)).unwrap();
     (smallest..=smallest + components).flat_map(|size| trees(system, size)).take(count).collect()
@@ -90,9 +90,9 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// The tree's variables, and the marking's.
+    /// The valuation of the variables that encode the tree and the marking.
     fn valuation(&self, marking: &Marking) -> Valuation {
-        // By node: components of one node stand in the order of its atoms.
+        // Group by node. The components of a node are in the order of its atoms.
         let mut by_node = vec![Vec::new(); self.tree.nodes.len()];
         let components = self.net.components().iter().zip(marking);
         components.for_each(|(component, &state)| by_node[component.node].push(state));
@@ -104,7 +104,7 @@ impl<'a> Subject<'a> {
         components.map(|component| StateId::new(rng.random_range(0..component.state_count))).collect()
     }
 
-    /// `valuation` with the places of the net in `set` in the tuple.
+    /// Extends `valuation` so that `tuple` encodes the places in `set`.
     fn with_places(&self, valuation: &Valuation, tuple: &Places, set: &[bool]) -> Valuation {
         let mut valuation = valuation.clone();
         for (id, component) in self.net.components().enumerate() {
@@ -123,7 +123,7 @@ impl<'a> Subject<'a> {
         evaluate(&self.encoder.store, formula, &self.domain, valuation, STEPS).unwrap()
     }
 
-    /// How many places of `set` each transition takes and gives.
+    /// For each transition, the numbers of its input and output places in `set`.
     fn flow(&self, set: &[bool]) -> Vec<(i64, i64)> {
         let inside = |component: ComponentId, state| i64::from(set[self.net.place(component, state).index()]);
         let transitions = self.net.transitions().iter();
@@ -139,7 +139,7 @@ impl<'a> Subject<'a> {
         marking.enumerate().map(|(id, &state)| i64::from(set[self.net.place(id, state).index()])).sum()
     }
 
-    /// A set of places that often is one of the kind: a random one, mended transition by transition.
+    /// A random set of places, repaired transition by transition so that it is often of the given kind.
     fn random_set(&self, kind: InvariantKind, rng: &mut SmallRng) -> Vec<bool> {
         let density = rng.random_range(0.1..0.9);
         let mut set: Vec<bool> = (0..self.net.place_count()).map(|_| rng.random_bool(density)).collect();
@@ -178,7 +178,7 @@ fn rtree_holds_of_rewriting_trees_only() {
         let formula = subject.encoder.rtree();
         let right = subject.valuation(&subject.net.initial());
         assert!(subject.holds(formula, &right), "{name}: {:?}", subject.tree);
-        // A node with another rule, or none, or two.
+        // Give a node a different rule, no rule, or two rules.
         let labels = subject.encoder.tracks.labels.clone();
         for _ in 0..20 {
             let node = rng.random_range(0..subject.tree.nodes.len());
@@ -191,7 +191,7 @@ fn rtree_holds_of_rewriting_trees_only() {
                 changed.sets.entry(set).or_default().insert(subject.paths[node].clone());
             }
             assert!(!subject.holds(formula, &changed), "{name}");
-            // The rule alone, its children as they were.
+            // Replace only the rule, and keep the children.
             let mut tree = subject.tree.clone();
             tree.nodes[node].rule = rule;
             let old = subject.encoder.tracks.label(subject.tree.nodes[node].rule).unwrap();
@@ -217,7 +217,7 @@ fn mark_holds_of_markings_only() {
             let valuation = subject.valuation(&marking);
             assert!(subject.holds(mark, &valuation), "{name}");
             assert!(subject.holds(choices, &valuation), "{name}");
-            // One membership changed: no marking, or not in the place of a choice.
+            // Flipping one membership gives a valuation that encodes no marking.
             let tracks: Vec<_> = subject.encoder.tracks.marking.iter().flatten().copied().collect();
             let track = tracks[rng.random_range(0..tracks.len())];
             let path = subject.paths[rng.random_range(0..subject.paths.len())].clone();
@@ -279,8 +279,8 @@ fn invariants_are_those_of_the_net() {
                             && subject.flow(set).iter().all(|&(pre, post)| kind.admits_transition(pre, post))
                             && kind.refutes(first, subject.count(set, &marking))
                     });
-                    // The evaluator tries all sets of nodes for every track: where that is too much, the
-                    // question is left to MONA.
+                    // The evaluator tries all sets of nodes for every track. Cases that are too large are
+                    // left to MONA.
                     let valuation = subject.valuation(&marking);
                     let found =
                         evaluate(&subject.encoder.store, formula, &subject.domain, &valuation, FEW_STEPS);
@@ -334,7 +334,7 @@ fn formulas_over_components_are_what_is_evaluated() {
                 let valuation = subject.valuation(&marking);
                 let found = evaluate(&subject.encoder.store, formula, &subject.domain, &valuation, FEW_STEPS);
                 let (Ok(found), Some(expected)) = (found, check.holds(&subject.net, &marking)) else {
-                    // Sets quantified over many nodes: left to MONA.
+                    // Formulas that quantify sets over many nodes are left to MONA.
                     open += 1;
                     continue;
                 };

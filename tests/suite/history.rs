@@ -1,4 +1,4 @@
-//! Components that remember, on random systems: the same behavior, whatever they remember.
+//! Tests on random systems that adding history to components does not change behavior.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +14,13 @@ use paramcheck_text::limits::Budget;
 use super::support::scale::assert_enough;
 use super::support::{errors, random, seeds};
 
-/// Instances of so many components are compared.
+/// The maximum size of the instances that are compared.
 const SIZES: usize = 4;
-/// Systems with more instances of one size are left out.
+/// Systems with more instances of one size are skipped.
 const MAX_INSTANCES: usize = 40;
 
-/// How many instances of each size reach the error, by the length of a shortest trace; `None` where there are too
-/// many instances of a size. (Some of them would not be the same: their order is another one.)
+/// Counts the instances by size and by the length of a shortest trace to the error. Returns `None` if a size
+/// has too many instances. A sample would not do, because history changes the order of enumeration.
 fn distances(system: &System, error: &NamedError) -> Option<BTreeMap<(usize, Option<usize>), usize>> {
     let mut counted = BTreeMap::new();
     for size in 1..=SIZES {
@@ -47,7 +47,7 @@ fn distances(system: &System, error: &NamedError) -> Option<BTreeMap<(usize, Opt
 }
 
 #[test]
-fn memory_changes_nothing_in_what_a_system_does() {
+fn history_preserves_behavior() {
     let mut compared = 0;
     for (seed, text, system) in random::mixed(seeds(40, 400)) {
         for error in errors(&system).iter().take(2) {

@@ -1,4 +1,4 @@
-//! Instances of the corpus and of small texts, counted by hand.
+//! Compares instances of the corpus and of small models with counts made by hand.
 
 use paramcheck_model::system::System;
 use paramcheck_nets::instance::enumerate::{smallest_size, smallest_tree, trees};
@@ -7,7 +7,7 @@ use paramcheck_nets::instance::unfold::{check_tree, unfold};
 
 use super::support::{case, random, seeds, system};
 
-/// Per tree of the size: components and transitions.
+/// The numbers of components and transitions for each tree of the given size.
 fn shapes(system: &System, size: usize) -> Vec<(usize, usize)> {
     let shape = |tree| {
         assert_eq!(check_tree(system, &tree), Ok(()));
@@ -22,19 +22,20 @@ fn token_rings() {
     let ring = case("table1/token-ring.rs");
     assert_eq!(shapes(&ring, 1), []);
     for size in 2..8 {
-        // One transition per neighborhood.
+        // One transition per pair of neighbors.
         assert_eq!(shapes(&ring, size), [(size, size)]);
     }
 }
 
 #[test]
 fn rings_with_any_number_of_tokens() {
-    // All but the last two may be holders or not.
+    // Every node except the last two may or may not hold a token.
     let ring = case("table1/token-ring-generic.rs");
     for size in 2..8 {
         assert_eq!(shapes(&ring, size), vec![(size, size); 1 << (size - 2)]);
     }
-    // All but one start with or without a token; keep, give-get and give-merge per node.
+    // All nodes but one start with or without a token. Each node has three transitions: keep, give-get and
+    // give-merge.
     let herman = case("classic/herman-ring.rs");
     for size in 2..6 {
         assert_eq!(shapes(&herman, size), vec![(size, 3 * size); 1 << (size - 1)]);
@@ -45,14 +46,14 @@ fn rings_with_any_number_of_tokens() {
 fn stars() {
     let star = case("table1/star.rs");
     for size in 2..8 {
-        // Request and answer per slave.
+        // One request and one response per slave.
         assert_eq!(shapes(&star, size), [(size, 2 * (size - 1))]);
     }
 }
 
 #[test]
 fn trees_that_know_their_root() {
-    // A root, k inner nodes with three interactions each, k + 1 leaves with one; one at the root.
+    // The root has one interaction, the k inner nodes have three each, and the k + 1 leaves have one each.
     let tree = case("table1/tree-back-root.rs");
     for (inner, catalan) in [1, 1, 2, 5, 14].into_iter().enumerate() {
         let size = 2 * inner + 2;
@@ -63,7 +64,7 @@ fn trees_that_know_their_root() {
 
 #[test]
 fn trees_walked_depth_first() {
-    // The top node of the tree is no leaf; a subtree is Sub over Node or Leaf.
+    // The top node is never a leaf, and a subtree is a Sub above a Node or a Leaf.
     let tree = case("table1/tree-dfs.rs");
     for (inner, catalan) in [(1, 1), (2, 2), (3, 5)] {
         let size = 2 * inner + 2;
@@ -82,7 +83,7 @@ fn an_interaction_stands_for_a_transition_per_combination_or_none() {
          X(x) <- A(x); X(x) <- B(x);
          Y(y) <- B(y); Y(y) <- C(y);",
     );
-    // A has two transitions on p, B none: there the interaction vanishes. B has an internal one.
+    // A has two transitions on p. B has none, so the interaction vanishes, but it has an internal transition.
     assert_eq!(shapes(&model, 2), [(2, 3), (2, 2), (2, 2), (2, 1)]);
 }
 
@@ -107,7 +108,7 @@ fn initial_states_are_chosen_per_instance() {
 }
 
 #[test]
-fn trees_of_random_systems_are_right_and_come_once() {
+fn trees_of_random_systems_are_valid_and_unique() {
     for seed in seeds(300, 2_000) {
         let Some((text, system)) = random::system(seed) else { continue };
         let mut smallest = None;

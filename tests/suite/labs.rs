@@ -56,7 +56,7 @@ fn small(text: &str) -> System {
 }
 
 #[test]
-fn with_a_fault_nothing_is_proved() {
+fn a_runtime_error_prevents_proofs() {
     let text = "system { spawn = A: 1 }
         agent A { interface = x: 0; y: 1  Behavior = x <- 1; y <- 0; x <- x / y; Nil }
         check { Fine = always forall A a, y of a < 2  Wrong = always forall A a, x of a = 0
@@ -70,7 +70,7 @@ fn with_a_fault_nothing_is_proved() {
     assert_eq!(reason(fine), Some(Reason::RuntimeError));
     assert!(matches!(checked(wrong), Status::Violated(violation) if violation.run.labels.len() == 1));
     assert_eq!(reason(other), Some(Reason::RuntimeError));
-    // A formula without a value is one too.
+    // A formula that cannot be evaluated is also a runtime error.
     let system = small(&text.replace("x <- x / y; ", ""));
     let decision = decide(&system, Rules::default(), &Options::default()).unwrap();
     let fault = decision.fault.unwrap();
@@ -94,7 +94,7 @@ fn initial_values_are_numbers_of_the_run() {
     assert_eq!(proved(width(32)), [true; 3]);
     // 40000 wraps around to -25536, 32768 to -32768.
     assert_eq!(proved(width(16).wrapping()), [false, false, true]);
-    // There are more values than numbers: each number is one.
+    // The range is larger than the integer type, so each representable number is one initial value.
     let system = small(
         "system { spawn = A: 1 } agent A { interface = x: 0..1000  Behavior = Skip }
         check { All = always forall A a, x of a >= 0 }",
@@ -119,14 +119,14 @@ fn limits_and_bounds_leave_no_proof() {
     assert!(few.results.iter().all(|one| reason(one) == Some(Reason::StateLimit)), "{:?}", few.results);
     let short = with(1_000, Some(3));
     assert_eq!(reason(&short.results[0]), Some(Reason::Bounded));
-    // After three steps it is not there yet.
+    // The goal is not reached within three steps.
     assert!(matches!(checked(&short.results[1]), Status::Violated(one) if one.run.labels.len() == 3));
     let long = with(1_000, Some(20));
     assert!(long.results.iter().all(|one| matches!(checked(one), Status::Proved(_))), "{:?}", long.results);
 }
 
-/// What is answered of the only property of a text: the verdict, how the run ends, how long it is, and how many
-/// states were searched behind it.
+/// The result for the only property of a model. A violation has the kind of end, the length of the trace, and
+/// the number of states searched beyond it.
 #[derive(Debug, PartialEq, Eq)]
 enum Found {
     Holds,
@@ -149,7 +149,7 @@ fn found(text: &str, max_states: usize, max_steps: Option<usize>) -> Found {
     }
 }
 
-/// An agent that counts, and then stops or goes round.
+/// A model with one agent that counts, and then stops or loops.
 fn counting(behavior: &str, property: &str) -> String {
     format!(
         "system {{ spawn = A: 1 }} agent A {{ interface = x: 0  Behavior = {behavior} }}
@@ -175,7 +175,7 @@ fn violations_come_with_runs() {
     assert_eq!(of(TURNS, "fairly_inf forall A a, x of a = 2"), Found::Holds);
 }
 
-/// An agent that counts `x` up to 400, and `y` whenever that is over, forever.
+/// An agent that repeatedly counts `x` up to 400, and increments `y` after each round.
 const LONG: &str = "(x < 400 -> x <- x + 1; Behavior) ++ (x = 400 -> (x, y <- 0, (y + 1) % 300; Behavior))";
 
 fn status(behavior: &str, property: &str) -> Status<Proof, Violation, Unknown> {
@@ -192,11 +192,12 @@ fn closed_sets_are_near_and_rechecked() {
         other => panic!("{other:?}"),
     };
     let set = |states, is_rechecked| ClosedSet { states, is_rechecked };
-    // There are two ways to the same values, and from one of them it goes on.
+    // Two paths lead to the same values, and only one of them can continue.
     let ways = "(x <- 1; x <- 2) ++ (x <- 1; Nil)";
     assert_eq!(closed(ways, "fairly_inf forall A a, x of a = 2"), (1, set(1, true)));
     assert_eq!(closed(ways, "fairly forall A a, x of a = 2"), (1, set(1, true)));
-    // A long way into a set, whichever comes first in the text, and a short one into another.
+    // A long path leads into one closed set and a short path into another. Their order in the text must not
+    // matter.
     let far = "(x <- 1; x <- 2; x <- 3; x <- 4; Nil)";
     let near = "(y <- 1; y <- 2; y <- 3; y <- 4; y <- 5; Nil)";
     let back = "(x <- 9; x <- 0; Behavior)";
@@ -207,10 +208,10 @@ fn closed_sets_are_near_and_rechecked() {
     }
     let deep = format!("{back} ++ (x <- 1; x <- 2; ((x <- 9; {far}) ++ {near}))");
     assert_eq!(closed(&deep, wanted), (3, set(5, true)));
-    // Too many states to be explored again: that is said.
+    // The set is too large to recheck, and the result records that.
     let (_, much) = closed(LONG, "fairly_inf forall A a, x of a = 401 and y of a = 7");
     assert!(!much.is_rechecked && much.states > 100_000, "{much:?}");
-    // The search leaves out what does not matter, the rules do not.
+    // The search omits irrelevant variables, but the reference semantics does not.
     assert_eq!(closed(LONG, "fairly_inf forall A a, x of a = 401").1, set(401, false));
 }
 
@@ -234,8 +235,8 @@ fn proofs_are_rechecked_where_states_are_few() {
 }
 
 #[test]
-fn values_prove_no_system_that_may_leave_the_language() {
-    // Of the values of `x` alone the step might divide by 0.
+fn value_analysis_proves_no_system_with_possible_runtime_errors() {
+    // Judging by the possible values alone, the step might divide by 0.
     let safe = "(x = 0 -> (x, y <- 1, 1; Behavior)) ++ (x = 1 -> (x <- x / y; y <- 1; Behavior))";
     assert!(matches!(status(safe, "always x of 0 < 2"), Status::Proved(Proof::Rechecked)));
     let faulty = "x <- 1; x <- x / y";
@@ -243,7 +244,7 @@ fn values_prove_no_system_that_may_leave_the_language() {
         status(faulty, "always x of 0 < 2"),
         Status::Unknown(Unknown { reason: Reason::RuntimeError, .. })
     ));
-    // No initial state is no proof.
+    // A system without an initial state yields no proof.
     let text = counting("Nil", "always x of 0 = 0") + " assume { Q = x of 0 = 1 }";
     let system = small(&text);
     let decision = decide(&system, Rules::default(), &Options::default());
@@ -268,10 +269,10 @@ fn scopes_are_violated_with_runs() {
 }
 
 #[test]
-fn bounded_runs_show_what_they_come_to() {
+fn verdicts_under_a_step_bound() {
     let turns = "x <- 1; x <- 2; Turn\nTurn = x <- 3; x <- 2; Turn";
     let of = |property: &str, steps| found(&counting(turns, property), 1_000, Some(steps));
-    // In the last state, or in some state up to then.
+    // Within a bound, `finally` refers to the last state, and `eventually` to any state.
     assert!(matches!(of("finally forall A a, x of a = 2", 3), Found::Violated(_, 3, None)));
     assert_eq!(of("finally forall A a, x of a = 2", 2), Found::Open(Reason::Bounded));
     assert_eq!(of("eventually forall A a, x of a = 1", 2), Found::Holds);
@@ -280,7 +281,7 @@ fn bounded_runs_show_what_they_come_to() {
     assert_eq!(of("always forall A a, x of a < 3", 2), Found::Open(Reason::Bounded));
     assert!(matches!(of("always forall A a, x of a < 3", 3), Found::Violated(_, 3, None)));
     assert_eq!(of("always forall A a, x of a < 4", 9), Found::Holds);
-    // A run that stops before is a run.
+    // A run that stops before the bound also counts.
     let stops = counting("x <- 1; Nil", "finally forall A a, x of a = 2");
     assert!(matches!(found(&stops, 1_000, Some(5)), Found::Violated(_, 1, None)));
 }
@@ -308,7 +309,7 @@ fn fair_runs_leave_no_agent_out() {
     };
     let scope = "from (done = 0) until (done = 2), thereIs done = 1";
     for property in ["finally done = 1", "eventually done = 1", scope] {
-        // The clock alone, the door always open, open again and again, never open.
+        // The clock may run alone. The worker is enabled always, infinitely often, or never.
         let of = |worker| {
             [Fairness::None, Fairness::Weak, Fairness::Strong].map(|fair| result(worker, property, fair))
         };
@@ -320,8 +321,8 @@ fn fair_runs_leave_no_agent_out() {
 }
 
 #[test]
-fn a_run_goes_round_until_what_is_left_to_do_is_the_same() {
-    // What is left is alike in the first and the second place, but written otherwise.
+fn a_lasso_closes_on_an_identical_process() {
+    // The remaining process is equivalent at the first and second location, but syntactically different.
     for behavior in
         ["Skip; (Behavior ++ Nil)", "Skip; (Nil ++ Behavior ++ Nil)", "(Skip; Skip; Behavior) ++ Nil"]
     {
@@ -332,9 +333,9 @@ fn a_run_goes_round_until_what_is_left_to_do_is_the_same() {
 }
 
 #[test]
-fn a_limit_leaves_open_what_is_not_seen() {
+fn the_state_limit_gives_unknown() {
     for modality in ["always", "fairly", "finally", "fairly_inf"] {
-        // What values alone do not show.
+        // Use a formula that value analysis alone cannot decide.
         let formula = if modality == "always" { "y of a = x of a" } else { "x of a = 99" };
         let behavior = "x < 50 -> x, y <- x + 1, y + 1; Behavior";
         let text = counting(behavior, &format!("{modality} forall A a, {formula}"));
@@ -380,7 +381,7 @@ fn a_hard_query_leaves_time_to_the_others() {
         matches!(checked(easy), Status::Violated(violation) if violation.run.labels.is_empty()),
         "{easy:?}"
     );
-    // What is left is for the hard one, and how long each took is known.
+    // The hard property gets the remaining time, and each property has its own timing.
     assert!(hard.elapsed > easy.elapsed);
 }
 
@@ -395,7 +396,7 @@ fn a_system_that_does_not_fit_has_no_result() {
 }
 
 #[test]
-fn simulations_are_as_their_seed() {
+fn the_seed_determines_a_simulation() {
     let system = small(
         "system { spawn = A: 2 } agent A { interface = x: 0  Behavior = (x <- 1; Nil) ++ (x <- 2; Nil) }
         check { Ones = finally forall A a, x of a = 1  Small = always forall A a, x of a < 3 }",
@@ -412,7 +413,7 @@ fn simulations_are_as_their_seed() {
     assert_eq!(stores(&one), stores(&again));
     assert_ne!(stores(&one), stores(&other));
     assert!(one.runs.iter().all(|run| run.ending == Ending::Stuck && run.labels.len() == 2));
-    // One of four, on the average.
+    // The property holds in one of four runs on average.
     let held = one.properties[0].held.iter().filter(|held| **held).count();
     assert!((20..=80).contains(&held), "{held}");
     assert!(matches!(
@@ -422,7 +423,7 @@ fn simulations_are_as_their_seed() {
 }
 
 #[test]
-fn what_is_wrong_in_a_formula_is_seen_in_scopes_as_well() {
+fn scoped_properties_have_the_expected_counterexamples() {
     let system = small(
         "system { environment = o: 0; c: 0; r: 0  spawn = A: 1 }
         agent A { Behavior = o <-- 1; ((r <-- 1; c <-- 1; Nil) ++ (c <-- 1; Nil) ++ Stay)  Stay = Skip; Stay }

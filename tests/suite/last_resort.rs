@@ -1,5 +1,5 @@
-//! The last resort: sets with weights, against trying all weights on small nets; states that exclude each
-//! other.
+//! Tests of the last-resort invariants: weighted invariants, compared with brute force on small nets, and
+//! lemmas.
 
 use paramcheck_certificate::check;
 use paramcheck_certificate::data::Certificate;
@@ -17,13 +17,13 @@ use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 use super::support::scale::assert_enough;
 use super::support::{self, NoExplorer, naive::product, random, reaches};
 
-/// More weightings of a net are not tried.
+/// The maximum number of weight vectors to try for a net.
 const MAX_WEIGHTINGS: usize = 20_000;
 
-/// So large a bound that no sum over a small net exceeds it.
+/// Linear invariants with a bound that no sum over a small net exceeds.
 const LINEAR: InvariantKind = InvariantKind::Linear(16);
 
-/// All weights of places that every transition of the net keeps; `None` if they are too many to try.
+/// All weight vectors that every transition preserves, or `None` if there are too many to try.
 fn invariants(net: &Net, kind: InvariantKind) -> Option<Vec<Vec<i8>>> {
     let count = kind.weights().count().checked_pow(net.place_count() as u32)?;
     if count > MAX_WEIGHTINGS {
@@ -55,8 +55,8 @@ fn markings(net: &Net) -> impl Iterator<Item = Marking> {
     product(states.collect()).into_iter().map(|states: Vec<StateId>| states.into_iter().collect())
 }
 
-/// What is proved is refuted in every small net by some weights, and not reached; a candidate is refuted by
-/// none.
+/// A proved error is unreachable, and some weights refute it in every small net. No weights refute a
+/// potential counterexample.
 #[test]
 fn the_engine_finds_weights_exactly_where_there_are_some() {
     let (mut proved, mut open) = (0, 0);
@@ -101,10 +101,10 @@ fn the_engine_finds_weights_exactly_where_there_are_some() {
     assert_enough!(proved > 20 && open > 50, "{proved} and {open}");
 }
 
-/// Whatever the last resort proves, no small instance reaches; and it takes no proof away.
+/// Errors proved by the last resort are unreachable in small instances, and enabling it loses no proof.
 #[test]
 fn the_last_resort_only_adds_proofs() {
-    // Sets that rarely prove anything leave something to prove.
+    // Start with weak invariants, so that something is left to prove.
     let with = InvariantChoice {
         stages: vec![vec![InvariantKind::Exactly(2)]],
         dead_interactions: true,
@@ -142,9 +142,9 @@ fn the_last_resort_only_adds_proofs() {
     assert_enough!(proved > 10 && more > 1, "{proved} and {more}");
 }
 
-/// Couples are kept by a sum of weights and by no set of places.
+/// This model needs a weighted sum. No unweighted invariant suffices.
 #[test]
-fn what_no_set_of_places_says() {
+fn a_proof_that_needs_weights() {
     let system = support::case("classic/unknown-pairs.rs");
     for error in support::errors(&system) {
         let by = |invariants: InvariantChoice| {
@@ -164,10 +164,9 @@ fn what_no_set_of_places_says() {
     }
 }
 
-/// That no message of the alternating bit protocol is lost is seen from pairs of states, which rest on each
-/// other.
+/// Proving that the alternating bit protocol loses no message needs lemmas that are only inductive together.
 #[test]
-fn what_no_single_set_says() {
+fn a_proof_that_needs_lemmas() {
     let system = support::case("classic/abp-chain.rs");
     let error = system.error_named("forbidden").expect("the error is defined");
     let options = Tuning { max_states: 1_000, ..Tuning::default() };
@@ -180,7 +179,7 @@ fn what_no_single_set_says() {
     let is_accepted =
         |certificate: &Certificate| check::check(&system, &error, certificate, &Budget::unlimited()).is_ok();
     assert!(is_accepted(&certificate));
-    // The same, selected by name; without the name it is not used, and `tried` shows the difference.
+    // Lemmas are used only if they are selected, and `tried` shows the difference.
     let by = |kinds: &[InvariantKind], exclusive| {
         let invariants = InvariantChoice { exclusive, ..InvariantChoice::only(kinds.iter().copied()) };
         let options = Tuning { max_states: 1_000, invariants, ..Tuning::default() };
@@ -190,7 +189,7 @@ fn what_no_single_set_says() {
     assert!(matches!(by(&kinds, true), Status::Proved(proved) if proved.exclusive > 0));
     assert!(matches!(by(&kinds, false), Status::Unknown(open) if open.tried == kinds && !open.exclusive));
     assert!(!is_accepted(&Certificate { pairs: None, ..certificate.clone() }));
-    // Sender and receiver disagree: that this never happens can't be seen from this pair alone.
+    // The lemma that sender and receiver never disagree is not inductive on its own.
     pairs.exclusive.retain(|view| view.places.iter().map(|place| &place.state).eq(["s1", "r0"]));
     assert!(!pairs.exclusive.is_empty());
     let rejected = check::check(
@@ -202,8 +201,8 @@ fn what_no_single_set_says() {
     assert!(matches!(rejected, Err(check::Rejection::View { .. })), "{rejected:?}");
 }
 
-/// States that exclude each other, selected by name: what they add to a proof no small instance reaches, they
-/// take none away, and where they don't help `tried` reports that they were tried.
+/// Errors proved with lemmas are unreachable in small instances, and enabling lemmas loses no proof. If they
+/// do not help, the result reports that they were tried.
 #[test]
 fn exclusive_states_only_add_proofs() {
     let (mut proved, mut more) = (0, 0);

@@ -1,4 +1,4 @@
-//! The corpus and the examples of the codes, read and lowered.
+//! Parses and lowers the corpus and the examples of the diagnostic codes.
 
 use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
@@ -30,18 +30,18 @@ fn models(folder: &str) -> Vec<(PathBuf, String)> {
     paths.into_iter().map(|path| (path.clone(), std::fs::read_to_string(path).unwrap())).collect()
 }
 
-/// The codes of what is wrong with a text.
+/// The codes of the diagnostics for a text.
 fn codes_of(text: &str) -> Vec<&'static str> {
     load(text).diagnostics.iter().map(|diagnostic| diagnostic.code.id).collect()
 }
 
 #[test]
-fn the_corpus_has_a_meaning_and_gives_no_warning() {
+fn the_corpus_loads_without_warnings() {
     for folder in ["table1", "more", "classic"] {
         for (path, text) in models(folder) {
             let loaded = load(&text);
             invariants::check(loaded.system.as_ref().unwrap());
-            // A thief who never wakes, on purpose.
+            // The thief deliberately never wakes up.
             let expected: &[&str] = match path.file_name().and_then(|name| name.to_str()) {
                 Some("loose-mutex-thief.rs") => &["W0215", "W0216"],
                 _ => &[],
@@ -94,7 +94,7 @@ fn a_wrong_atom_gives_one_message_and_no_consequences() {
     for (path, text) in ["table1", "more", "classic"].into_iter().flat_map(models) {
         let model = parse(&text).model;
         expect(&model, "E0211", |atom, _| atom.arguments.pop().is_some(), &path);
-        // Another argument, or one of them twice.
+        // Add an argument, or repeat one.
         expect(
             &model,
             "E0211",
@@ -133,7 +133,7 @@ fn a_wrong_atom_gives_one_message_and_no_consequences() {
     assert!(changed > 500, "{changed}");
 }
 
-/// The lines of an explanation that are indented behind `heading`.
+/// The indented lines that follow `heading` in an explanation.
 fn example(explanation: &str, heading: &str) -> String {
     let (_, rest) = explanation.split_once(heading).unwrap();
     let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
@@ -143,15 +143,15 @@ fn example(explanation: &str, heading: &str) -> String {
 #[test]
 fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
     for code in codes::model::errors::ALL.iter().chain(codes::model::warnings::ALL) {
-        // No model gives it, only a call: see `structure`.
+        // No model alone causes this error. See `structure`.
         if code.id == "E0239" {
             continue;
         }
         let (wrong, right) = (example(code.explanation, "Wrong:"), example(code.explanation, "Right:"));
         let mut found = codes_of(&wrong);
-        // Where nobody waits, the cause has a warning of its own.
+        // If no component ever waits, the cause gets its own warning.
         found.retain(|id| (code.id, *id) != ("W0219", "W0215"));
-        // The parser is faster with this one.
+        // The parser reports this mistake first.
         if code.id != "E0230" {
             assert_eq!(found.iter().filter(|id| **id != code.id).count(), 0, "{}: {found:?}", code.id);
             assert!(found.contains(&code.id), "{}: {found:?}", code.id);
@@ -170,8 +170,8 @@ fn codes_are_unique_and_in_order() {
     assert_eq!(ids, sorted);
 }
 
-/// A model with what the corpus lacks: links, alternatives, borrowed parameters, several initial states,
-/// named patterns, overloaded ports, an unreachable predicate.
+/// A model with the features that the corpus lacks: links, alternatives, borrowed parameters, several initial
+/// states, named patterns, overloaded ports and an unreachable predicate.
 const FEATURES: &str = "
 component Root { states have, gone; init have; final *; have -give-> gone; gone -take-> have; }
 component Node { states idle, busy; init *; final idle; idle -get-> busy; idle -get-> idle; busy -put-> idle; busy -> busy; }
@@ -191,7 +191,7 @@ error none = some & critical;
 error far = wsks { all2 X: X sub busy & (ex1 x: x in X & x notin Leaf.on) => ex1 y: y in Node & y = y } & !near;
 ";
 
-/// Words, numbers and single signs, with the blanks behind them.
+/// Splits a text into words, numbers and single symbols, each with its trailing whitespace.
 fn tokens(text: &str) -> Vec<&str> {
     let mut tokens = Vec::new();
     let mut rest = text;
@@ -206,18 +206,18 @@ fn tokens(text: &str) -> Vec<&str> {
     tokens
 }
 
-/// A change of a text: what to do with one token, by means of another.
+/// A mutation of a text, which involves one or two tokens.
 #[derive(Clone, Copy, Debug)]
 enum Change {
     Delete,
     Repeat,
     Replace,
     Swap,
-    /// Delete all from one to the other.
+    /// Deletes everything between the two tokens.
     DeleteRange,
-    /// Repeat all from one to the other.
+    /// Repeats everything between the two tokens.
     RepeatRange,
-    /// Replace a word by another word: what is left can mostly be read.
+    /// Replaces a word with another word. The result usually still parses.
     Rename,
 }
 
@@ -258,7 +258,7 @@ proptest! {
         ..ProptestConfig::default()
     })]
 
-    /// Every text has a system that keeps all promises, or an error.
+    /// Every text yields either a well-formed system or an error.
     #[test]
     fn mutated_models_have_a_good_system_or_an_error(
         model in any::<Index>(),

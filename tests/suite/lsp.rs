@@ -1,4 +1,4 @@
-//! The language server, tested by a client that speaks its protocol with the built program over pipes.
+//! Tests of the language server, with a client that talks to the built program over pipes.
 
 pub(super) mod client;
 mod edits;
@@ -65,7 +65,7 @@ fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&printed(arguments)).unwrap()
 }
 
-/// A diagnostic of the program as the server should show it.
+/// A command-line diagnostic, in the form that the server should report.
 fn as_shown(diagnostic: &Value, text: &str) -> String {
     let position = |line: &str, column: &str| {
         let line = diagnostic[line].as_u64().unwrap_or(1) as usize - 1;

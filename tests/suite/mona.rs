@@ -1,5 +1,5 @@
-//! The engine that runs MONA, as a user of the library sees it: known truths, random formulas against
-//! the stand-alone program `mona`, witnesses, and every way to give out.
+//! Tests of the MONA engine through its public API: known theorems, random formulas compared with the
+//! stand-alone `mona`, witnesses, and every kind of failure.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -38,9 +38,9 @@ fn valid(store: &mut Store, formula: FormulaId, successors: u8) {
     assert_eq!(witness(store, negation, successors), None);
 }
 
-// ---- known truths ----
+// ---- known theorems ----
 
-/// ∀x. x ∈ X ⇒ x.c ∈ X for every child c
+/// The formula ∀x. x ∈ X ⇒ x.c ∈ X, for every child c.
 fn closed(store: &mut Store, set: SetVariable, successors: u8) -> FormulaId {
     let x = store.new_node("x");
     let node = store.node(x);
@@ -122,8 +122,8 @@ fn the_root_is_no_child_and_the_only_node_that_is_none() {
 }
 
 #[test]
-fn witnesses_are_small_and_say_where_the_nodes_are() {
-    // x = ε.1.2, y = x.1, X holds both.
+fn witnesses_are_small_and_have_node_addresses() {
+    // x = ε.1.2, y = x.1, and X contains both.
     let mut store = Store::new();
     let (set, x, y) = (store.new_set("X"), store.new_node("x"), store.new_node("y"));
     let (x_node, y_node, root) = (store.node(x), store.node(y), store.root());
@@ -158,7 +158,7 @@ fn constants_need_no_child() {
 
 // ---- random formulas against the stand-alone program ----
 
-/// A small generator of numbers (xorshift): failures name the seed.
+/// A small random number generator (xorshift). Failures report the seed.
 struct Random(u64);
 
 impl Random {
@@ -245,7 +245,7 @@ fn random_formula(
     }
 }
 
-/// A formula in the input language of the program `mona`, every binding with a name of its own.
+/// Prints a formula in the input language of `mona`, with a unique name for each bound variable.
 struct Printer<'a> {
     store: &'a Store,
     successors: u8,
@@ -325,7 +325,7 @@ impl Printer<'_> {
     }
 }
 
-/// The formula as a program for `mona`, with `values` of free variables fixed.
+/// The formula as a program for `mona`. If `fixed` is given, the free variables have its values.
 fn program(store: &Store, formula: FormulaId, successors: u8, fixed: Option<&Witness>) -> String {
     let mut text = format!("ws{successors}s;\n");
     for &variable in store.free_variables(formula) {
@@ -393,8 +393,8 @@ fn random_formulas_are_decided_as_the_stand_alone_program_does() {
 
 // ---- failures ----
 
-/// X holds two nodes `distance` apart, as a claim about all X: its automaton must remember the last
-/// `distance` nodes, in as many states as there are sets of them.
+/// A formula stating that X contains two nodes `distance` apart. Its automaton must remember the last
+/// `distance` nodes, which takes exponentially many states.
 fn endless(store: &mut Store, distance: usize) -> FormulaId {
     let (x, set) = (store.new_node("x"), store.new_set("X"));
     let node = store.node(x);
@@ -405,7 +405,7 @@ fn endless(store: &mut Store, distance: usize) -> FormulaId {
     store.exists_node(x, both)
 }
 
-/// A₁ = B₁ ∧ … ∧ Aₙ = Bₙ, whose diagram tests all A before all B: 2ⁿ nodes.
+/// The formula A₁ = B₁ ∧ … ∧ Aₙ = Bₙ. Its BDD tests every A before every B, and so has 2ⁿ nodes.
 fn wide(store: &mut Store, n: usize) -> FormulaId {
     let left: Vec<_> = (0..n).map(|_| store.new_set("A")).collect();
     let right: Vec<_> = (0..n).map(|_| store.new_set("B")).collect();
@@ -434,7 +434,7 @@ fn slow_too_many_nodes_are_a_reason() {
 }
 
 #[test]
-fn too_little_memory_is_a_reason() {
+fn the_memory_limit_is_reported() {
     for successors in [1, 2] {
         let mut store = Store::new();
         let formula = wide(&mut store, 26);
@@ -444,20 +444,20 @@ fn too_little_memory_is_a_reason() {
 }
 
 #[test]
-fn too_little_time_is_a_reason_and_says_where() {
+fn the_time_limit_is_reported_with_the_subformula() {
     for successors in [1, 2] {
         let mut store = Store::new();
         let formula = endless(&mut store, 60);
         let means = means();
         let (progress, switch) = (means.budget.progress.clone(), means.budget.switch.clone());
-        // The time is over once some automata are there, however long those take.
+        // Stop once some automata have been built, however long that takes.
         let clock = std::thread::spawn(move || {
             while progress.get().1 < 3 {
                 std::thread::sleep(Duration::from_millis(1));
             }
             switch.stop(Stop::Time);
         });
-        // ∃x in front would be dropped.
+        // Negate the formula, because a leading ∃x would be dropped.
         let not = store.not(formula);
         let failed = failure(&store, not, successors, &means);
         clock.join().unwrap();
@@ -469,7 +469,7 @@ fn too_little_time_is_a_reason_and_says_where() {
 }
 
 #[test]
-fn an_interruption_is_a_reason() {
+fn an_interruption_is_reported() {
     let mut store = Store::new();
     let formula = endless(&mut store, 60);
     let formula = store.not(formula);
@@ -482,7 +482,7 @@ fn an_interruption_is_a_reason() {
     assert_eq!(failure(&store, formula, 1, &means).what, MonaFailure::Interrupted);
 }
 
-/// A program that runs this script, in a file of its own.
+/// Writes a shell script to a temporary file, and returns its path.
 #[cfg(unix)]
 fn script(name: &str, text: &str) -> std::path::PathBuf {
     use std::os::unix::fs::PermissionsExt;
@@ -494,7 +494,7 @@ fn script(name: &str, text: &str) -> std::path::PathBuf {
 
 #[test]
 #[cfg(unix)]
-fn a_child_that_is_killed_is_a_reason() {
+fn a_killed_child_is_reported() {
     let mut store = Store::new();
     let formula = endless(&mut store, 60);
     let formula = store.not(formula);
@@ -506,13 +506,13 @@ fn a_child_that_is_killed_is_a_reason() {
     let means = Means { worker: Worker { program: program.clone() }, ..means() };
     let failed = failure(&store, formula, 1, &means);
     std::fs::remove_file(program).unwrap();
-    // The shell may have had a word about it.
+    // The shell may append its own message.
     assert!(matches!(&failed.what, MonaFailure::Died(how) if how.starts_with("signal 9")), "{failed:?}");
     assert!(failed.at.is_some());
 }
 
 #[test]
-fn a_program_that_is_none_of_ours_is_a_reason() {
+fn a_wrong_worker_program_is_reported() {
     let mut store = Store::new();
     let formula = wide(&mut store, 2);
     let with = |program: &str| Means { worker: Worker { program: program.into() }, ..means() };
@@ -523,7 +523,7 @@ fn a_program_that_is_none_of_ours_is_a_reason() {
 }
 
 #[test]
-fn other_numbers_of_successors_are_a_reason() {
+fn unsupported_numbers_of_successors_are_reported() {
     let mut store = Store::new();
     let formula = wide(&mut store, 2);
     for successors in [0, 3] {
@@ -532,7 +532,7 @@ fn other_numbers_of_successors_are_a_reason() {
     }
 }
 
-/// A request that keeps a child busy forever, as it is sent.
+/// A serialized request that keeps a child process busy forever.
 fn endless_request() -> String {
     let mut store = Store::new();
     let formula = endless(&mut store, 60);
@@ -556,7 +556,7 @@ fn a_child_ends_when_its_input_closes() {
     std::io::Read::read_exact(child.stdout.as_mut().unwrap(), &mut heard).unwrap();
     assert!(child.try_wait().unwrap().is_none());
     drop(input);
-    // Would wait forever otherwise.
+    // This hangs if the child ignores the end of its input.
     assert!(child.wait().unwrap().success());
 }
 
@@ -577,7 +577,7 @@ fn a_child_dies_with_its_parent() {
     BufReader::new(parent.stdout.as_mut().unwrap()).read_line(&mut id).unwrap();
     let child = std::path::PathBuf::from(format!("/proc/{}", id.trim()));
     assert!(child.exists());
-    // The child requests its death signal before it reads; so once the request is taken it has one.
+    // The child requests its death signal before reading, so the signal is set up once the child is working.
     let is_working = || {
         let threads = std::fs::read_dir(child.join("task")).map_or(0, |threads| threads.count());
         threads >= 3
@@ -588,7 +588,7 @@ fn a_child_dies_with_its_parent() {
     parent.kill().unwrap();
     parent.wait().unwrap();
     let is_dead = || std::fs::read_to_string(child.join("stat")).map_or(true, |stat| stat.contains(") Z "));
-    // Would go on forever otherwise: `input` is still open.
+    // This hangs if the child survives, because `input` is still open.
     while !is_dead() {
         std::thread::sleep(Duration::from_millis(10));
     }
@@ -613,7 +613,7 @@ fn nonsense_is_rejected_by_a_child() {
         input.write_all(format!("{request}\n").as_bytes()).unwrap();
         let output = child.wait_with_output().unwrap();
         drop(input);
-        let said = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(said.starts_with(r#"{"Refused":"#) && !output.status.success(), "{request}: {said}");
+        let message = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert!(message.starts_with(r#"{"Refused":"#) && !output.status.success(), "{request}: {message}");
     }
 }

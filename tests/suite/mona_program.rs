@@ -1,5 +1,5 @@
-//! The emitted program, decided by the stand-alone `mona`: the published questions and all other models
-//! with known answers, and the paper's own definitions against those that questions are made of.
+//! Runs the stand-alone `mona` on emitted programs: the published properties, all other models with known
+//! results, and the equivalence of the paper's definitions with ours.
 
 use std::fs;
 use std::path::PathBuf;
@@ -40,7 +40,7 @@ fn decide_emitted(model: &str, error: &str) -> bool {
     is_satisfiable(&output(program("mona").args(["-q", "emitted.mona"]).current_dir(folder.path())))
 }
 
-/// Decides a question, and checks the example where there is one.
+/// Decides a query, and validates the satisfying example if there is one.
 fn decide(name: &str, system: &System, error: &str, kinds: &[InvariantKind]) -> bool {
     let error = system.error_named(error).unwrap();
     let query = query(system, Goal::Error(&error.formula), kinds, &[]).unwrap();
@@ -108,7 +108,7 @@ fn sets_of_invariants_prove_what_they_should() {
     assert!(if is_long() { decided == ALONE } else { decided > 5 }, "{decided}");
 }
 
-/// Whether two formulas mean the same on all rewriting trees.
+/// Whether two formulas are equivalent on all rewriting trees.
 fn are_equivalent(
     system: &System,
     make: impl FnOnce(&mut Encoder<'_>) -> Result<(FormulaId, FormulaId), EncodeError>,
@@ -126,7 +126,7 @@ fn are_equivalent(
     !is_satisfiable(&run(&program.unwrap()))
 }
 
-/// What MONA 1.4 refuses as a name, tried word by word: written down without a look at our own list.
+/// The words that MONA 1.4 rejects as names, found by trial and independently of our own list.
 const WORDS: &str = "all0 all1 all2 allpos assert const const_tree defaultwhere1 defaultwhere2 empty ex0 ex1 ex2 \
     execute export false guide import in in_state_space include inter lastpos let0 let1 let2 macro max min notin \
     pred prefix restrict root sometype sub succ tree tree_root true type union universe var0 var1 var2 variant \
@@ -144,7 +144,7 @@ fn any_name_can_be_written() {
              (T{word}(v{word}), T{word}[s{word}](w));\n\
              error e = wsks {{ ex1 b{word}, y: b{word} != y & b{word} in s{word} & y in s{word} }};"
         );
-        // Bare where words of the formulas themselves leave it free.
+        // Also use the word without a prefix, unless our formulas reserve it.
         let bare = text.replace(&format!("b{word}"), word);
         let systems = [&text, &bare].map(|text| load(text).system);
         let [Some(system), bare] = systems else { panic!("{word}") };
@@ -188,7 +188,7 @@ fn the_papers_definitions_mean_the_same() {
             Ok((Flow::new(encoder).mutex_inv()?, encoder.in_invariant(InvariantKind::MUTEX)?))
         });
         assert!(mutex_inv, "{name}: MutexInv");
-        // The test can fail: a trap is no mutex.
+        // Check that the test can fail: traps and mutexes differ.
         let wrong = are_equivalent(&system, |encoder| {
             let theta = encoder.theta.clone();
             Ok((Flow::new(encoder).mutex(&theta)?, encoder.is_set_of(InvariantKind::TRAP, &theta)?))

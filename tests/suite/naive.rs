@@ -1,4 +1,4 @@
-//! Tests of the naive twin itself: against all subsets of places, and against exploration.
+//! Tests the naive reference implementation itself, by comparing it with brute force and with exploration.
 
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_model::component::StateId;
@@ -36,7 +36,7 @@ struct Instances {
 }
 
 impl Instances {
-    /// Up to `last` components, as far as the instances of a size are few and small.
+    /// Collects the sizes up to `last`, stopping at the first whose instances are too many or too large.
     fn new(system: &System, kinds: &[InvariantKind], dead: &DeadSet, last: usize) -> Instances {
         let of_size = |size| {
             let nets: Vec<Net> = trees(system, size).take(13).map(|tree| unfold(system, &tree)).collect();
@@ -50,7 +50,7 @@ impl Instances {
         Instances { sizes: (1..=last).map_while(of_size).collect() }
     }
 
-    /// The smallest size at which some instance has a marking in the error and in all invariants.
+    /// The smallest size at which a marking satisfies the error condition and all invariants.
     fn smallest(&self, system: &System, formula: &ErrorFormula) -> Option<usize> {
         let fails = |(net, invariants): &Known| {
             let check = ErrorCheck::new(system, net, formula);
@@ -60,7 +60,7 @@ impl Instances {
     }
 }
 
-/// Some kinds, chosen at random; never none.
+/// A random nonempty list of invariant kinds.
 fn some_kinds(random: &mut Random) -> Vec<InvariantKind> {
     if random.chance(30) {
         return PAPER.to_vec();
@@ -94,7 +94,7 @@ fn results_of_the_corpus() {
                 (NaiveResult::Proved, smallest) => assert_eq!(smallest, None, "{about}"),
                 _ => {}
             }
-            // Our mutexes prove more than those that "alone" speaks of; traps are the same.
+            // Our mutexes prove more than those in the "alone" notes. Traps are the same.
             let alone = &entry.notes["alone"];
             if alone["trap+mutex"] == true {
                 assert!(!matches!(by_both, NaiveResult::Fails { .. }), "{about}: {by_both:?}");
@@ -167,7 +167,7 @@ fn agrees_with_all_subsets_of_places() {
 }
 
 #[test]
-fn what_is_proved_is_not_reached() {
+fn proved_errors_are_unreachable() {
     let mut proved = 0;
     for seed in seeds(20, 150) {
         let Some((text, system)) = random::system(seed) else { continue };
@@ -188,8 +188,8 @@ fn what_is_proved_is_not_reached() {
 
 #[test]
 fn dead_interactions_are_found_and_help() {
-    // A token goes round and is lost when the flag is up, which it never is. No trap survives `lose`;
-    // the siphon "up" shows that it never fires, and without it the token's trap is one.
+    // A token circulates, and is lost if the flag is up, which never happens. The interaction `lose` breaks
+    // the token's trap. The siphon "up" shows that `lose` never fires, and dropping it restores the trap.
     let model = system(
         "component Node { states idle, busy; init idle; idle -in-> busy; busy -out-> idle; busy -lose-> idle; }
          component Flag { states down, up; init down; up -ok-> down; }

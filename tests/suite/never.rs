@@ -1,5 +1,5 @@
-//! What is warned of as never happening happens in no instance: random systems, and exploration of all their
-//! small instances.
+//! Checks the warnings about unreachable states and dead ports, by exploring small instances of random
+//! systems.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use paramcheck_nets::instance::unfold::unfold;
 use super::support::scale::assert_enough;
 use super::support::{plain, random, seeds};
 
-/// Sizes explored from the smallest on, instances of each, and markings of an instance.
+/// Limits on the number of sizes, the instances per size, and the markings per instance.
 const SIZES: usize = 4;
 const INSTANCES: usize = 6;
 const MAX_MARKINGS: usize = 2_000;
@@ -21,8 +21,7 @@ const MAX_MARKINGS: usize = 2_000;
 /// Component types, each with the name of a state or port.
 type Named = BTreeSet<(String, String)>;
 
-/// The states and the ports of which the warnings about a text say that they are never entered, and that they
-/// never fire.
+/// The states that the warnings report as never entered, and the ports that they report as never firing.
 fn warned(text: &str) -> (Named, Named) {
     let (mut states, mut ports) = (Named::new(), Named::new());
     for diagnostic in load(text).diagnostics {
@@ -62,7 +61,7 @@ fn happens(system: &System, net: &Net) -> Option<(Named, Named)> {
 }
 
 #[test]
-fn what_is_warned_of_happens_in_no_instance() {
+fn warnings_about_dead_states_and_ports_are_sound() {
     let (mut with_states, mut with_ports) = (0, 0);
     for (seed, text, system) in random::mixed(seeds(500, 4_000)) {
         let (states, ports) = warned(&text);
@@ -86,11 +85,12 @@ fn what_is_warned_of_happens_in_no_instance() {
 }
 
 #[test]
-fn what_is_said_to_cover_nobody_does_so_in_every_instance() {
+fn warnings_about_empty_regions_are_sound() {
     let mut checked = 0;
     for seed in seeds(100, 500) {
         let (text, system) = random::quantified_interaction::system(seed);
-        // Each rule is a line, in which equal participants may differ in whom their interactions name.
+        // Each rule is on one line, where identical quantified participants may exclude different named
+        // components.
         let first_rule = system.types.len();
         let diagnostics = load(&text).diagnostics;
         if diagnostics.iter().any(|one| one.code.id == "W0201") {

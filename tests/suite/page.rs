@@ -1,4 +1,4 @@
-//! The answers of the page's API, as the library gives them.
+//! Tests of the web API, called through the library.
 
 mod calls;
 mod check;

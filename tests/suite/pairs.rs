@@ -1,5 +1,5 @@
-//! Pairs: exclusive views against exploration, the engine's table against the checker's induction, and proofs
-//! by them.
+//! Tests of lemmas (`pairs`): compares exclusive views with exploration and the engine's table with the
+//! checker's induction, and tests proofs that use lemmas.
 
 mod precision;
 mod rounds;
@@ -31,7 +31,7 @@ fn exclusive(system: &System, precision: Precision, effort: u64) -> Option<Vec<V
     pairs::exclusive(system, precision, effort, &Budget::unlimited()).expect("no limit")
 }
 
-/// Random systems without collectives and with them, each with what a failure should say.
+/// Random systems with and without quantified interactions, each with a label for failure messages.
 fn random_systems(short: u64, long: u64) -> impl Iterator<Item = (String, System)> {
     support::seeds(short, long).flat_map(|seed| {
         let both = random::system(seed).into_iter().chain([random::quantified_interaction::system(seed)]);
@@ -43,7 +43,7 @@ fn small_trees(system: &System) -> impl Iterator<Item = RewritingTree> {
     (1..=6).flat_map(|size| trees(system, size).take(8))
 }
 
-/// What the checker says of a certificate that claims nothing but what `add` puts in.
+/// The checker's verdict on a certificate whose only claims are inserted by `add`.
 fn judge(system: &System, add: impl FnOnce(&mut Certificate)) -> Result<(), Rejection> {
     let budget = Budget::unlimited();
     let (error, mut certificate) =
@@ -57,7 +57,7 @@ fn judge_views(system: &System, views: &[View], precision: Precision) -> Result<
     judge(system, |it| it.pairs = Some(Pairs { bystanders: precision == Precision::Bystanders, exclusive }))
 }
 
-/// A proof by pairs and these kinds, which the checker has accepted.
+/// A proof that uses lemmas and these invariant kinds, accepted by the checker.
 fn prove(system: &System, error: &NamedError, kinds: &[InvariantKind]) -> Option<Certificate> {
     prove_within(system, error, kinds, &Budget::unlimited())
 }
@@ -75,7 +75,7 @@ fn prove_within(
     Some(*evidence)
 }
 
-/// Whether exploration meets one of the views.
+/// Whether exploration reaches one of the views.
 fn is_met(system: &System, views: &[View]) -> bool {
     small_trees(system).any(|tree| {
         let (net, layout) = (unfold(system, &tree), Layout::new(system, &tree));
@@ -108,7 +108,7 @@ fn neighbors(system: &System, view: &View) -> Vec<View> {
     changed.collect()
 }
 
-/// A few views that are like those of a table, and do not follow from them.
+/// A few views that resemble those of a table, but do not follow from them.
 fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
     let follows = |view: &View| {
         let parts =
@@ -122,8 +122,8 @@ fn one_too_many(system: &System, views: &[View]) -> Vec<View> {
     more.iter().step_by(more.len() / 4 + 1).cloned().collect()
 }
 
-/// No small instance reaches an exclusive view. The checker accepts them, and not one more: the table is the
-/// least that is closed, so a step that either side overlooks shows.
+/// No small instance reaches an exclusive view. The checker accepts the table but no additional view. The
+/// table is a least fixpoint, so this exposes any step that either side overlooks.
 #[test]
 fn table_checker_and_exploration_agree() {
     let (mut tables, mut rejected) = (0, 0);
@@ -167,7 +167,7 @@ fn proofs_and_exploration_agree() {
 }
 
 #[test]
-fn what_the_corpus_says_pairs_prove() {
+fn lemmas_prove_the_expected_cases() {
     let mut proved = 0;
     for (model, error, entry) in support::expected("collectives") {
         if entry.notes["by"] == "pairs" || entry.notes["alone"]["pairs"] == true {
@@ -181,21 +181,21 @@ fn what_the_corpus_says_pairs_prove() {
 }
 
 #[test]
-fn spoilt_proofs_by_pairs_are_rejected() {
+fn corrupted_proofs_with_lemmas_are_rejected() {
     let system = support::case("collectives/szymanski.rws");
     let error = system.error_named("critical").expect("the error is defined");
     let certificate = prove(&system, &error, &[]).expect("a proof");
-    let rejection = |spoil: &dyn Fn(&mut Certificate)| {
-        let mut spoilt = certificate.clone();
-        spoil(&mut spoilt);
-        check(&system, &error, &spoilt, &Budget::unlimited()).expect_err("it is spoilt").to_string()
+    let rejection = |corrupt: &dyn Fn(&mut Certificate)| {
+        let mut corrupted = certificate.clone();
+        corrupt(&mut corrupted);
+        check(&system, &error, &corrupted, &Budget::unlimited()).expect_err("it is spoilt").to_string()
     };
-    let of_views = |spoil: fn(&mut Pairs)| rejection(&|it| it.pairs.iter_mut().for_each(spoil));
-    let of_seen = |spoil: &dyn Fn(&mut Vec<Piece>)| {
-        rejection(&|it| it.proof.configurations.iter_mut().for_each(|one| spoil(&mut one.seen)))
+    let of_views = |corrupt: fn(&mut Pairs)| rejection(&|it| it.pairs.iter_mut().for_each(corrupt));
+    let of_seen = |corrupt: &dyn Fn(&mut Vec<Piece>)| {
+        rejection(&|it| it.proof.configurations.iter_mut().for_each(|one| corrupt(&mut one.seen)))
     };
     let all = certificate.proof.configurations.iter().flat_map(|one| one.seen.clone()).collect_vec();
-    for (said, wanted) in [
+    for (message, wanted) in [
         (rejection(&|it| it.pairs = None), "belongs to no used view"),
         (of_views(|it| it.exclusive.retain(|view| view.used)), "can reach it"),
         (of_views(|it| it.exclusive.iter_mut().for_each(|view| view.places.reverse())), "can reach it"),
@@ -209,6 +209,6 @@ fn spoilt_proofs_by_pairs_are_rejected() {
         (of_seen(&|seen| seen.extend(&all)), "not closed"),
         (of_seen(&|seen| seen.push(Piece { from: 2, to: 1, ..all[0] })), "belongs to no used view"),
     ] {
-        assert!(said.contains(wanted), "`{said}` lacks `{wanted}`");
+        assert!(message.contains(wanted), "`{message}` lacks `{wanted}`");
     }
 }

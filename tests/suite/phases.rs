@@ -1,4 +1,5 @@
-//! A port per phase, on random systems: nothing is lost but what mixes phases, and nothing that fired does.
+//! Tests on random systems that splitting ports by phase removes only combinations that mix phases, and none
+//! that fired.
 
 use std::collections::BTreeSet;
 
@@ -14,15 +15,15 @@ use paramcheck_nets::instance::unfold::unfold;
 use super::support::scale::assert_enough;
 use super::support::{plain, random, seeds};
 
-/// Sizes explored from the smallest on, instances of each, and markings of an instance.
+/// Limits on the number of sizes, the instances per size, and the markings per instance.
 const SIZES: usize = 3;
 const INSTANCES: usize = 6;
 const MAX_MARKINGS: usize = 2_000;
 
-/// A combination of some rule: what each variable's component does.
+/// A combination of a rule: the move of each variable's component.
 type Done = (RuleId, Vec<(VariableId, TypeId, StateId, StateId)>);
 
-/// All combinations of a system that are `wanted`, by what they do.
+/// The moves of all combinations that satisfy `wanted`.
 fn all(system: &System, wanted: impl Fn(&Combination) -> bool) -> BTreeSet<Done> {
     let mut all = BTreeSet::new();
     for (rule, definition) in system.rules.enumerate() {
@@ -60,7 +61,7 @@ fn explored(net: &Net) -> Option<(BTreeSet<Vec<StateId>>, BTreeSet<Combination>)
 }
 
 #[test]
-fn only_what_mixes_phases_is_lost() {
+fn only_combinations_that_mix_phases_are_removed() {
     let (mut split, mut compared) = (0, 0);
     for (seed, text, system) in random::mixed(seeds(150, 1_500)) {
         let smallest = smallest_size(&system) as usize;
@@ -89,7 +90,7 @@ fn only_what_mixes_phases_is_lost() {
             continue;
         }
         split += 1;
-        // Where nothing that is lost fires, the runs are the same.
+        // If no removed combination fires, the runs are unchanged.
         for (tree, markings) in before {
             let found = explored(&unfold(&after, &tree)).map(|(markings, _)| markings);
             assert_eq!(found, Some(markings), "seed {seed}\n{text}");

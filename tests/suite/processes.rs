@@ -1,4 +1,4 @@
-//! Processes: the cases with known answers, random processes, and everything that can be written wrong.
+//! Tests of processes: the cases with known results, random processes, and diagnostics.
 
 mod checks;
 mod examples;
@@ -30,7 +30,7 @@ fn text(name: &str) -> String {
     crate::suite::support::read(&format!("emulation/{name}")).text
 }
 
-/// The system of a file of the corpus, which must be without fault.
+/// The system of a corpus file, which must load without diagnostics.
 fn system(name: &str) -> System {
     let loaded = load(&text(name), language_of(Path::new(name)));
     assert!(loaded.diagnostics.is_empty(), "{name}: {:#?}", loaded.diagnostics);
@@ -78,9 +78,9 @@ fn the_corpus_has_the_right_sizes() {
     }
 }
 
-/// A tree without its places.
+/// The debug text of a syntax tree, without its spans.
 fn without_spans(model: &paramcheck_process::ast::Model) -> String {
-    // Places are the only fields called `span`, and print as two numbers.
+    // A span prints as `Span { … }` with two numbers inside.
     let text = format!("{model:?}");
     let mut parts = text.split("Span { ");
     let mut result = parts.next().unwrap_or_default().to_owned();
@@ -90,8 +90,7 @@ fn without_spans(model: &paramcheck_process::ast::Model) -> String {
     result
 }
 
-/// What a check came to, by the words of the files of right answers; and how long the run is that violates
-/// it.
+/// The verdict on a property, as spelled in `expected.toml`, and the length of a finite counterexample.
 fn verdict(system: &System, check: &Check, schedule: Schedule) -> (&'static str, Option<usize>) {
     let budget = Budget::unlimited();
     let (outcome, replayed) = with_interpreter(system, &budget, |interpreter| {
@@ -149,7 +148,7 @@ fn scheduler(cells: usize) -> String {
     text + &format!("system (S1 | {}) \\ {{{}}};\n", others.join(" | "), tokens.join(", "))
 }
 
-/// How many transitions the quotient by `classes` has: labels and classes, each once per class.
+/// The number of transitions in the quotient by `classes`.
 fn class_transitions(lts: &Lts, classes: &[u32]) -> usize {
     let mut seen = vec![false; classes.len()];
     let mut count = 0;

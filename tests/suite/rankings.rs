@@ -1,5 +1,5 @@
-//! Proofs of liveness for every size: the engine against the search for fair cycles, against its naive twin, and
-//! against wrong readings of its rule; and what is said of its proofs.
+//! Liveness proofs for all sizes. Compares the engine with the search for fair cycles, with a naive reference
+//! implementation and with unsound variants of its proof rule, and tests the explanations of proofs.
 
 mod reference;
 
@@ -25,7 +25,8 @@ use super::support::scale::assert_enough;
 use super::support::{seeds, small_budget};
 use reference::{Reading, Reference};
 
-/// A proof that the checker has accepted. No violation is looked for, so the engine tries all it has.
+/// A proof that the checker has accepted. There is no search for counterexamples, so the engine tries every
+/// technique.
 fn prove(
     system: &System,
     live: &NamedLiveness,
@@ -74,7 +75,7 @@ fn proofs_and_fair_cycles_agree() {
     for seed in seeds(40, 400).chain([41]) {
         let (text, system) = random::system(seed);
         let ((fairness, lives), nets) = (queries(&system, seed), small_nets(&system));
-        // Two forms per system, in turn.
+        // Test two forms of property per system, in rotation.
         for live in lives.iter().skip(seed as usize / 6 % 3).step_by(3) {
             let name = format!("seed {seed}, {}, {fairness:?}\n{text}", live.text);
             match (
@@ -96,7 +97,7 @@ fn proofs_and_fair_cycles_agree() {
     assert_enough!(tally.by_rankings > 0 && tally.by_markings > 0, "{tally:?}");
 }
 
-/// Which of the properties the rule proves, if it is read so.
+/// For each property, whether this variant of the proof rule proves it.
 fn by_reference(
     system: &System,
     net: &Net,
@@ -113,17 +114,17 @@ fn engine_and_naive_reference_agree() {
     let mut seen = Vec::new();
     for seed in seeds(60, 500) {
         let (text, system) = random::net(seed);
-        let (asked, net) = (queries(&system, seed), small_nets(&system).remove(0));
+        let (problem, net) = (queries(&system, seed), small_nets(&system).remove(0));
         let [coarse, exact] =
-            [Reading::Coarse, Reading::Exact].map(|it| by_reference(&system, &net, &asked, it));
-        for (live, coarse, exact) in itertools::izip!(&asked.1, coarse, exact) {
-            let name = format!("seed {seed}, {}, {:?}\n{text}", live.text, asked.0);
+            [Reading::Coarse, Reading::Exact].map(|it| by_reference(&system, &net, &problem, it));
+        for (live, coarse, exact) in itertools::izip!(&problem.1, coarse, exact) {
+            let name = format!("seed {seed}, {}, {:?}\n{text}", live.text, problem.0);
             // Each implies the next.
             let results = [
                 coarse,
-                prove(&system, live, &asked.0, &name).is_some(),
+                prove(&system, live, &problem.0, &name).is_some(),
                 exact,
-                !is_violated(&net, live, &asked.0),
+                !is_violated(&net, live, &problem.0),
             ];
             assert!(results.is_sorted(), "{results:?}, {name}");
             seen.push(results);
@@ -133,7 +134,7 @@ fn engine_and_naive_reference_agree() {
     assert_enough!(patterns.len() >= 3, "{patterns:?}");
 }
 
-/// Each proves something false of a random net. The engine does not.
+/// Each unsound variant proves a false property of some random net. The engine does not.
 #[test]
 fn wrong_readings_of_the_rule_are_caught() {
     let readings = [
@@ -149,12 +150,12 @@ fn wrong_readings_of_the_rule_are_caught() {
     for reading in readings {
         let is_caught = (1..20_000).any(|seed| {
             let (text, system) = random::net(seed);
-            let (asked, net) = (queries(&system, seed), small_nets(&system).remove(0));
-            let mut results = asked.1.iter().zip(by_reference(&system, &net, &asked, reading));
-            let wrong = results.find(|(live, is_proved)| *is_proved && is_violated(&net, live, &asked.0));
+            let (problem, net) = (queries(&system, seed), small_nets(&system).remove(0));
+            let mut results = problem.1.iter().zip(by_reference(&system, &net, &problem, reading));
+            let wrong = results.find(|(live, is_proved)| *is_proved && is_violated(&net, live, &problem.0));
             wrong
                 .inspect(|(live, _)| {
-                    assert!(prove(&system, live, &asked.0, &text).is_none(), "{reading:?}: {text}")
+                    assert!(prove(&system, live, &problem.0, &text).is_none(), "{reading:?}: {text}")
                 })
                 .is_some()
         });
@@ -162,7 +163,7 @@ fn wrong_readings_of_the_rule_are_caught() {
     }
 }
 
-/// The argument in words comes to its end for what is proved, and never for an instance with a fair cycle.
+/// The explanation is complete for proved properties, and never for an instance with a fair cycle.
 #[test]
 fn arguments_and_fair_cycles_agree() {
     let (mut whole, mut broken, mut rejected, budget) = (0, 0, 0, Budget::unlimited());
@@ -172,13 +173,13 @@ fn arguments_and_fair_cycles_agree() {
         let proofs = lives.iter().map(|live| prove(&system, live, &fairness, &text)).collect_vec();
         let Some(any) = proofs.iter().flatten().next() else { continue };
         for (live, proof) in lives.iter().zip(&proofs) {
-            let said = explain(&system, (&live.form, &fairness), any, None, &budget).unwrap();
+            let argument = explain(&system, (&live.form, &fairness), any, None, &budget).unwrap();
             if proof.is_some() {
-                *if said.is_whole { &mut whole } else { &mut broken } += 1;
+                *if argument.is_whole { &mut whole } else { &mut broken } += 1;
             } else if let Outcome::Violated(lasso) = search(&net, &live.form, &fairness, usize::MAX, &budget)
                 && lasso.loop_from.is_some()
             {
-                assert!(!said.is_whole, "seed {seed}, {}\n{text}\n{said:#?}", live.text);
+                assert!(!argument.is_whole, "seed {seed}, {}\n{text}\n{argument:#?}", live.text);
                 rejected += 1;
             }
         }

@@ -76,7 +76,7 @@ fn the_corpus_has_the_expected_results() {
 }
 
 #[test]
-fn what_is_converted_has_the_same_meaning() {
+fn conversion_preserves_semantics() {
     let text = include_str!("../cases/rcheck/models/allocation-seed.rcp");
     let today = format_to_today(text, Options::default()).unwrap();
     let [before, after] = [text, today.as_str()].map(|text| load(text, Options::default()));

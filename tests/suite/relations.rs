@@ -1,4 +1,4 @@
-//! Errors that speak of structure, in single instances: the ways to evaluate them, reductions, enumeration.
+//! Structural error conditions in single instances: evaluation methods, reductions and enumeration.
 
 use itertools::Itertools;
 use paramcheck_explore::breadth_first::End;
@@ -41,7 +41,7 @@ fn any_marking(net: &Net, random: &mut Random) -> Marking {
     net.components().iter().map(|one| StateId::new(random.below(one.state_count))).collect()
 }
 
-/// These components are in their second state, all others in their first.
+/// The marking in which the listed components are in their second state, and all others in their first.
 fn marking_of(size: usize, second: &[usize]) -> Marking {
     (0..size).map(|at| StateId::new(second.contains(&at).into())).collect()
 }
@@ -134,8 +134,8 @@ fn exchanged_markings_agree_on_the_error() {
 }
 
 #[test]
-fn symmetry_keeps_what_is_asked_about_and_no_more() {
-    // Whatever their ports, the four do the same.
+fn symmetry_preserves_exactly_the_relations_in_use() {
+    // The four components behave identically, whatever their ports.
     let rules = "S() <- new x . (C(x), P()); P() <- new x . (C(x), Q());
                  Q() <- new x, y . <p(x) q(y)> (C(x), C(y));";
     for (formula, states) in [
@@ -163,7 +163,7 @@ fn symmetry_keeps_what_is_asked_about_and_no_more() {
 }
 
 #[test]
-fn isomorphism_keeps_what_the_errors_speak_of() {
+fn isomorphism_preserves_the_relations_in_use() {
     let rules = "S() <- new x . (C[b](x), P()) | new x . (Q(), C[b](x)) | new x, y . (C(x), C[b](y));
                  P() <- new x . C(x); Q() <- new x . C(x);";
     for (formula, classes) in
@@ -243,7 +243,7 @@ fn pictures_mark_those_that_make_a_formula_true() {
 }
 
 #[test]
-fn it_is_said_that_order_leaves_no_symmetry() {
+fn a_note_reports_that_order_prevents_symmetry() {
     let notes = |error| {
         let model = "tests/cases/structure/cluster-leaders.rs";
         super::cli::run(&[model, "--size", "4", "--reduction", "symmetry", "--error", error]).output

@@ -1,5 +1,5 @@
-//! Properties of the runs of an instance: the engine against fixpoints over all moments, on random systems; runs
-//! that violate them, and what is no such run.
+//! LTL properties of an instance: compares the engine with fixpoint computations on random systems, and tests
+//! genuine and forged counterexamples.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +19,7 @@ use paramcheck_verdict::instance::{InstanceRun, check_ltl, judge};
 use super::support::scale::assert_enough;
 use super::support::{random, seeds};
 
-/// The property that a text defines.
+/// Parses and lowers a property.
 fn property(system: &System, text: &str) -> Property {
     let (definition, diagnostics) = parse_property(text);
     assert!(diagnostics.is_empty(), "{text}: {diagnostics:?}");
@@ -39,7 +39,7 @@ fn violation(system: &System, net: &Net, property: &Property, fairness: Fairness
 /// A marking, the transition that led to it, and the moments that may follow.
 type Moment = (Marking, Option<NetTransitionId>, Vec<usize>);
 
-/// All moments of an instance, the first one first.
+/// All moments of an instance, starting with the initial one.
 fn moments(net: &Net, most: usize) -> Option<Vec<Moment>> {
     let key = |marking: &Marking, last| (super::support::plain::numbers(marking), last);
     let mut all = vec![(net.initial(), None, Vec::new())];
@@ -102,7 +102,7 @@ fn properties_of_random_instances_are_those_of_their_moments() {
                 for (atom, holds) in atoms {
                     let context = format!("seed {seed}, size {size}: {atom}");
                     let all = !holds.contains(&false);
-                    // Moments without it from which a run can go on without it forever, or to an end.
+                    // The moments from which a maximal run can avoid the atom.
                     let mut avoiding: BTreeSet<usize> = (0..moments.len()).filter(|at| !holds[*at]).collect();
                     loop {
                         let goes_on = |at: &usize| {
@@ -137,7 +137,7 @@ const RING: &str = "component Node { states idle, busy; init idle; busy -out-> i
      Chain(x, y) <- new z . <out(x) in(z)> (Node(x), Chain(z, y));
      error two = #busy >= 2;";
 
-/// The ring of three nodes, of which the last is busy at first.
+/// A ring of three nodes, of which the last is initially busy.
 fn ring() -> (System, Net) {
     let system = load(RING).system.unwrap();
     let tree = trees(&system, 3).next().unwrap();
@@ -187,7 +187,7 @@ fn a_forged_run_is_rejected() {
         judged(&property(&system, "it = F Node#1.busy"), &|_| {}),
         not_violated("satisfies the property")
     );
-    // It could go on, and so has not lost the property.
+    // The finite run can be extended, so it does not violate the property.
     assert_eq!(judged(&wanted, &|run| run.loop_start = None), not_violated("satisfies the property"));
     assert_eq!(
         judged(&wanted, &|run| run.loop_start = Some(1)),

@@ -1,4 +1,4 @@
-//! Many questions about one system: what they share saves work, and changes no answer and no certificate.
+//! Sharing work between the properties of a system changes no verdict and no certificate.
 
 use paramcheck_model::system::System;
 use paramcheck_verdict::{Decider, Tuning, decide};
@@ -6,8 +6,8 @@ use paramcheck_verdict::{Decider, Tuning, decide};
 use super::support::scale::every;
 use super::support::{case, errors, system};
 
-/// A lock with six ways to hold it, and an error per pair of states of its users. Those with `idle` are violated,
-/// those with `lost` are vacuous.
+/// A lock that can be held in six modes, with an error for each pair of user states. The errors with `idle`
+/// are reachable, and those with `lost` are vacuous.
 fn lock() -> System {
     let ways = ["a", "b", "c", "d", "e", "f"];
     let moves = ways.map(|way| format!("idle -get_{way}-> {way}; {way} -put_{way}-> idle;")).concat();
@@ -37,7 +37,7 @@ fn results_are_those_of_one_query_alone_in_any_order() {
             errors.iter().map(|error| decide(&system, error, &options).unwrap().status).collect();
         for stride in [1, errors.len() - 1] {
             let decider = Decider::new(&system);
-            // Often enough for everything that is made on demand.
+            // Repeat enough times to build everything that is computed on demand.
             for at in (0..errors.len() + 18).map(|turn| turn * stride % errors.len()) {
                 let shared = decider.decide(&errors[at], &options).unwrap().status;
                 assert_eq!(format!("{shared:?}"), format!("{:?}", alone[at]), "{}", errors[at].name);

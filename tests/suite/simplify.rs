@@ -1,5 +1,5 @@
-//! Simplified formulas against MONA: they mean the same, in WSκS itself and not only on finite domains, and
-//! questions about systems keep their answers.
+//! Checks with MONA that simplification preserves equivalence in WSκS, not only on finite domains, and that
+//! queries keep their results.
 
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::instance::unfold::check_tree;
@@ -38,14 +38,14 @@ fn term(pool: &Pool, store: &mut Store, rng: &mut SmallRng) -> TermId {
             store.node(node)
         }
     };
-    // On words, second children are no nodes.
+    // On words, second children do not exist.
     while rng.random_range(0..3) == 0 {
         term = store.child(term, rng.random_range(1..=2));
     }
     term
 }
 
-/// Quantifiers over conjunctions in which, often, the variable equals something.
+/// A random formula. Its quantifiers often bind a conjunction that equates the variable with something.
 fn formula(pool: &Pool, store: &mut Store, rng: &mut SmallRng, depth: usize) -> FormulaId {
     let (x, set) =
         (pool.nodes[rng.random_range(0..pool.nodes.len())], pool.sets[rng.random_range(0..pool.sets.len())]);
@@ -107,7 +107,7 @@ fn simplified_formulas_mean_the_same() {
                 sets: ["X", "Y"].map(|name| store.new_set(name)).to_vec(),
             };
             let before = formula(&pool, &mut store, &mut rng, 3);
-            // Quantifiers in front of everything are left to MONA.
+            // Negate the formula, because leading quantifiers are left to MONA.
             let before = store.not(before);
             let effort = Effort { rules: rules.clone(), least: 0, ..Effort::default() };
             let after = simplify(&mut store, before, &effort).formula;
@@ -147,7 +147,7 @@ fn queries_keep_their_results() {
         for kinds in [pair.clone(), InvariantKind::all_up_to(2)] {
             let plain = query(&system, Goal::Error(&error.formula), &kinds, &[]).unwrap();
             let usual = plain.clone().simplified();
-            // Everything, where the usual effort leaves most alone.
+            // Simplify everything. The default effort leaves most formulas unchanged.
             let mut most = plain.clone();
             let effort = Effort { least: 0, ..Effort::default() };
             most.formula = simplify(&mut most.store, most.formula, &effort).formula;

@@ -1,5 +1,5 @@
-//! Proofs about collectives: the known answers, a naive twin that lists every choice, exploration, and forged
-//! certificates. See [`support::scale`] for how many random systems.
+//! Proofs about quantified interactions: known results, a reference implementation that enumerates every
+//! choice, exploration, and forged certificates. [`support::scale`] sets the number of random systems.
 
 mod forged;
 mod reference;
@@ -18,7 +18,7 @@ use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 use super::support::scale::assert_enough;
 use super::support::{self, NoExplorer, random};
 
-/// What the direct engine finds. The checker must accept a proof.
+/// The outcome of the direct engine. Asserts that the checker accepts any proof.
 fn outcome(system: &System, error: &NamedError, choice: &InvariantChoice, budget: &Budget) -> Outcome {
     let outcome = Direct::new(system).decide(error, choice, &mut NoExplorer, budget);
     if let Outcome::Proved { evidence, .. } = &outcome {
@@ -53,7 +53,7 @@ fn traps_and_mutexes_prove_what_they_are_known_to() {
     assert!(compared > 250, "{compared}");
 }
 
-/// Without a plan no summary is ever computed.
+/// Summaries are only computed if there is a plan.
 #[test]
 fn models_without_quantified_interactions_pay_for_none() {
     for (model, has_plan) in
@@ -64,7 +64,7 @@ fn models_without_quantified_interactions_pay_for_none() {
     }
 }
 
-/// A token that would be doubled by one transition in a broadcast, or by a partner, if anybody were ever `odd`.
+/// A model in which a broadcast or a partner would duplicate the token if any component were ever `odd`.
 const NEVER_ODD: &str =
     "component P { states idle, token, odd; init idle; token -give-> idle; idle -take-> token;
         guard ring: *; guard hear: idle, token; odd -hear-> token; odd -hear-> idle; }
@@ -73,7 +73,7 @@ const NEVER_ODD: &str =
     error two = #token >= 2;";
 
 #[test]
-fn what_never_happens_is_dropped_from_a_quantified() {
+fn dead_transitions_are_dropped_from_quantified_interactions() {
     for quantifier in ["all", "some"] {
         let system = support::system(&NEVER_ODD.replace("QUANTIFIER", quantifier));
         let sets = InvariantChoice::only([InvariantKind::SIPHON, InvariantKind::MUTEX]);
@@ -85,7 +85,7 @@ fn what_never_happens_is_dropped_from_a_quantified() {
             .iter()
             .flat_map(|one| one.picked.iter().chain(one.choice.iter().map(|choice| &choice.transition)));
         assert!(moves.any(|one| (one.from.as_str(), one.to.as_str()) == ("odd", "token")));
-        // What does happen can't be dropped by the same proof.
+        // The same proof cannot drop a transition that does fire.
         let last = certificate.dropped.last_mut().expect("there is one");
         for one in last.picked.iter_mut().chain(last.choice.iter_mut().map(|choice| &mut choice.transition)) {
             (one.from, one.to) = ("idle".to_owned(), "idle".to_owned());
@@ -98,7 +98,8 @@ fn what_never_happens_is_dropped_from_a_quantified() {
 #[test]
 fn verdicts_agree_with_exploration() {
     let (mut proved, mut violated, mut unknown) = (0, 0, 0);
-    // In 1340 a collective ends enabled in a configuration that stands for one in which it does not.
+    // With seed 1340, a quantified interaction is enabled in a configuration that represents one in which it
+    // is disabled.
     for seed in support::seeds(20, 150).chain([1340]) {
         let (text, system) = random::quantified_interaction::system(seed);
         for error in support::errors(&system) {

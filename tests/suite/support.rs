@@ -1,4 +1,4 @@
-//! What several tests need: the corpus, random systems, and naive twins of the engines.
+//! Shared test support: the corpus, random systems, and naive reference implementations of the engines.
 
 use std::path::Path;
 
@@ -31,14 +31,14 @@ pub(super) mod tools;
 
 pub(super) use scale::seeds;
 
-/// How often the corpus states whether a set of invariants suffices alone.
+/// The number of notes in the corpus on whether a set of invariants suffices alone.
 pub(super) const ALONE: usize = 209;
 
-/// Processes in which nothing is possible, or but one step, with one agent or two: `system {};`.
+/// Processes with one or two agents that can take at most one step.
 pub(super) const BARREN: [&str; 7] =
     ["0", "a.0 \\ {a}", "a.0 \\ {a} | 0", "0 | 0", "(0 | 0); 0", "(a.0 | b.0) \\ {a, b}", "tau.0"];
 
-/// A file with one of these and checks.
+/// A model with the given process and several properties.
 pub(super) fn barren(system: &str) -> String {
     format!(
         "system {system}; check stops = deadlock; check ends = eventually terminated; check leaves = eventually \
@@ -46,7 +46,7 @@ pub(super) fn barren(system: &str) -> String {
     )
 }
 
-/// The system of `text`, which has a meaning.
+/// The system of `text`, which must be valid.
 pub(super) fn system(text: &str) -> System {
     let loaded = load(text);
     loaded.system.unwrap_or_else(|| panic!("no system: {:#?}\n{text}", loaded.diagnostics))
@@ -74,7 +74,8 @@ pub(super) fn expected(folder: &str) -> Vec<(String, String, Expectation)> {
     results.collect()
 }
 
-/// The cases with collectives, then the random systems with collectives of `seeds`; each with what names it.
+/// The cases with quantified interactions, followed by random systems with them. Each has a label for
+/// messages.
 pub(super) fn with_quantified_interactions(
     seeds: std::ops::Range<u64>,
 ) -> impl Iterator<Item = (String, System)> {
@@ -113,7 +114,7 @@ pub(super) fn decide_briefly(
     }
 }
 
-/// Whether a system with collectives has so few states that its formulas are quickly decided.
+/// Whether a system has few enough states for its formulas to be decided quickly.
 pub(super) fn is_small(system: &System) -> bool {
     system.types.iter().map(|component| component.states.len()).sum::<usize>() <= 8
 }

@@ -1,4 +1,4 @@
-//! Reading and printing models: the corpus, messages for typical slips, and properties.
+//! Parsing and printing of models: the corpus, diagnostics for typical mistakes, and property-based tests.
 
 use std::path::PathBuf;
 use std::sync::LazyLock;
@@ -30,7 +30,7 @@ fn read_corpus() -> Vec<(PathBuf, String)> {
     {
         for entry in std::fs::read_dir(root.join(folder)).unwrap() {
             let path = entry.unwrap().path();
-            if path.extension().is_some_and(|ending| ending == "rs") {
+            if path.extension().is_some_and(|extension| extension == "rs") {
                 let text = std::fs::read_to_string(&path).unwrap();
                 files.push((path, text));
             }
@@ -71,7 +71,7 @@ fn the_corpus_survives_formatting() {
 }
 
 #[test]
-fn primes_may_stand_anywhere_behind_the_first_letter() {
+fn primes_may_appear_after_the_first_letter() {
     let text = include_str!("../cases/found/prime-inside.rs");
     let primes = ["x'y", "x''y", "x'y'", "x'1", "x'_"].map(|name| text.replace("x'y", name));
     for text in &primes {
@@ -88,7 +88,7 @@ fn formatted_text_is_pleasant() {
     insta::assert_snapshot!(formatted);
 }
 
-/// The indented lines behind a heading of an explanation.
+/// The indented lines that follow a heading in an explanation.
 fn example(explanation: &str, heading: &str) -> String {
     let (_, after) = explanation.split_once(heading).unwrap();
     let lines = after.trim_start_matches('\n').lines().take_while(|line| line.starts_with("    "));
@@ -96,7 +96,7 @@ fn example(explanation: &str, heading: &str) -> String {
 }
 
 #[test]
-fn explanations_show_what_they_say() {
+fn examples_in_explanations_give_their_codes() {
     for code in codes::syntax::ALL {
         if matches!(code.id, "E0107" | "E0108") {
             continue; // too long to be shown in full
@@ -242,7 +242,8 @@ fn names_in_quotes() {
     insta::assert_snapshot!(shown);
 }
 
-/// One message in every language and for every shape of quotes, with what is right.
+/// Quoted names get one diagnostic with the correct spelling, in every language and for every style of
+/// quotes.
 #[test]
 fn names_in_quotes_are_met_once() {
     type Read = fn(&str) -> Vec<Diagnostic>;
@@ -263,13 +264,13 @@ fn names_in_quotes_are_met_once() {
         }) {
             let quote = |name: &str| std::format!("{open}{name}{close}");
             let (a, b) = if text.starts_with("system") { ("A", "B") } else { ("a", "b") };
-            // The last `a` and the last `b`; these are in a list, or in one line.
+            // Quote the last `a` and the last `b`, which are in one list or on one line.
             let (before, after) = text.rsplit_once(b).unwrap();
             let (first, between) = before.rsplit_once(a).unwrap();
             let wrong = std::format!("{first}{}{between}{}{after}", quote(a), quote(b));
             let found = read(&wrong);
             let [diagnostic] = &found[..] else { panic!("{wrong}: {found:?}") };
-            let right = std::format!("names stand without quotes: `{a}{between}{b}`");
+            let right = std::format!("names are written without quotes: `{a}{between}{b}`");
             assert_eq!(diagnostic.help.as_deref(), Some(&right[..]), "{wrong}");
             cases += 1;
         }
@@ -294,7 +295,7 @@ fn a_definition_may_be_given_alone() {
         let (definition, diagnostics) = parse_error_definition(text);
         assert!(definition.is_none() && diagnostics.len() == 1, "{text}: {diagnostics:?}");
     }
-    // Of a nameless formula the name is what is missing.
+    // For a bare formula, the diagnostic reports the missing name.
     for text in ["#busy >= 2", "(#busy >= 2)", "!deadlock  // no"] {
         let (_, diagnostics) = parse_error_definition(text);
         let formula = text.split("  //").next().unwrap();

@@ -1,5 +1,5 @@
-//! Proofs of errors that speak of structure: the known answers, brute force, exploration, limits, and forged
-//! certificates. See [`support::scale`] for how many random systems.
+//! Proofs for structural error conditions: known results, brute force, exploration, limits, and forged
+//! certificates. [`support::scale`] sets the number of random systems.
 
 mod forged;
 mod reference;
@@ -18,7 +18,7 @@ use paramcheck_verdict::{InvariantChoice, Status, Tuning, decide};
 use super::support::scale::assert_enough;
 use super::support::{self, NoExplorer, random};
 
-/// What the direct engine finds with these kinds. The checker must accept a proof.
+/// The outcome of the direct engine with these invariant kinds. Asserts that the checker accepts any proof.
 fn outcome(system: &System, error: &NamedError, kinds: &str) -> Outcome {
     let choice =
         InvariantChoice::only(kinds.split('+').map(|kind| kind.parse::<InvariantKind>().expect("a kind")));
@@ -80,7 +80,7 @@ fn other_errors_have_no_terms() {
     }
 }
 
-/// Were the components of a rule told apart to its end, there would be 2⁴⁰ terms.
+/// Distinguishing all components of a rule until its end would take 2⁴⁰ terms.
 #[test]
 fn a_long_rule_costs_the_width_of_its_cut() {
     let system = support::system(&format!(
@@ -97,7 +97,7 @@ fn a_long_rule_costs_the_width_of_its_cut() {
     }
 }
 
-/// A fixpoint that lacks terms finds no failing marking. That must not pass for a proof.
+/// An incomplete fixpoint finds no failing marking, but must not count as a proof.
 #[test]
 fn too_many_terms_end_with_the_reason() {
     // Each of the 2¹⁵ markings of `P` has a term of its own, and `deadlock` keeps them apart.
@@ -113,7 +113,7 @@ fn too_many_terms_end_with_the_reason() {
     assert!(matches!(&found, Outcome::Unsupported(why) if why.contains("20000 terms")), "{found:?}");
 }
 
-/// `decide` itself rechecks certificates, evaluates candidates and replays traces.
+/// `decide` itself rechecks certificates, evaluates potential counterexamples and replays traces.
 #[test]
 fn verdicts_agree_with_exploration() {
     let mut statuses = Vec::new();

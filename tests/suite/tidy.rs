@@ -1,4 +1,5 @@
-//! The house rules that a machine can check: module docs, file sizes, the direction of imports.
+//! The project conventions that can be checked automatically: module docs, file sizes and the direction of
+//! imports.
 
 mod cycles;
 mod imports;
@@ -35,8 +36,8 @@ fn files() -> Vec<(String, String)> {
 }
 
 #[test]
-fn files_say_what_they_are_for() {
-    // Unit tests stand beside the file that they test.
+fn files_have_module_docs() {
+    // Files of unit tests are next to the file that they test, and need no doc.
     let silent: Vec<_> = files()
         .into_iter()
         .filter(|(name, text)| !text.starts_with("//! ") && !name.ends_with("/tests.rs"))
@@ -71,7 +72,7 @@ fn nothing_is_imported_wholesale() {
     assert!(globs.is_empty(), "{globs:#?}");
 }
 
-/// The rows of the table in `docs/internals/crates.md` whose head begins with these cells, cell by cell.
+/// The cells of the table in `docs/internals/crates.md` that has the given header.
 fn table(head: &[&str]) -> Vec<Vec<String>> {
     let page = fs::read_to_string(root().join("docs/internals/crates.md")).unwrap();
     let cells = |line: &str| -> Vec<String> {
@@ -82,7 +83,7 @@ fn table(head: &[&str]) -> Vec<Vec<String>> {
     lines.skip(1).take_while(|line| line.starts_with('|')).map(cells).collect()
 }
 
-/// What stands between backquotes.
+/// The names in backquotes.
 fn names(cell: &str) -> BTreeSet<String> {
     cell.split('`').skip(1).step_by(2).map(str::to_owned).collect()
 }
@@ -97,7 +98,7 @@ fn folder(name: &str) -> PathBuf {
     }
 }
 
-/// How the table calls a package, or a crate in code.
+/// The name that the table uses for a package or crate.
 fn short(name: &str) -> String {
     let name = name.replace('_', "-");
     match name.strip_prefix("paramcheck-") {
@@ -106,7 +107,7 @@ fn short(name: &str) -> String {
     }
 }
 
-/// The crates of the project that a manifest has a crate depend on, outside its tests.
+/// The project's crates that a manifest lists as regular dependencies.
 fn dependencies(manifest: &Path) -> BTreeSet<String> {
     let manifest: toml::Table = fs::read_to_string(manifest).unwrap().parse().unwrap();
     let all = manifest["dependencies"].as_table().unwrap().keys();
@@ -122,7 +123,7 @@ fn the_table_of_crates_is_true() {
         let name = name.trim_matches('`').to_owned();
         let folder = folder(&name);
         let depends = match name.as_str() {
-            // It has no dependencies but the tools that build it.
+            // This crate only has build dependencies.
             "mona-sys" => BTreeSet::new(),
             _ => dependencies(&folder.join("Cargo.toml")),
         };
@@ -133,7 +134,7 @@ fn the_table_of_crates_is_true() {
                 None => names(listed),
             };
             assert_eq!(depends, allowed, "{name}: the manifest, and the table");
-            // Nothing is listed that is not used.
+            // Every listed dependency must be used.
             let used = imports::of_crate(&folder.join("src")).into_iter();
             let used: BTreeSet<String> = used.map(|(_, import)| short(&import.path[0])).collect();
             let unused: Vec<_> = depends.difference(&used).collect();
@@ -153,13 +154,13 @@ fn the_table_of_crates_is_true() {
 }
 
 #[test]
-fn the_floors_of_a_crate_are_kept() {
+fn the_layers_of_a_crate_are_respected() {
     let rows = table(&["crate", "module", "may use"]);
     assert!(rows.len() > 2);
     let cell = |cell: &String| cell.trim_matches('`').to_owned();
     for row in &rows {
         let (name, module, allowed) = (cell(&row[0]), cell(&row[1]), names(&row[2]));
-        let floors: BTreeSet<String> =
+        let layers: BTreeSet<String> =
             rows.iter().filter(|other| other[0] == row[0]).map(|other| cell(&other[1])).collect();
         let imports = imports::of_crate(&folder(&name).join("src"));
         let own: Vec<_> =
@@ -167,16 +168,16 @@ fn the_floors_of_a_crate_are_kept() {
         assert!(!own.is_empty(), "{name} has no module {module} that imports anything");
         for (file, import) in own {
             let Some(used) = import.path.get(1).filter(|_| import.path[0] == "crate") else { continue };
-            let is_floor = floors.contains(used) || row[2] == "nothing else of the crate";
+            let is_layer = layers.contains(used) || row[2] == "nothing else of the crate";
             assert!(
-                !is_floor || *used == module || allowed.contains(used),
+                !is_layer || *used == module || allowed.contains(used),
                 "{name}: {file} is of {module} and uses {used}"
             );
         }
     }
 }
 
-/// The anchor of a heading, as code hosts make it.
+/// The anchor that code hosting sites generate for a heading.
 fn anchor(heading: &str) -> String {
     let kept = heading.trim().chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-' | '_'));
     kept.map(|c| if c == ' ' { '-' } else { c }).collect::<String>().to_lowercase()
@@ -210,7 +211,7 @@ fn pages() -> Vec<PathBuf> {
     project_files().into_iter().filter(is_page).map(|path| root().join(path)).collect()
 }
 
-/// Rows of tables can't be broken, and what a program prints is shown as it is.
+/// Table rows and code blocks are exempt.
 #[test]
 fn the_prose_of_documents_is_wrapped() {
     const MAX_COLUMNS: usize = 110;
@@ -244,7 +245,7 @@ fn links_between_documents_lead_somewhere() {
     for page in &pages {
         let text = fs::read_to_string(page).unwrap();
         for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
-            // Places elsewhere, and models: `Node[busy](z)`.
+            // Skip external links, and model syntax such as `Node[busy](z)`.
             let is_link = target.starts_with('#') || target.contains('.') || target.contains('/');
             if !is_link || target.contains("://") || target.contains(char::is_whitespace) {
                 continue;

@@ -1,4 +1,5 @@
-//! States that no rule tells apart: the engine proves the same with one for all, and the checker is not fooled.
+//! Merging states that no rule distinguishes: the engine proves the same properties, and the checker rejects
+//! unsound merges.
 
 use paramcheck_certificate::check::check;
 use paramcheck_certificate::data::{Certificate, UNOBSERVED};
@@ -30,7 +31,7 @@ fn is_accepted(system: &System, certificate: &Certificate) -> bool {
 }
 
 #[test]
-fn random_systems_have_the_same_results_and_as_small_candidates() {
+fn merging_preserves_verdicts_and_counterexample_sizes() {
     let (mut merged, mut candidates) = (0, 0);
     let structural = scale::seeds(20, 150).map(|seed| {
         let (text, system) = random::structure::system(seed);

@@ -12,7 +12,7 @@ use paramcheck_verdict::{InvariantChoice, PotentialCounterexample, Reach, Status
 use super::support::scale::{every, is_long};
 use super::support::{self, ALONE};
 
-/// One expected answer.
+/// One expected result.
 struct Case {
     file: String,
     error: String,
@@ -66,7 +66,7 @@ fn sufficient_invariants() {
     }
 }
 
-/// The same question gets the same answer to the letter: certificate, or instance and trace.
+/// Deciding a property twice gives the same certificate, or the same instance and trace.
 #[test]
 fn results_are_deterministic() {
     for case in cases("more") {
@@ -79,7 +79,7 @@ fn results_are_deterministic() {
     }
 }
 
-/// A queue whose order no invariant knows; both messages can be in it at once where there are two cells.
+/// A queue whose order no invariant captures. With two cells, it can hold both messages at once.
 const QUEUE: &str = "
     component Sender { states both, one, none; init both; both -outa-> one; one -outb-> none; }
     component Cell {
@@ -96,24 +96,24 @@ const QUEUE: &str = "
     error overtaken = #gotb + #mixed >= 1;
     error overtaken_or_full = #gotb >= 1 | #Cell.a >= 1 & #Cell.b >= 1;";
 
-/// Without pairs, which see the order of the queue.
-fn ask_queue(error: &str, mut options: Tuning) -> Status {
+/// Decides an error without lemmas, which would capture the order of the queue.
+fn decide_queue(error: &str, mut options: Tuning) -> Status {
     options.invariants.exclusive = false;
     let system = load(QUEUE).system.unwrap();
     decide(&system, &system.error_named(error).unwrap(), &options).unwrap().status
 }
 
-/// Where the smallest candidate leads nowhere, one of another kind may be reached.
+/// If the smallest potential counterexample is spurious, one of another kind may still be reachable.
 #[test]
-fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
-    // Small instances are not looked at, so the engine must say where to look.
+fn a_spurious_counterexample_does_not_hide_a_real_one() {
+    // Small instances are not explored, so the engine must find the right instance.
     let options = Tuning { max_size: Some(0), ..Tuning::default() };
-    let Status::Violated(violated) = ask_queue("overtaken_or_full", options.clone()) else {
+    let Status::Violated(violated) = decide_queue("overtaken_or_full", options.clone()) else {
         panic!("not found");
     };
     assert_eq!(violated.tree.size(), 4);
-    let Status::Unknown(unknown) = ask_queue("overtaken", options) else { panic!("not unknown") };
-    assert_eq!(unknown.candidate.map(|candidate| candidate.reach), Some(Reach::Unreached));
+    let Status::Unknown(unknown) = decide_queue("overtaken", options) else { panic!("not unknown") };
+    assert_eq!(unknown.potential_counterexample.map(|candidate| candidate.reach), Some(Reach::Unreached));
     assert!(!unknown.others.is_empty());
     let occurring = |candidate: &PotentialCounterexample| -> BTreeSet<_> {
         let components = candidate.net.components().iter().map(|component| component.component_type);
@@ -124,10 +124,10 @@ fn a_spurious_candidate_does_not_hide_a_violation_of_another_kind() {
     assert!(unknown.others.iter().all(|other| other.reach == Reach::Unreached));
 }
 
-/// The smallest instances are explored up to a size, or as far as the states last.
+/// The smallest instances are explored up to a size, or until the state limit is reached.
 #[test]
 fn the_smallest_instances_are_explored_as_far_as_was_asked() {
-    let explored = |max_size, sweep_states| match ask_queue(
+    let explored = |max_size, sweep_states| match decide_queue(
         "overtaken",
         Tuning { max_size, sweep_states, ..Tuning::default() },
     ) {
@@ -142,7 +142,7 @@ fn the_smallest_instances_are_explored_as_far_as_was_asked() {
     assert_eq!((few.up_to_size, few.states), (5, five.states));
 }
 
-/// One instance of 24,576 markings, many interactions, and a deadlock that is far.
+/// One instance with 24,576 markings, many interactions, and a deep deadlock.
 const FAR: &str = "
     component T0 {
       states s0, s1, s2, s3, s4, s5;
@@ -189,7 +189,7 @@ const FAR: &str = "
     (T0[s3](x0), T0[s1](x1), T0[s3](x2), T0[s0](x3), T0[s0](x4), T0[s0](x5), T0[s0](x6), T0[s0](x7), T0[s2](x8), T0[s0](x9));";
 
 #[test]
-fn the_instance_of_a_candidate_is_explored_before_what_is_dear() {
+fn a_potential_counterexample_is_explored_before_expensive_invariants() {
     let system = load(FAR).system.unwrap();
     let verdict = decide(&system, &System::deadlock(), &Tuning::default()).unwrap();
     let Status::Violated(violated) = verdict.status else { panic!("{:?}", verdict.status) };
@@ -235,11 +235,11 @@ mod with_mona {
         }
     }
 
-    /// Whoever lies for MONA is found out: that nothing has a marking of the error, where there is a run
-    /// to it, or that some model exists that is no instance at all.
+    /// False results from MONA are detected: "unsatisfiable" for a reachable error, and a model that encodes
+    /// no instance.
     #[cfg(unix)]
     #[test]
-    fn a_lie_is_found_out() {
+    fn false_results_from_mona_are_detected() {
         use std::fs;
         use std::os::unix::fs::PermissionsExt;
         use std::path::Path;

@@ -1,5 +1,5 @@
-//! The same questions to NuSMV. The variable `t` is the transition that fires next, or -1 once the run has ended; a
-//! weak transition is a `JUSTICE`, a strong one a `COMPASSION`.
+//! Compares liveness verdicts with NuSMV. The variable `t` is the transition that fires next, or -1 once the
+//! run has ended. Weak fairness becomes `JUSTICE`, and strong fairness `COMPASSION`.
 
 use itertools::Itertools;
 
@@ -65,8 +65,8 @@ fn formula(net: &Net, live: &Liveness) -> Option<String> {
 
 #[test]
 #[ignore = "runs NuSMV"]
-fn nusmv_results_the_same() {
-    // By itself NuSMV answers in an order of its own.
+fn nusmv_gives_the_same_verdicts() {
+    // Check the formulas one by one, because NuSMV otherwise reorders them.
     let checks = (0..4).map(|number| format!("check_ltlspec -n {number}\n")).join("");
     let script = format!("set on_failure_script_quits\ngo\n{checks}quit\n");
     let mut by_fairness = 0;

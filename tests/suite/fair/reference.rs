@@ -8,7 +8,7 @@ use paramcheck_nets::system::runs::strength;
 
 type Condition<'a> = &'a dyn Fn(&Marking) -> bool;
 
-/// Whether `net`, which has no collectives, has `live`.
+/// Whether `net` satisfies `live`. The net must have no quantified interactions.
 pub(super) fn holds(net: &Net, live: &Liveness, fairness: &Fairness) -> bool {
     let type_of = |id: ComponentId| net.components()[id].component_type;
     let is_in = |marking: &Marking, id, places: &Places| places.contains(&(type_of(id), marking[id]));
@@ -35,7 +35,7 @@ pub(super) fn holds(net: &Net, live: &Liveness, fairness: &Fairness) -> bool {
     }
 }
 
-/// The markings that are reachable from `starts` through markings that are `admitted`.
+/// The markings that are reachable from `starts` through `admitted` markings.
 fn closure(
     net: &Net,
     starts: impl IntoIterator<Item = Marking>,
@@ -58,7 +58,7 @@ fn has_fair_cycle(
 ) -> bool {
     let Some(pivot) = region.iter().next().cloned() else { return false };
     let after = |id, at: &Marking| net.fire(id, at).unwrap();
-    // The strongly connected component of the pivot: the markings after it that lead back to it.
+    // The pivot's strongly connected component: the markings reachable from it that lead back to it.
     let later = closure(net, [pivot.clone()], &|at| region.contains(at));
     let mut part = HashSet::from([pivot]);
     while let Some(at) =

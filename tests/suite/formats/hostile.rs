@@ -1,11 +1,12 @@
-//! Models that are hard to write for other programs, each held against all of them.
+//! Models that are hard to export, each checked with all other verifiers.
 
 use paramcheck_emulation::writers::{promela, smv};
 
 use super::{check_all, instances};
 use crate::suite::support::scale::{count, every, is_long};
 
-/// All formats agree on a model: at its smallest size, and in a long run at two larger ones.
+/// Asserts that all formats agree on the smallest instance of a model, and in the long mode on two larger
+/// ones.
 fn check(name: &str, text: &str) {
     instances(name, text).iter().take(count(1, 3) as usize).for_each(check_all);
 }
@@ -27,8 +28,8 @@ fn chain(component: &str, states: &[&str], errors: &str) -> String {
     )
 }
 
-/// What NuSMV 2.6 refuses as a name, tried word by word, and the words of Promela's manual: written down
-/// without a look at the lists of the writers.
+/// The words that NuSMV 2.6 rejects as names, found by trial, and the keywords in the Promela manual. This
+/// list was compiled independently of the exporters' lists.
 const WORDS: &str = "A ABF ABG AF AG ASSIGN AX BU COMPASSION COMPID COMPUTE COMPWFF CONSTANTS CONSTARRAY \
     CONSTRAINT CTLSPEC CTLWFF DEFINE E EBF EBG EF EG EX F FAIRNESS FALSE FROZENVAR FUN G H IN INIT INVAR \
     INVARSPEC ISA ITYPE IVAR JUSTICE LTLSPEC LTLWFF MAX MDEFINE MIN MODULE NAME NEXTWFF O PSLSPEC READ S \
@@ -42,7 +43,7 @@ const WORDS: &str = "A ABF ABG AF AG ASSIGN AX BU COMPASSION COMPID COMPUTE COMP
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn keywords_are_names() {
-    // What the language of models does not keep for itself.
+    // Skip the keywords of our own modeling language.
     let own =
         ["component", "states", "init", "final", "new", "forbid", "link", "error", "critical", "system"];
     let mut words: Vec<&str> = promela::KEYWORDS.iter().chain(smv::KEYWORDS).copied().collect();
@@ -62,7 +63,7 @@ fn keywords_are_names() {
 
 #[test]
 #[ignore = "runs Spin and NuSMV"]
-fn names_that_meet_those_of_the_text() {
+fn names_that_clash_with_generated_names() {
     let states =
         ["t1", "step", "none", "stuck", "terminated", "may_1", "system_", "Node_1", "Node_1_2", "Node_t1"];
     let errors =
@@ -71,7 +72,7 @@ fn names_that_meet_those_of_the_text() {
     check("names", &chain("t", &["net", "page", "units", "a1", "unit_t_1", "_1", "_"], ""));
 }
 
-/// Spin fails at names of 512 letters, and at strings of 2,048 bytes.
+/// Spin fails on names of 512 characters, and on strings of 2,048 bytes.
 #[test]
 #[ignore = "runs Spin and NuSMV"]
 fn names_longer_than_other_programs_read() {
@@ -97,7 +98,7 @@ fn words_of_other_programs_as_states_and_errors() {
 
 #[test]
 #[ignore = "runs Spin and NuSMV"]
-fn letters_that_only_models_know() {
+fn non_ascii_names() {
     let errors = "error größe = #μ' >= 1;\nerror größe' = #名 == 2 | #μ'' == 0;\n";
     check(
         "unicode",
@@ -132,7 +133,7 @@ fn nothing_ever_happens() {
     check("still", "component C { states a; init a; final a; } A() <- new x . C(x); error none = #a == 0;");
 }
 
-/// Reached or not, by the kind of formula.
+/// Error conditions of every kind, both reachable and unreachable.
 const FORMULAS: [&str; 22] = [
     "!(#b >= 1)",
     "!(#b >= 1 & #a >= 1) | !!(#c == 2)",
@@ -158,7 +159,7 @@ const FORMULAS: [&str; 22] = [
     "wsks { all2 X: b sub X => X = C }",
 ];
 
-/// Three states, self-loops, internal steps, patterns; what is final is put in.
+/// A model with three states, self-loops, internal steps and patterns. `finals` declares the final states.
 fn formulas(finals: &str) -> String {
     let errors = FORMULAS.iter().enumerate();
     let errors: String = errors.map(|(number, formula)| format!("error e{number} = {formula};\n")).collect();

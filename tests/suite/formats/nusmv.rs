@@ -11,7 +11,7 @@ pub(super) fn check(explored: &Explored) {
     let text = smv(&explored.instance()).unwrap();
     let mut session = Session::new();
     session.write("instance.smv", &text);
-    // One question after the other, by name: NuSMV answers all at once in an order of its own.
+    // Check the properties one by one, by name, because NuSMV otherwise reorders them.
     let names = text.lines().filter_map(|line| line.strip_prefix("INVARSPEC NAME ")?.split(" := ").next());
     let queries: String = names.map(|name| format!("check_invar -P {name}\n")).collect();
     let commands = format!("read_model -i instance.smv\ngo\n{queries}print_reachable_states\nquit\n");

@@ -1,4 +1,4 @@
-//! Emitted PNML, read back by an XML library: the same net, the same markings.
+//! Parses exported PNML with an XML library, and checks that the net and its markings are unchanged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,15 +12,15 @@ use crate::suite::support::scale::is_sampled;
 /// A place/transition net with arcs of weight 1.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct PlaceTransitionNet {
-    /// The names of places, in order, with their tokens.
+    /// The name and token count of each place, in order.
     places: Vec<(String, u32)>,
-    /// Names, places before and places after.
+    /// The name, pre-set and post-set of each transition.
     transitions: Vec<(String, BTreeSet<usize>, BTreeSet<usize>)>,
     /// Places per unit.
     units: Vec<Vec<usize>>,
 }
 
-/// The children of an element that are called so.
+/// The child elements with the given tag name.
 fn children<'a>(node: Node<'a, 'a>, name: &'a str) -> impl Iterator<Item = Node<'a, 'a>> {
     node.children().filter(move |child| child.has_tag_name(name))
 }
@@ -29,7 +29,7 @@ fn child<'a>(node: Node<'a, 'a>, name: &'a str) -> Node<'a, 'a> {
     children(node, name).next().unwrap_or_else(|| panic!("no {name} in {node:?}"))
 }
 
-/// `<name><text>…</text></name>` in an element.
+/// The content of `<name><text>…</text></name>` in an element.
 fn label(node: Node<'_, '_>, name: &str) -> Option<String> {
     let label = node.children().find(|child| child.has_tag_name(name))?;
     let text = label.children().find(|child| child.has_tag_name("text")).unwrap();
@@ -46,7 +46,7 @@ fn read(text: &str) -> PlaceTransitionNet {
     assert!(root.has_tag_name(("http://www.pnml.org/version-2009/grammar/pnml", "pnml")));
     let net = child(root, "net");
     assert_eq!(net.attribute("type"), Some("http://www.pnml.org/version-2009/grammar/ptnet"));
-    // Ids are names of XML, and belong to one element each.
+    // Ids must be valid XML names, and unique.
     let ids: Vec<_> = document.descendants().filter_map(|node| node.attribute("id")).collect();
     let is_legal = |id: &&str| {
         id.starts_with(|first: char| first.is_ascii_alphabetic())
@@ -124,7 +124,7 @@ fn expected(explored: &Explored) -> PlaceTransitionNet {
     result
 }
 
-/// The number of reachable markings, found by playing with tokens.
+/// The number of reachable markings, computed by playing the token game.
 fn reachable(net: &PlaceTransitionNet) -> usize {
     let initial: Vec<u32> = net.places.iter().map(|(_, tokens)| *tokens).collect();
     let mut found = BTreeSet::from([initial.clone()]);

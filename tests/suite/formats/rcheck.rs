@@ -32,11 +32,11 @@ fn results(name: &str, text: &str, count: usize) -> Vec<bool> {
     let mut session = Session::new();
     session.write("system.smv", text);
     let output = session.output("NuSMV", &["-dcx", "-dynamic", "system.smv"]);
-    let said = |begin: &str| -> Vec<bool> {
+    let verdicts = |begin: &str| -> Vec<bool> {
         let lines = output.lines().filter(|line| line.starts_with(begin));
         lines.map(|line| line.trim_end().ends_with("is true")).collect()
     };
-    let all = [said("-- invariant"), said("-- specification")].concat();
+    let all = [verdicts("-- invariant"), verdicts("-- specification")].concat();
     assert_eq!(all.len(), count + 1, "{name}: {output}");
     all
 }
@@ -114,7 +114,7 @@ fn nusmv_sees_that_a_step_leaves_a_range() {
 }
 
 #[test]
-fn what_nusmv_can_not_express_is_rejected() {
+fn features_that_nusmv_lacks_are_rejected() {
     let text = |local: &str, guard: &str| {
         format!(
             "message-structure: N : 0..9\nagent A\n  local: x : {local}, y : 0..3\n  init: x = 1 & y = 1\n  repeat: ( go: {{{guard}}} *! (true)()[] )\n\

@@ -1,5 +1,5 @@
-//! Programs of agents: their states, steps and answers by the definition of triples, and the rules on process
-//! terms, on the models with known answers and on random systems.
+//! Compares the states, steps and verdicts of agent programs, under the semantics of triples, with the
+//! reference semantics, on the corpus and on random systems.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -23,9 +23,9 @@ use paramcheck_text::limits::Budget;
 use super::{known, random};
 use crate::suite::support::scale::{assert_enough, seeds};
 
-/// How many states are listed by the rules; larger systems are left out.
+/// The state limit of the reference semantics. Larger systems are skipped.
 const MOST_STATES: usize = 1_000;
-/// A program has more, for what its question remembers and for messages within steps.
+/// Programs have more states, because they track the property and deliver messages within steps.
 const MOST_PROGRAM_STATES: usize = 20_000;
 
 /// The states of a program, and the steps between them.
@@ -89,7 +89,7 @@ impl Graph {
         }
     }
 
-    /// The states that are reached through allowed ones.
+    /// The states that are reachable through allowed states.
     fn within(&self, allowed: impl Fn(usize) -> bool) -> Vec<bool> {
         let mut seen = vec![false; self.states.len()];
         let mut open: Vec<usize> = (0..self.initial).filter(|state| allowed(*state)).collect();
@@ -114,8 +114,8 @@ impl Graph {
         }
     }
 
-    /// Whether a run ends, or goes on forever, without the condition: what is left when states all of whose
-    /// steps lead to those taken away are taken away again and again.
+    /// Whether some maximal run never satisfies the condition. Repeatedly removes states whose successors
+    /// have all been removed, and checks whether any state remains.
     fn avoids(&self, holds: &[bool]) -> bool {
         let mut left: Vec<bool> = self.within(|state| !holds[state]);
         loop {
@@ -133,7 +133,7 @@ impl Graph {
     }
 }
 
-fn made(
+fn try_program(
     what: &str,
     system: &System,
     rules: Rules,
@@ -142,13 +142,13 @@ fn made(
 ) -> Option<AgentProgram> {
     match program(system, "", rules, goal, steps, &Budget::unlimited()) {
         Ok(program) => Some(program),
-        // These are honest.
+        // These are legitimate reasons to have no program.
         Err(Unsupported::StaysOpen | Unsupported::Choices | Unsupported::Unbounded) => None,
         Err(error) => panic!("{what}: {error}"),
     }
 }
 
-/// The stores of states between whole steps, and whether a fault is reached.
+/// The stores of the states between complete steps, and whether a runtime error is reachable.
 fn stores(program: &AgentProgram, graph: &Graph, system: &System, rules: &Rules) -> (BTreeSet<Store>, bool) {
     let is_fault = graph.states.iter().any(|state| program.is_fault(state));
     let states = graph.states.iter().filter(|state| !program.is_fault(state));
@@ -166,9 +166,9 @@ struct Count {
     faults: usize,
 }
 
-/// Compares the programs of a system with its space.
+/// Compares the programs of a system with its reference state space.
 fn compare(what: &str, system: &System, rules: Rules, space: &Space, count: &mut Count) {
-    let Some(own) = made(what, system, rules, Goal::Fault, None) else { return };
+    let Some(own) = try_program(what, system, rules, Goal::Fault, None) else { return };
     let Some(all) = graph(&own) else { return };
     let (found, is_fault) = stores(&own, &all, system, &rules);
     assert_eq!(is_fault, space.fault.is_some(), "{what}: fault");
@@ -180,9 +180,9 @@ fn compare(what: &str, system: &System, rules: Rules, space: &Space, count: &mut
     for property in &system.properties {
         let what = format!("{what}: {}", property.name);
         if let (Some(own), Ok(expected)) =
-            (made(&what, system, rules, Goal::Property(property), None), decide(system, space, property, &rules))
+            (try_program(&what, system, rules, Goal::Property(property), None), decide(system, space, property, &rules))
             && let Some(all) = graph(&own)
-            // What lies behind a fault is not judged, and what can be reached there neither.
+            // Properties are not evaluated beyond a runtime error.
             && space.fault.is_none()
         {
             let is_violated = matches!(expected, CheckResult::Violated(_));
@@ -205,7 +205,7 @@ fn bounded(
     space: &Space,
     count: &mut Count,
 ) {
-    let Some(own) = made(what, system, rules, Goal::Property(property), Some(steps)) else { return };
+    let Some(own) = try_program(what, system, rules, Goal::Property(property), Some(steps)) else { return };
     let Some(all) = graph(&own) else { return };
     if space.fault.is_some() {
         return;

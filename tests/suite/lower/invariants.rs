@@ -1,5 +1,5 @@
-//! What every system promises, checked naively: the fixpoints of lowering are computed again by going
-//! round until nothing changes.
+//! Naive checks that a lowered system is well formed. The fixpoints of lowering are recomputed by plain
+//! iteration.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use paramcheck_model::rule::{Atom, Ownership, PredicateId, Rule, RuleId, Variabl
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// Panics where the system breaks a promise.
+/// Panics if the system is not well formed.
 pub(super) fn check(system: &System) {
     check_components(system);
     for (id, rule) in system.rules.enumerate() {
@@ -63,7 +63,7 @@ fn check_region(rule: &Rule, region: &Region) {
 fn check_rule(system: &System, id: RuleId, rule: &Rule) {
     let predicate = &system.predicates[rule.head];
     assert_eq!(rule.parameter_count, predicate.parameters.len());
-    // Rules are numbered as in the source, where some may be written twice and count once.
+    // Rules are numbered as in the source, so dropped duplicates leave gaps.
     let position = predicate.rules.iter().position(|&other| other == id).unwrap();
     let number = |id: RuleId| -> usize {
         let number = system.rules[id].label.strip_prefix(&format!("{}.", predicate.name)).unwrap();
@@ -142,7 +142,7 @@ fn check_predicates(system: &System) {
     }
 }
 
-/// The atoms that create the component of a variable, if these parameters are owned.
+/// The number of atoms that create the component of a variable, given the owned parameters.
 fn owners(rule: &Rule, variable: VariableId, owned: &BTreeSet<(PredicateId, usize)>) -> usize {
     let creates = |atom: &&Atom| match atom {
         Atom::Instance(instance) => instance.variable == variable,

@@ -1,4 +1,4 @@
-//! What `live`, `fair` and `unfair` mean, and what is said of mistakes in them.
+//! The semantics of `live`, `fair` and `unfair`, and their diagnostics.
 
 use itertools::Itertools;
 use paramcheck_model::live::{Liveness, Places, print};
@@ -59,7 +59,7 @@ fn fairness_names_the_transitions_that_are_meant() {
 }
 
 #[test]
-fn what_is_printed_of_the_cases_means_the_same() {
+fn printing_preserves_properties_and_fairness() {
     for (path, text) in models("liveness") {
         let first = system(&text);
         assert!(!first.lives.is_empty(), "{}", path.display());
@@ -105,9 +105,9 @@ fn a_mistake_gives_one_message_that_helps() {
     ] {
         let text = format!("{DOORS}{text}");
         assert_eq!(codes_of(&text), [code], "{text}");
-        let said = load(&text).diagnostics.remove(0);
-        let said = format!("{} {:?}", said.message, said.help);
-        assert!(said.contains(help), "{text}: {said}");
+        let report = load(&text).diagnostics.remove(0);
+        let report = format!("{} {:?}", report.message, report.help);
+        assert!(report.contains(help), "{text}: {report}");
     }
 }
 

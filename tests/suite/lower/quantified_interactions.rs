@@ -1,4 +1,4 @@
-//! Collectives, read and lowered: the cases, single mistakes, and random systems.
+//! Parsing and lowering of quantified interactions: the corpus, single mistakes, and random systems.
 
 use std::collections::BTreeMap;
 
@@ -23,17 +23,17 @@ fn tree(interactions: &str) -> String {
 
 #[test]
 fn the_cases_have_a_meaning_and_the_bad_ones_their_diagnostics() {
-    let mut said = String::new();
+    let mut report = String::new();
     for (path, text) in ["collectives", "collectives/bad"].into_iter().flat_map(models) {
         let (name, loaded) = (path.file_name().unwrap().display(), load(&text));
         loaded.system.iter().for_each(invariants::check);
         for one in loaded.diagnostics {
             let place = &text[one.labels[0].span.start..one.labels[0].span.end];
-            said += &format!("{name}: {} at `{place}`: {}\n", one.code.id, one.message);
-            said.extend(one.help.map(|help| format!("  {help}\n")));
+            report += &format!("{name}: {} at `{place}`: {}\n", one.code.id, one.message);
+            report.extend(one.help.map(|help| format!("  {help}\n")));
         }
     }
-    insta::assert_snapshot!(said);
+    insta::assert_snapshot!(report);
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn guards_and_several_sources_are_abbreviations() {
 }
 
 #[test]
-fn rules_differ_by_their_regions_and_by_order_where_it_is_asked_for() {
+fn rules_differ_by_regions_and_by_order_if_it_matters() {
     let codes = |region: &str, second: &str| {
         codes_of(&format!(
             "{NODE} S() <- <all go in A> (A(), B()) | {second};

@@ -1,4 +1,5 @@
-//! Errors that speak of structure, read and lowered: abbreviations, negation, order of atoms, and mistakes.
+//! Parsing and lowering of structural error conditions: abbreviations, negation, order of atoms, and
+//! mistakes.
 
 use itertools::Itertools;
 use paramcheck_model::error::ErrorFormula;
@@ -18,24 +19,24 @@ Main() <- new x . Line(x);
 Line(x) <- Node(x) | new y . <out(x) in(y)> (Node(x), Line(y));
 Unused() <- new x . Node(x);";
 
-/// The meaning of an error beside the system, if it has one, and what is said of it.
-fn ask(system: &System, definition: &str) -> (Option<ErrorFormula>, Vec<Diagnostic>) {
+/// Lowers an additional error definition. Returns its formula, if it is valid, and its diagnostics.
+fn lower_definition(system: &System, definition: &str) -> (Option<ErrorFormula>, Vec<Diagnostic>) {
     match parse_error_definition(definition) {
-        (Some(parsed), said) if said.is_empty() => match lower_error(system, &parsed) {
-            Ok((error, said)) => (Some(error.formula), said),
-            Err(said) => (None, said),
+        (Some(parsed), diagnostics) if diagnostics.is_empty() => match lower_error(system, &parsed) {
+            Ok((error, diagnostics)) => (Some(error.formula), diagnostics),
+            Err(diagnostics) => (None, diagnostics),
         },
-        (_, said) => (None, said),
+        (_, diagnostics) => (None, diagnostics),
     }
 }
 
 fn read(system: &System, formula: &str) -> ErrorFormula {
-    let (meaning, said) = ask(system, &format!("asked = {formula}"));
-    meaning.unwrap_or_else(|| panic!("{formula}: {said:?}"))
+    let (meaning, diagnostics) = lower_definition(system, &format!("asked = {formula}"));
+    meaning.unwrap_or_else(|| panic!("{formula}: {diagnostics:?}"))
 }
 
-fn shown(name: &str, text: &str, said: &[Diagnostic]) -> String {
-    let [only] = said else { panic!("{text}: {said:?}") };
+fn shown(name: &str, text: &str, diagnostics: &[Diagnostic]) -> String {
+    let [only] = diagnostics else { panic!("{text}: {diagnostics:?}") };
     render(&SourceFile::new(name, text), only)
 }
 
@@ -82,7 +83,9 @@ fn a_mistake_gets_one_message() {
     let inside = inside.map(|atom| format!("e = wsks {{ ex1 x, y: {atom} }}"));
     let system = support::system(LINE);
     let all = inside.into_iter().chain(outside.map(|error| format!("e = {error}")));
-    insta::assert_snapshot!(all.map(|text| shown("--error", &text, &ask(&system, &text).1)).join("\n\n"));
+    insta::assert_snapshot!(
+        all.map(|text| shown("--error", &text, &lower_definition(&system, &text).1)).join("\n\n")
+    );
 }
 
 #[test]
@@ -123,7 +126,7 @@ fn abbreviations_are_written_out() {
 }
 
 #[test]
-fn negation_moves_into_what_speaks_of_structure() {
+fn negation_moves_into_structural_formulas() {
     let system = support::system(LINE);
     let formula = read(&system, "!(deadlock & (some a above some b | !some a meets some b))");
     assert_eq!(
@@ -147,25 +150,25 @@ fn random_errors_are_read_as_they_are_printed() {
 }
 
 #[test]
-fn order_is_not_asked_of_a_system_that_has_lost_a_rule_by_ignoring_it() {
+fn order_is_rejected_after_a_reordered_rule_was_dropped() {
     let system = support::case("structure/bad/warn-duplicate-unordered.rs");
-    assert_eq!(ask(&system, "e = some B.on left of some A.on").1[0].code.id, "E0239");
+    assert_eq!(lower_definition(&system, "e = some B.on left of some A.on").1[0].code.id, "E0239");
     let text = "p = G wsks { all1 x: x first in on => x in A }";
     let rejected = lower_property(&system, &parse_property(text).0.unwrap()).unwrap_err();
     assert_eq!(rejected[0].code.id, "E0239");
     read(&system, "some B.on above some A.on");
-    // A rule that is the same in every respect is missed by nobody.
+    // Dropping an exact duplicate of a rule loses nothing.
     read(&support::system(&format!("{LINE} Line(z) <- Node(z);")), "some a left of some b");
 }
 
 #[test]
-fn what_is_too_large_is_rejected() {
+fn oversized_formulas_are_rejected() {
     let system = support::system(LINE);
     let doubling = format!("wsks {{ ex1 x: {}x in Line{} }}", "x in a <=> (".repeat(60), ")".repeat(60));
     let crowded =
         format!("wsks {{ ex1 {}: x0 next x1 }}", (0..64).map(|number| format!("x{number}")).join(", "));
     for formula in [doubling, crowded, ["some a"; 1000].join(" meets ")] {
-        let said = ask(&system, &format!("e = {formula}")).1;
-        assert_eq!(said.iter().map(|one| one.code.id).collect_vec(), ["E0229"]);
+        let diagnostics = lower_definition(&system, &format!("e = {formula}")).1;
+        assert_eq!(diagnostics.iter().map(|one| one.code.id).collect_vec(), ["E0229"]);
     }
 }

@@ -1,4 +1,4 @@
-//! An editor: it starts the program, sends messages and waits for what comes back.
+//! A simulated editor that starts the server, sends messages and waits for responses.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-/// Longer nothing may come that should; far longer than anything takes.
+/// The timeout for an expected message, far longer than any operation takes.
 const PATIENCE: Duration = Duration::from_secs(300);
 
 /// An editor and its server.
@@ -20,13 +20,13 @@ pub(crate) struct Editor {
     messages: Receiver<Value>,
     requests: i64,
     versions: BTreeMap<String, i64>,
-    /// The last diagnostics of each document, with the version that they are about.
+    /// The latest diagnostics of each document, with their document version.
     published: BTreeMap<String, (Value, Vec<Value>)>,
-    /// How often the server wanted lenses to be read again.
+    /// The number of code lens refresh requests from the server.
     pub(crate) refreshes: usize,
 }
 
-/// The address of a document.
+/// The URI of a document.
 pub(crate) fn uri(name: &str) -> String {
     format!("file:///models/{name}")
 }
@@ -36,7 +36,7 @@ fn usual_capabilities() -> Value {
 }
 
 impl Editor {
-    /// Starts the server without saying anything.
+    /// Starts the server without initializing it.
     pub(crate) fn silent(arguments: &[&str]) -> Self {
         Editor::spawn(Path::new(env!("CARGO_BIN_EXE_paramcheck")), arguments)
     }
@@ -68,12 +68,12 @@ impl Editor {
         Editor { child, input, messages, requests: 0, versions, published, refreshes: 0 }
     }
 
-    /// Starts the server as an editor does that has nothing special.
+    /// Starts and initializes the server with ordinary client capabilities.
     pub(crate) fn start(arguments: &[&str]) -> Self {
         Editor::with(arguments, &usual_capabilities())
     }
 
-    /// Starts the server as an editor with these capabilities does.
+    /// Starts and initializes the server with the given client capabilities.
     pub(crate) fn with(arguments: &[&str], capabilities: &Value) -> Self {
         Editor::silent(arguments).initialized(capabilities)
     }
@@ -89,7 +89,7 @@ impl Editor {
     /// Sends bytes.
     pub(crate) fn raw(&mut self, bytes: &[u8]) {
         let input = self.input.as_mut().unwrap();
-        // A server that has ended reads no more.
+        // Writing fails if the server has exited.
         let _ = input.write_all(bytes).and_then(|()| input.flush());
     }
 
@@ -102,7 +102,7 @@ impl Editor {
         self.send(&json!({ "jsonrpc": "2.0", "method": method, "params": params }));
     }
 
-    /// The answer to a request, or its error.
+    /// Sends a request, and returns its result or error.
     #[track_caller]
     pub(crate) fn request(&mut self, method: &str, params: Value) -> Result<Value, Value> {
         self.requests += 1;
@@ -119,7 +119,7 @@ impl Editor {
         }
     }
 
-    /// The next message, which has been noted.
+    /// Receives, processes and returns the next message.
     #[track_caller]
     pub(crate) fn next(&mut self) -> Value {
         let message = self.messages.recv_timeout(PATIENCE).expect("the server says nothing");
@@ -139,13 +139,13 @@ impl Editor {
         message
     }
 
-    /// Opens a document; its diagnostics.
+    /// Opens a document, and returns its diagnostics.
     #[track_caller]
     pub(crate) fn open(&mut self, name: &str, text: &str) -> Vec<Value> {
         self.open_as(name, "", text)
     }
 
-    /// Opens a document as one in a language; its diagnostics.
+    /// Opens a document with a language id, and returns its diagnostics.
     #[track_caller]
     pub(crate) fn open_as(&mut self, name: &str, language: &str, text: &str) -> Vec<Value> {
         let document = json!({ "uri": uri(name), "languageId": language, "version": 1, "text": text });
@@ -182,7 +182,7 @@ impl Editor {
         self.published.remove(&uri(name));
     }
 
-    /// The answer to a request about a place in a document.
+    /// Sends a request about a position in a document, and returns the response.
     #[track_caller]
     pub(crate) fn at(&mut self, method: &str, name: &str, place: (usize, usize)) -> Result<Value, Value> {
         let position = json!({ "line": place.0, "character": place.1 });
@@ -193,14 +193,14 @@ impl Editor {
         self.request(method, params)
     }
 
-    /// The answer to a request about a document.
+    /// Sends a request about a document, and returns the result.
     #[track_caller]
     pub(crate) fn about(&mut self, method: &str, name: &str) -> Value {
         let options = json!({ "tabSize": 4, "insertSpaces": true });
         self.request(method, json!({ "textDocument": { "uri": uri(name) }, "options": options })).unwrap()
     }
 
-    /// The lenses of a document, once nothing is open any more.
+    /// The code lenses of a document, once no result is pending.
     #[track_caller]
     pub(crate) fn lenses(&mut self, name: &str) -> Vec<Value> {
         loop {
@@ -216,7 +216,7 @@ impl Editor {
         }
     }
 
-    /// Ends the server as it should be ended.
+    /// Shuts the server down as the protocol requires.
     #[track_caller]
     pub(crate) fn end(mut self) {
         assert_eq!(self.request("shutdown", Value::Null), Ok(Value::Null));
@@ -268,8 +268,8 @@ fn read(output: &mut impl BufRead) -> Option<Value> {
     Some(serde_json::from_slice(&body).unwrap())
 }
 
-/// Line and UTF-16 column of the `nth` place (from 0) where `needle` stands in `text`, `inside` bytes
-/// further.
+/// The line and UTF-16 column that is `inside` bytes into the `nth` occurrence (from 0) of `needle` in
+/// `text`.
 #[track_caller]
 pub(crate) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usize, usize) {
     let offset = text.match_indices(needle).nth(nth).expect("it is there").0 + inside;
@@ -279,7 +279,7 @@ pub(crate) fn place(text: &str, needle: &str, nth: usize, inside: usize) -> (usi
     (line, before[start..].encode_utf16().count())
 }
 
-/// The text with the edits of an answer.
+/// Applies the edits of a response to a text.
 pub(crate) fn edited(text: &str, edits: &[Value]) -> String {
     let offset = |at: &Value| {
         let (line, column) =

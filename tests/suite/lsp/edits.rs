@@ -6,7 +6,7 @@ use super::client::{Editor, edited, place};
 use super::{RING, shown, text};
 use crate::suite::support::scale;
 
-/// A change that removes a piece of text, and puts another in its place.
+/// A change that replaces a piece of text.
 fn key(text: &str, offset: usize, removed: &str, typed: &str) -> Value {
     let position = |offset: usize| {
         let before = &text[..offset];
@@ -17,15 +17,15 @@ fn key(text: &str, offset: usize, removed: &str, typed: &str) -> Value {
     json!([{ "range": range, "text": typed }])
 }
 
-/// The letters of a text and where they begin; an end of line is one.
+/// The characters of a text with their offsets. A line break counts as one character.
 fn letters(text: &str) -> Vec<(usize, &str)> {
     let starts = text.char_indices().map(|(at, _)| at);
     let starts: Vec<usize> = starts.filter(|&at| !text[..at].ends_with('\r')).chain([text.len()]).collect();
     starts.windows(2).map(|two| (two[0], &text[two[0]..two[1]])).collect()
 }
 
-/// Deletes a text from its end to its beginning and types it again, letter by letter. Every few letters
-/// something is wanted of the server at the place of the cursor.
+/// Deletes a text backward and retypes it, character by character. Periodically sends a request at the cursor
+/// position.
 fn retype(editor: &mut Editor, name: &str, text: &str) {
     let fresh: Vec<String> = editor.open(name, text).iter().map(shown).collect();
     let letters = letters(text);
@@ -61,7 +61,7 @@ fn retype(editor: &mut Editor, name: &str, text: &str) {
 fn whole_models_are_deleted_and_typed_again() {
     let mut editor = Editor::start(&[]);
     let models = [
-        // Other line endings, and names with letters of two UTF-16 units.
+        // CRLF line endings, and names with characters that take two UTF-16 units.
         ("odd.rws", text(RING).replace('\n', "\r\n").replace("busy", "bu\u{1d530}y")),
         ("ring.rws", text(RING)),
         ("bad.rws", text("tests/cases/bad/bad-arity.rs")),
@@ -97,7 +97,7 @@ fn a_word_half_written_keeps_the_rest() {
     editor.change("ring.rws", key(&without, space, "", " "));
     assert_eq!(editor.diagnostics("ring.rws"), Vec::<Value>::new());
     assert_eq!(names(&mut editor), whole);
-    // Several changes in one message, one after the other, and a whole text.
+    // One message with several changes, including replacements of the whole text.
     editor.change("ring.rws", json!([{ "text": "x" }, { "text": "" }, key("", 0, "", &model)[0]]));
     assert_eq!(editor.diagnostics("ring.rws"), Vec::<Value>::new());
     assert_eq!(names(&mut editor), whole);
@@ -105,7 +105,7 @@ fn a_word_half_written_keeps_the_rest() {
 }
 
 #[test]
-fn what_is_renamed_means_the_same() {
+fn renaming_preserves_verdicts() {
     let mut editor = Editor::start(&[]);
     for (path, names, fresh) in [
         (RING, &["Node", "Chain", "busy", "idle", "out", "pass", "last", "two_tokens"][..], "fresh"),
@@ -123,7 +123,7 @@ fn what_is_renamed_means_the_same() {
         };
         let results = verdicts(&mut editor, path);
         for name in scale::every(4, 1, names) {
-            // In the code, not in a comment.
+            // Find an occurrence outside comments.
             let is_code =
                 |at: usize| !model[model[..at].rfind('\n').map_or(0, |end| end + 1)..at].contains("//");
             let nth = model.match_indices(name).position(|(at, _)| is_code(at)).unwrap();

@@ -1,4 +1,4 @@
-//! Names, completion, formatting, explanations: what the server says about places in a document.
+//! Language server features: names, completion, formatting and explanations.
 
 use std::fmt::Write;
 
@@ -44,8 +44,8 @@ fn range(value: &Value) -> String {
     format!("{}-{}", at(&value["start"]), at(&value["end"]))
 }
 
-/// Asks at each place, `needle` and the how manieth, and writes down what comes.
-fn ask(
+/// Calls `show` at each position, given as a search string and an occurrence number, and collects the output.
+fn show_at(
     editor: &mut Editor,
     text: &str,
     places: &[(&str, usize)],
@@ -53,7 +53,7 @@ fn ask(
 ) -> String {
     let mut lines = String::new();
     for &(needle, nth) in places {
-        // The cursor stands behind the first letter.
+        // The cursor is after the first character.
         let at = place(text, needle, nth, 1);
         let _ = writeln!(lines, "{needle} at {}:{}\n{}", at.0, at.1, show(editor, at));
     }
@@ -111,10 +111,10 @@ fn hovering() {
         ("c.chor", CHOREOGRAPHY, &[("ask", 0), ("buyer", 0), ("seller", 0), ("paid", 0), ("tau", 0)]),
     ] {
         editor.open(name, text);
-        all += &ask(&mut editor, text, places, |editor, at| {
+        all += &show_at(&mut editor, text, places, |editor, at| {
             let hover = editor.at("textDocument/hover", name, at).unwrap();
             let value = hover["contents"]["value"].as_str().unwrap_or("nothing");
-            // The result may not be there yet.
+            // The result may still be pending.
             let value = value.split("```text").next().unwrap().trim_end();
             format!("    {}\n", value.replace('\n', "\n    "))
         });
@@ -152,7 +152,7 @@ fn definitions_and_references() {
         ("c.chor", CHOREOGRAPHY, &[("pay;", 0), ("buyer +", 0)]),
     ] {
         editor.open(name, text);
-        all += &ask(&mut editor, text, places, |editor, at| {
+        all += &show_at(&mut editor, text, places, |editor, at| {
             let mut lines = String::new();
             for method in ["definition", "references", "documentHighlight"] {
                 let found = editor.at(&format!("textDocument/{method}"), name, at).unwrap();
@@ -285,7 +285,7 @@ fn renaming() {
     let model = ("m.rws", MODEL);
     editor.open(model.0, model.1);
     for (place, new) in [
-        // Good ones.
+        // Valid names.
         (("Node", 0), "Cell"),
         (("busy;", 0), "full"),
         (("out", 0), "give"),
@@ -300,13 +300,13 @@ fn renaming() {
         (("x, y) =", 0), "one"),
         // The same name.
         (("Node", 0), "Node"),
-        // No names.
+        // Invalid names.
         (("Node", 0), "a b"),
         (("Node", 0), ""),
         (("Node", 0), "3x"),
         (("Node", 0), "x/**/"),
         (("Node", 0), "system"),
-        // Clashes, and names with a meaning of their own.
+        // Clashes and reserved names.
         (("Node", 0), "Hub"),
         (("Node", 0), "Chain"),
         (("busy;", 0), "idle"),
@@ -321,12 +321,12 @@ fn renaming() {
         (("some", 0), "critical"),
         (("v in", 0), "busy"),
         (("idle", 3), "away"),
-        // No name there.
+        // There is no name at this position.
         (("// Safe", 0), "x"),
     ] {
         rename(&mut editor, model, place, new);
     }
-    // An unqualified state of several types, and a text with errors.
+    // A state name that several types share, and a text with errors.
     let both = MODEL.replace("critical open;", "critical idle;");
     editor.open("both.rws", &both);
     rename(&mut editor, ("both.rws", &both), ("idle;\nsystem", 0), "x");
@@ -422,7 +422,7 @@ fn a_diagnostic_in_full() {
     let mut first = found.into_iter().find(|one| one["code"] == "E0211").unwrap();
     let explanation = first["data"]["explanation"].take();
     insta::assert_snapshot!(serde_json::to_string_pretty(&first).unwrap());
-    // Its explanation is one command away.
+    // A code action offers the explanation.
     let document = json!({ "uri": uri("ring.rws") });
     let params =
         json!({ "textDocument": document, "range": first["range"], "context": { "diagnostics": [] } });

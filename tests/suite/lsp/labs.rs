@@ -43,8 +43,9 @@ agent A { interface = x: 0  Behavior = x < _m -> x <- x + 1; Behavior }
 check { Small = always forall A a, x of a <= _m }
 ";
 
-/// Asks at each place, `needle` and the how manieth, behind its first letter.
-fn ask(
+/// Calls `show` after the first character of each given occurrence of a search string, and collects the
+/// output.
+fn show_at(
     editor: &mut Editor,
     places: &[(&str, usize)],
     show: impl Fn(&mut Editor, (usize, usize)) -> String,
@@ -82,10 +83,10 @@ fn names_are_explained() {
         ("undef", 0),
         ("Skip", 0),
     ];
-    let all = ask(&mut editor, &places, |editor, at| {
+    let all = show_at(&mut editor, &places, |editor, at| {
         let hover = editor.at("textDocument/hover", "model.labs", at).unwrap();
         let value = hover["contents"]["value"].as_str().unwrap_or("nothing");
-        // The result may not be there yet.
+        // The result may still be pending.
         let before = value.split("```text").next().unwrap().trim_end();
         before.to_owned()
     });
@@ -121,7 +122,7 @@ fn names_are_found() {
         ("g = 1", 0),
         ("t }", 0),
     ];
-    let all = ask(&mut editor, &places, |editor, at| {
+    let all = show_at(&mut editor, &places, |editor, at| {
         let defined = ranges(editor.at("textDocument/definition", "model.labs", at).unwrap());
         let (line, character) = at;
         let params = json!({

@@ -1,4 +1,4 @@
-//! The protocol itself: order of messages, what is malformed, positions, exit codes.
+//! The protocol itself: message order, malformed messages, positions and exit codes.
 
 use serde_json::{Value, json};
 
@@ -24,14 +24,14 @@ fn the_order_of_messages_matters() {
 }
 
 #[test]
-fn it_ends_with_2_where_nobody_said_shutdown() {
+fn the_exit_code_is_2_without_shutdown() {
     let mut editor = Editor::start(&[]);
     editor.notify("exit", Value::Null);
     assert_eq!(editor.code(), Some(2));
     let mut editor = Editor::start(&[]);
     editor.hang_up();
     assert_eq!(editor.code(), Some(2));
-    // Half a message, and one of no length: where the next begins is not known.
+    // After a truncated message or one without a valid length, the start of the next message is unknown.
     for bytes in ["Content-Length: 100\r\n\r\n{", "hello\r\n\r\n", "Content-Length: 99999999999\r\n\r\n{}"] {
         let mut editor = Editor::start(&[]);
         editor.raw(bytes.as_bytes());
@@ -41,7 +41,7 @@ fn it_ends_with_2_where_nobody_said_shutdown() {
 }
 
 #[test]
-fn what_is_malformed_is_decided_and_passed_over() {
+fn malformed_messages_are_rejected_and_skipped() {
     let mut editor = Editor::start(&[]);
     for body in ["{", "[]", "3", "{\"id\": {}}", "\u{fffd}", ""] {
         editor.raw(format!("content-length:{}\r\nX: y\r\n\r\n{body}", body.len()).as_bytes());
@@ -56,7 +56,7 @@ fn what_is_malformed_is_decided_and_passed_over() {
             editor.request(&format!("textDocument/{method}"), json!({ "textDocument": 3 })).unwrap_err();
         assert_eq!(error["code"], -32602, "{method}");
     }
-    // Notifications that make no sense, and documents that nobody has opened.
+    // Malformed notifications, and documents that were never opened.
     editor.notify("textDocument/didOpen", json!([]));
     editor.notify("textDocument/didClose", json!({ "textDocument": { "uri": uri("none.rws") } }));
     editor.notify("$/cancelRequest", json!({ "id": 3 }));
@@ -64,7 +64,7 @@ fn what_is_malformed_is_decided_and_passed_over() {
     editor.notify("textDocument/didChange", change);
     assert_eq!(editor.about("textDocument/codeLens", "none.rws"), Value::Null);
     assert_eq!(editor.at("textDocument/hover", "none.rws", (0, 0)), Ok(Value::Null));
-    // A document of no language of ours is left alone.
+    // A document in an unsupported language is ignored.
     let document =
         json!({ "uri": uri("notes.txt"), "languageId": "plaintext", "version": 1, "text": "component" });
     editor.notify("textDocument/didOpen", json!({ "textDocument": document }));
@@ -73,7 +73,7 @@ fn what_is_malformed_is_decided_and_passed_over() {
 }
 
 #[test]
-fn a_language_is_known_by_its_word_or_by_the_ending() {
+fn the_language_is_detected_by_id_or_extension() {
     let mut editor = Editor::start(&[]);
     let process = "P = a.P; system P; check deadlock;";
     for (name, language, content) in [
@@ -91,7 +91,7 @@ fn a_language_is_known_by_its_word_or_by_the_ending() {
     editor.end();
 }
 
-/// A name with letters beyond the first plane before it, and lines that end in several ways.
+/// A text with characters outside the Basic Multilingual Plane, and with mixed line endings.
 const ODD: &str = "\u{feff}// \u{1d11e}\u{1d11e}\r\ncomponent Nöde\u{1d538} { states s; init s; s -p-> s; }\r\n\
                    S() <- new x . <p(x)> (Nöde\u{1d538}(x)); error \u{1d556} = #s >= 2; error f = \u{1d556} | #t > 1;";
 
@@ -109,13 +109,13 @@ fn positions_are_utf_16_or_utf_8() {
             if is_utf8 { before.len() } else { before.encode_utf16().count() }
         };
         assert_eq!(found[0]["range"]["start"], json!({ "line": 2, "character": column("t > 1", 0) }));
-        // The second use of the error's name leads to its definition, and so does the one behind it.
+        // A use of the error's name leads to its definition.
         let name = "\u{1d556}";
         let definition = editor.at("textDocument/definition", "odd.rws", (2, column(name, 1))).unwrap();
         assert_eq!(definition[0]["range"]["start"], json!({ "line": 2, "character": column(name, 0) }));
         let width = if is_utf8 { 4 } else { 2 };
         assert_eq!(definition[0]["range"]["end"], json!({ "line": 2, "character": column(name, 0) + width }));
-        // Within a letter, beyond a line, beyond the text: nothing, or the next place before; never a fault.
+        // Positions inside a character, past a line or past the text must not cause a failure.
         for at in [(0, 4), (1, 99_999), (99, 0), (2, column(name, 1) + 1)] {
             editor.at("textDocument/hover", "odd.rws", at).unwrap();
         }
@@ -141,7 +141,7 @@ fn a_huge_document_is_served() {
     let at = place(&model, &format!("P{rules}"), 0, 2);
     let definition = editor.at("textDocument/definition", "huge.rws", at).unwrap();
     assert_eq!(definition[0]["range"]["start"]["line"], rules + 2);
-    // A burst of keys is answered as one.
+    // A burst of keystrokes is handled as one change.
     for _ in 0..200 {
         let end = json!({ "line": rules + 3, "character": 0 });
         editor.change("huge.rws", json!([{ "range": { "start": end, "end": end }, "text": "x" }]));
@@ -151,9 +151,9 @@ fn a_huge_document_is_served() {
     editor.end();
 }
 
-/// A stream that can't be followed is no silent end.
+/// If the input stream is unreadable, the server reports the reason before it exits.
 #[test]
-fn it_says_why_it_can_not_go_on() {
+fn an_unreadable_stream_is_reported() {
     for (bytes, reason) in [
         (&b"Content-Length: abc\r\n\r\n{}"[..], "`Content-Length: abc` is not a valid length"),
         (b"Content-Length: -1\r\n\r\n{}", "`Content-Length: -1` is not a valid length"),
@@ -173,7 +173,7 @@ fn it_says_why_it_can_not_go_on() {
     ] {
         let run = super::super::cli::run_with(&["lsp"], bytes);
         assert_eq!((run.code, run.output.as_str()), (2, ""), "{}", run.errors);
-        assert!(run.errors.starts_with("error: the session with the editor has failed: "), "{}", run.errors);
+        assert!(run.errors.starts_with("error: the session with the editor failed: "), "{}", run.errors);
         assert!(run.errors.contains(reason), "{}", run.errors);
         assert_eq!(run.errors.lines().count(), 1, "{}", run.errors);
     }

@@ -90,9 +90,9 @@ const ENDLESS: &str = "component C { states a, b, c, d; init a; final *; a -p-> 
      error never = #a >= 3 & #b >= 3 & #c >= 3 & #d >= 3;\n";
 
 #[test]
-fn the_next_key_ends_what_is_being_decided() {
+fn an_edit_cancels_running_jobs() {
     let mut editor = Editor::start(&["--time-limit", "36000"]);
-    // Again and again: what is begun must not pile up.
+    // Abandoned jobs must not pile up.
     editor.open("model.rws", ENDLESS);
     for _ in 0..20 {
         editor.about("textDocument/codeLens", "model.rws");
@@ -102,7 +102,7 @@ fn the_next_key_ends_what_is_being_decided() {
     editor.change("model.rws", json!([{ "text": text(RING) }]));
     let results = verdicts(&mut editor, "model.rws");
     assert_eq!(results.values().collect::<Vec<_>>(), ["proved", "proved"]);
-    // A text with errors has no verdicts, and none of the text before.
+    // A text with errors has no verdicts, not even those of the previous version.
     editor.change("model.rws", json!([{ "text": "component" }]));
     assert_eq!(editor.lenses("model.rws"), Vec::<Value>::new());
     editor.end();

@@ -1,5 +1,6 @@
-//! The formulas of collectives, decided by the stand-alone `mona`: the cases with known answers, and random
-//! systems against their expanded nets, for every set of places and every marking of small instances.
+//! Runs the stand-alone `mona` on the formulas of quantified interactions. Tests the cases with known
+//! results, and compares random systems with their expanded nets, for every set of places and every marking
+//! of small instances.
 
 use itertools::Itertools;
 use paramcheck_invariants::firing::{Choice, InteractionFiring};
@@ -25,7 +26,7 @@ use crate::suite::support::scale::{count, fixed_and_fresh_seeds, is_sampled};
 use crate::suite::support::standalone::{is_satisfiable, run_within};
 use crate::suite::support::tools::Limits;
 
-/// All subsets of so many places are tried.
+/// The maximum number of places for which all subsets are tried.
 const MAX_PLACES: usize = 12;
 
 #[test]
@@ -36,7 +37,7 @@ fn traps_and_mutexes_prove_what_they_should() {
         if !support::is_small(&system) || !is_sampled(&file, 6) {
             continue;
         }
-        // Each has its turn.
+        // Rotate through the kinds of invariants.
         let names = ["trap", "mutex", "trap+mutex"][decided % 3];
         let suffices =
             expected.notes["alone"][names].as_bool().or(expected.outcome.size.is_some().then_some(false));
@@ -47,14 +48,14 @@ fn traps_and_mutexes_prove_what_they_should() {
     assert!(decided > count(3, 60) as usize, "{decided}");
 }
 
-/// A net transition: the places that it takes and gives, a bit for each, and under which names it is dropped.
+/// A net transition: its pre-set and post-set as bit sets, and the names under which it can be dropped.
 struct Transition {
     pre: u32,
     post: u32,
     names: Vec<InteractionFiring>,
 }
 
-/// All transitions of a net; only those of collectives have names.
+/// All transitions of a net. Only those of quantified interactions have names.
 fn expanded(net: &Net) -> Vec<Transition> {
     let transition = |moves: &[Move], names| Transition {
         pre: moves.iter().map(|m| 1 << net.place(m.component, m.from).index()).sum(),
@@ -85,7 +86,7 @@ fn expanded(net: &Net) -> Vec<Transition> {
     all
 }
 
-/// The formula over `bits` that holds where `table` does; `higher` are the bits above them.
+/// The formula over `bits` with the truth table `table`. `higher` holds the more significant bits.
 fn tabulated(store: &mut Store, bits: &[FormulaId], higher: u32, table: &dyn Fn(u32) -> bool) -> FormulaId {
     let Some((&bit, lower)) = bits.split_last() else {
         return if table(higher) { store.truth() } else { store.falsity() };
@@ -98,7 +99,7 @@ fn tabulated(store: &mut Store, bits: &[FormulaId], higher: u32, table: &dyn Fn(
     store.and(cases)
 }
 
-/// A tree of the normalized system, and the net of the original that it stands for.
+/// A tree of the normalized system, with the corresponding net of the original system.
 pub(super) struct Instance<'a> {
     system: &'a System,
     tree: RewritingTree,
@@ -106,7 +107,8 @@ pub(super) struct Instance<'a> {
 }
 
 impl<'a> Instance<'a> {
-    /// One of the largest that are small enough and, if the system has collectives, have one.
+    /// Picks one of the largest instances within the limit. It has a quantified interaction if the system has
+    /// any.
     pub(super) fn of(system: &'a System, normal: &Normalized, random: &mut Random) -> Option<Self> {
         (1..=6).rev().find_map(|size| {
             let all = trees(&normal.system, size).take(30).map(|tree| {
@@ -122,8 +124,8 @@ impl<'a> Instance<'a> {
         })
     }
 
-    /// Whether, on this tree and given `context`, `formula` says of the places in `tuple` what `table` does.
-    /// `None` if that is too much for `mona`.
+    /// Whether `formula` agrees with `table` on the places in `tuple`, for this tree and given `context`.
+    /// Returns `None` if `mona` exceeds its limits.
     pub(super) fn agrees(
         &self,
         encoder: &mut Encoder<'_>,
@@ -163,7 +165,8 @@ impl<'a> Instance<'a> {
     }
 }
 
-/// Compares sets of one kind, deadlock, and what is dropped, on one instance. How many `mona` got done with.
+/// Compares invariants of one kind, deadlock and dropped transitions on one instance. Returns the number of
+/// comparisons that `mona` finished.
 fn compare(text: &str, system: &System, seed: u64) -> usize {
     let (normal, mut random) = (normalize(system), Random::new(seed));
     let Some(instance) = Instance::of(system, &normal, &mut random) else { return 0 };

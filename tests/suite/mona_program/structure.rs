@@ -1,5 +1,5 @@
-//! The formulas of errors that speak of structure, decided by the stand-alone `mona`: the cases with known
-//! answers, and random errors against their definition, for every marking of small instances.
+//! Runs the stand-alone `mona` on the formulas of structural error conditions. Tests the cases with known
+//! results, and compares random errors with their definition, for every marking of small instances.
 
 use itertools::Itertools;
 use paramcheck_model::component::StateId;
@@ -21,7 +21,7 @@ use crate::suite::support::scale::{count, fixed_and_fresh_seeds, is_sampled};
 fn traps_and_mutexes_prove_what_they_should() {
     let mut decided = 0;
     for (file, system, error, expected) in expectations("structure") {
-        // Each has its turn.
+        // Rotate through the kinds of invariants.
         let names = ["trap", "mutex", "trap+mutex"][decided % 3];
         let suffices = expected.notes["alone"][names] == true;
         if error != "deadlock" && is_sampled(&error, 6) {
@@ -36,7 +36,7 @@ fn traps_and_mutexes_prove_what_they_should() {
     assert!(decided > count(3, 60) as usize, "{decided}");
 }
 
-/// The marking that has these places, a bit for each, if they are one.
+/// Converts a bit set of places to a marking, if it is one.
 fn marking(net: &Net, places: u32) -> Option<Marking> {
     let state = |(id, one): (_, &Component)| {
         let states = (0..one.state_count).map(StateId::new);
@@ -45,7 +45,7 @@ fn marking(net: &Net, places: u32) -> Option<Marking> {
     net.components().enumerate().map(state).collect()
 }
 
-/// Compares the errors of a system on one instance. How many `mona` got done with.
+/// Compares the errors of a system on one instance. Returns the number of comparisons that `mona` finished.
 fn compare(text: &str, system: &System, seed: u64) -> usize {
     let normal = normalize(system);
     let Some(instance) = Instance::of(system, &normal, &mut Random::new(seed)) else { return 0 };

@@ -25,7 +25,7 @@ pub(super) fn example(path: &str) -> ModelText {
     read(&format!("examples/{path}"))
 }
 
-/// The answer, or the message of the refusal.
+/// Makes a call, and returns the response or the rejection message.
 pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
     fn with<R: DeserializeOwned, A: Serialize>(
         call: fn(Languages<'_>, &R, &Budget) -> Result<A, Failure>,
@@ -51,7 +51,7 @@ pub(super) fn call(name: &str, request: Value) -> Result<Value, String> {
     result.map_err(|failure| failure.to_string())
 }
 
-/// The lines of the answer to `check`.
+/// The events that `check` streams.
 pub(super) fn events(request: Value) -> Vec<Value> {
     let all = Mutex::new(Vec::new());
     let keep = |event| all.lock().unwrap().push(json!(event));
@@ -72,7 +72,7 @@ pub(super) fn list(value: &Value) -> &[Value] {
     value.as_array().unwrap_or_else(|| panic!("not a list: {value}"))
 }
 
-/// The list of this member of each element.
+/// Extracts one member from each element of a list.
 pub(super) fn each(values: &Value, member: &str) -> Value {
     list(values).iter().map(|value| value[member].clone()).collect()
 }

@@ -1,4 +1,4 @@
-//! Requests that are huge or odd end in an answer or a refusal.
+//! Huge or unusual requests get a response or a rejection.
 
 use serde_json::json;
 

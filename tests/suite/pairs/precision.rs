@@ -1,5 +1,5 @@
-//! For each refinement of pairs a question that needs it. Coarser tables are tried first, so what a certificate
-//! has was needed.
+//! For each refinement of lemmas, a property that needs it. Coarser tables are tried first, so any refinement
+//! in a certificate was necessary.
 
 use paramcheck_certificate::data::pairs::{Pairs, Relation};
 use paramcheck_invariants::kind::InvariantKind;
@@ -22,7 +22,7 @@ fn order_keeps_a_queue() {
 }
 
 #[test]
-fn that_something_is_there_takes_a_trap() {
+fn existence_needs_a_trap() {
     let system = support::case("open/pipe.rs");
     assert_eq!(pairs(&system, "deadlock", &[]), None);
     assert!(pairs(&system, "deadlock", &[InvariantKind::TRAP]).is_some());
@@ -42,14 +42,15 @@ fn caches_need_their_cluster() {
 }
 
 #[test]
-fn a_hop_needs_who_is_bound_together() {
+fn a_hop_needs_the_bound_relation() {
     let found = pairs(&support::case("classic/abp-chain.rs"), "forbidden", &[]).expect("a proof");
     assert!(uses(&found, &Relation::Bound, 2));
 }
 
-/// The last one never gives up, so nobody else wins. Two on its left do not show that.
+/// The last process never yields, so no other process wins. Looking at two processes to its left does not
+/// show this.
 #[test]
-fn somebody_else_blocks() {
+fn a_bystander_blocks() {
     let system = support::system(
         "component P { states try, lost, won; init try; try -yield-> lost; guard greater: try;
                        try -win-> won; guard beaten: lost; }

@@ -1,4 +1,4 @@
-//! Sets and pairs that exclude transitions for each other, round after round.
+//! Proofs in rounds, where invariants and lemmas rule out transitions for each other.
 
 use paramcheck_certificate::check::{Rejection, check};
 use paramcheck_certificate::data::{Certificate, pairs::Pairs};
@@ -15,7 +15,7 @@ use super::super::support::scale::assert_enough;
 use super::super::support::{self, NoExplorer};
 use super::{judge, judge_views, one_too_many, prove, random_systems};
 
-/// A proof by pairs and these kinds that may drop interactions; the checker has accepted it.
+/// A proof that uses lemmas and these invariant kinds and may drop interactions, accepted by the checker.
 fn in_rounds(system: &System, error: &NamedError, kinds: &[InvariantKind]) -> Option<Certificate> {
     let only = InvariantChoice::only(kinds.iter().copied());
     let (choice, budget) =
@@ -33,9 +33,9 @@ fn each_round_rests_on_those_before_it_and_on_no_later_one() {
     assert!(prove(&system, &error, &kinds).is_none());
     let certificate = in_rounds(&system, &error, &kinds).expect("a proof");
     let first = certificate.dropped.iter().position(|one| one.pairs.is_some()).expect("a table");
-    let forged = |spoil: &dyn Fn(&mut Certificate)| {
+    let forged = |corrupt: &dyn Fn(&mut Certificate)| {
         let mut forged = certificate.clone();
-        spoil(&mut forged);
+        corrupt(&mut forged);
         check(&system, &error, &forged, &Budget::unlimited()).expect_err("a forgery")
     };
     let too_early = forged(&|it| it.dropped[0].pairs = it.dropped[first].pairs.take());
@@ -48,14 +48,14 @@ fn each_round_rests_on_those_before_it_and_on_no_later_one() {
 }
 
 #[test]
-fn a_ring_that_anybody_starts_is_proved() {
+fn a_ring_that_any_node_starts_is_proved() {
     let system = support::case("rounds/ring-start.rws");
     for error in support::errors(&system) {
         assert!(in_rounds(&system, &error, &[InvariantKind::TRAP]).is_some(), "{}", error.name);
     }
 }
 
-/// Whatever is dropped, the engine's table is the least that the checker takes for closed.
+/// For any dropped transitions, the engine's table is the least one that the checker accepts as closed.
 #[test]
 fn tables_and_checker_agree_without_some_transitions() {
     let (mut larger, mut rejected) = (0, 0);
@@ -64,7 +64,7 @@ fn tables_and_checker_agree_without_some_transitions() {
         let precision = Precision::ALL[at / 2 % 4];
         let found = exclusive_without(&system, &gone, precision, 500_000, &Budget::unlimited());
         let Some(views) = found.unwrap() else { continue };
-        // The table is looked at before the proofs that these never fire, which prove nothing.
+        // The checker examines the table before the dummy proofs for the dropped transitions.
         let is_closed = |views: &[View]| {
             let verdict = judge(&system, |it| {
                 it.dropped = gone.iter().map(|one| one.dropped(&system, it.proof.clone())).collect();

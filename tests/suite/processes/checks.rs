@@ -1,5 +1,5 @@
-//! Checks on random processes: a violation replays, an answer under one scheduler bounds that under another,
-//! and `eventually` in any order agrees with a definition by fixpoint.
+//! Properties of random processes: counterexamples replay, verdicts under different schedulers are
+//! consistent, and `eventually` under free scheduling agrees with a fixpoint definition.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use paramcheck_text::limits::Budget;
 
 use super::random::Generator;
 
-/// A system with checks about what it does; `None` where the object of a check does not occur.
+/// A random system with properties. Returns `None` if a property names an action that does not occur.
 fn system(seed: u64) -> Option<System> {
     let mut random = Generator::new(seed);
     let (text, language, action) = match seed % 3 {
@@ -66,7 +66,7 @@ fn results_bound_each_other_and_violations_replay() {
                 }
                 let context = format!("{seed}: {}", check.name);
                 assert!(any <= weak && weak <= strong, "{context}");
-                // Exploring in turn, and looking at turns in what was explored, is the same.
+                // Round-robin exploration agrees with restricting the full state space to round-robin runs.
                 assert_eq!(in_turn.lts.incomplete, None, "{context}");
                 match decide(&in_turn, &check.goal, Schedule::Any, &budget).unwrap() {
                     Outcome::Violated(run) => {
@@ -75,13 +75,13 @@ fn results_bound_each_other_and_violations_replay() {
                     }
                     outcome => assert_eq!((outcome, turns), (Outcome::Holds, true), "{context}"),
                 }
-                // What can be is less when only one has the turn.
+                // Under round-robin scheduling, `can` holds in fewer states.
                 assert!(any <= turns || check.name == "six", "{context}");
                 match &check.goal {
                     Goal::Eventually(formula) => {
                         assert_eq!(any, naive_eventually(&space.lts, formula), "{context}");
                     }
-                    // Fairness excludes no beginning of a run.
+                    // Fairness excludes no finite prefix of a run.
                     _ => assert_eq!((any, any), (weak, strong), "{context}"),
                 }
             }
@@ -108,8 +108,8 @@ fn reserved_words_ask_for_actions_of_any_place() {
     assert_eq!(asked, [vec!["check@x", "check@[x,y]"], vec!["tau"]]);
 }
 
-/// Whether every maximal run has a moment with the formula: those moments without it from which a run can go
-/// on without it forever, or to an end, are what remains when all others are taken away.
+/// Whether every maximal run satisfies the formula at some point. Computes, as a greatest fixpoint, the
+/// points from which a maximal run can avoid the formula.
 fn naive_eventually(lts: &Lts, formula: &Formula) -> bool {
     let holds = |moment: &(Option<LabelId>, u32)| naive_holds(lts, formula, moment.0, moment.1);
     let mut moments: BTreeSet<(Option<LabelId>, u32)> = BTreeSet::from([(None, 0)]);

@@ -26,7 +26,7 @@ fn check_folder(name: &str) {
             };
             assert_eq!(found, result.outcome.verdict.name(), "{file}: {}", check.name);
         }
-        // Whoever edits it can have it formatted.
+        // The example can be formatted without losing comments.
         let formatted = format(text, language_of(path)).unwrap();
         let comments = |text: &str| text.lines().filter(|line| line.trim_start().starts_with("//")).count();
         assert!(comments(text) > 0, "{file}: without a comment");

@@ -1,4 +1,4 @@
-//! Faults in triples, against the recheck: what it accepts must be the process.
+//! Injects faults into triples. Any structure that the recheck accepts must be bisimilar to the process.
 
 use paramcheck_emulation::Structure;
 use paramcheck_emulation::triple::{Action, TripleId};
@@ -16,12 +16,12 @@ use crate::suite::support::seeds;
 
 /// Random systems with more states are not compared.
 const MAX_STATES: usize = 200;
-/// How many faults are put into each system.
+/// The number of faults to try per system.
 const FAULTS: usize = 6;
 
-/// Changes one thing in a structure that keeps its shape: drops or relabels a triple, or has a step go elsewhere,
-/// want something else, or name other participants; or changes what a location offers, where a counter begins,
-/// or where it may end. `None` if the random choice has nothing to change.
+/// Makes one random change that keeps the structure well formed. It drops or relabels a triple, changes the
+/// target, entry condition or participants of a step, removes an offer, or changes an initial or final
+/// location. Returns `None` if the chosen change does not apply.
 fn with_fault(structure: &Structure, random: &mut SmallRng) -> Option<(Structure, &'static str)> {
     let mut changed = structure.clone();
     let kind = random.random_range(0..8);
@@ -85,7 +85,7 @@ fn with_fault(structure: &Structure, random: &mut SmallRng) -> Option<(Structure
 }
 
 #[test]
-fn what_the_recheck_of_triples_accepts_is_the_process() {
+fn accepted_triples_are_bisimilar_to_the_process() {
     let budget = Budget::unlimited();
     let (mut rejected, mut accepted) = (0, 0);
     for seed in seeds(300, 1_500) {

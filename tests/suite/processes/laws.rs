@@ -1,5 +1,5 @@
-//! Laws of processes that hold up to strong bisimilarity, on random processes; printing and reading; and a
-//! partition refinement that is too simple to be wrong.
+//! Tests on random processes: algebraic laws up to strong bisimilarity, printing and parsing, and comparison
+//! with a naive partition refinement.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use paramcheck_text::limits::Budget;
 
 use super::random::Generator;
 
-/// The system of a text that has a meaning.
+/// The transition system of a valid text.
 #[track_caller]
 fn lts(text: &str, language: Language) -> Lts {
     let loaded = load(text, language);
@@ -68,26 +68,26 @@ fn laws_of_processes_hold() {
 }
 
 #[test]
-fn what_is_no_law_is_told_apart() {
+fn inequivalent_processes_are_distinguished() {
     different("a.(b.0 + c.0)", "a.b.0 + a.c.0");
     different("a.0 | 'a.0", "a.'a.0 + 'a.a.0");
     different("a.0 |[]| 'a.0", "a.0 | 'a.0");
     different("tau.a.0", "a.0");
     different("(a.0 | b.0) \\ {c}", "a.0 |[a]| b.0");
-    // Both can do nothing, but one has terminated and the other is stuck.
+    // Neither can take a step, but one has terminated and the other is stuck.
     different("0", "a.0 \\ {a}");
     different("a.0", "a.(b.0 \\ {b})");
     // The law `(P + Q); R = P; R + Q; R` fails where one side is terminated.
     same("(0 + a.0); b.0", "a.b.0");
     different("(0 + a.0); b.0", "0; b.0 + a.0; b.0");
-    // `P = a.P` is not terminated in the end.
+    // `P = a.P` never terminates.
     let recursive = lts("P = a.P; system P;", Ccs);
     assert!(!are_bisimilar(&recursive, &lts("system a.a.a.0;", Ccs), &Budget::unlimited()).unwrap());
     let unfolded = lts("P = a.Q; Q = a.P; system a.P;", Ccs);
     assert!(are_bisimilar(&recursive, &unfolded, &Budget::unlimited()).unwrap());
 }
 
-/// All pairs of states that are not distinguished, for a growing number of steps.
+/// The bisimilarity classes, computed by naive refinement.
 fn naive_classes(lts: &Lts) -> Vec<u32> {
     let mut class: Vec<u32> =
         (0..lts.states() as u32).map(|state| u32::from(lts.is_terminated(state))).collect();

@@ -1,5 +1,5 @@
-//! Checks in linear temporal logic: what they share with `always` and `eventually` has the same answer, under
-//! every scheduler, and violations replay.
+//! LTL properties of processes: they agree with `always` and `eventually` under every scheduler, and
+//! counterexamples replay.
 
 use paramcheck_process::Language::{Ccs, Chor};
 use paramcheck_process::model::System;
@@ -13,7 +13,7 @@ use super::random::Generator;
 const SCHEDULES: [Schedule; 4] =
     [Schedule::Any, Schedule::WeaklyFair, Schedule::StronglyFair, Schedule::RoundRobin];
 
-/// A random system with checks, each twice: in the words of processes, and in temporal logic.
+/// A random system with each property stated twice: with `always` or `eventually`, and in LTL.
 fn system(seed: u64) -> Option<System> {
     let mut random = Generator::new(seed);
     let (text, language, a) = match seed % 3 {
@@ -92,7 +92,7 @@ fn formulas_have_the_right_results() {
     let rows = [
         (ends, "X did a", [true; 4]),
         (ends, "X X (did b & terminated)", [true; 4]),
-        // The last state repeats, with what was done last.
+        // The last state repeats, and so does the last action.
         (ends, "F G did b", [true; 4]),
         (ends, "G <<true>> true", [false; 4]),
         (ends, "<<a>> <<b>> [[true]] false", [true; 4]),
@@ -102,7 +102,7 @@ fn formulas_have_the_right_results() {
         (round, "G F did a", [false, true, true, true]),
         (round, "(G F did a) | F G did b", [true; 4]),
         (round, "G (did a -> X did b)", [false, false, false, true]),
-        // Only with the turn a step is possible.
+        // Only the agent whose turn it is can take a step.
         (round, "G !(can a & can b)", [false, false, false, true]),
         (round, "G (can a & can b)", [true, true, true, false]),
         (round, "F (did a & !did a)", [false; 4]),
@@ -123,7 +123,7 @@ fn formulas_have_the_right_results() {
 }
 
 #[test]
-fn what_is_not_known_is_no_result() {
+fn an_incomplete_search_proves_nothing() {
     let text = "P = a.b.c.d.P; system P ^ 4; check live = ltl G F did a; check first = ltl X !did a;";
     let system = load(text, Ccs).system.unwrap();
     let budget = Budget::unlimited();

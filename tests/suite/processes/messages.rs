@@ -1,5 +1,5 @@
-//! The diagnostics on wrong texts: every code by its example, the bad files of the corpus, and
-//! anything at all without a panic.
+//! Diagnostics for processes: the example of every code, the invalid files of the corpus, and arbitrary
+//! input, which must not cause a panic.
 
 use std::path::Path;
 
@@ -15,7 +15,7 @@ use proptest::test_runner::FileFailurePersistence;
 use super::{language_of, text};
 use crate::suite::support::scale::count;
 
-/// The lines of an explanation that are indented behind `heading`.
+/// The indented lines that follow `heading` in an explanation.
 fn example(explanation: &str, heading: &str) -> String {
     let (_, rest) = explanation.split_once(heading).unwrap();
     let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
@@ -34,9 +34,9 @@ fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
             codes_of(&text, if text.contains('@') { Language::Chor } else { Language::Ccs })
         };
         match code.id {
-            // The wrong example is described there, not written out.
+            // The explanation describes the wrong example without showing it.
             "E0413" => {}
-            // The last of many.
+            // This diagnostic is the last of many.
             "E0307" => assert_eq!(found("Wrong:").last(), Some(&"E0307")),
             id => assert!(
                 !found("Wrong:").is_empty() && found("Wrong:").iter().all(|found| *found == id),
@@ -190,7 +190,7 @@ fn slips_in_temporal_formulas() {
         Language::Ccs
     ));
     let deep = format!("system a.0; check p = ltl {}did a;", "X ".repeat(300));
-    assert!(messages(&[&deep], Language::Ccs).contains("a formula is nested too deep"));
+    assert!(messages(&[&deep], Language::Ccs).contains("the formula is nested too deeply"));
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn too_many_peers_are_rejected() {
     assert_eq!(codes_of(&text(501), Language::Chor), ["E0413"]);
 }
 
-/// Words and signs of both languages.
+/// The words and symbols of both languages.
 const WORDS: [&str; 40] = [
     "system",
     "check",
@@ -306,7 +306,7 @@ proptest! {
     }
 }
 
-/// Reading reports a diagnostic or gives a system. Every diagnostic can be rendered.
+/// Asserts that loading yields either an error or a system, and that every diagnostic can be rendered.
 fn check_total(text: &str, language: Language) {
     let loaded = load(text, language);
     let has_errors = loaded.diagnostics.iter().any(paramcheck_text::diagnostic::Diagnostic::is_error);

@@ -1,4 +1,4 @@
-//! Random processes and choreographies as text: always with a meaning, small enough to explore.
+//! Generates random processes and choreographies that are valid and small enough to explore.
 
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
@@ -6,7 +6,7 @@ use rand::{RngExt, SeedableRng};
 /// A source of random texts.
 pub(crate) struct Generator {
     random: SmallRng,
-    /// The constants that may be referred to in tail position; those with smaller numbers anywhere.
+    /// The number of constants that processes may refer to in tail position.
     constants: usize,
 }
 
@@ -34,8 +34,8 @@ impl Generator {
         all.collect::<Vec<_>>().join(", ")
     }
 
-    /// A process of CCS, in parentheses where it needs any. Constants are referred to only if `is_tail`
-    /// and an action stands before.
+    /// A CCS process, parenthesized as needed. It refers to constants only in tail position and after an
+    /// action.
     pub(crate) fn process(&mut self, depth: usize, is_tail: bool, is_guarded: bool) -> String {
         if depth == 0 {
             return match self.below(3) {
@@ -94,7 +94,7 @@ impl Generator {
         text + &format!("system {system};\n")
     }
 
-    /// A choreography, in parentheses where it needs any.
+    /// A choreography, parenthesized as needed.
     pub(crate) fn choreography(&mut self, depth: usize) -> String {
         const PEERS: [&str; 3] = ["x", "y", "z"];
         if depth == 0 || self.below(5) == 0 {
@@ -116,7 +116,7 @@ impl Generator {
     }
 }
 
-/// A process behind a prefix.
+/// Parenthesizes a process that follows a prefix.
 fn enclosed(text: &str) -> String {
     format!("({text})")
 }

@@ -1,5 +1,5 @@
-//! The semantics behind `replay` and `step` against the engine, on random systems: every counterexample replays and is
-//! judged a violation, and no random run is judged to violate a property that is proved.
+//! Compares the semantics of `replay` and `step` with the engine on random systems. Every counterexample
+//! replays as a violation, and no random run violates a proved property.
 
 use std::sync::Arc;
 

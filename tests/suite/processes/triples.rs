@@ -1,5 +1,5 @@
-//! Triples against the interpreter: two roads from a process to its states, which share nothing but the
-//! model. The results are strongly bisimilar, with termination and with who takes part in each step.
+//! Compares triples with the interpreter. The two share nothing but the model, and their state spaces must be
+//! strongly bisimilar, including termination and the participants of each step.
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -32,7 +32,7 @@ use super::random::Generator;
 
 mod together;
 
-/// Random systems with more states are not compared.
+/// Random systems with more states are skipped.
 const MAX_STATES: usize = 400;
 
 pub(super) fn structure(system: &System) -> Structure {
@@ -45,7 +45,7 @@ pub(super) fn lts(structure: &Structure, most: usize) -> Lts {
     Evolution::new(structure).lts(most, &Budget::unlimited()).0
 }
 
-/// What the types promise.
+/// Asserts the documented invariants of a structure.
 fn check_well_formed(structure: &Structure) {
     let mut owner = std::collections::BTreeMap::new();
     for (id, counter) in structure.counters.enumerate() {
@@ -99,12 +99,12 @@ fn check_well_formed(structure: &Structure) {
     }
 }
 
-/// With who takes part as part of the label.
+/// Adds the participating agents to each label.
 pub(super) fn with_agents(lts: &Lts) -> Lts {
     let mut labels: IndexVec<LabelId, String> = IndexVec::new();
     let mut ids = std::collections::BTreeMap::new();
     let mut result = Lts::default();
-    let nobody = result.agent_set(&[]);
+    let no_agents = result.agent_set(&[]);
     for state in 0..lts.states() as u32 {
         result.add_state(lts.is_terminated(state));
     }
@@ -113,7 +113,7 @@ pub(super) fn with_agents(lts: &Lts) -> Lts {
         for one in lts.transitions(state) {
             let text = format!("{} {:?}", lts.labels[one.label], lts.agent_sets[one.agents]);
             let label = *ids.entry(text).or_insert_with_key(|text| labels.push(text.clone()));
-            own.push(Transition { label, target: one.target, agents: nobody });
+            own.push(Transition { label, target: one.target, agents: no_agents });
         }
         result.expand(own);
     }
@@ -121,13 +121,13 @@ pub(super) fn with_agents(lts: &Lts) -> Lts {
     result
 }
 
-/// The states of both roads; `None` where there are too many to compare.
+/// The state spaces of the triples and of the interpreter, or `None` if they are too large to compare.
 fn both(system: &System, most: usize, context: &str) -> Option<(Lts, Lts)> {
     let reference = explore(system, most, &Budget::unlimited()).lts;
     if reference.incomplete.is_some() {
         return None;
     }
-    // Triples may tell states apart that the interpreter does not, and the other way round.
+    // Triples may distinguish states that the interpreter identifies, and vice versa.
     let structure = structure(system);
     let own = lts(&structure, 4 * most);
     assert_eq!(own.incomplete, None, "{context}");
@@ -159,7 +159,7 @@ fn same_when_packed(structure: &Structure, own: &Lts, context: &str) {
     }
 }
 
-/// Whether both roads lead to the same.
+/// Asserts that both state spaces are bisimilar. Returns `false` if they are too large to compare.
 fn agree(system: &System, most: usize, context: &str) -> bool {
     let Some((own, reference)) = both(system, most, context) else { return false };
     let (own, reference) = (with_agents(&own), with_agents(&reference));
@@ -233,7 +233,7 @@ fn results(
     found.checks.into_iter().map(|checked| checked.status.unwrap()).collect()
 }
 
-/// Random systems with these checks, where they have few states.
+/// Calls `each` with every small random system, extended with the given properties.
 fn each_random(count: u64, checks: impl Fn(&str) -> String, mut each: impl FnMut(u64, &System, &Lts)) {
     for seed in 0..count {
         let (_, text) = random(seed);
@@ -257,9 +257,9 @@ fn safety_checks(action: &str) -> String {
     )
 }
 
-/// The engine finds what can be violated by a run that ends, by a run as short as the interpreter's.
+/// The engine's counterexamples to safety properties are as short as the interpreter's.
 #[test]
-fn the_engine_results_as_the_interpreter_does() {
+fn the_engine_agrees_with_the_interpreter() {
     let budget = Budget::unlimited();
     let options = Options { threads: 2, max_states: Some(100_000), ..Options::default() };
     let mut counts = [0; 2];
@@ -285,13 +285,13 @@ fn the_engine_results_as_the_interpreter_does() {
     assert!(counts.iter().all(|count| *count > 200), "{counts:?}");
 }
 
-/// Whether a goal can only be violated by a run that ends: a shortest one is found then.
+/// Whether a goal is a safety property, for which a shortest counterexample is found.
 fn is_safety(goal: &Goal) -> bool {
     matches!(goal, Goal::NoDeadlock | Goal::Always(_))
 }
 
-/// Answers from triples are those of the interpreter, under all schedulers; runs are found and replayed by
-/// the rules.
+/// Triples and the interpreter give the same verdicts under all schedulers, and counterexamples replay under
+/// the reference semantics.
 #[test]
 fn native_results_are_those_of_the_rules() {
     let budget = Budget::unlimited();
@@ -332,7 +332,7 @@ fn native_results_are_those_of_the_rules() {
     assert!(counts.iter().all(|count| *count > 500), "{counts:?}");
 }
 
-/// How many triples there are of each kind: steps of one action, steps of several, joins, starts.
+/// The numbers of triples by kind: single actions, synchronizations, joins and starts.
 fn counted(text: &str) -> [usize; 4] {
     let structure = structure(&load(text, Language::Ccs).system.unwrap());
     let mut counts = [0; 4];
@@ -351,9 +351,9 @@ fn counted(text: &str) -> [usize; 4] {
 #[test]
 fn triples_are_prefixes_tuples_joins_and_starts() {
     for n in 1..8 {
-        // Agents that meet no other agent.
+        // Agents that never synchronize.
         assert_eq!(counted(&format!("system (a.b.0) ^ {n};")), [2 * n, 0, 0, n]);
-        // Everybody may meet everybody of the other kind.
+        // Every agent can synchronize with every agent of the other kind.
         assert_eq!(counted(&format!("system (a.0) ^ {n} | ('a.b.0) ^ 3;")), [n + 6, 3 * n, 0, n + 3]);
         // The same within one agent.
         assert_eq!(counted(&format!("system ((a.0) ^ {n} | 'a.b.0); c.0;")).iter().sum::<usize>(), {
@@ -361,14 +361,14 @@ fn triples_are_prefixes_tuples_joins_and_starts() {
             let joins = 2;
             (n + 3) + n + joins + 1
         });
-        // All together: two places each where `a` may stand.
+        // All agents synchronize, and each has two occurrences of `a`.
         let operands = vec!["a.b.a.0"; n + 1].join(" |[a]| ");
         assert_eq!(counted(&format!("system {operands};")), [n + 1, 1 << (n + 1), 0, n + 1]);
-        // Alternatives: copies of what can come first, alone or together.
+        // A choice copies the triples that can come first, alone or synchronized.
         assert_eq!(counted("system (a.0 | 'a.0) + b.0;"), [2 + 3 + 1, 1, 1, 1]);
     }
     for cells in 2..12 {
-        // Of each cell a and two b are seen; its token may be passed on from two places to one.
+        // Each cell has one visible `a` and two visible `b`, and passes its token on from two locations.
         assert_eq!(counted(&super::scheduler(cells)), [3 * cells, 2 * cells, 0, cells]);
     }
 }
@@ -395,7 +395,7 @@ fn terms_may_be_deep_and_there_are_limits() {
     assert_eq!(encode(&pairs, &budget), Err(NotEncoded::Triples));
     let ended = Budget::for_duration(std::time::Duration::ZERO);
     assert_eq!(encode(&chain(100_000), &ended), Err(NotEncoded::Stopped(Stop::Time)));
-    // Parallel compositions within each other, by constants.
+    // Parallel compositions nested through constants.
     let mut text = "P0 = a.0;\n".to_owned();
     for level in 0..1_000 {
         text.push_str(&format!("P{} = b.(P{level} | c.0);\n", level + 1));

@@ -1,4 +1,5 @@
-//! The rule about limits in one instance, naively: every set of transitions, every marking, all small weights.
+//! A naive implementation of the proof rule about limits, for one instance. It tries every set of
+//! transitions, every marking and all small weights.
 
 use std::collections::BTreeSet;
 
@@ -12,14 +13,16 @@ use paramcheck_nets::system::search::reachable;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-/// How the rule is read.
+/// A variant of the proof rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Reading {
-    /// With exactly the reachable markings, and a marking before every transition: at least what the engine knows.
+    /// Uses exactly the reachable markings, and a marking before every transition. At least as strong as the
+    /// engine.
     Exact,
-    /// Without invariants, with weights up to 1, and with strong fairness taken for weak: at most that.
+    /// Uses no invariants and weights up to 1, and treats strong fairness as weak. At most as strong as the
+    /// engine.
     Coarse,
-    // The wrong ones.
+    // The unsound variants.
     AllPlacesOfWhoStays,
     WeakNeedsAllParticipants,
     StrongOnTheProduct,
@@ -101,7 +104,7 @@ impl<'n> Reference<'n> {
         }
     }
 
-    /// The places visited by each limit that nothing refutes, and whether it goes on.
+    /// For each limit that is not refuted, the places that it visits and whether the run is infinite.
     pub(super) fn limits(&self) -> Vec<(BTreeSet<Place>, bool)> {
         let mut found = Vec::new();
         for chosen in 0..1_usize << self.steps.len() {
@@ -136,7 +139,7 @@ impl<'n> Reference<'n> {
         })
     }
 
-    /// Progress, weak and strong fairness.
+    /// Whether the limit satisfies progress, weak fairness and strong fairness.
     fn is_fair(&self, visited: &BTreeSet<Place>, fired: &[&NetTransition], others: &[Step<'_>]) -> bool {
         let stays = |place: &Place| visited.iter().filter(|it| it.0 == place.0).count() == 1;
         let is_fixed = |place: &Place| stays(place) && visited.contains(place);
@@ -179,7 +182,7 @@ impl<'n> Reference<'n> {
         })
     }
 
-    /// Whether a run with this limit may violate the property, which is not about what is possible.
+    /// Whether a run with this limit may violate the property, which must not be a `possible` property.
     pub(super) fn may_violate(&self, form: &Liveness, (visited, goes_on): &(BTreeSet<Place>, bool)) -> bool {
         let keeps_to = |id: ComponentId, is_start: &dyn Fn(StateId) -> bool, goal: &Places| {
             let component = self.net.components()[id].component_type;

@@ -1,4 +1,4 @@
-//! Certificates that say less of collectives than is true, or more: the checker refuses them for what they claim.
+//! The checker rejects certificates that claim too little or too much about quantified interactions.
 
 use paramcheck_certificate::check::rejection::Fault;
 use paramcheck_certificate::check::{Rejection, check};
@@ -59,13 +59,13 @@ fn values_may_not_be_left_out() {
 }
 
 #[test]
-fn who_is_named_is_not_counted_by_all() {
+fn all_excludes_named_participants() {
     let text = "component Hub { states on, never; init on; guard serve: on; guard calm: never; }
         component User { states idle, used; init idle; idle -use-> used; guard calm: idle; }
         System() <- new h . (Hub(h), Users(h));
         Users(h) <- new x . <use(x) NAMED all calm + serve(h)> User(x);
         error one = #used >= 1;";
-    // Where the hub is not named it blocks forever.
+    // Unless the hub is named, it blocks the interaction forever.
     let blocked = support::system(&text.replace("NAMED", ""));
     let mut forged =
         proof(&blocked, "one", &InvariantChoice::only([InvariantKind::SIPHON])).expect("a proof");
@@ -74,7 +74,7 @@ fn who_is_named_is_not_counted_by_all() {
 }
 
 #[test]
-fn nobody_is_picked_twice() {
+fn no_component_is_picked_twice() {
     let text = "component P { states on; init on; guard go: on; guard here: on; }
         System() <- new x . <go(x) some here in Rest some here in Rest> (P(x), Rest());";
     let of_two =
@@ -82,7 +82,7 @@ fn nobody_is_picked_twice() {
     assert_not_closed(&support::system(&format!("{text} Rest() <- new y . P(y);")), &of_two);
 }
 
-/// Systems in which one state more has a port, or one transition less.
+/// Mutants in which one more state has a port, or one transition is removed.
 fn variants(system: &System) -> Vec<System> {
     let mut variants = Vec::new();
     for (id, component) in system.types.enumerate() {

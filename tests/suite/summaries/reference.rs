@@ -1,6 +1,8 @@
-//! The naive twin of summaries: in one instance, every choice of every collective and every set of places.
+//! A naive reference implementation of summaries. In one instance, it enumerates every choice of every
+//! quantified interaction and every set of places.
 //!
-//! What the engine proves, no small instance may leave open; and its candidate must be open, and the smallest.
+//! If the engine proves a property, invariants must exclude the error in every small instance. A potential
+//! counterexample must be a smallest one that no invariant excludes.
 
 use itertools::Itertools;
 use paramcheck_invariants::direct::Outcome;
@@ -20,7 +22,7 @@ use super::{is_reached, outcome};
 use crate::suite::support::scale::assert_enough;
 use crate::suite::support::{self, random};
 
-/// With more sets of places than these an instance is not looked at.
+/// Instances with more sets of places are skipped.
 const MAX_SETS: usize = 1024;
 
 /// An instance with all its invariants of one kind.
@@ -63,7 +65,7 @@ impl Expanded {
             || self.dropped.iter().any(|moves| moves.iter().all(|one| marking[one.component] == one.from))
     }
 
-    /// The markings of the error that nothing excludes.
+    /// The error markings that no invariant or dropped transition excludes.
     fn open(&self, system: &System, error: &NamedError) -> Vec<Marking> {
         let check = ErrorCheck::new(system, &self.net, &error.formula);
         let all = self
@@ -96,7 +98,8 @@ fn steps(net: &Net, dropped: &[InteractionFiring]) -> Vec<(Vec<Move>, bool)> {
     steps.collect()
 }
 
-/// Holds one answer against the twin; whether it was small enough for that.
+/// Compares one result with the reference implementation. Returns whether the case was small enough to
+/// compare.
 fn compare(
     system: &System,
     error: &NamedError,

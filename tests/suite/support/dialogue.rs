@@ -1,4 +1,4 @@
-//! Back ends queried without the program's own runner: jobs run one after the other, outputs handed back.
+//! Queries back ends without the program's runner: runs their jobs in sequence and passes the outputs back.
 
 use std::path::{Path, PathBuf};
 
@@ -11,17 +11,17 @@ use paramcheck_verdict::verifiers::Verifier;
 
 use super::tools::{Limits, Session};
 
-/// What a back end answers.
+/// Runs a back end, and returns its result.
 pub(crate) fn ask(backend: &dyn Backend, query: &Program<'_>) -> CheckResult {
     said(backend, query).0
 }
 
-/// What a back end answers, and all outputs on the way.
+/// Runs a back end, and returns its result with the outputs of all jobs.
 pub(crate) fn said(backend: &dyn Backend, query: &Program<'_>) -> (CheckResult, Vec<Output>) {
     said_within(backend, query, Limits::default())
 }
 
-/// Like [`said`], but the answer is unknown if a job exceeds the time limit.
+/// Like [`said`], but the result is unknown if a job exceeds the time limit.
 pub(crate) fn said_within(
     backend: &dyn Backend,
     query: &Program<'_>,

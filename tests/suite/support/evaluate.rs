@@ -1,20 +1,20 @@
-//! Formulas evaluated on finite trees, by the definition of truth.
+//! Evaluates formulas on finite trees, directly from their semantics.
 //!
 //! The unit tests of crate `wsks` include this file too.
 //!
-//! **How this relates to WSκS.** There, nodes are all of the infinite κ-ary tree and sets are finite
-//! sets of them. Here quantifiers range over the nodes of a finite [`Domain`], closed under parents, and
-//! over its subsets; a term that leaves the domain names a node that is in no set and equals only itself.
-//! The two agree on formulas that are *confined* to the domain: no witness for a quantified set has, or
-//! needs, nodes outside, a universally quantified node outside satisfies its body, and an existentially
-//! quantified one does not. The formulas of crate `wsks` are confined to the rewriting
-//! tree: RTree, inst and the bindings keep their sets inside it, and nodes without a rule satisfy
-//! every ∀x and no ∃x. Other formulas are not: ∃x. x ∉ X is always true in WSκS, and false here where X
-//! is the whole domain. Rewriting that is to be right for all formulas must be tested against MONA.
+//! **Relation to WSκS.** In WSκS, variables range over the nodes of the infinite κ-ary tree and over finite
+//! sets of them. Here they range over a finite, parent-closed [`Domain`] and its subsets. A term that leaves
+//! the domain denotes a node that is in no set and equals only itself. The two semantics agree on formulas
+//! that are *confined* to the domain: no witness for a quantified set has or needs outside nodes, an outside
+//! node satisfies the body of every ∀x, and it satisfies the body of no ∃x. The formulas of crate `wsks` are
+//! confined to the rewriting tree, because RTree, inst and the bindings keep their sets inside it, and nodes
+//! without a rule satisfy every ∀x and no ∃x. Other formulas may not be confined. For example, ∃x. x ∉ X is
+//! valid in WSκS, but false here if X is the whole domain. A transformation that must be correct for all
+//! formulas therefore has to be tested against MONA.
 //!
-//! Set quantifiers do not try all subsets. A set's membership of nodes is unknown at first; the body is
-//! evaluated in three values, and only where an unknown membership matters is it tried both ways. That is
-//! exponential all the same: [`EvaluateError::Steps`].
+//! Set quantifiers do not enumerate all subsets. Memberships start out unknown, the body is evaluated in
+//! three-valued logic, and the search only branches on memberships that matter. This is still exponential in
+//! the worst case: see [`EvaluateError::Steps`].
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,16 +24,16 @@ use thiserror::Error;
 use paramcheck_wsks::formula::{Formula, FormulaId, NodeVariable, SetVariable, Store, Term, TermId};
 use paramcheck_wsks::tracks::{NodePath, Witness};
 
-/// Formulas nested deeper than this are not evaluated: evaluation recurses.
+/// The maximum nesting depth of a formula, because evaluation is recursive.
 const MAX_DEPTH: usize = 400;
 
-/// Why a formula was not evaluated.
+/// The reason why a formula could not be evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 pub(crate) enum EvaluateError {
-    /// It takes more steps than allowed.
+    /// Evaluation exceeds the step limit.
     #[error("evaluating the formula takes too many steps")]
     Steps,
-    /// It is nested too deep.
+    /// The formula is nested too deeply.
     #[error("the formula is nested deeper than {MAX_DEPTH}")]
     Depth,
     /// A free first-order variable has no value in the domain.
@@ -46,12 +46,12 @@ pub(crate) enum EvaluateError {
 pub(crate) struct Domain {
     /// The nodes, parents first.
     paths: Vec<NodePath>,
-    /// Where a node's child is in `paths`.
+    /// The index in `paths` of each child of a node.
     children: FxHashMap<(usize, u8), usize>,
 }
 
 impl Domain {
-    /// The nodes given and all above them.
+    /// The given nodes and all their ancestors.
     pub(crate) fn new(paths: impl IntoIterator<Item = NodePath>) -> Domain {
         let mut all: BTreeSet<NodePath> = BTreeSet::from([NodePath::new()]);
         for mut path in paths {
@@ -65,7 +65,7 @@ impl Domain {
         paths.sort_by_key(Vec::len);
         let mut domain = Domain { paths, children: FxHashMap::default() };
         for number in 0..domain.paths.len() {
-            // The parent is there already, so its number is found.
+            // The domain is closed under parents, so the lookup succeeds.
             let parent = domain.paths.get(number).and_then(|path| {
                 let (child, above) = path.split_last()?;
                 Some((domain.number(above)?, *child))
@@ -77,7 +77,7 @@ impl Domain {
         domain
     }
 
-    /// Which of [`paths`](Self::paths) a node is.
+    /// The index of a node in [`paths`](Self::paths).
     fn number(&self, path: &[u8]) -> Option<usize> {
         path.iter().try_fold(0, |number, &child| self.children.get(&(number, child)).copied())
     }
@@ -150,7 +150,7 @@ pub(crate) fn evaluate(
         evaluation.sets.insert(variable, evaluation.memberships.len());
         evaluation.memberships.push(memberships);
     }
-    // All memberships of free sets are known, so the value is.
+    // All memberships of free sets are known, so the value is not open.
     Ok(evaluation.value(formula)? == Value::True)
 }
 
@@ -182,7 +182,7 @@ struct Evaluation<'a> {
     store: &'a Store,
     domain: &'a Domain,
     nodes: FxHashMap<NodeVariable, usize>,
-    /// Which entry of `memberships` a variable stands for.
+    /// The index in `memberships` of each set variable.
     sets: FxHashMap<SetVariable, usize>,
     /// Per set in scope, per node: whether it is a member, if known.
     memberships: Vec<Vec<Option<bool>>>,
@@ -239,7 +239,8 @@ impl Evaluation<'_> {
         })
     }
 
-    /// A node of the domain and a path that leads out of it (empty: to itself).
+    /// Evaluates a term to a node of the domain and a path out of the domain, which is empty for a node
+    /// inside.
     fn node(&self, term: TermId) -> Result<(usize, NodePath), EvaluateError> {
         Ok(match self.store.term(term) {
             Term::Root => (0, NodePath::new()),
@@ -271,7 +272,7 @@ impl Evaluation<'_> {
         Ok(if outside.is_empty() { self.membership(set, number) } else { Value::False })
     }
 
-    /// Whether `holds` is true of all nodes' memberships of two sets.
+    /// Whether `holds` is true for the memberships of every node in the two sets.
     fn compare(&self, left: SetVariable, right: SetVariable, holds: fn(Value, Value) -> Value) -> Value {
         let mut result = Value::True;
         for node in 0..self.domain.paths.len() {
@@ -284,7 +285,7 @@ impl Evaluation<'_> {
         result
     }
 
-    /// Conjunction: false as soon as one is, else open if one is.
+    /// Three-valued conjunction: false if any item is false, otherwise open if any item is open.
     fn all<T>(
         &mut self,
         items: impl Iterator<Item = T>,
@@ -354,8 +355,8 @@ impl Evaluation<'_> {
         value
     }
 
-    /// Tries the memberships of the set `entry` on which the value of `part` depends, both ways, one after
-    /// the other: a search without recursion.
+    /// Branches on the memberships of the set `entry` that affect the value of `part`. The search is
+    /// iterative.
     fn search(
         &mut self,
         entry: usize,
@@ -374,11 +375,11 @@ impl Evaluation<'_> {
                     continue;
                 }
                 value if value == decisive => return Ok(decisive),
-                // Depends on a set further out.
+                // The value depends on a set of an outer quantifier.
                 Value::Open(..) => result = if result == decisive.not() { value } else { result },
                 _ => {}
             }
-            // The last decision that was not yet tried the other way.
+            // Backtrack to the last decision with an untried alternative.
             loop {
                 let Some(&node) = decided.last() else { return Ok(result) };
                 let tried = self.memberships.get(entry).and_then(|nodes| nodes.get(node)).copied().flatten();

@@ -1,10 +1,10 @@
-//! The paper's own definitions by a flow formula (4.1, 4.2): Φ quantifies the pre- and post-set of a
-//! transition and the nodes where its components sit; invariants and deadlocks speak of all of them.
+//! The paper's definitions in terms of a flow formula (4.1, 4.2). Φ quantifies the pre-set and post-set of a
+//! transition and the nodes of its components. Invariants and deadlocks quantify over all transitions.
 //!
-//! Questions are built from equivalent formulas that say the same node by node (crate `wsks`, `encoding`):
-//! there no set is quantified that is not needed. Measured on the token ring with stand-alone MONA, both
-//! kinds: these take a hundred times as long, and run out of memory on larger systems. Tests hold the two
-//! against each other; a benchmark measures what simplification saves on these.
+//! Queries use equivalent node-by-node formulas instead (crate `wsks`, `encoding`), which quantify no
+//! unnecessary sets. With stand-alone MONA, the paper's formulas take a hundred times as long on the token
+//! ring, and run out of memory on larger systems. Tests compare the two encodings, and a benchmark measures
+//! the effect of simplification on these formulas.
 
 use paramcheck_model::component::{StateId, TypeId};
 use paramcheck_model::rule::{InstanceAtom, RuleId, VariableId};
@@ -14,20 +14,20 @@ use paramcheck_wsks::flow::{Case, Firing};
 use paramcheck_wsks::formula::{FormulaId, NodeVariable, SetVariable, TermId};
 use paramcheck_wsks::tracks::Places;
 
-// Named, for a benchmark includes this file from elsewhere.
+// The path is explicit because a benchmark includes this file from elsewhere.
 #[path = "path_automaton.rs"]
 mod path_automaton;
 
-/// The most ways to choose positions for the components of one transition.
+/// The maximum number of ways to choose positions for the components of one transition.
 const MAX_WAYS: usize = 1_000;
 
-/// Makes formulas by Φ with an encoder.
+/// Builds formulas based on Φ.
 pub(crate) struct Flow<'e, 'a> {
     encoder: &'e mut Encoder<'a>,
-    /// The node that local formulas speak of.
+    /// The node that local formulas refer to.
     x: NodeVariable,
     node: TermId,
-    /// The nodes of a transition: where it happens, and where its components sit.
+    /// The nodes of a transition: that of its interaction, and those of its components.
     bound: Vec<NodeVariable>,
     /// The node above x on a path.
     above: NodeVariable,
@@ -41,7 +41,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         Flow { encoder, x, node, bound: Vec::new(), above }
     }
 
-    /// The number-th node of a transition.
+    /// The variable for the node of a transition with this index.
     fn bound(&mut self, number: usize) -> NodeVariable {
         while self.bound.len() <= number {
             let name = format!("y{}", self.bound.len());
@@ -72,7 +72,7 @@ impl<'e, 'a> Flow<'e, 'a> {
             .collect()
     }
 
-    /// The node applies the rule.
+    /// The formula stating that the node applies the rule.
     fn labeled(&mut self, node: TermId, rule: RuleId) -> FormulaId {
         match self.encoder.tracks.label(rule) {
             Some(set) => self.encoder.store.member(node, set),
@@ -80,7 +80,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         }
     }
 
-    /// The j-th component of node x starts in its state number s.
+    /// The formula stating that the j-th component of node x starts in its state number s.
     fn starts_in(&mut self, j: usize, s: usize) -> FormulaId {
         let mut parts = Vec::new();
         for (rule, number, atom) in self.instances() {
@@ -125,8 +125,8 @@ impl<'e, 'a> Flow<'e, 'a> {
         self.somewhere(any)
     }
 
-    /// *single*(X, Y): exactly one place is in both. (The paper counts nodes; several components may sit
-    /// on one.)
+    /// *single*(X, Y): exactly one place is in both. The paper counts nodes, but here a node may have several
+    /// components.
     fn single(&mut self, one: &Places, two: &Places) -> FormulaId {
         let common = self.common(one, two);
         let store = &mut self.encoder.store;
@@ -176,7 +176,7 @@ impl<'e, 'a> Flow<'e, 'a> {
     fn psi(&mut self, firing: &Firing, pre: &Places, post: &Places) -> Result<FormulaId, EncodeError> {
         let moves: Vec<(VariableId, Case)> =
             firing.moves.iter().flat_map(|m| m.cases.iter().map(|&case| (m.variable, case))).collect();
-        // Where each component can sit: positions j of instance atoms of its type.
+        // The possible positions of each component: the indices j of the instance atoms of its type.
         let mut ways: Vec<Vec<usize>> = vec![Vec::new()];
         for (_, case) in &moves {
             let mut positions: Vec<usize> = self
@@ -273,8 +273,8 @@ impl<'e, 'a> Flow<'e, 'a> {
         })
     }
 
-    /// *mutex*^Φ(θ, U), in the weaker form: every transition that takes none or one place of θ gives as
-    /// many.
+    /// *mutex*^Φ(θ, U), in the weaker form: a transition that takes zero or one places of θ returns the same
+    /// number.
     pub(crate) fn mutex(&mut self, theta: &Places) -> Result<FormulaId, EncodeError> {
         self.for_all_flows(|flow, pre, post| {
             let (taken, given) = (flow.inter(theta, pre), flow.inter(theta, post));

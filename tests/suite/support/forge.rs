@@ -1,9 +1,9 @@
-//! Ways to spoil a certificate, one small edit at a time.
+//! Corrupts certificates, one small edit at a time.
 //!
-//! [`edits`] lists every edit of a certificate; [`Edit::apply`] makes the spoilt copy (so that a test of
-//! a large certificate can choose some, instead of holding thousands of copies). A spoilt certificate
-//! must be refused unless it is still a proof: [`need`] decides by a plain rule when that is so for
-//! a removed configuration.
+//! [`edits`] lists every edit of a certificate, and [`Edit::apply`] builds the corrupted copy. A test can
+//! therefore sample the edits of a large certificate without holding thousands of copies. A corrupted
+//! certificate must be rejected unless it is still a proof. For a removed configuration, [`need`] decides
+//! this by a simple rule.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,7 +13,7 @@ use paramcheck_certificate::data::{
 };
 use paramcheck_model::system::System;
 
-/// The kinds that an edit tries; certificates may have others.
+/// The invariant kinds that edits try. Certificates may have others.
 const KINDS: [&str; 10] = [
     "trap",
     "mutex",
@@ -27,65 +27,65 @@ const KINDS: [&str; 10] = [
     "modulo:3",
 ];
 
-/// Which proof of a certificate.
+/// Identifies a proof within a certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Which {
-    /// That of the error.
+    /// The proof for the error.
     Main,
-    /// That of a dropped interaction.
+    /// The proof for a dropped interaction.
     Dropped(usize),
 }
 
-/// One change of a certificate. Positions are those of the unchanged document.
+/// One change to a certificate. Positions refer to the unchanged document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Edit {
-    /// Another format, version, system, error or formula.
+    /// Changes the format, version, system, error or formula.
     Header(&'static str),
-    /// A configuration is gone.
+    /// Removes a configuration.
     RemoveConfiguration(Which, usize),
-    /// All configurations are gone.
+    /// Removes all configurations.
     RemoveAllConfigurations(Which),
-    /// A claim is gone: the configuration is weaker.
+    /// Removes a claim, which weakens the configuration.
     RemoveClaim(Which, usize, usize),
-    /// A claim states another count.
+    /// Changes the count in a claim.
     ChangeMarked(Which, usize, usize, i64),
-    /// A configuration claims one set more.
+    /// Adds a claim to a configuration.
     AddClaim(Which, usize, Refuting),
-    /// A place of a configuration is another state.
+    /// Changes the state of a place in a configuration.
     ChangePlace(Which, usize, usize, String),
-    /// The error state of a configuration is another.
+    /// Changes the error state of a configuration.
     ChangeError(Which, usize, ErrorState),
-    /// A state of a set's parameter goes in or out.
+    /// Adds or removes a state of a set's parameter.
     ToggleInSet(Which, usize, usize, String),
-    /// A state of a set's parameter weighs something else.
+    /// Changes the weight of a state of a set's parameter.
     ChangeWeightInSet(Which, usize, usize, usize, i64),
-    /// A set starts with another count.
+    /// Changes the initial count of a set.
     ChangeInitial(Which, usize, u64),
-    /// A set is of another kind.
+    /// Changes the kind of a set.
     ChangeSetKind(Which, usize, &'static str),
-    /// A set is gone, and all claims of it.
+    /// Removes a set and all claims about it.
     RemoveSet(Which, usize),
-    /// A part is gone.
+    /// Removes a part.
     RemovePart(Which, usize),
-    /// A state of a part goes in or out.
+    /// Adds or removes a state of a part.
     ToggleInPart(Which, usize, String),
-    /// A state of a part weighs something else.
+    /// Changes the weight of a state of a part.
     ChangeWeightInPart(Which, usize, usize, i64),
-    /// A part is of another kind.
+    /// Changes the kind of a part.
     ChangePartKind(Which, usize, &'static str),
-    /// A view is no longer exclusive.
+    /// Removes an exclusive view.
     RemoveExclusive(usize),
-    /// A view with another first state is exclusive as well, and used.
+    /// Adds a used copy of an exclusive view with a different first state.
     ChangeExclusive(usize, String),
-    /// A dropped interaction is no longer dropped.
+    /// Removes a dropped interaction.
     RemoveDropped(usize),
-    /// A dropped interaction and the next change places.
+    /// Swaps a dropped interaction with the next one.
     SwapDropped(usize),
-    /// A dropped interaction is there twice.
+    /// Duplicates a dropped interaction.
     DuplicateDropped(usize),
-    /// One more interaction is dropped, with a proof that proves nothing.
+    /// Adds a dropped interaction with a bogus proof.
     ForgeDropped(DroppedInteraction),
-    /// A dropped interaction has the proof of another.
+    /// Gives a dropped interaction the proof of another.
     StealProof(usize, usize),
 }
 
@@ -132,7 +132,7 @@ pub(crate) fn edits(system: &System, certificate: &Certificate) -> Vec<Edit> {
     edits
 }
 
-/// Every spoilt copy of `certificate` with the name of the edit, made one by one.
+/// Lazily builds every corrupted copy of `certificate`, with the name of its edit.
 pub(crate) fn mutations(
     system: &System,
     certificate: &Certificate,
@@ -141,8 +141,7 @@ pub(crate) fn mutations(
     edits.into_iter().map(|edit| (edit.to_string(), edit.apply(system, certificate)))
 }
 
-/// Certificates that claim without proof, whatever the system is: no configurations, configurations
-/// without claims, configurations that claim everything, no parts.
+/// Crude forgeries that work for any system, such as no configurations, no claims, all claims, or no parts.
 pub(crate) fn forgeries(certificate: &Certificate) -> Vec<(&'static str, Certificate)> {
     let change = |edit: &dyn Fn(&mut Proof)| {
         let mut forged = certificate.clone();
@@ -182,19 +181,20 @@ fn fits(configuration: &Configuration, set: &PredicateSet) -> bool {
             .eq(configuration.places.iter().map(|place| &place.component))
 }
 
-/// Whether a certificate stays one without a configuration.
+/// Whether a certificate remains valid without a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Need {
-    /// No other configuration shows the same: without it, what it covers is not covered.
+    /// No other configuration has the same places and error state, so removing it leaves a case uncovered.
     Needed,
-    /// Another one shows the same and claims no more: it covers the same.
+    /// Another configuration has the same places and error state and claims no more, so it covers the same
+    /// cases.
     Redundant,
-    /// Another one shows the same and claims other things; perhaps they follow as well. (An engine may
-    /// leave out claims that others make superfluous.)
+    /// Another configuration has the same places and error state but different claims, which may also follow.
+    /// An engine may omit claims that others make redundant.
     Unclear,
 }
 
-/// Whether the proof is still one without the configuration at `position`, which follows from others.
+/// Decides whether the proof remains valid without the configuration at `position`.
 pub(crate) fn need(proof: &Proof, position: usize) -> Need {
     let claims = |configuration: &Configuration| -> BTreeSet<(PredicateSet, i64)> {
         let claim = |claim: &Refuting| (proof.sets[claim.set].clone(), claim.marked);
@@ -241,13 +241,13 @@ fn toggle(
     *states = after;
 }
 
-/// Gives weights of 1 to the states of a kind that has weights, and takes those of others.
+/// Adds weights of 1 if `kind` is weighted and there are none. Removes the weights if it is unweighted.
 fn reweigh(kind: &str, states: &[String], weights: &mut Option<Vec<i64>>) {
     let is_weighted = kind.starts_with("linear") || kind.starts_with("modulo");
     *weights = is_weighted.then(|| weights.take().unwrap_or_else(|| vec![1; states.len()]));
 }
 
-/// Other weights for each of some states, by position.
+/// The alternative weights for each state, with its position.
 fn other_weights(weights: Option<&Vec<i64>>) -> Vec<(usize, i64)> {
     let others = |(position, weight): (usize, &i64)| {
         let weight = *weight;
@@ -348,7 +348,7 @@ fn edits_of_dropped(system: &System, certificate: &Certificate, edits: &mut Vec<
     }
 }
 
-/// For each interaction of each rule one of its net transitions, with an empty proof.
+/// One net transition for each interaction of each rule, with an empty proof.
 pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
     let mut combinations = Vec::new();
     for rule in system.rules.iter() {
@@ -386,56 +386,56 @@ pub(crate) fn first_combinations(system: &System) -> Vec<DroppedInteraction> {
 }
 
 impl Edit {
-    /// The spoilt copy.
+    /// Returns the corrupted copy.
     pub(crate) fn apply(&self, system: &System, certificate: &Certificate) -> Certificate {
-        let mut spoilt = certificate.clone();
+        let mut corrupted = certificate.clone();
         match self.clone() {
-            Edit::Header("format") => spoilt.format.push('x'),
-            Edit::Header("version") => spoilt.version += 1,
-            Edit::Header("system") => spoilt.system.push('x'),
-            Edit::Header("error") => spoilt.error.push('x'),
-            Edit::Header(_) => spoilt.formula.push('x'),
+            Edit::Header("format") => corrupted.format.push('x'),
+            Edit::Header("version") => corrupted.version += 1,
+            Edit::Header("system") => corrupted.system.push('x'),
+            Edit::Header("error") => corrupted.error.push('x'),
+            Edit::Header(_) => corrupted.formula.push('x'),
             Edit::RemoveConfiguration(which, position) => {
-                proof(&mut spoilt, which).configurations.remove(position);
+                proof(&mut corrupted, which).configurations.remove(position);
             }
-            Edit::RemoveAllConfigurations(which) => proof(&mut spoilt, which).configurations.clear(),
+            Edit::RemoveAllConfigurations(which) => proof(&mut corrupted, which).configurations.clear(),
             Edit::RemoveClaim(which, position, entry) => {
-                proof(&mut spoilt, which).configurations[position].refuting.remove(entry);
+                proof(&mut corrupted, which).configurations[position].refuting.remove(entry);
             }
             Edit::ChangeMarked(which, position, entry, marked) => {
-                proof(&mut spoilt, which).configurations[position].refuting[entry].marked = marked;
+                proof(&mut corrupted, which).configurations[position].refuting[entry].marked = marked;
             }
             Edit::AddClaim(which, position, claim) => {
-                proof(&mut spoilt, which).configurations[position].refuting.push(claim);
+                proof(&mut corrupted, which).configurations[position].refuting.push(claim);
             }
             Edit::ChangePlace(which, position, parameter, state) => {
-                proof(&mut spoilt, which).configurations[position].places[parameter].state = state;
+                proof(&mut corrupted, which).configurations[position].places[parameter].state = state;
             }
             Edit::ChangeError(which, position, error) => {
-                proof(&mut spoilt, which).configurations[position].error = error;
+                proof(&mut corrupted, which).configurations[position].error = error;
             }
             Edit::ToggleInSet(which, position, parameter, state) => {
-                let part = &mut proof(&mut spoilt, which).sets[position].parameters[parameter];
+                let part = &mut proof(&mut corrupted, which).sets[position].parameters[parameter];
                 toggle(system, &part.component, &mut part.states, &mut part.weights, &state);
             }
             Edit::ChangeWeightInSet(which, position, parameter, state, weight) => {
-                let part = &mut proof(&mut spoilt, which).sets[position].parameters[parameter];
+                let part = &mut proof(&mut corrupted, which).sets[position].parameters[parameter];
                 part.weights.as_mut().expect("there are weights")[state] = weight;
             }
             Edit::ChangeWeightInPart(which, position, state, weight) => {
-                let part = &mut proof(&mut spoilt, which).parts[position];
+                let part = &mut proof(&mut corrupted, which).parts[position];
                 part.weights.as_mut().expect("there are weights")[state] = weight;
             }
             Edit::ChangeInitial(which, position, initial) => {
-                proof(&mut spoilt, which).sets[position].initial = initial;
+                proof(&mut corrupted, which).sets[position].initial = initial;
             }
             Edit::ChangeSetKind(which, position, kind) => {
-                let set = &mut proof(&mut spoilt, which).sets[position];
+                let set = &mut proof(&mut corrupted, which).sets[position];
                 set.kind = kind.to_owned();
                 set.parameters.iter_mut().for_each(|part| reweigh(kind, &part.states, &mut part.weights));
             }
             Edit::RemoveSet(which, position) => {
-                let proof = proof(&mut spoilt, which);
+                let proof = proof(&mut corrupted, which);
                 proof.sets.remove(position);
                 for configuration in &mut proof.configurations {
                     configuration.refuting.retain(|claim| claim.set != position);
@@ -444,42 +444,42 @@ impl Edit {
                 }
             }
             Edit::RemovePart(which, position) => {
-                proof(&mut spoilt, which).parts.remove(position);
+                proof(&mut corrupted, which).parts.remove(position);
             }
             Edit::ToggleInPart(which, position, state) => {
-                let part = &mut proof(&mut spoilt, which).parts[position];
+                let part = &mut proof(&mut corrupted, which).parts[position];
                 toggle(system, &part.component, &mut part.states, &mut part.weights, &state);
             }
             Edit::ChangePartKind(which, position, kind) => {
-                let part = &mut proof(&mut spoilt, which).parts[position];
+                let part = &mut proof(&mut corrupted, which).parts[position];
                 part.kind = kind.to_owned();
                 reweigh(kind, &part.states, &mut part.weights);
             }
             Edit::RemoveExclusive(position) => {
-                // Another takes its place, so that configurations still mean the same views.
-                let views = &mut spoilt.pairs.get_or_insert_default().exclusive;
+                // Overwrite the view with another one, so that the indices in configurations stay valid.
+                let views = &mut corrupted.pairs.get_or_insert_default().exclusive;
                 views[position] = views[(position + 1) % views.len()].clone();
             }
             Edit::ChangeExclusive(position, state) => {
-                let views = &mut spoilt.pairs.get_or_insert_default().exclusive;
+                let views = &mut corrupted.pairs.get_or_insert_default().exclusive;
                 let mut another = views[position].clone();
                 (another.places[0].state, another.used) = (state, true);
                 views.push(another);
             }
             Edit::RemoveDropped(index) => {
-                spoilt.dropped.remove(index);
+                corrupted.dropped.remove(index);
             }
-            Edit::SwapDropped(index) => spoilt.dropped.swap(index, index + 1),
+            Edit::SwapDropped(index) => corrupted.dropped.swap(index, index + 1),
             Edit::DuplicateDropped(index) => {
-                let copy = spoilt.dropped[index].clone();
-                spoilt.dropped.push(copy);
+                let copy = corrupted.dropped[index].clone();
+                corrupted.dropped.push(copy);
             }
-            Edit::ForgeDropped(dropped) => spoilt.dropped.push(dropped),
+            Edit::ForgeDropped(dropped) => corrupted.dropped.push(dropped),
             Edit::StealProof(index, other) => {
-                spoilt.dropped[index].proof = certificate.dropped[other].proof.clone();
+                corrupted.dropped[index].proof = certificate.dropped[other].proof.clone();
             }
         }
-        spoilt
+        corrupted
     }
 }
 

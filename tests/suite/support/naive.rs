@@ -1,13 +1,14 @@
-//! The naive twin of the direct engine: the same question, answered in the plainest way.
+//! A naive reference implementation of the direct engine.
 //!
-//! A *configuration* is what one marking of one subtree shows its context: the component type and the
-//! current state of each parameter, what the error needs to know, and **all** sets θ of places that
-//! respect the subtree's transitions, each by its parts at the parameters and its numbers of initially
-//! and of currently marked places. All configurations of all predicates are computed bottom-up, over
-//! the rules as they are written, until nothing changes. Nothing is merged, trimmed or learned, and no
-//! code is shared with an engine. It works for very small systems only and reports this otherwise.
+//! A *configuration* summarizes one marking of one subtree for its context. It holds the component type and
+//! current state of each parameter, the information that the error condition needs, and **all** sets θ of
+//! places that respect the subtree's transitions. Each set is represented by its parts at the parameters and
+//! its numbers of initially and currently marked places. The configurations of all predicates are computed
+//! bottom-up, over the rules as written, until a fixpoint is reached. Nothing is merged, trimmed or learned,
+//! and no code is shared with an engine. This only works for very small systems, and reports when a system is
+//! too large.
 //!
-//! `subsets` is plainer still: all subsets of the places of one net.
+//! `subsets` is simpler still: it tries all subsets of the places of one net.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
@@ -19,34 +20,34 @@ use paramcheck_model::rule::{InteractionId, Pattern, PatternGroupId, PredicateId
 use paramcheck_model::system::System;
 use paramcheck_text::index::{Idx, IndexVec};
 
-/// The answer of the naive twin.
+/// The result of the reference implementation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NaiveResult {
-    /// No instance has a marking in all invariants and in the error.
+    /// No instance has a marking that satisfies all invariants and the error condition.
     Proved,
-    /// Some instance has; the smallest has this number of components.
+    /// Some instance has such a marking.
     Fails {
-        /// Components.
+        /// The number of components of the smallest such instance.
         size: usize,
     },
-    /// Too much work for the naive way (or a formula over components).
+    /// The system is too large, or the error is a formula over components.
     TooBig,
 }
 
-/// A way for an interaction to happen: the rule, the interaction, and the transition of each
-/// participant with its component type.
+/// One combination of an interaction: the rule, the interaction, and the component type and transition of
+/// each participant.
 pub(crate) type Combination = (RuleId, InteractionId, Vec<(TypeId, TransitionId)>);
 
 /// Interactions left out of the nets, because they never fire.
 pub(crate) type DeadSet = BTreeSet<Combination>;
 
-/// How much work the naive twin does before it gives up, in sets θ looked at.
+/// The work limit, in sets θ examined.
 const MAX_WORK: usize = 25_000;
 
 /// The cost of applying a rule once, in the same unit.
 const NODE_WORK: usize = 30;
 
-/// How many combinations of subtrees' configurations it looks at for one rule in one round.
+/// The maximum number of combinations of child configurations per rule and round.
 const MAX_COMBINATIONS: usize = 3_000;
 
 /// Whether some instance of `system` has a marking in `formula` that is in all invariants of `kinds`,
@@ -60,7 +61,7 @@ pub(crate) fn decide(
     decide_with(system, formula, kinds, dead, &mut Sets::default())
 }
 
-/// [`decide`] for several errors of a system, which have the invariants in common.
+/// Like [`decide`] for several errors of one system, which share the invariants.
 pub(crate) fn decide_all<'a>(
     system: &System,
     formulas: impl IntoIterator<Item = &'a ErrorFormula>,
@@ -71,7 +72,7 @@ pub(crate) fn decide_all<'a>(
     formulas.into_iter().map(|formula| decide_with(system, formula, kinds, dead, &mut sets)).collect()
 }
 
-/// `sets` are those computed before for the same rules, `kinds` and `dead`.
+/// Like [`decide`], but reuses `sets`, which must come from the same rules, `kinds` and `dead`.
 fn decide_with(
     system: &System,
     formula: &ErrorFormula,
@@ -92,11 +93,11 @@ fn decide_with(
     }
 }
 
-/// All interactions, in every combination, that structural invariants of `kinds` show never to fire,
-/// those already found being left out of the nets; `None` where that is too much work.
+/// All combinations that the structural invariants of `kinds` prove never to fire. Each one found is removed
+/// from the nets before the search continues. Returns `None` if the work limit is exceeded.
 ///
-/// A marking that enables one of them needs no extra treatment: it is refuted when the combination is
-/// found, and with fewer transitions all invariants remain invariants.
+/// A marking that enables a dead combination needs no special treatment. It was refuted when the combination
+/// was found, and removing transitions preserves all invariants.
 pub(crate) fn dead_interactions(system: &System, kinds: &[InvariantKind]) -> Option<DeadSet> {
     let mut dead = DeadSet::new();
     let mut sets = Sets::default();
@@ -150,7 +151,7 @@ fn with_pattern(system: &System, (rule, interaction, locals): &Combination) -> (
     (system, ErrorFormula::Pattern(group))
 }
 
-/// What the error needs to know of a subtree.
+/// The information about a subtree that the error condition needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct ErrorState {
     live: bool,
@@ -208,7 +209,7 @@ impl<'a> Queries<'a> {
 /// (or parameter) v.
 type Parts = u64;
 
-/// Most variables of a rule, and most states of a component type.
+/// The maximum number of variables per rule, and of states per component type.
 const BYTE: usize = 8;
 
 /// The place "the component of `variable` is in `state`".
@@ -225,7 +226,7 @@ fn byte(variable: usize) -> Parts {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Theta {
     kind: InvariantKind,
-    /// What of it belongs to the parameters.
+    /// The places of the set that belong to the parameters.
     parts: Parts,
     initial: u8,
     marked: u8,
@@ -235,26 +236,26 @@ type Place = (TypeId, StateId);
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Configuration {
-    /// Per parameter; for a borrowed one, a guess.
+    /// The place of each parameter. For a borrowed parameter, this is a guess.
     places: Vec<Place>,
     error: ErrorState,
     /// All sets of the subtree, by their number in [`Sets`].
     sets: usize,
 }
 
-/// What is known of a configuration found.
+/// Bookkeeping for a configuration that has been found.
 #[derive(Clone, Copy)]
 struct Known {
-    /// The fewest components of a subtree that shows it.
+    /// The size of the smallest subtree with this configuration.
     size: usize,
-    /// The round in which that last changed.
+    /// The round in which `size` last changed.
     round: usize,
 }
 
 type Found = IndexVec<PredicateId, BTreeMap<Configuration, Known>>;
 
-/// What the sets of a node depend on: rule, places of the variables, initial states, and the sets of the
-/// children.
+/// The data that determine the sets of a node: the rule, the places of the variables, the initial states, and
+/// the sets of the children.
 type NodeKey = (RuleId, Vec<Place>, Vec<StateId>, Vec<usize>);
 
 /// The sets of subtrees, each list of sets numbered once, and how they were computed.
@@ -266,7 +267,7 @@ struct Sets {
     /// By rule, types of the variables, and sets of the children.
     open: HashMap<(RuleId, Vec<TypeId>, Vec<usize>), Vec<Open>>,
     closed: HashMap<NodeKey, usize>,
-    /// Sets looked at.
+    /// The number of sets examined.
     work: usize,
 }
 
@@ -287,7 +288,7 @@ impl Sets {
         self.lists.len() - 1
     }
 
-    /// Whether some set is an invariant of the whole tree and the tree's marking outside of it.
+    /// Whether some set is an invariant of the whole tree that the tree's marking violates.
     fn refute(&self, root: &Configuration) -> bool {
         self.lists[root.sets].iter().any(|theta| {
             theta.kind.admits_initial(theta.initial.into())
@@ -321,7 +322,7 @@ impl Reference<'_> {
                     return None;
                 }
                 for chosen in product(children) {
-                    // Done before, if every child was there in the same way.
+                    // Skip combinations whose children are all unchanged since an earlier round.
                     let is_old = chosen.iter().all(|(_, entry)| entry.round + 1 < round);
                     if is_old && round > 0 {
                         continue;
@@ -358,7 +359,7 @@ impl Reference<'_> {
         sets: &mut Sets,
     ) -> Option<Vec<Configuration>> {
         sets.spend(NODE_WORK)?;
-        // What the children say about the variables' types and states must agree.
+        // The children must agree on the types and states of the variables.
         let mut places: Vec<Option<Place>> = vec![None; rule.variables.len()];
         for (call, child) in rule.predicate_atoms().zip(children) {
             for (argument, &place) in call.arguments.iter().zip(&child.places) {
@@ -367,7 +368,7 @@ impl Reference<'_> {
                 }
             }
         }
-        // Components created here have their type and any state, unless a child guessed that.
+        // A component created here may be in any state of its type, unless a child has guessed the state.
         let mut options: Vec<Vec<Place>> = Vec::new();
         for (variable, place) in rule.variables.indices().zip(&places) {
             let created = rule.instance_atoms().find(|atom| atom.variable == variable);
@@ -377,7 +378,7 @@ impl Reference<'_> {
             };
             let all = types.iter().flat_map(|&t| self.system.types[t].states.indices().map(move |s| (t, s)));
             options.push(match place {
-                // A guess of a child, or what it created.
+                // A child has guessed this place, or has created the component.
                 Some(place) => {
                     if created.is_some_and(|atom| atom.component != place.0) {
                         return Some(Vec::new());
@@ -411,9 +412,9 @@ impl Reference<'_> {
         Some(result)
     }
 
-    /// The sets of the node's subtree, `below` being those of its children.
+    /// Computes the sets of the node's subtree from `below`, the sets of its children.
     fn close(&self, node: &Node<'_>, initial: &[StateId], below: &[usize], sets: &mut Sets) -> Option<usize> {
-        // Which sets respect the transitions depends on the types of the components only.
+        // Only the component types determine which sets respect the transitions.
         let types: Vec<TypeId> = node.places.iter().map(|place| place.0).collect();
         let key = (node.rule_id, types, below.to_vec());
         if !sets.open.contains_key(&key) {
@@ -428,8 +429,8 @@ impl Reference<'_> {
         Some(sets.number(thetas))
     }
 
-    /// The transitions that the rule's interactions stand for, given the types of its variables:
-    /// per transition, variable, state left, state entered.
+    /// The net transitions of a node, given the types of its variables. Each is a list of moves: variable,
+    /// source state and target state.
     fn transitions(&self, node: &Node<'_>) -> Vec<Vec<(VariableId, StateId, StateId)>> {
         let mut result = Vec::new();
         for (id, interaction) in node.rule.interactions.enumerate() {
@@ -508,7 +509,7 @@ impl Reference<'_> {
             .collect();
         let mut result = Vec::new();
         for &kind in self.kinds {
-            // Sets of the children together; where they share a variable, they agree.
+            // Join the sets of the children, which must agree on shared variables.
             let mut sets = vec![Open { kind, parts: 0, initial: 0, marked: 0 }];
             let mut known: Parts = 0;
             for (call, child) in node.rule.predicate_atoms().zip(node.children) {
@@ -534,7 +535,7 @@ impl Reference<'_> {
                 joined.dedup();
                 sets = joined;
             }
-            // Of all other variables, any part.
+            // The other variables may have any part.
             for variable in 0..variables {
                 if known & byte(variable) == 0 {
                     let states = self.system.types[node.places[variable].0].states.len();
@@ -557,12 +558,12 @@ impl Reference<'_> {
     }
 }
 
-/// A set at a node that still shows the parts of all variables.
+/// A set at a node, before the parts of local variables are hidden.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Open {
     kind: InvariantKind,
     parts: Parts,
-    /// Of the children, like `marked`, saturated.
+    /// The saturated count over the children, as is `marked`.
     initial: u8,
     marked: u8,
 }
@@ -594,7 +595,7 @@ impl Node<'_> {
     }
 }
 
-/// All choices of one item from each list (of no lists: the empty choice).
+/// The Cartesian product of the lists. For no lists, it contains the empty choice.
 pub(crate) fn product<T: Clone>(lists: Vec<Vec<T>>) -> Vec<Vec<T>> {
     let mut result = vec![Vec::new()];
     for list in lists {

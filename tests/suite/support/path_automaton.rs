@@ -1,11 +1,11 @@
-//! Path automata (paper, 4.2 and Fig. 6): the paper's way from a variable to its component.
+//! Path automata (paper, 4.2 and Fig. 6), which the paper uses to connect a variable to its component.
 //!
-//! Questions are not built from these but from bindings (crate `wsks`, `encoding::binding`), which MONA finds
-//! much easier. They are what bindings are held against: tests show that both define the same nets.
+//! Queries use bindings instead (crate `wsks`, `encoding::binding`), which are much easier for MONA. Path
+//! automata serve as the reference: tests show that both define the same nets.
 //!
-//! Differences from the paper: a rule can follow itself on a path (its "any two distinct rules" would
-//! lose interactions); components sit on the node of the rule whose instance atom creates them, so a path
-//! ends there; states that lie on no run from an initial to a final state are left out.
+//! There are three differences from the paper. A rule can follow itself on a path, because the paper's "any
+//! two distinct rules" would lose interactions. A component belongs to the node whose instance atom creates
+//! it, so a path ends there. States that lie on no run from an initial to a final state are omitted.
 
 use std::collections::BTreeSet;
 
@@ -192,8 +192,8 @@ impl Flow<'_, '_> {
         self.encoder.store.exists_node(above, both)
     }
 
-    /// Υ(Y, U): a run visits nodes of the rules that its states speak of. (The paper's speaks of free
-    /// variables only; bound ones must be there too.)
+    /// Υ(Y, U): a run visits only nodes with the rules that its states name. The paper's version covers free
+    /// variables only, but bound variables are needed too.
     fn upsilon(&mut self, automaton: &PathAutomaton, sets: &[SetVariable]) -> FormulaId {
         let mut parts = Vec::new();
         for (state, &set) in automaton.states.iter().zip(sets) {
@@ -229,7 +229,7 @@ impl Flow<'_, '_> {
 }
 
 impl PathAutomaton {
-    /// Only the states on runs from initial to final ones.
+    /// Keeps only the states on runs from an initial to a final state.
     fn trim(self) -> PathAutomaton {
         let reach = |start: &[usize], is_forward: bool| {
             let mut seen: BTreeSet<usize> = start.iter().copied().collect();

@@ -1,4 +1,4 @@
-//! The naive twin of the explorer: one marking after the other, each kept as it is.
+//! A naive reference implementation of the explorer, which stores every marking unpacked.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -7,10 +7,10 @@ use paramcheck_nets::instance::marking::Marking;
 use paramcheck_nets::instance::net::{Move, Net};
 use paramcheck_nets::instance::quantified_interaction::QuantifiedInteraction;
 
-/// What the twin finds: every reachable marking and its distance from the initial one.
+/// The result of an exploration: every reachable marking with its distance from the initial marking.
 pub(crate) struct Plain {
     pub distances: BTreeMap<Vec<usize>, usize>,
-    /// Enabled transitions over all markings.
+    /// The total number of enabled transitions over all markings.
     pub transitions: u64,
 }
 
@@ -19,7 +19,7 @@ pub(crate) fn numbers(marking: &Marking) -> Vec<usize> {
     marking.iter().map(|state| paramcheck_text::index::Idx::index(*state)).collect()
 }
 
-/// The choices that are enabled: by the definition, from the moves that are.
+/// The enabled choices of a quantified interaction, computed directly from the enabled moves.
 pub(crate) fn enabled_choices(
     quantified_interaction: &QuantifiedInteraction,
     marking: &Marking,

@@ -1,13 +1,13 @@
-//! Random rewriting systems, as texts, from a seed.
+//! Generates the texts of random rewriting systems from a seed.
 //!
-//! The rules of half of the systems are shapes known from practice (chains, rings, stars, trees, with
-//! borrowed variables too), those of the other half are made at random so that every variable has one
-//! owner and every predicate derives a finite tree. Component types, interactions, initial and final
-//! states, patterns and errors are random in both. The types that a variable can have are computed, so
-//! that interactions mostly ask for ports that exist. Most texts have a meaning; the rest is for the
-//! caller to drop. Systems are small: the naive twin manages most of them.
+//! Half of the systems have common topologies (chains, rings, stars and trees, some with borrowed variables).
+//! The other half have random rules in which every variable has one owner and every predicate derives a
+//! finite tree. Component types, interactions, initial and final states, patterns and errors are always
+//! random. The possible types of each variable are computed, so that interactions mostly use existing ports.
+//! Most texts are valid, and the caller drops the rest. Systems are small enough for the naive reference
+//! implementation to handle most of them.
 //!
-//! Systems are reproducible forever by their seed, which is why no random number library is used.
+//! No random number library is used, so that a seed always yields the same system.
 
 use std::fmt::Write as _;
 
@@ -18,7 +18,7 @@ pub(crate) mod live;
 pub(crate) mod quantified_interaction;
 pub(crate) mod structure;
 
-/// A generator of numbers (splitmix64).
+/// A random number generator (splitmix64).
 pub(crate) struct Random(u64);
 
 impl Random {
@@ -80,14 +80,15 @@ struct Predicate {
 
 const PORTS: [&str; 4] = ["p", "q", "r", "t"];
 
-/// The random system of `seed` with its text; `None` where the text has no meaning.
+/// The random system of `seed` with its text, or `None` if the text is invalid.
 pub(crate) fn system(seed: u64) -> Option<(String, System)> {
     let text = text(seed);
     let system = load(&text).system?;
     Some((text, system))
 }
 
-/// Seed, text and system for these seeds; for every eighth also those of the system with collectives.
+/// The seed, text and system for each seed. Every eighth seed also yields a system with quantified
+/// interactions.
 pub(crate) fn mixed(seeds: std::ops::Range<u64>) -> impl Iterator<Item = (u64, String, System)> {
     seeds.flat_map(|seed| {
         let both =
@@ -140,7 +141,7 @@ fn write_system(
 
 fn kinds(random: &mut Random) -> Vec<Kind> {
     let shares_names = random.chance(50);
-    // Most systems are very small, for the naive twin's sake.
+    // Most systems are very small, so that the naive reference implementation can handle them.
     let is_small = random.chance(70);
     let count = 1 + random.below(if is_small { 2 } else { 3 });
     let ports = 2 + random.below(3);
@@ -178,7 +179,7 @@ fn call(predicate: usize, arguments: &[usize]) -> Atom {
     Atom::Call { predicate, arguments: arguments.to_vec() }
 }
 
-/// One of the usual shapes, with random component types in it.
+/// A common topology with random component types.
 fn known_shape(random: &mut Random, kinds: &[Kind]) -> Vec<Predicate> {
     let shape = random.below(7);
     let mut new = |variable| instance(random, kinds, variable);
@@ -280,7 +281,7 @@ fn random_grammar(random: &mut Random, kinds: &[Kind]) -> Vec<Predicate> {
                 _ => number.max(1),
             };
             let callees: Vec<usize> = if first_callee < count {
-                // The root calls something, for a system of one component is of little use.
+                // The root makes at least one call, because a system with one component is of little use.
                 let calls = if number == 0 { calls.max(1) } else { calls };
                 (0..calls).map(|_| first_callee + random.below(count - first_callee)).collect()
             } else {
@@ -293,8 +294,8 @@ fn random_grammar(random: &mut Random, kinds: &[Kind]) -> Vec<Predicate> {
     predicates
 }
 
-/// A body with the calls wanted: owned positions get variables that have no owner yet, borrowed ones
-/// any; variables left without an owner get a component.
+/// A body that calls `callees`. Owned positions get variables without an owner, and borrowed positions get
+/// any variable. A component is created for each variable that is left without an owner.
 fn random_body(
     random: &mut Random,
     kinds: &[Kind],
@@ -336,7 +337,7 @@ fn random_body(
         }
         atoms.push(Atom::Call { predicate, arguments: arguments.into_iter().flatten().collect() });
     }
-    // A body has an atom; a rule that only borrows creates something nevertheless.
+    // A body needs an atom, so a rule that only borrows still creates a component.
     if atoms.is_empty() && ownerless.is_empty() {
         ownerless.push(variables);
         variables += 1;
@@ -349,7 +350,7 @@ fn random_body(
     Body { variables, atoms }
 }
 
-/// Per predicate, rule and variable, the component types possible (a bit for each).
+/// The possible component types of each variable of each rule of each predicate, as a bit set.
 fn possible_types(predicates: &[Predicate]) -> Vec<Vec<Vec<u8>>> {
     let mut parameters: Vec<Vec<u8>> = predicates.iter().map(|p| vec![0; p.owned.len()]).collect();
     let mut variables: Vec<Vec<Vec<u8>>> =

@@ -1,11 +1,10 @@
-//! A prover that knows nothing but how to read refusals: the checker's worst enemy.
+//! An adversarial prover that is guided only by the checker's rejections.
 //!
-//! It starts with no configurations and every part and every set there is. Each refusal names a
-//! marking that no configuration covers, or claims that do not follow; it adds a configuration that
-//! claims everything, or takes the claims away, until the checker accepts (then the system had better
-//! be safe) or reports that the root is not refuted. It is hopeless for all but tiny systems, and keeps
-//! one configuration per marking where a better prover keeps several; but what it proves was decided by
-//! the checker alone.
+//! It starts with no configurations and with all possible parts and sets. Each rejection names either a
+//! marking that no configuration covers, or claims that do not follow. The prover then adds a configuration
+//! that claims everything, or removes those claims. It stops when the checker accepts, in which case the
+//! system must be safe, or reports that the root is not refuted. It only handles tiny systems, and keeps one
+//! configuration per marking where a better prover keeps several. But its proofs depend on the checker alone.
 
 use std::collections::HashMap;
 
@@ -22,9 +21,9 @@ use paramcheck_model::system::System;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
-/// What became of the attempt.
+/// The outcome of an attempt.
 pub(crate) enum Outcome {
-    /// The checker accepted this.
+    /// The checker accepted this certificate.
     Accepted(Box<Certificate>),
     /// The checker found the root not refuted.
     NotRefuted,
@@ -32,20 +31,20 @@ pub(crate) enum Outcome {
     GaveUp,
 }
 
-/// A kind: name, largest initial count, smallest and largest marked counts of use.
+/// An invariant kind: its name, the largest initial count, and the range of useful marked counts.
 pub(crate) type Kind<'a> = (&'a str, u64, (i64, i64));
 
-/// How far to go.
+/// The limits of an attempt.
 #[derive(Clone, Copy)]
 pub(crate) struct Limits {
-    /// The most sets.
+    /// The maximum number of sets.
     pub sets: usize,
-    /// The most refusals.
+    /// The maximum number of rejections.
     pub steps: usize,
 }
 
-/// Tries to get a certificate accepted, with sets of `kinds`: name, largest initial count, and smallest and
-/// largest marked counts of use. Of `dropped` (whose proofs are not looked at) it keeps what it can prove.
+/// Tries to get a certificate accepted, using invariants of `kinds`. Ignores the proofs in `dropped`, and
+/// keeps the interactions that it can prove dead.
 pub(crate) fn repair(
     system: &System,
     error: &NamedError,

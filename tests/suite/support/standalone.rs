@@ -1,4 +1,4 @@
-//! The stand-alone program `mona`: run it on a program, read its answer and its example.
+//! Runs the stand-alone `mona`, and parses its verdict and satisfying example.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use paramcheck_wsks::tracks::{NodePath, Witness};
 
 use super::tools::{Limits, Session};
 
-/// What `mona` prints for a program that it must accept and get done with.
+/// The output of `mona` for a program that it must accept and finish.
 pub(crate) fn run(program: &str) -> String {
     match run_within(program, Limits::default()) {
         Ok(output) => output,
@@ -16,10 +16,10 @@ pub(crate) fn run(program: &str) -> String {
     }
 }
 
-/// What `mona` prints for a program.
+/// The output of `mona` for a program.
 ///
 /// # Errors
-/// How it ended without an answer.
+/// `mona` ended without a verdict. The message describes how.
 pub(crate) fn run_within(program: &str, limits: Limits) -> Result<String, String> {
     let mut session = Session::within(limits);
     session.write("question.mona", program);
@@ -37,7 +37,7 @@ pub(crate) fn is_satisfiable(output: &str) -> bool {
     true
 }
 
-/// The example in the output of a word question, or of a tree question.
+/// Parses the satisfying example of a query over words or trees.
 pub(crate) fn witness(query: &Query, output: &str) -> Witness {
     // MONA's names are those of the emitted program, in the order of the free variables.
     let free: Vec<SetVariable> = query
@@ -71,7 +71,7 @@ pub(crate) fn witness(query: &Query, output: &str) -> Witness {
                     nodes.insert(path.clone(), sets.collect());
                 }
                 ',' if tree[position + 1..].starts_with('(') => {
-                    // After a node's bits its first child, after that its second.
+                    // A node's bits are followed by its first child, and then by its second.
                     if tree[..position].ends_with(')') {
                         *path.last_mut().unwrap() = 2;
                     } else {

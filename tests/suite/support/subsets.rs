@@ -1,5 +1,5 @@
-//! The invariants of one net by trying all subsets of its places: what the naive twin is tested
-//! against. Nothing here knows of rules or trees.
+//! Computes the invariants of one net by trying all subsets of its places, independently of rules and trees.
+//! The naive reference implementation is tested against this.
 
 use paramcheck_invariants::kind::InvariantKind;
 use paramcheck_nets::instance::marking::Marking;
@@ -8,11 +8,11 @@ use paramcheck_text::index::Idx;
 
 use super::naive::DeadSet;
 
-/// Most places of a net whose subsets are enumerated.
+/// The maximum number of places for which subsets are enumerated.
 pub(crate) const MAX_PLACES: usize = 16;
 
-/// Every invariant of `kinds` of the net, as sets of places (a bit for each), by trying all. The
-/// transitions in `dead` don't count; all choices of collectives do.
+/// All invariants of `kinds`, as bit sets of places. Ignores the transitions in `dead`, and includes every
+/// choice of a quantified interaction.
 pub(crate) fn all_invariants(
     net: &Net,
     kinds: &[InvariantKind],

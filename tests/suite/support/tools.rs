@@ -18,7 +18,7 @@ use super::records::{self, RECORDS, Records};
 pub(crate) struct Scratch(PathBuf);
 
 impl Scratch {
-    /// A fresh one.
+    /// Creates an empty folder.
     pub(crate) fn new() -> Scratch {
         static NUMBER: AtomicUsize = AtomicUsize::new(0);
         let number = NUMBER.fetch_add(1, Ordering::Relaxed);
@@ -27,7 +27,7 @@ impl Scratch {
         Scratch(folder)
     }
 
-    /// Where it is.
+    /// The path of the folder.
     pub(crate) fn path(&self) -> &Path {
         &self.0
     }
@@ -39,8 +39,8 @@ impl Drop for Scratch {
     }
 }
 
-/// A program as `tests/tools/install` puts it there, or else as the machine has it. It must be there: tests
-/// that need more than Rust are ignored by default.
+/// A command for a program installed by `tests/tools/install`, or else found on the `PATH`. Panics if it is
+/// missing. Tests that need external programs are ignored by default.
 pub(crate) fn program(name: &str) -> Command {
     Command::new(path_of(name))
 }
@@ -55,7 +55,7 @@ fn path_of(name: &str) -> PathBuf {
     })
 }
 
-/// What a program prints, on both streams.
+/// Runs a command, and returns both output streams.
 pub(crate) fn output(command: &mut Command) -> String {
     let output = command.stdin(Stdio::null()).output().unwrap();
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)

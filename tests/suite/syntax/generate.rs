@@ -1,6 +1,6 @@
-//! Random syntax trees.
+//! Generates random syntax trees.
 //!
-//! All places are empty: only what the printer shows matters here.
+//! All spans are empty, because only the printed text matters.
 
 use paramcheck_model::live::Strength;
 use paramcheck_model::quantified_interaction::{self, Side};
@@ -28,7 +28,7 @@ fn identifier(text: impl Into<String>) -> Ident {
     Ident { text: text.into(), span: NOWHERE }
 }
 
-/// A name; words that mean something somewhere are likely.
+/// A random name, often a contextual keyword.
 fn name() -> impl Strategy<Value = Ident> {
     prop_oneof![
         6 => "[A-Za-z_][A-Za-z0-9_']{0,4}'{0,2}",
@@ -143,7 +143,7 @@ fn expression() -> impl Strategy<Value = ErrorExpression> {
     })
 }
 
-/// A name that no word of formulas over components is.
+/// A name that is not a keyword of formulas over components.
 fn variable() -> impl Strategy<Value = Ident> {
     name().prop_filter("a word of formulas", |name| {
         !["ex1", "all1", "ex2", "all2", "in", "notin", "sub", "true", "false"].contains(&name.text.as_str())
@@ -190,7 +190,7 @@ fn wsks_formula() -> impl Strategy<Value = WsksFormula> {
         WsksRelation::Equal,
         WsksRelation::NotEqual,
     ]);
-    // Behind a relation any name may stand, also a word of formulas.
+    // Any name may follow a relation, even a keyword of formulas.
     let right = prop_oneof![8 => name(), 1 => prop::sample::select(vec!["in", "sub", "true", "ex1"]).prop_map(identifier)];
     let left = (option::weighted(0.2, variable()), variable());
     let atom =

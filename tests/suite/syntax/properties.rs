@@ -1,4 +1,4 @@
-//! What holds of every text and every tree.
+//! Property-based tests on arbitrary texts and syntax trees.
 
 use paramcheck_model::syntax::vocabulary::{Keyword, Rewriting, Symbol};
 use paramcheck_model::syntax::{format, parse, parse_error_definition, print};
@@ -33,13 +33,13 @@ pub(super) fn assert_formatted(text: &str, formatted: &str, context: &str) {
     assert_eq!(comments(text), comments(formatted), "{context}\n{text}\n---\n{formatted}");
     let again = format(formatted).unwrap();
     assert_eq!(again, formatted, "{context}\n{text}");
-    // Comments keep what they have at the ends of their lines.
+    // Comments keep their trailing whitespace.
     let is_free = comments(text).is_empty();
     let is_tidy = with_ending(formatted, "\n").lines().all(|line| line == line.trim_end());
     assert!(!is_free || is_tidy, "{context}\n{formatted:?}");
 }
 
-/// Everything that must hold of any text at all.
+/// Asserts the properties that must hold for any text.
 fn assert_total(text: &str) {
     let Lexed { tokens, comments, .. } = lex(Rewriting, text);
     let mut end = 0;
@@ -64,7 +64,7 @@ fn assert_total(text: &str) {
     parse_error_definition(text);
 }
 
-/// Words of the language and some that are none.
+/// A token of the language, or an invalid one.
 fn word() -> impl Strategy<Value = String> {
     let symbols = Symbol::SPELLINGS.iter().map(|(spelling, _)| *spelling).collect::<Vec<_>>();
     let keywords = Keyword::SPELLINGS.iter().map(|(spelling, _)| *spelling).collect::<Vec<_>>();
@@ -78,7 +78,7 @@ fn word() -> impl Strategy<Value = String> {
     ]
 }
 
-/// A way to spoil a text: what, where, and how far.
+/// A mutation of a text: its kind, two positions, and a word to insert.
 type Mutation = (u8, Index, Index, String);
 
 fn mutated(text: &str, mutations: &[Mutation]) -> String {
@@ -136,7 +136,7 @@ fn respelled(text: &str, gaps: &[u8]) -> String {
 }
 
 proptest! {
-    // More with the environment variable PROPTEST_CASES.
+    // The environment variable PROPTEST_CASES requests more cases.
     #![proptest_config(ProptestConfig {
         cases: count(32, 400) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
@@ -184,7 +184,7 @@ proptest! {
     }
 
     #[test]
-    fn spoilt_models_are_read(
+    fn corrupted_models_are_read(
         which in any::<Index>(),
         mutations in vec((any::<u8>(), any::<Index>(), any::<Index>(), word()), 1..6),
     ) {

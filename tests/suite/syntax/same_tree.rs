@@ -32,7 +32,7 @@ const TEXTS: [&str; 8] = [
 ];
 
 #[test]
-fn places_are_ignored() {
+fn spans_are_ignored() {
     for text in TEXTS {
         assert!(is_same(&text.replace('@', "x"), &text.replace('@', "x").replace(' ', "\n  ")));
     }
@@ -51,7 +51,7 @@ fn every_name_counts() {
 }
 
 #[test]
-fn what_is_no_name_counts() {
+fn operators_and_structure_count() {
     for (a, b) in [
         ("error e = #a >= 1;", "error e = #a > 1;"),
         ("error e = #a >= 1;", "error e = #a >= 2;"),

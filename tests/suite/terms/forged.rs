@@ -1,4 +1,4 @@
-//! Certificates whose terms say less than is true, or make no sense: the checker refuses each for its reason.
+//! The checker rejects certificates with incomplete or malformed terms, each for the right reason.
 
 use paramcheck_certificate::check::rejection::Fault;
 use paramcheck_certificate::check::{Rejection, check};
@@ -22,8 +22,8 @@ const MEETS: Case = ("ring-adjacent", "handed");
 const BORROWED: Case = ("two-servers", "same");
 const ALL: [Case; 5] = [LEFT, ABOVE, WITHIN, MEETS, BORROWED];
 
-/// What the checker says of an honest proof after `forge`.
-fn result((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str {
+/// The checker's verdict on a genuine proof after `forge` has changed it.
+fn verdict_after((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str {
     let system = support::case(&format!("structure/{model}.rs"));
     let honest = proof(&system, error, "trap+mutex").expect("a proof");
     let mut forged = serde_json::from_str(&serde_json::to_string(&honest).unwrap()).unwrap();
@@ -41,9 +41,9 @@ fn result((model, error): Case, forge: impl FnOnce(&mut Proof)) -> &'static str 
     }
 }
 
-/// Changes every quantifier. The number is the position of the term "false".
+/// Applies `forge` to every quantifier term. Its last argument is the index of the term "false".
 fn choices(case: Case, forge: impl Fn(&mut Option<usize>, &mut Vec<usize>, usize)) -> &'static str {
-    result(case, |proof| {
+    verdict_after(case, |proof| {
         let never = proof.terms.len();
         for term in &mut proof.terms {
             if let Term::Choices { elsewhere, here } = term {
@@ -59,7 +59,7 @@ fn literals(
     case: Case,
     forge: impl Fn([&mut Option<Position>; 2], &mut Vec<[Option<usize>; 2]>),
 ) -> &'static str {
-    result(case, |proof| {
+    verdict_after(case, |proof| {
         for term in &mut proof.terms {
             if let Term::Open { x, y, ties } = term {
                 forge([x, y], ties);
@@ -94,7 +94,7 @@ fn positions_may_not_be_mixed_up() {
     assert_eq!(literals(LEFT, |[x, y], _| std::mem::swap(x, y)), "not closed");
     assert_eq!(literals(ABOVE, |[_, y], _| *y = None), "not closed");
     assert_eq!(literals(WITHIN, |[_, y], _| *y = None), "not closed");
-    // Only while it is at the node at hand can x be above somebody who is yet to come.
+    // x can be above a component that is yet to come only while x is at the current node.
     assert_eq!(literals(ABOVE, |[x, y], _| std::mem::swap(x, y)), "malformed");
     assert_eq!(literals(LEFT, |[x, y], _| *x = x.or(*y)), "malformed");
     assert_eq!(literals(LEFT, |[x, _], _| *x = x.and(Some(Position::Parameter(0)))), "malformed");
@@ -106,26 +106,26 @@ fn positions_may_not_be_mixed_up() {
 
 #[test]
 fn terms_have_the_shape_of_the_formula() {
-    assert_eq!(result(LEFT, |proof| proof.terms.clear()), "malformed");
-    assert_eq!(result(LEFT, |proof| proof.configurations[0].error.terms.clear()), "malformed");
-    assert_eq!(result(LEFT, |proof| proof.configurations[0].error.terms.push(0)), "malformed");
+    assert_eq!(verdict_after(LEFT, |proof| proof.terms.clear()), "malformed");
+    assert_eq!(verdict_after(LEFT, |proof| proof.configurations[0].error.terms.clear()), "malformed");
+    assert_eq!(verdict_after(LEFT, |proof| proof.configurations[0].error.terms.push(0)), "malformed");
     let cycle = Term::Choices { elsewhere: Some(0), here: vec![0] };
-    assert_eq!(result(LEFT, |proof| proof.terms.fill(cycle)), "malformed");
+    assert_eq!(verdict_after(LEFT, |proof| proof.terms.fill(cycle)), "malformed");
     let shorten = |term: &mut Term| {
         if let Term::Parts(parts) = term {
             parts.pop();
         }
     };
-    assert_eq!(result(LEFT, |proof| proof.terms.iter_mut().for_each(shorten)), "malformed");
+    assert_eq!(verdict_after(LEFT, |proof| proof.terms.iter_mut().for_each(shorten)), "malformed");
 }
 
 #[test]
 fn of_greater_terms_the_root_decides() {
     for case in ALL {
-        assert_eq!(result(case, |proof| proof.terms.fill(Term::Decided(false))), "not closed");
-        assert_ne!(result(case, |proof| proof.terms.fill(Term::Decided(true))), "accepted");
+        assert_eq!(verdict_after(case, |proof| proof.terms.fill(Term::Decided(false))), "not closed");
+        assert_ne!(verdict_after(case, |proof| proof.terms.fill(Term::Decided(true))), "accepted");
     }
-    // At the root nobody is elsewhere.
+    // At the root, no component is elsewhere.
     let root = support::case("structure/bully-line.rs").name().to_owned();
     let raise = |whole: bool, proof: &mut Proof| {
         let always = proof.terms.len();
@@ -137,11 +137,11 @@ fn of_greater_terms_the_root_decides() {
             }
         }
     };
-    assert_eq!(result(LEFT, |proof| raise(false, proof)), "accepted");
-    assert_eq!(result(LEFT, |proof| raise(true, proof)), "not refuted");
+    assert_eq!(verdict_after(LEFT, |proof| raise(false, proof)), "accepted");
+    assert_eq!(verdict_after(LEFT, |proof| raise(true, proof)), "not refuted");
 }
 
-/// Lowering makes no such error. In one, a greater term would be further from the error.
+/// Lowering never produces such an error. Under a negation, a greater term would be further from the error.
 #[test]
 fn a_formula_under_a_negation_is_rejected() {
     let system = support::case("structure/bully-line.rs");

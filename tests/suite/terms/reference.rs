@@ -1,4 +1,5 @@
-//! The automaton, the engine and the checker against the definition: every quantifier tried out in one instance.
+//! Compares the automaton, the engine and the checker with the definition, which is evaluated by brute force
+//! in one instance.
 
 use std::sync::Arc;
 
@@ -95,7 +96,7 @@ impl<'a> Instance<'a> {
         })
     }
 
-    /// The value of a variable is the position of a component, or has a bit for each.
+    /// Evaluates an atom. The value of a variable is the position of a component, or a bit set of components.
     fn atom(&self, atom: &Atom, values: &[usize]) -> bool {
         let has = |set: &Set, x: usize| match set {
             Set::Variable(set) => values[set.index()] >> x & 1 == 1,
@@ -171,7 +172,8 @@ impl<'a> Instance<'a> {
     }
 }
 
-/// The type of a borrowed component decides whether two others meet, in an interaction and in a collective.
+/// The type of a borrowed component decides whether two others meet, in a plain and in a quantified
+/// interaction.
 const VANISHING: &str = "component A { states a; init a; guard p: a; guard q: a; } component B { states b; init b; guard r: b; }
     component C { states c, d; init c; c -u-> d; c -v-> d; }
     S() <- new h, g . (A(h), P(h, g), C(g)) | new h, g . <r(h)> (C(g), P(h, g), B(h));
@@ -182,7 +184,7 @@ const VANISHING: &str = "component A { states a; init a; guard p: a; guard q: a;
     error both = wsks { (ex1 x, y: x.v meets y.v) & (ex1 x, y: x.u meets y.u) };
     error borrowed = wsks { ex1 x, y: x.u meets y.v & x in c & y in d };";
 
-/// Each formula of random systems, with some small trees and with what names the case.
+/// Calls `test` with each formula of random systems, some small trees, and a label for messages.
 fn each_formula(mut test: impl FnMut(&System, &Arc<StructuralFormula>, &[RewritingTree], &str)) {
     let random = support::seeds(40, 300).map(|seed| (seed, random::structure::system(seed)));
     let random = random.map(|(seed, (text, system))| (format!("seed {seed}\n{text}"), system));
@@ -216,7 +218,7 @@ fn terms_agree_with_brute_force() {
     assert_enough!(counts.iter().all(|&count| count > 500), "{counts:?}");
 }
 
-/// The same system with every marking initial: no set refutes anything.
+/// The same system with every marking initial, so that no invariant excludes anything.
 fn starting_anywhere(system: &System) -> System {
     let mut free = system.clone();
     for atom in free.rules.iter_mut().flat_map(|rule| &mut rule.atoms) {
@@ -227,10 +229,10 @@ fn starting_anywhere(system: &System) -> System {
     free
 }
 
-/// Whether the checker takes `formula` to be unsatisfiable, when it is given all of its automaton but the
-/// configurations of the root that it objects to. `None` if that automaton is large.
+/// Whether the checker accepts that `formula` is unsatisfiable, given its whole automaton except the root
+/// configurations that the checker objects to. Returns `None` if the automaton is too large.
 fn checker_refutes(system: &System, formula: &ErrorFormula) -> Option<bool> {
-    // A sum of nothing is never 1, but no part of a tree shows that.
+    // An empty sum is never 1, but no subtree reveals that.
     let [never, error] = [1, 0].map(|bound| {
         let count = ErrorFormula::Count(Count { weights: vec![], comparison: Comparison::AtLeast, bound });
         NamedError { name: "e".to_owned(), formula: ErrorFormula::And(vec![formula.clone(), count]) }

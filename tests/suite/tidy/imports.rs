@@ -1,9 +1,9 @@
-//! What the sources of a crate import, as rustc sees it: nested braces, `self::`, `super::super::`, submodules,
-//! other crates of the project, and paths within code. Comments and strings don't count; what macros expand
-//! to is not seen.
+//! Finds the imports of a crate as rustc resolves them: nested braces, `self::`, `super::super::`,
+//! submodules, other crates of the project, and paths within code. Comments, strings and macro expansions are
+//! ignored.
 //!
-//! In: a file's path below `src` and its text, or a whole `src`. Out: absolute paths, each with the module it
-//! is in.
+//! The input is a file's path below `src` with its text, or a whole `src` folder. The output is a list of
+//! absolute paths, each with the module that uses it.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,13 +16,12 @@ use proc_macro2::{TokenStream, TokenTree};
 pub(super) struct Import {
     /// The module that refers to it, from the root of its crate: `["engine", "direct"]`; empty for the root.
     pub module: Vec<String>,
-    /// The path, first `crate` or the name of another crate: `["crate", "model", "system", "System"]`. `*` is
-    /// last where everything is imported.
+    /// The path, starting with `crate` or the name of another crate:
+    /// `["crate", "model", "system", "System"]`. A glob import ends in `*`.
     pub path: Vec<String>,
 }
 
-/// The imports of all files below `src`, with their files; without those of unit tests, which may look at
-/// everything.
+/// The imports of all files below `src`, each with its file. Unit tests may import anything and are excluded.
 pub(super) fn of_crate(src: &Path) -> Vec<(String, Import)> {
     let mut files = Vec::new();
     super::sources(src, &mut files);
@@ -80,7 +79,7 @@ fn walk(tokens: TokenStream, module: &[String], submodules: &[String], found: &m
     }
 }
 
-/// Name and body, where the tokens begin with `mod name { … }`.
+/// The name and body of a module, if the tokens begin with `mod name { … }`.
 fn inline_module(tokens: &[TokenTree]) -> Option<(String, TokenStream)> {
     match tokens {
         [TokenTree::Ident(keyword), TokenTree::Ident(name), TokenTree::Group(body), ..]
@@ -92,7 +91,7 @@ fn inline_module(tokens: &[TokenTree]) -> Option<(String, TokenStream)> {
     }
 }
 
-/// Whether a path that is looked for begins here.
+/// Whether a path into a crate of the project begins here.
 fn is_first(tokens: &[TokenTree], at: usize) -> bool {
     let TokenTree::Ident(name) = &tokens[at] else { return false };
     let name = name.to_string();
@@ -120,7 +119,7 @@ fn is_separator(tokens: &[TokenTree], at: usize) -> bool {
     is_colon(at) && is_colon(at + 1)
 }
 
-/// Reads a path or a tree of paths from `at` on, below `path`, and adds what it imports; where it ends.
+/// Parses a path or a tree of paths at `at`, below `path`, and adds its imports. Returns the end position.
 fn read(
     tokens: &[TokenTree],
     mut at: usize,
@@ -175,7 +174,7 @@ fn resolve(path: &[String], module: &[String]) -> Vec<String> {
     resolved
 }
 
-/// The paths that a text imports, each as one string; in `src/engine/direct.rs`.
+/// The paths that a text imports, as strings, if it is the file `src/engine/direct.rs`.
 fn paths(text: &str) -> Vec<String> {
     of_file("engine/direct.rs", text).into_iter().map(|import| import.path.join("::")).collect()
 }

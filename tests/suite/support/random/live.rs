@@ -1,4 +1,4 @@
-//! Random systems whose components go round in circles, random fairness, and random live properties.
+//! Random systems whose components cycle, with random fairness assumptions and liveness properties.
 
 use itertools::Itertools;
 
@@ -40,7 +40,8 @@ fn kind(random: &mut Random, number: usize) -> Kind {
     }
 }
 
-/// Like components in a usual shape, each transition of which has a partner at a neighbor: much goes on in them.
+/// Identical components in a common topology. Every transition has a partner at a neighbor, so the system has
+/// many runs.
 fn protocol(random: &mut Random) -> String {
     let Kind { states, transitions, .. } = kind(random, 0);
     let count = transitions.len();
@@ -105,7 +106,7 @@ pub(crate) fn net(seed: u64) -> (String, System) {
     (text, system)
 }
 
-/// A fairness, and a property of each form.
+/// A random fairness assumption, and a property of each form.
 pub(crate) fn queries(system: &System, seed: u64) -> (Fairness, Vec<NamedLiveness>) {
     use Strength::{Progress, Strong, Unfair, Weak};
     let mut random = Random::new(!seed);

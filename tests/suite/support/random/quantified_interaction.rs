@@ -1,7 +1,8 @@
-//! Random rewriting systems with collectives, from a seed. Each has a meaning, and a collective that occurs.
+//! Generates random rewriting systems with quantified interactions. Each is valid and has a quantified
+//! interaction in a reachable rule.
 //!
-//! They are made as those without, with more shapes (recursive roots, clusters), with guards and broadcasts
-//! among the transitions, and with `all` and `some` added to interactions or standing alone.
+//! The generator extends the basic one with more topologies (recursive roots, clusters), with guards and
+//! broadcasts, and with `all` and `some`, either added to interactions or on their own.
 
 use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
@@ -11,7 +12,7 @@ use super::{
     write_system,
 };
 
-/// The random system with collectives of `seed`, with its text.
+/// The random system of `seed`, with its text.
 pub(crate) fn system(seed: u64) -> (String, System) {
     let mut seeds = Random::new(seed);
     loop {
@@ -46,7 +47,7 @@ fn add_listener(random: &mut Random, kind: &mut Kind) {
     }
 }
 
-/// A shape in which components need not know each other; its atoms are in any order.
+/// A topology in which components need not refer to each other. Its atoms are in random order.
 fn symmetric_group(random: &mut Random, kinds: &[Kind]) -> Vec<Predicate> {
     let shape = random.below(5);
     // A body that creates the last of its variables, if it has any.
@@ -71,7 +72,7 @@ fn symmetric_group(random: &mut Random, kinds: &[Kind]) -> Vec<Predicate> {
             predicate("Cluster", 0, vec![body(1, &[call(2, &[0])])]),
             predicate("Members", 1, vec![body(2, &[]), body(2, &[call(2, &[0])])]),
         ],
-        // A rule of three predicate atoms, and groups in groups.
+        // A rule with three predicate atoms, and nested groups.
         _ => vec![
             predicate("Main", 0, vec![body(1, &[call(1, &[]), call(3, &[0]), call(1, &[])])]),
             predicate("Group", 0, vec![body(0, &[call(2, &[])]), body(1, &[call(2, &[])])]),
@@ -89,11 +90,13 @@ pub(super) struct Site<'a> {
     pub(super) body: &'a Body,
 }
 
-/// A region: its text, and whether it covers what is left of the rule, each atom, and what is right of it.
+/// The text of a region, and whether it covers the components left of the rule, each atom, and those right of
+/// the rule.
 type Region = (String, Vec<bool>);
 
 impl Site<'_> {
-    /// Adds quantified participants to some of the interactions, and perhaps one in which nobody is named.
+    /// Adds quantified participants to some interactions, and sometimes an interaction without named
+    /// participants.
     pub(super) fn quantify(&self, random: &mut Random, interactions: &mut Vec<String>) {
         if random.chance(20) {
             interactions.push(String::new());

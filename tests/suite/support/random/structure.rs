@@ -1,7 +1,8 @@
-//! Random rewriting systems with random errors that speak of structure, from a seed.
+//! Generates random rewriting systems with random structural error conditions.
 //!
-//! The systems are those of the other generators, a third of them with collectives. Their `error` items are
-//! replaced by `e0`, `e1` and `e2`: formulas and arrangements, alone or with counts, `deadlock` and each other.
+//! The systems come from the other generators, and a third of them have quantified interactions. Their
+//! `error` items are replaced by `e0`, `e1` and `e2`: formulas and arrangements, alone or combined with
+//! counts, `deadlock` and each other.
 
 use itertools::Itertools;
 use paramcheck_model::lower::load;
@@ -9,7 +10,7 @@ use paramcheck_model::system::System;
 
 use super::{Random, quantified_interaction};
 
-/// The random system of `seed`, with its text. All its errors speak of structure.
+/// The random system of `seed`, with its text. All its errors are structural.
 pub(crate) fn system(seed: u64) -> (String, System) {
     let mut random = Random::new(seed ^ 0x5712_0c70);
     loop {
@@ -76,7 +77,8 @@ impl Writer<'_> {
         format!("wsks {{ {prefix}{formula} }}")
     }
 
-    /// So many quantifiers over components within one another. Most have a guard, as people write them.
+    /// A formula with `depth` nested quantifiers over components. Most have a guard, as in handwritten
+    /// formulas.
     fn quantified(&mut self, depth: usize) -> String {
         let x = format!("x{}", self.components);
         self.components += 1;
