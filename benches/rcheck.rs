@@ -119,7 +119,7 @@ fn text(model: &str) -> String {
         "allocation" => allocation(agents / 2, (agents - 1) / 2),
         "clients" => allocation(agents - 4, 3),
         "paxos" => {
-            let participants = (1..agents).map(|one| format!("Participant(participant{one}, true)"));
+            let participants = (1..agents).map(|index| format!("Participant(participant{index}, true)"));
             with_system(
                 &text("upstream/paxoscommit"),
                 ["Coordinator(coordinator, true)".to_owned()].into_iter().chain(participants),
@@ -131,12 +131,12 @@ fn text(model: &str) -> String {
 
 /// The article's running example. Each machine has a channel of its own; every third one is slow.
 fn allocation(clients: usize, machines: usize) -> String {
-    let channels: Vec<String> = (1..=machines).map(|one| format!("vmm{one}")).collect();
+    let channels: Vec<String> = (1..=machines).map(|index| format!("vmm{index}")).collect();
     let text = text("models/allocation").replace("vmm1, vmm2, vmm3", &channels.join(", "));
-    let group = |one: usize| if one.is_multiple_of(3) { "g2" } else { "g1" };
-    let clients = (1..=clients).map(|one| format!("Client(client{one}, true)"));
-    let machines =
-        (1..=machines).map(|one| format!("Machine(machine{one}, gLink = {} & pLink = vmm{one})", group(one)));
+    let group = |index: usize| if index.is_multiple_of(3) { "g2" } else { "g1" };
+    let clients = (1..=clients).map(|index| format!("Client(client{index}, true)"));
+    let machines = (1..=machines)
+        .map(|index| format!("Machine(machine{index}, gLink = {} & pLink = vmm{index})", group(index)));
     with_system(&text, clients.chain(["Manager(manager, true)".to_owned()]).chain(machines))
 }
 

@@ -179,7 +179,7 @@ fn resolve_combination(
         combination.moves.push(resolve_move(system, names, picked.port, given)?);
     }
     if let Some(data::DroppedChoice { quantified, transition }) = &dropped.choice {
-        let all = interaction.quantified.get(*quantified).filter(|one| one.quantifier == Quantifier::All);
+        let all = interaction.quantified.get(*quantified).filter(|term| term.quantifier == Quantifier::All);
         let all = all.ok_or_else(|| format!("quantified participant {quantified} is not an `all`"))?;
         let transition = resolve_move(system, names, all.port, transition)?;
         combination.choice = Some(base::Choice { quantified: *quantified, transition });

@@ -178,7 +178,9 @@ fn objection<'a>(own: &'a Hello, mut others: impl Iterator<Item = &'a Hello> + C
             format!("process {process} differs from this one in: {what}"),
             "copy one executable and the same files to all machines, and change nothing but --process",
         )),
-        None => problem.as_ref().map(|it| Problem::new(format!("process {process}: {it}"), &it.help)),
+        None => problem
+            .as_ref()
+            .map(|problem| Problem::new(format!("process {process}: {problem}"), &problem.help)),
     };
     own.problem.clone().or_else(|| others.find_map(about))
 }

@@ -54,7 +54,10 @@ pub fn load(
     };
     if !settings.parameters.is_empty()
         && !language.info().has_parameters
-        && language.load(source, &Settings::default(), budget).model.is_some_and(|it| it.family().is_some())
+        && language
+            .load(source, &Settings::default(), budget)
+            .model
+            .is_some_and(|model| model.family().is_some())
     {
         diagnostic =
             diagnostic.help("the model covers all sizes; select sizes with `--size 3` or `--size 2..5`");

@@ -77,7 +77,7 @@ pub fn defaults(model: &dyn Model) -> Vec<PropertyId> {
     model
         .properties()
         .iter()
-        .positions(|it| it.inclusion == Inclusion::Default)
+        .positions(|property| property.inclusion == Inclusion::Default)
         .map(PropertyId::new)
         .collect()
 }
@@ -92,8 +92,9 @@ pub fn property(model: &dyn Model, id: PropertyId) -> Result<&Property, Bug> {
 
 /// Finds a property by its name. A numbered property, such as `SPEC 2`, is also found by its number.
 pub(crate) fn find(properties: &[Property], name: &str) -> Option<PropertyId> {
-    let has_number = |it: &Property| it.name.rsplit_once(' ').is_some_and(|(_, number)| number == name);
-    let position = properties.iter().position(|it| it.name == name);
+    let has_number =
+        |property: &Property| property.name.rsplit_once(' ').is_some_and(|(_, number)| number == name);
+    let position = properties.iter().position(|property| property.name == name);
     position.or_else(|| properties.iter().position(has_number)).map(PropertyId::new)
 }
 

@@ -245,7 +245,7 @@ impl Structure {
             element(id).unwrap_or_else(|| names.take(&format!("var_{}", variable.name)))
         };
         let variables = self.variables.enumerate().map(variable).collect();
-        let definitions = self.definitions.iter().map(|one| names.take(&one.name)).collect();
+        let definitions = self.definitions.iter().map(|definition| names.take(&definition.name)).collect();
         DataNames { counters, variables, arrays, definitions }
     }
 

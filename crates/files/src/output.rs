@@ -151,7 +151,8 @@ fn open_stream(path: &Path, mode: Mode) -> io::Result<Option<File>> {
     #[cfg(unix)]
     if mode == Mode::Replace {
         use crate::input::{duplicate, identity};
-        let is_target = |file: &File| file.metadata().is_ok_and(|it| identity(&it) == identity(&target));
+        let is_target =
+            |file: &File| file.metadata().is_ok_and(|metadata| identity(&metadata) == identity(&target));
         let stream = [duplicate(io::stdout()), duplicate(io::stderr())].into_iter().flatten().find(is_target);
         if stream.is_some() {
             return Ok(stream);

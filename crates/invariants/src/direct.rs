@@ -59,7 +59,7 @@ use crate::firing::InteractionFiring;
 use crate::kind::InvariantKind;
 use crate::outcome::{self, BoundedExplorer, Halt};
 use crate::pairs::{Precision, view::View};
-use crate::strategy::{CheckResult, InvariantChoice, Prover, QUICK_STATES, Subject, THOROUGH_STATES, run};
+use crate::strategy::{CheckResult, InvariantChoice, Prover, SHALLOW_STATES, Subject, THOROUGH_STATES, run};
 use crate::summary::Plan;
 use paramcheck_certificate::data::{self, Certificate, Proof};
 use paramcheck_model::error::{ErrorFormula, NamedError};
@@ -109,7 +109,11 @@ impl Direct<'_> {
         };
         budget.progress.enter(Phase::Proving);
         let attempts = invariants.attempts(
-            self.system.rules.iter().flat_map(|rule| rule.interactions.iter()).any(|one| one.is_quantified()),
+            self.system
+                .rules
+                .iter()
+                .flat_map(|rule| rule.interactions.iter())
+                .any(|interaction| interaction.is_quantified()),
         );
         let (proved, findings) = run(&mut session, self.system, &attempts, bounded_exploration);
         let failure = session.open.iter().find_map(|case| case.query.frame.extension.failure());
@@ -140,7 +144,9 @@ impl Direct<'_> {
         budget: &Budget,
     ) -> Option<Box<Certificate>> {
         let mut session = Session::new(self, &error.formula, budget).ok()?;
-        let Ok(CheckResult::Proved(proof)) = session.ask(&Subject::Error, kinds, effort) else { return None };
+        let Ok(CheckResult::Proved(proof)) = session.check_subject(&Subject::Error, kinds, effort) else {
+            return None;
+        };
         Some(session.certificate(error, proof))
     }
 
@@ -156,10 +162,12 @@ impl Direct<'_> {
         let mut session = Session::new(self, &error.formula, budget).ok()?;
         for firing in firings {
             let subject = Subject::Enabled(firing.clone());
-            let Ok(CheckResult::Proved(proof)) = session.ask(&subject, kinds, u64::MAX) else { return None };
+            let Ok(CheckResult::Proved(proof)) = session.check_subject(&subject, kinds, u64::MAX) else {
+                return None;
+            };
             session.drop_dead(firing, proof);
         }
-        let Ok(CheckResult::Proved(proof)) = session.ask(&Subject::Error, kinds, u64::MAX) else {
+        let Ok(CheckResult::Proved(proof)) = session.check_subject(&Subject::Error, kinds, u64::MAX) else {
             return None;
         };
         let certificate = session.certificate(&error, proof);
@@ -211,7 +219,7 @@ impl<'e, 'a> Session<'e, 'a> {
         })
     }
 
-    /// Builds the certificate from the `proof` that [`Prover::ask`] or one of its variants returned for the
+    /// Builds the certificate from the `proof` that [`Prover::check_subject`] or one of its variants returned for the
     /// error.
     fn certificate(mut self, error: &NamedError, proof: Proof) -> Box<Certificate> {
         let pairs = self.open.pop().and_then(|whole| whole.pairs);
@@ -229,7 +237,7 @@ impl Prover for Session<'_, '_> {
     type Proof = Proof;
     type Failure = Stop;
 
-    fn ask(
+    fn check_subject(
         &mut self,
         subject: &Subject,
         kinds: &[InvariantKind],
@@ -550,7 +558,7 @@ impl<'e> Learner<'e, '_> {
 /// Reports an unsupported error condition. Bounded exploration still runs, because it may find a
 /// counterexample.
 fn unsupported(why: String, bounded_exploration: &mut dyn BoundedExplorer) -> Outcome {
-    let _found = bounded_exploration.finds(QUICK_STATES) || bounded_exploration.finds(THOROUGH_STATES);
+    let _found = bounded_exploration.finds(SHALLOW_STATES) || bounded_exploration.finds(THOROUGH_STATES);
     Outcome::Unsupported(why)
 }
 

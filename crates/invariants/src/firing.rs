@@ -32,9 +32,14 @@ pub struct InteractionFiring {
 impl InteractionFiring {
     /// Whether this firing includes the choice `moves`, as returned by [`QuantifiedInteraction::choices`].
     pub fn has(&self, net: &Net, quantified_interaction: &QuantifiedInteraction, moves: &[Move]) -> bool {
-        let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
-        let picked =
-            quantified_interaction.quantified.iter().filter(|one| one.quantifier == Quantifier::Some).count();
+        let name = |local_move: &Move| {
+            (net.components()[local_move.component].component_type, local_move.transition)
+        };
+        let picked = quantified_interaction
+            .quantified
+            .iter()
+            .filter(|term| term.quantifier == Quantifier::Some)
+            .count();
         let (single, others) = moves.split_at(quantified_interaction.named.len() + picked);
         (self.rule, self.interaction) == (quantified_interaction.rule, quantified_interaction.interaction)
             && match self.choice {
@@ -67,8 +72,9 @@ pub type Alive = FxHashSet<InteractionFiring>;
 /// every combination that its variables' types allow, and then with every choice.
 pub fn suspects(system: &System, alive: &Alive) -> Vec<InteractionFiring> {
     let reachable = system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
-    let interactions: Vec<_> =
-        reachable.flat_map(|(id, rule)| rule.interactions.indices().map(move |one| (id, one))).collect();
+    let interactions: Vec<_> = reachable
+        .flat_map(|(id, rule)| rule.interactions.indices().map(move |interaction| (id, interaction)))
+        .collect();
     let all = interactions.iter().flat_map(|&(rule, interaction)| firings(system, rule, interaction));
     let all =
         all.chain(interactions.iter().flat_map(|&(rule, interaction)| choices(system, rule, interaction)));

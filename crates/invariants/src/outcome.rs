@@ -46,7 +46,7 @@ pub enum Outcome<P> {
         /// The reason for stopping.
         reason: Unfinished,
         /// A potential counterexample from an earlier stage.
-        candidate: Option<(RewritingTree, TreeMarking)>,
+        potential_counterexample: Option<(RewritingTree, TreeMarking)>,
         /// The kinds of the stages that were finished without a proof, cheapest first.
         tried: Vec<InvariantKind>,
         /// The dropped interactions.

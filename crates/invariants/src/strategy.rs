@@ -19,7 +19,7 @@ use crate::pairs::Precision;
 
 /// The number of states to explore in small instances, or in the instance of a potential counterexample,
 /// before a proof gets more effort than [`MAX_TRY`].
-pub const QUICK_STATES: usize = 5_000;
+pub const SHALLOW_STATES: usize = 5_000;
 
 /// The number of states to explore before a proof gets unlimited effort.
 pub(crate) const THOROUGH_STATES: usize = 100_000;
@@ -104,7 +104,7 @@ impl InvariantChoice {
         let mut table = Vec::new();
         for kinds in self.stages.iter().cloned() {
             table.push(Attempt::Try { kinds: kinds.clone(), effort: MAX_TRY });
-            table.push(Attempt::Explore { states: QUICK_STATES });
+            table.push(Attempt::Explore { states: SHALLOW_STATES });
             table.push(Attempt::Prove { kinds: kinds.clone(), effort: MAX_FIRST });
             if self.exclusive
                 && has_quantified_interactions
@@ -170,7 +170,7 @@ pub enum Attempt {
     /// ignored.
     NoInvariant,
     /// Tries a proof with these kinds. The instance of a potential counterexample is explored up to
-    /// [`QUICK_STATES`]. Skipped if small instances have been explored (the next attempt has more effort), or
+    /// [`SHALLOW_STATES`]. Skipped if small instances have been explored (the next attempt has more effort), or
     /// if the kinds have failed.
     Try {
         /// The kinds.

@@ -104,10 +104,10 @@ impl Plan<'_> {
             Site::Atom(atom) => atom,
             Site::Parameter(position) => self.system.rules[rule].atoms.len() + position,
         };
-        let nobody = algebra.intern(measure, vec![Value::default()]);
+        let empty_sum = algebra.intern(measure, vec![Value::default()]);
         let factors = self.products[rule].iter().map(|product| {
             let factor = &product.factors[site];
-            let below = factor.below.map_or(nobody, |key| below[key]);
+            let below = factor.below.map_or(empty_sum, |key| below[key]);
             factor.roles.iter().fold(below, |values, (slot, role)| {
                 let own = algebra.intern(measure, members[*slot].values(self.system, measure, role));
                 algebra.product(values, own)

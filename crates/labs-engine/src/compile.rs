@@ -157,7 +157,7 @@ impl<'a> Compiler<'a> {
 
     /// Compiles an action of `agent`.
     pub(crate) fn action(&mut self, agent: AgentId, action: &Action) -> ActionCode {
-        let statements = action.statements.iter().map(|one| self.statement(agent, one)).collect();
+        let statements = action.statements.iter().map(|statement| self.statement(agent, statement)).collect();
         ActionCode { statements, locals: action.locals }
     }
 
@@ -176,7 +176,7 @@ impl<'a> Compiler<'a> {
                     if candidate == agent || kind.is_some_and(|kind| kind != *of_kind) {
                         continue;
                     }
-                    let code = condition.as_ref().map(|one| self.pair(agent, candidate, one));
+                    let code = condition.as_ref().map(|condition| self.pair(agent, candidate, condition));
                     self.count_part();
                     candidates.push((word_of(candidate), code));
                 }

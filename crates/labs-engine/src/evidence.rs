@@ -25,7 +25,7 @@ pub struct Evidence {
     /// For a lasso, the position of the step whose state the last step returns to.
     pub cycle: Option<usize>,
     /// A final step that causes a runtime error, with that error.
-    pub leaves: Option<(Label, Fault)>,
+    pub fault: Option<(Label, Fault)>,
     /// The number of states reachable from the last state (inclusive) that were searched. None satisfies the
     /// formula.
     pub searched: Option<u64>,
@@ -34,7 +34,7 @@ pub struct Evidence {
 impl Evidence {
     /// Returns the number of steps.
     pub fn len(&self) -> usize {
-        self.steps.len().saturating_sub(1) + usize::from(self.leaves.is_some())
+        self.steps.len().saturating_sub(1) + usize::from(self.fault.is_some())
     }
 
     /// Whether the run consists only of an initial store.

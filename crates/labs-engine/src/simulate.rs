@@ -94,7 +94,7 @@ impl Judge {
         let (open, violated) = (Standing::Open(phase), Standing::Violated(step));
         Ok(match (&self.modality, end) {
             // A run that ends in a runtime error is checked only up to that error.
-            (_, Some(End::Leaves(..))) => open,
+            (_, Some(End::Fault(..))) => open,
             (Modality::Always, None) if !condition()? => violated,
             (Modality::Eventually { is_finally: false }, None) if condition()? => Standing::Settled,
             (Modality::Eventually { is_finally }, Some(_)) if !is_finally || !condition()? => violated,
@@ -193,8 +193,8 @@ impl Simulator<'_, '_> {
         let (end, _) = self.walk(number, steps.min(most), budget, &mut |_, label, fields| {
             evidence.steps.push(Step { label, store: store_of(self.machine, fields) });
         })?;
-        if let End::Leaves(label, fault) = &end {
-            evidence.leaves = Some((label.clone(), *fault));
+        if let End::Fault(label, fault) = &end {
+            evidence.fault = Some((label.clone(), *fault));
         }
         if end == End::Bound && steps > most { Err(Unsupported::TooLarge) } else { Ok((evidence, end)) }
     }

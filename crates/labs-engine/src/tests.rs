@@ -114,7 +114,7 @@ fn values_are_found_under_guards() {
         stigmergy S { link = true  d: [-1, 1] }
         agent A { interface = n: 0..3; m: id  stigmergies = S  Behavior = n <- (n + d) % 3; Behavior }";
     let sign = (vec![(-1, -1), (1, 1)], false);
-    let [n, m0, m1] = [(0, 2), (0, 0), (1, 1)].map(|one| (vec![one], false));
+    let [n, m0, m1] = [(0, 2), (0, 0), (1, 1)].map(|item| (vec![item], false));
     assert_eq!(values_of(signs), [n.clone(), m0, sign.clone(), n, m1, sign]);
     let endless = "system { environment = e: 0  spawn = A: 1 }
         agent A { interface = x: 0  Behavior = e <-- e + 1; Behavior }";

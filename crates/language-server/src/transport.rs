@@ -255,7 +255,7 @@ mod tests {
                 let mut body = Body { room: u64::MAX, ..Body::default() };
                 body.write_all(json.as_bytes()).unwrap();
                 let [whole, cut] = [json.as_bytes(), &body.kept]
-                    .map(|it| serde_json::from_slice::<[String; 2]>(it).unwrap());
+                    .map(|bytes| serde_json::from_slice::<[String; 2]>(bytes).unwrap());
                 assert!(whole[0].starts_with(&cut[0]) && cut[1] == "end", "{character}");
                 assert!((1..20).contains(&(cut[0].len() - MAX_DOCUMENT_BYTES)), "{character}");
             }

@@ -121,7 +121,11 @@ impl Instance<'_> {
             heading: self.heading() + &self.error_lines(),
             types: system.types.iter().map(|component_type| component_type.name.clone()).collect(),
             type_of: net.components().iter().map(|component| component.component_type.index()).collect(),
-            counters: net.components().iter().map(|one| self.component_origin(one, &preorder)).collect(),
+            counters: net
+                .components()
+                .iter()
+                .map(|component| self.component_origin(component, &preorder))
+                .collect(),
             triples: net
                 .transitions()
                 .indices()

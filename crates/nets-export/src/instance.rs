@@ -47,16 +47,24 @@ pub fn encode(system: &System, net: &Net) -> Result<Structure, NotEncoded> {
     }
     for (id, transition) in net.transitions().enumerate() {
         let mut moves = transition.moves.clone();
-        moves.sort_by_key(|one| one.component);
+        moves.sort_by_key(|local_move| local_move.component);
         let label = structure.labels.push(net.transition_name(system, id));
         let offer = |component: usize, state: usize| OfferId(first_offers[component] + state as u32);
         structure.triples.push(Triple {
             entry: moves
                 .iter()
-                .map(|one| (counter(one.component), offer(one.component.index(), one.from.index())))
+                .map(|local_move| {
+                    (
+                        counter(local_move.component),
+                        offer(local_move.component.index(), local_move.from.index()),
+                    )
+                })
                 .collect(),
-            exit: moves.iter().map(|one| (counter(one.component), LocationId::new(one.to.index()))).collect(),
-            agents: moves.iter().map(|one| one.component.index() as u32).collect(),
+            exit: moves
+                .iter()
+                .map(|local_move| (counter(local_move.component), LocationId::new(local_move.to.index())))
+                .collect(),
+            agents: moves.iter().map(|local_move| local_move.component.index() as u32).collect(),
             ..step(label)
         });
     }
@@ -90,8 +98,10 @@ pub fn decode(net: &Net, run: &Replayed) -> Option<Trace> {
             return Some(net.transitions()[NetTransitionId::new(id.index())].clone());
         };
         let (taken, _) = quantified_interaction::parties(net).nth(position)?;
-        let roles =
-            net.roles().iter().find(|one| (one.node, one.interaction) == (taken.node, taken.interaction))?;
+        let roles = net
+            .roles()
+            .iter()
+            .find(|roles| (roles.node, roles.interaction) == (taken.node, taken.interaction))?;
         roles.between(&pair[0], &pair[1])
     });
     Some(Trace { steps: steps.collect::<Option<_>>()?, markings })

@@ -189,7 +189,7 @@ impl Machine {
             bounds.push((0, number(agent.locations.max(1)) - 1));
             for (local, variable) in agent.locals.enumerate() {
                 let is_assigned =
-                    agent.commands.iter().any(|one| one.update.iter().any(|(to, _)| *to == local));
+                    agent.commands.iter().any(|command| command.update.iter().any(|(to, _)| *to == local));
                 let declared = system.bounds(variable.ty).unwrap_or(ANY);
                 let initial = instance.bounds.get(local.index()).copied().unwrap_or(declared);
                 bounds.push(if is_assigned || initial.0 > initial.1 { declared } else { initial });

@@ -170,7 +170,7 @@ impl Observer {
                 Code::any(parts)
             }
             Observation::Iff(left, right) => {
-                let [left, right] = [left, right].map(|one| self.code(producer, one, scope));
+                let [left, right] = [left, right].map(|operand| self.code(producer, operand, scope));
                 Code::same(left, right)
             }
             Observation::Atom(term) => atom(producer, term, scope),

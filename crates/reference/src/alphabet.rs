@@ -29,8 +29,8 @@ pub struct Alphabet {
 impl Alphabet {
     /// An alphabet whose atoms of the kind [`Kind::Last`] become false when the last state of a run repeats.
     pub fn new(kinds: &[Kind]) -> Self {
-        let [state_atoms, step_atoms, last_atoms] =
-            [Kind::State, Kind::Step, Kind::Last].map(|kind| letter(kinds.iter().map(|one| *one == kind)));
+        let [state_atoms, step_atoms, last_atoms] = [Kind::State, Kind::Step, Kind::Last]
+            .map(|kind| letter(kinds.iter().map(|candidate| *candidate == kind)));
         Alphabet { state_atoms, step_atoms, last_atoms, keeps_last: false }
     }
 

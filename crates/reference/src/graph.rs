@@ -181,7 +181,9 @@ impl<S, L> Graph<S, L> {
         for ((state, step), target) in run.positions.iter().zip(targets) {
             let transitions = self.transitions.get(*state)?;
             let label = match (step, target) {
-                (Some(step), Some(target)) => Some(&transitions.get(*step).filter(|it| it.1 == target)?.0),
+                (Some(step), Some(target)) => {
+                    Some(&transitions.get(*step).filter(|transition| transition.1 == target)?.0)
+                }
                 (None, None) if run.end == End::Open || transitions.is_empty() => None,
                 _ => return None,
             };

@@ -123,7 +123,8 @@ enum Condition {
 }
 
 fn conditions(kripke: &Kripke, tableau: &Tableau) -> Vec<Condition> {
-    let untils: BTreeSet<NodeId> = tableau.transitions.iter().flat_map(|it| &it.postponed).copied().collect();
+    let untils: BTreeSet<NodeId> =
+        tableau.transitions.iter().flat_map(|transition| &transition.postponed).copied().collect();
     let units = (0..kripke.strengths.len()).filter(|unit| kripke.strengths[*unit] != Fairness::None);
     let assumptions = (0..tableau.pairs()).map(Condition::Assumption);
     untils.into_iter().map(Condition::Until).chain(assumptions).chain(units.map(Condition::Unit)).collect()

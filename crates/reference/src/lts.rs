@@ -137,7 +137,11 @@ impl Lts {
     fn steps(&self) -> impl Iterator<Item = (u32, &str, u32)> {
         (0..self.ends.len() as u32).flat_map(move |state| {
             // They are sorted.
-            let own = self.transitions(state).iter().map(|one| (one.label, one.target)).dedup();
+            let own = self
+                .transitions(state)
+                .iter()
+                .map(|transition| (transition.label, transition.target))
+                .dedup();
             own.map(move |(label, target)| (state, self.labels[label].as_str(), target))
         })
     }

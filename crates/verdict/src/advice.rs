@@ -82,14 +82,14 @@ pub enum Suggestion {
 /// Computes advice on `unknown`, the result for `error`. The advice is empty if a limit ended the run.
 pub fn advise(system: &System, error: &NamedError, unknown: &Unresolved, options: &Tuning) -> Advice {
     let mut advice = Advice::default();
-    let Some(candidate) = &unknown.candidate else { return advice };
+    let Some(potential_counterexample) = &unknown.potential_counterexample else { return advice };
     if !unknown.is_beyond_invariants() {
         return advice;
     }
-    advice.nearest = nearest(candidate, &options.budget);
+    advice.nearest = nearest(potential_counterexample, &options.budget);
     let query = Query { system, error, unknown, options };
     // If the budget runs out, keep the advice found so far.
-    let _ = query.suggest(candidate, &mut advice);
+    let _ = query.suggest(potential_counterexample, &mut advice);
     advice
 }
 
@@ -101,11 +101,15 @@ struct Query<'a> {
 }
 
 impl Query<'_> {
-    fn suggest(&self, candidate: &PotentialCounterexample, advice: &mut Advice) -> Result<(), Stop> {
+    fn suggest(
+        &self,
+        potential_counterexample: &PotentialCounterexample,
+        advice: &mut Advice,
+    ) -> Result<(), Stop> {
         let Query { system, error, unknown, options } = *self;
-        let is_open = candidate.reach == Reach::Undecided;
+        let is_open = potential_counterexample.reach == Reach::Undecided;
         if is_open {
-            advice.suggestions.extend(self.more_states(candidate));
+            advice.suggestions.extend(self.more_states(potential_counterexample));
         }
         let (stronger, is_beyond_sets) = self.stronger()?;
         advice.suggestions.extend(stronger);
@@ -113,7 +117,7 @@ impl Query<'_> {
         if advice.suggestions.contains(&Suggestion::DefaultInvariants) {
             return Ok(());
         }
-        let types = self.types(candidate, advice.nearest.as_ref());
+        let types = self.types(potential_counterexample, advice.nearest.as_ref());
         if let Some(found) = history::settling(system, error, &types, &options.budget) {
             advice.suggestions.push(Suggestion::History(Box::new(found)));
             return Ok(());
@@ -141,8 +145,8 @@ impl Query<'_> {
     }
 
     /// Suggests how to explore the instance of the potential counterexample exhaustively.
-    fn more_states(&self, candidate: &PotentialCounterexample) -> Vec<Suggestion> {
-        let counts = candidate.net.components().iter().map(|component| component.state_count);
+    fn more_states(&self, potential_counterexample: &PotentialCounterexample) -> Vec<Suggestion> {
+        let counts = potential_counterexample.net.components().iter().map(|component| component.state_count);
         let all = counts.fold(1_usize, usize::saturating_mul);
         let more = self.options.max_states.saturating_mul(MORE_STATES).min(all).min(MAX_STATES);
         let mut found = Vec::new();
@@ -161,8 +165,8 @@ impl Query<'_> {
         let Query { unknown, options, .. } = *self;
         let mut found = Vec::new();
         let mut is_beyond_sets = false;
-        for candidate in unknown.candidate.iter().chain(&unknown.others) {
-            let PotentialCounterexample { net, marking, .. } = candidate;
+        for potential_counterexample in unknown.potential_counterexample.iter().chain(&unknown.others) {
+            let PotentialCounterexample { net, marking, .. } = potential_counterexample;
             let budget = options.budget.with_work(MAX_WORK);
             match excluded(net, marking, &unknown.dropped, &unknown.tried, &budget) {
                 Ok(Excluded::By(kind)) => found.push(kind),
@@ -195,9 +199,13 @@ impl Query<'_> {
     }
 
     /// The component types, starting with those in which the potential counterexample differs from `nearest`.
-    fn types(&self, candidate: &PotentialCounterexample, nearest: Option<&Nearest>) -> Vec<TypeId> {
+    fn types(
+        &self,
+        potential_counterexample: &PotentialCounterexample,
+        nearest: Option<&Nearest>,
+    ) -> Vec<TypeId> {
         let differing = nearest.into_iter().flat_map(|nearest| &nearest.differing);
-        let differing = differing.map(|&id| candidate.net.components()[id].component_type);
+        let differing = differing.map(|&id| potential_counterexample.net.components()[id].component_type);
         let mut types: Vec<TypeId> = Vec::new();
         for id in differing.chain(self.system.types.indices()) {
             if !types.contains(&id) {

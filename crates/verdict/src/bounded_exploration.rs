@@ -5,7 +5,7 @@ use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::result::Limits;
 use paramcheck_invariants::firing::{Alive, Choice, InteractionFiring};
 use paramcheck_invariants::outcome::BoundedExplorer;
-use paramcheck_invariants::strategy::QUICK_STATES;
+use paramcheck_invariants::strategy::SHALLOW_STATES;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
@@ -67,7 +67,7 @@ impl<'a> Explorer<'a> {
         let of_whole = |whole| if whole { Reach::Unreached } else { Reach::Undecided };
         if let Some((last, whole)) = &self.last
             && last == tree
-            && (*whole || max_states <= QUICK_STATES)
+            && (*whole || max_states <= SHALLOW_STATES)
         {
             return Ok(of_whole(*whole));
         }
@@ -76,7 +76,8 @@ impl<'a> Explorer<'a> {
             Err(NotUnfolded::Stopped(stop)) => return Err(stop),
             Err(NotUnfolded::TooLarge) => return Ok(Reach::Undecided),
         };
-        let mut reach = self.breadth_first(tree, &net, Reduction::default(), max_states.min(QUICK_STATES))?;
+        let mut reach =
+            self.breadth_first(tree, &net, Reduction::default(), max_states.min(SHALLOW_STATES))?;
         if reach == Reach::Undecided && self.reached.is_none() {
             reach = self.far(tree, &net, target, max_states)?;
         }
@@ -177,7 +178,7 @@ impl<'a> Explorer<'a> {
     ///
     /// # Errors
     /// The budget is exhausted, including the grace period for evidence.
-    pub(super) fn candidate(
+    pub(super) fn potential_counterexample(
         &self,
         tree: RewritingTree,
         marking: &TreeMarking,
@@ -193,8 +194,9 @@ impl<'a> Explorer<'a> {
         };
         let Some(marking) = marking::from_tree(&net, marking) else { return Ok(None) };
         let is_error = marking::evaluate(self.system, &net, &self.error.formula, &marking);
-        let candidate = PotentialCounterexample { tree, net, marking, reach: Reach::Undecided };
-        Ok((is_error != Some(false)).then_some(candidate))
+        let potential_counterexample =
+            PotentialCounterexample { tree, net, marking, reach: Reach::Undecided };
+        Ok((is_error != Some(false)).then_some(potential_counterexample))
     }
 }
 
@@ -204,7 +206,7 @@ impl BoundedExplorer for Explorer<'_> {
             return false;
         }
         // An exhausted budget confirms nothing.
-        let Ok(Some(found)) = self.candidate(tree.clone(), marking) else { return false };
+        let Ok(Some(found)) = self.potential_counterexample(tree.clone(), marking) else { return false };
         self.reach(tree, &found.marking, states) == Ok(Reach::Reached)
     }
 
@@ -292,7 +294,8 @@ impl<'a> Sizes<'a> {
 /// Adds the firings of `net` to `alive`, and returns whether the exploration was exhaustive. Decrements
 /// `left` for every marking, and for every member and enabled choice of a quantified interaction.
 pub(super) fn see_firings(net: &Net, left: &mut usize, budget: &Budget, alive: &mut Alive) -> bool {
-    let local = |one: &Move| (net.components()[one.component].component_type, one.transition);
+    let local =
+        |local_move: &Move| (net.components()[local_move.component].component_type, local_move.transition);
     let is_whole = reachable(net, *left, budget, |marking| {
         *left = left.saturating_sub(1);
         for transition in net.enabled(marking).map(|id| &net.transitions()[id]) {

@@ -147,7 +147,7 @@ pub fn check_ltl(
 }
 
 /// Decides an error of the instance `net` of the model `name` with another verifier.
-pub fn ask(
+pub fn run_verifier(
     verifier: &Verifier<'_>,
     name: &str,
     system: &System,

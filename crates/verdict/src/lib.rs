@@ -144,7 +144,7 @@ pub struct Unresolved {
     /// The subformula that MONA was working on when it failed.
     pub subformula: Option<String>,
     /// The smallest potential counterexample, if one was found.
-    pub candidate: Option<PotentialCounterexample>,
+    pub potential_counterexample: Option<PotentialCounterexample>,
     /// Potential counterexamples with other local states, which are sought if the first is not reached.
     pub others: Vec<PotentialCounterexample>,
     /// The kinds of invariants whose search finished, cheapest first.
@@ -163,7 +163,7 @@ impl Unresolved {
         Unresolved {
             why: why.into(),
             subformula: None,
-            candidate: None,
+            potential_counterexample: None,
             others: Vec::new(),
             tried: Vec::new(),
             exclusive: false,

@@ -51,22 +51,28 @@ impl Query<'_, '_> {
                 NamedError { name: error.name.clone(), formula: with(&error.formula, place, &kind(first)) };
             let outcome = engine.decide(&other, &invariants, explorer, budget);
             let Outcome::PotentialCounterexample { tree, marking, .. } = outcome else { continue };
-            let Ok(Some(mut candidate)) = explorer.candidate(tree, &marking) else { continue };
-            if seen.insert(kind(&candidate)) {
+            let Ok(Some(mut potential_counterexample)) = explorer.potential_counterexample(tree, &marking)
+            else {
+                continue;
+            };
+            if seen.insert(kind(&potential_counterexample)) {
                 // If the budget runs out, reachability stays undecided and the loop ends.
-                candidate.reach = explorer
-                    .reach(&candidate.tree, &candidate.marking, max_states)
+                potential_counterexample.reach = explorer
+                    .reach(&potential_counterexample.tree, &potential_counterexample.marking, max_states)
                     .unwrap_or(Reach::Undecided);
-                found.push(candidate);
+                found.push(potential_counterexample);
             }
         }
         found
     }
 }
 
-fn kind(candidate: &PotentialCounterexample) -> Kind {
-    let components = candidate.net.components().iter();
-    components.zip(&candidate.marking).map(|(component, &state)| (component.component_type, state)).collect()
+fn kind(potential_counterexample: &PotentialCounterexample) -> Kind {
+    let components = potential_counterexample.net.components().iter();
+    components
+        .zip(&potential_counterexample.marking)
+        .map(|(component, &state)| (component.component_type, state))
+        .collect()
 }
 
 /// The local states to flip: those that occur in `first`, then the others.

@@ -1,6 +1,6 @@
 //! Verdicts on processes and choreographies.
 //!
-//! [`ProcessChecker`] is the built-in engine; [`ProcessChecks::ask`] uses another verifier.
+//! [`ProcessChecker`] is the built-in engine; [`ProcessChecks::run_verifier`] uses another verifier.
 //!
 //! # Evidence
 //!

@@ -92,7 +92,7 @@ impl Query<'_, '_> {
             Ok(engine) => engine.decide(error, &options.invariants, &mut explorer, &budget),
             Err(stop) => Outcome::Stopped {
                 reason: stop.into(),
-                candidate: None,
+                potential_counterexample: None,
                 tried: Vec::new(),
                 dropped: Vec::new(),
             },
@@ -126,10 +126,10 @@ impl Query<'_, '_> {
         certify: impl FnOnce(P) -> Result<Result<Option<Certificate>, Stop>, Bug>,
     ) -> Result<Status, Bug> {
         let Query { system, error, options, .. } = *self;
-        let candidate = |explorer: &Explorer<'_>, (tree, marking)| {
+        let potential_counterexample = |explorer: &Explorer<'_>, (tree, marking)| {
             let invalid =
                 || format!("the engine's potential counterexample to `{}` is not an error state", error.name);
-            explorer.candidate(tree, &marking).transpose().ok_or_else(|| Bug::new(invalid()))
+            explorer.potential_counterexample(tree, &marking).transpose().ok_or_else(|| Bug::new(invalid()))
         };
         let status = match outcome {
             Outcome::Proved { invariants, dropped, exclusive, evidence } => match certify(evidence)? {
@@ -150,12 +150,16 @@ impl Query<'_, '_> {
                     Unknown::new(Reason::Unsupported, format!("no formula for MONA: {what}"))
                 }
             })),
-            Outcome::Stopped { reason, candidate: found, tried, dropped } => {
+            Outcome::Stopped { reason, potential_counterexample: found, tried, dropped } => {
                 // Drop a potential counterexample if there is no time to validate it.
-                let found = found.map(|found| candidate(&explorer, found)).transpose()?.and_then(Result::ok);
+                let found = found
+                    .map(|found| potential_counterexample(&explorer, found))
+                    .transpose()?
+                    .and_then(Result::ok);
                 let has_time =
                     matches!(reason, Unfinished::Stopped(Stop::Time)) && options.budget.check().is_ok();
-                let mut unknown = Unresolved { candidate: found, tried, dropped, ..unfinished(reason) };
+                let mut unknown =
+                    Unresolved { potential_counterexample: found, tried, dropped, ..unfinished(reason) };
                 if has_time && explorer.reached.is_none() {
                     options.budget.progress.enter(Phase::Exploring);
                     unknown.explored = explorer.sweep(options.max_size, options.sweep_states()).0;
@@ -165,7 +169,7 @@ impl Query<'_, '_> {
             Outcome::PotentialCounterexample { tree, marking, kinds, exclusive, dropped } => {
                 let mut unknown =
                     Unresolved { tried: kinds, exclusive, dropped, ..Unresolved::because(not_proved(true)) };
-                match candidate(&explorer, (tree, marking))? {
+                match potential_counterexample(&explorer, (tree, marking))? {
                     Ok(found) => self.judge(found, &mut unknown, &mut explorer),
                     Err(stop) => unknown.why = stop.into(),
                 }
@@ -204,7 +208,7 @@ impl Query<'_, '_> {
         if explorer.reached.is_none() && options.engine == EngineChoice::Direct {
             unknown.others = self.further_potential_counterexamples(&found, unknown, explorer);
         }
-        unknown.candidate = Some(found);
+        unknown.potential_counterexample = Some(found);
     }
 }
 

@@ -7,7 +7,7 @@ use std::cell::{Cell, OnceCell, RefCell};
 use rustc_hash::FxHashMap;
 
 use paramcheck_invariants::direct::Direct;
-use paramcheck_invariants::strategy::QUICK_STATES;
+use paramcheck_invariants::strategy::SHALLOW_STATES;
 use paramcheck_model::error::NamedError;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -30,18 +30,18 @@ const MAX_COMPONENTS: usize = 32;
 
 /// A value that is computed once it has been requested often enough.
 struct OnDemand<T> {
-    asked: Cell<usize>,
+    requests: Cell<usize>,
     made: OnceCell<Option<T>>,
 }
 
 impl<T> OnDemand<T> {
     fn new() -> Self {
-        OnDemand { asked: Cell::new(0), made: OnceCell::new() }
+        OnDemand { requests: Cell::new(0), made: OnceCell::new() }
     }
 
     fn get(&self, make: impl FnOnce() -> Option<T>) -> Option<&T> {
-        self.asked.set(self.asked.get() + 1);
-        if self.asked.get() > CACHE_THRESHOLD { self.made.get_or_init(make).as_ref() } else { None }
+        self.requests.set(self.requests.get() + 1);
+        if self.requests.get() > CACHE_THRESHOLD { self.made.get_or_init(make).as_ref() } else { None }
     }
 }
 
@@ -81,7 +81,7 @@ impl<'a> Decider<'a> {
             check_tree(self.system, tree).ok()?;
             let net = try_unfold(self.system, tree, MAX_TRANSITIONS, budget).ok()?;
             let mut markings = Vec::new();
-            let is_whole = reachable(&net, QUICK_STATES, budget, |marking| markings.push(marking.clone()));
+            let is_whole = reachable(&net, SHALLOW_STATES, budget, |marking| markings.push(marking.clone()));
             is_whole.then_some((net, markings))
         });
         known.is_some_and(|(net, markings)| {

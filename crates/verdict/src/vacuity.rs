@@ -31,9 +31,9 @@ use paramcheck_text::limits::Budget;
 use super::bounded_exploration::each_net;
 use super::recheck::accepted;
 use super::shared::Decider;
-use spoken::{mentioned_in, suffices};
+use mentioned::{mentioned_in, suffices};
 
-mod spoken;
+mod mentioned;
 #[cfg(test)]
 mod tests;
 
@@ -128,8 +128,8 @@ pub(super) struct Open {
 impl Open {
     fn new(system: &System, formula: &ErrorFormula) -> Self {
         let sufficient = suffices(system, formula);
-        let spoken = mentioned_in(system, formula);
-        let mut states: BTreeSet<_> = spoken.iter().map(|states| states - &sufficient).collect();
+        let mentioned = mentioned_in(system, formula);
+        let mut states: BTreeSet<_> = mentioned.iter().map(|states| states - &sufficient).collect();
         states.remove(&BTreeSet::new());
         let reachable =
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);

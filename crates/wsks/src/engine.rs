@@ -103,7 +103,7 @@ impl Prover for Session<'_, '_> {
     type Proof = ();
     type Failure = Obstacle;
 
-    fn ask(
+    fn check_subject(
         &mut self,
         subject: &Subject,
         kinds: &[InvariantKind],

@@ -229,7 +229,7 @@ fn types_with(system: &System, rules: &[RuleId], j: usize, s: usize) -> impl Ite
 /// The places that a j-th component's state number s can be: `Node.idle, Holder.hidle`.
 fn places(system: &System, rules: &[RuleId], j: usize, s: usize) -> String {
     types_with(system, rules, j, s)
-        .map(|one| system.state_name(one, StateId::new(s)))
+        .map(|component_type| system.state_name(component_type, StateId::new(s)))
         .sorted()
         .dedup()
         .join(", ")
@@ -237,8 +237,8 @@ fn places(system: &System, rules: &[RuleId], j: usize, s: usize) -> String {
 
 /// A name for a track: the state's, where few types share it, else its number.
 fn state_name(system: &System, rules: &[RuleId], j: usize, s: usize) -> String {
-    let names =
-        types_with(system, rules, j, s).map(|one| system.types[one].states[StateId::new(s)].name.as_str());
+    let names = types_with(system, rules, j, s)
+        .map(|component_type| system.types[component_type].states[StateId::new(s)].name.as_str());
     let names = names.sorted().dedup().collect_vec();
     if names.len() <= 2 { names.join("_") } else { format!("{s}") }
 }

@@ -214,14 +214,16 @@ impl Formula {
 
     /// Whether `deadlock` occurs in it, negated or not.
     pub(super) fn has_deadlock(&self) -> bool {
-        self.program.iter().any(|one| matches!(one, Operation::Literal { atom: Atom::Deadlock, .. }))
+        self.program
+            .iter()
+            .any(|operation| matches!(operation, Operation::Literal { atom: Atom::Deadlock, .. }))
     }
 
     /// Whether `deadlock` occurs in it negated.
     pub(super) fn denies_deadlock(&self) -> bool {
-        self.program
-            .iter()
-            .any(|one| matches!(one, Operation::Literal { atom: Atom::Deadlock, positive: false }))
+        self.program.iter().any(|operation| {
+            matches!(operation, Operation::Literal { atom: Atom::Deadlock, positive: false })
+        })
     }
 
     /// The error state of an empty group of atoms.

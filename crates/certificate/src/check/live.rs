@@ -71,9 +71,9 @@ pub fn check(
         graphs: &graphs,
         fairness: reader.fairness(&live.form, certificate.fairness.as_ref())?,
         precision: certificate.precision,
-        never: Section::Main.read_each("never", &certificate.never, |one| reader.together(one))?,
+        never: Section::Main.read_each("never", &certificate.never, |entry| reader.together(entry))?,
         preferred: Section::Main
-            .read_each("preferred", &certificate.preferred, |one| reader.together(one))?,
+            .read_each("preferred", &certificate.preferred, |entry| reader.together(entry))?,
         budget,
         work: Cell::new(0),
     };

@@ -44,8 +44,8 @@ pub(super) fn extend<'a>(
     if system.has_quantified_interactions() {
         // Markings follow the dropped choices, the suspect, and all steps if the error mentions deadlock.
         let mut ready: Vec<_> =
-            dropped.iter().filter_map(|one| Variant::of(system, Choices::Dropped, one)).collect();
-        ready.extend(suspect.and_then(|one| Variant::of(system, Choices::Suspect, one)));
+            dropped.iter().filter_map(|choice| Variant::of(system, Choices::Dropped, choice)).collect();
+        ready.extend(suspect.and_then(|choice| Variant::of(system, Choices::Suspect, choice)));
         if formula.has_deadlock() {
             ready.extend(Variant::steps(system, &[], budget)?);
         }
@@ -217,7 +217,7 @@ impl QuantifiedInteractions<'_> {
         let atoms = &self.system.rules[rule].atoms;
         // A named component may be an argument of several atoms: it counts in the first.
         let is_first =
-            |variable| atoms.iter().position(|one: &Atom| one.variables().contains(&variable)) == atom;
+            |variable| atoms.iter().position(|atom: &Atom| atom.variables().contains(&variable)) == atom;
         let factor = |task: &Task| {
             let key = atom.and_then(|atom| task.below[atom]);
             let mut values = key.map_or_else(|| vec![Value::NEUTRAL], |key| below[key].clone());

@@ -121,7 +121,9 @@ impl Query<'_> {
         let mut relations = self.formula.structures().iter().flat_map(|formula| formula.relations());
         if relations.any(|relation| matches!(relation, Relation::Meets(..))) {
             let named = rule.interactions.iter().map(|interaction| interaction.participants.clone());
-            items.extend(named.map(|named| (named.iter().map(|one| one.1).collect(), Item::Tie { named })));
+            items.extend(
+                named.map(|named| (named.iter().map(|named| named.1).collect(), Item::Tie { named })),
+            );
         }
         for ((_, variables), places) in self.excluded.iter().filter(|((rule, _), _)| *rule == rule_id) {
             items.push((variables.clone(), Item::Excluded { places: places.clone() }));

@@ -138,8 +138,9 @@ pub(super) fn resolve(query: &Query<'_>, names: &Names<'_>, proof: &Proof) -> Re
     let sets = section.read_each("sets", &proof.sets, |set| resolver.set(&mut parts, set))?;
     let unobserved = Unobserved::of(query, proof);
     let resolved = Resolved { unobserved, parts, sets, choices, configurations: Vec::new() };
-    let configurations = section
-        .read_each("configurations", &proof.configurations, |one| resolver.configuration(&resolved, one))?;
+    let configurations = section.read_each("configurations", &proof.configurations, |configuration| {
+        resolver.configuration(&resolved, configuration)
+    })?;
     Ok(Resolved { configurations, ..resolved })
 }
 

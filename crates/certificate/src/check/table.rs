@@ -267,7 +267,7 @@ impl Store<'_> {
             .join
             .items
             .iter()
-            .filter(|one| follows_enabling || !matches!(one.item, Item::Interaction { .. }));
+            .filter(|planned| follows_enabling || !matches!(planned.item, Item::Interaction { .. }));
         let items: Vec<_> = items.collect();
         let mut memory = Memory::default();
         let mut rows = Rows::default();
@@ -342,8 +342,8 @@ impl Store<'_> {
         for number in self.entry_sets.get(left.number()).clone() {
             self.context.meter.tick()?;
             let wanted = self.agreement(number, plan.shared.iter().map(|both| both.left));
-            let group = groups[groups.partition_point(|one| one.hash < wanted)..].iter();
-            for Hashed { entry: partner, .. } in group.take_while(|one| one.hash == wanted) {
+            let group = groups[groups.partition_point(|entry| entry.hash < wanted)..].iter();
+            for Hashed { entry: partner, .. } in group.take_while(|entry| entry.hash == wanted) {
                 self.context.meter.tick()?;
                 let known = match memory.entries.get(&(number, *partner)) {
                     Some(known) => *known,

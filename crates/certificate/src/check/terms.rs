@@ -93,7 +93,10 @@ struct Terms {
 impl Terms {
     /// The row of a component where it is created, or of nothing.
     fn leaf(&mut self, component: Option<Component>, meter: &mut Meter<'_>) -> Result<Note, Stop> {
-        let row = self.automata.iter_mut().map(|one| one.leaf(one.formula.whole, component, 0, meter));
+        let row = self
+            .automata
+            .iter_mut()
+            .map(|automaton| automaton.leaf(automaton.formula.whole, component, 0, meter));
         Ok(self.rows.intern(row.collect::<Result<_, _>>()?))
     }
 
@@ -198,7 +201,7 @@ impl Automaton {
                     parts.iter().map(|part| free[*part]).collect()
                 }
                 Subformula::Literal(atom, _) => {
-                    literal::variables(atom).map(|one| 1 << one.index()).collect()
+                    literal::variables(atom).map(|variable| 1 << variable.index()).collect()
                 }
             };
             free.push(bits.iter().fold(0, |all, more| all | more));

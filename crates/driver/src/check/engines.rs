@@ -142,12 +142,14 @@ impl Engine<'_> {
 /// An engine whose own result for runtime errors is inconclusive is exempt, because some proofs need only a
 /// part of the state space.
 fn proof_despite_fault(by_engine: &[Vec<Decided>]) -> Option<Bug> {
-    let is_fault = |it: &&CheckResult| it.property.inclusion == Inclusion::IfViolated && it.trace().is_some();
+    let is_fault = |result: &&CheckResult| {
+        result.property.inclusion == Inclusion::IfViolated && result.trace().is_some()
+    };
     let fault = by_engine.iter().flatten().flatten().find(is_fault)?;
-    let admits_fault = |it: &CheckResult| {
+    let admits_fault = |result: &CheckResult| {
         let is_open =
-            matches!(&it.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
-        is_fault(&it) || is_open && it.property.inclusion == Inclusion::IfViolated
+            matches!(&result.status, Status::Unknown { unknown } if unknown.reason == Reason::Inconclusive);
+        is_fault(&result) || is_open && result.property.inclusion == Inclusion::IfViolated
     };
     let others = by_engine.iter().filter(|results| !results.iter().flatten().any(admits_fault));
     let proof = others.flatten().flatten().find(|result| result.verdict() == Verdict::Proved)?;

@@ -76,7 +76,7 @@ impl<A> Expr<A> {
 impl<A: Copy> Expr<A> {
     /// Bounds the value, given bounds on the atoms. Returns `None` unless there always is a value.
     pub fn bounds(&self, atom: &impl Fn(A) -> Bounds) -> Option<Bounds> {
-        Some(self.estimate(Divisors::Checked, &|one| Some(Estimate::new(atom(*one))))?.value)
+        Some(self.estimate(Divisors::Checked, &|leaf| Some(Estimate::new(atom(*leaf))))?.value)
     }
 
     /// Adds a check for the range `wanted`, unless the bounds on the atoms make it redundant.

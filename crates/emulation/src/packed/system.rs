@@ -220,5 +220,5 @@ fn distinct(successors: &mut Vec<(LabelId, Packed)>) -> usize {
         return successors.len();
     }
     let is_new = |(position, one): (usize, &(LabelId, Packed))| !successors[..position].contains(one);
-    successors.iter().enumerate().filter(|one| is_new(*one)).count()
+    successors.iter().enumerate().filter(|successor| is_new(*successor)).count()
 }

@@ -77,7 +77,7 @@ impl<'a> Case<'a> {
     fn stopped(&self, least: Strength) -> Vec<NetTransitionId> {
         let all = self.instance.strengths.enumerate();
         all.filter(|(id, strength)| **strength >= least && self.suffix.left.binary_search(id).is_err())
-            .map(|it| it.0)
+            .map(|component| component.0)
             .collect()
     }
 
@@ -126,7 +126,7 @@ impl<'a> Case<'a> {
     fn progress(&mut self, budget: &Budget) -> Result<Option<String>, Stop> {
         let is_outside = |case: &Self, id| {
             case.moves(id).iter().any(|step| {
-                [step.from, step.to].iter().any(|it| !case.suffix.states[step.component].contains(it))
+                [step.from, step.to].iter().any(|state| !case.suffix.states[step.component].contains(state))
             })
         };
         if let Some(text) =
@@ -165,7 +165,7 @@ impl<'a> Case<'a> {
         let weight = |id, state| i64::from(weights[net.place(id, state).index()]);
         let terms = self.suffix.states.enumerate().flat_map(|(id, states)| {
             let by_weight = states.iter().into_group_map_by(|&&state| weight(id, state)).into_iter().sorted();
-            by_weight.filter(|it| it.0 > 0).map(move |(weight, states)| {
+            by_weight.filter(|entry| entry.0 > 0).map(move |(weight, states)| {
                 format!(
                     "{weight} for {} ({}) in {}",
                     instance.name(id),
@@ -190,7 +190,7 @@ impl<'a> Case<'a> {
         let strong = self.stopped(Strength::Strong);
         let is_unfair = |marking: &Marking| strong.iter().any(|&id| net.is_enabled(id, marking));
         let stops = self.stop(|_, id| {
-            enabling(id).all(|it| is_unfair(it) || is_unfair(&net.transitions()[id].after(it)))
+            enabling(id).all(|action| is_unfair(action) || is_unfair(&net.transitions()[id].after(action)))
         })?;
         Some(format!("strong fairness rules out the states that enable a stopped step. So {stops}"))
     }
@@ -204,7 +204,9 @@ impl<'a> Case<'a> {
                 states.iter().copied().into_group_map_by(|&state| suffix.reach(instance.net, id, [state]));
             (id, classes.into_values().sorted().collect_vec())
         });
-        if let Some((id, classes)) = classes.filter(|it| it.1.len() > 1).min_by_key(|it| it.1.len()) {
+        if let Some((id, classes)) =
+            classes.filter(|entry| entry.1.len() > 1).min_by_key(|entry| entry.1.len())
+        {
             let case = |states: Vec<_>| {
                 let words = format!("{} ends up in {}", instance.name(id), instance.either(id, &states));
                 (words, suffix.keeping(id, states.into_iter().collect()))

@@ -74,7 +74,7 @@ fn moving_parameters(configurations: &[&Configuration], parameters: &[&str]) -> 
         });
     let moving = moving.sorted().dedup().collect_vec();
     let is_least = |names: &&Vec<&str>| {
-        !moving.iter().any(|other| other != *names && other.iter().all(|it| names.contains(it)))
+        !moving.iter().any(|other| other != *names && other.iter().all(|name| names.contains(name)))
     };
     let least = moving.iter().filter(is_least).map(|names| match names[..] {
         [] => None,

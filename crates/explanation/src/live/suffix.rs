@@ -86,7 +86,11 @@ impl<'a> Instance<'a> {
         let mut suffix =
             Suffix { states, left: net.transitions().indices().collect(), recurring: Vec::new() };
         let own = |id: ComponentId, places: &Places| -> States {
-            places.iter().filter(|it| it.0 == net.components()[id].component_type).map(|it| it.1).collect()
+            places
+                .iter()
+                .filter(|place| place.0 == net.components()[id].component_type)
+                .map(|place| place.1)
+                .collect()
         };
         let each = |from: Option<&Places>, to: &Places| {
             let waiting = ids().filter(|&id| !own(id, from.unwrap_or(to)).is_empty()).filter_map(|id| {
@@ -153,12 +157,16 @@ impl<'a> Instance<'a> {
         let (all, name) = (self.net.transitions(), self.net.transition_name(self.system, id));
         let own = &all[id];
         if own.interaction.is_none()
-            || all.iter().filter(|it| (it.node, it.interaction) == (own.node, own.interaction)).count() == 1
+            || all
+                .iter()
+                .filter(|transition| (transition.node, transition.interaction) == (own.node, own.interaction))
+                .count()
+                == 1
         {
             return name;
         }
         let mut moves = own.moves.iter().map(|step| {
-            [step.from, step.to].iter().dedup().map(|it| self.either(step.component, [it])).join(" -> ")
+            [step.from, step.to].iter().dedup().map(|state| self.either(step.component, [state])).join(" -> ")
         });
         format!("{name} [{}]", moves.join(", ").replace('`', ""))
     }

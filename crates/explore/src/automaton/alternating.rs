@@ -169,7 +169,7 @@ impl<'a> Alternating<'a> {
 
 /// Whether the first conjunction is part of the second.
 pub(super) fn is_subset(part: &[NormalId], whole: &[NormalId]) -> bool {
-    part.len() <= whole.len() && part.iter().all(|one| whole.binary_search(one).is_ok())
+    part.len() <= whole.len() && part.iter().all(|element| whole.binary_search(element).is_ok())
 }
 
 fn union(left: &[NormalId], right: &[NormalId]) -> Set {

@@ -25,8 +25,8 @@ impl Automaton {
         };
         let numbers: Vec<u32> = (0..count).map(first).collect();
         for transitions in &mut self.states {
-            for one in transitions.iter_mut() {
-                one.target = numbers[one.target as usize];
+            for transition in transitions.iter_mut() {
+                transition.target = numbers[transition.target as usize];
             }
             transitions.sort_unstable();
             transitions.dedup();
@@ -38,7 +38,7 @@ impl Automaton {
             };
             let kept: Vec<Transition> = transitions
                 .iter()
-                .filter(|one| !transitions.iter().any(|other| matching(other, one)))
+                .filter(|transition| !transitions.iter().any(|other| matching(other, transition)))
                 .cloned()
                 .collect();
             *transitions = kept;

@@ -31,8 +31,8 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
             let part = alternating.moves(*part)?;
             moves = alternating.both(&moves, &part)?;
         }
-        for one in &moves {
-            sets.number(without_renewed(arena, &one.rest))?;
+        for alternative in &moves {
+            sets.number(without_renewed(arena, &alternative.rest))?;
         }
         count += moves.len();
         if count > MAX_TRANSITIONS {
@@ -41,7 +41,7 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
         raw.push(moves);
     }
     // Only formulas that are put off can be put off forever.
-    let rests = raw.iter().flatten().map(|one| &one.rest);
+    let rests = raw.iter().flatten().map(|alternative| &alternative.rest);
     let mut untils: Vec<NormalId> =
         sets.all.iter().chain(rests).flat_map(|set| set.iter().copied()).collect();
     untils.sort_unstable();
@@ -54,20 +54,20 @@ pub(super) fn build(arena: &Arena, formula: NormalId, budget: &Budget) -> Result
     let mut states = Vec::with_capacity(raw.len());
     for moves in raw {
         let mut transitions = Vec::with_capacity(moves.len());
-        for one in moves {
+        for alternative in moves {
             pace()?;
             let mut marks = 0;
             for (bit, until) in untils.iter().enumerate() {
-                let is_put_off = is_subset(&[*until], &one.rest)
+                let is_put_off = is_subset(&[*until], &alternative.rest)
                     && !alternating.moves(*until)?.iter().any(|other| {
-                        one.cube.implies(&other.cube)
+                        alternative.cube.implies(&other.cube)
                             && !is_subset(&[*until], &other.rest)
-                            && is_subset(&other.rest, &one.rest)
+                            && is_subset(&other.rest, &alternative.rest)
                     });
                 marks |= u64::from(!is_put_off) << bit;
             }
-            let target = sets.number(without_renewed(arena, &one.rest))?;
-            transitions.push((Transition { target, marks, cube: one.cube }, one.rest));
+            let target = sets.number(without_renewed(arena, &alternative.rest))?;
+            transitions.push((Transition { target, marks, cube: alternative.cube }, alternative.rest));
         }
         let kept = transitions.iter().filter(|(one, rest)| {
             // Drop a transition with a stronger guard, more obligations and fewer marks than another (the

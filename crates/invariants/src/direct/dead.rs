@@ -40,7 +40,9 @@ impl DeadInteractions {
     /// Returns the quantified interactions of `net` without their dropped choices. A component's menu may
     /// become empty.
     pub(crate) fn quantified_interactions_left(&self, net: &Net) -> Vec<QuantifiedInteraction> {
-        let name = |one: &Move| (net.components()[one.component].component_type, one.transition);
+        let name = |local_move: &Move| {
+            (net.components()[local_move.component].component_type, local_move.transition)
+        };
         let mut left = Vec::new();
         for mut quantified_interaction in net.quantified_interactions().iter().cloned() {
             let (rule, interaction) = (quantified_interaction.rule, quantified_interaction.interaction);
@@ -48,7 +50,7 @@ impl DeadInteractions {
                 self.firings.iter().filter(|firing| (firing.rule, firing.interaction) == (rule, interaction));
             for choice in own.filter_map(|firing| firing.choice) {
                 for menu in &mut quantified_interaction.quantified[choice.quantified].members {
-                    menu.moves.retain(|one| name(one) != (choice.component, choice.transition));
+                    menu.moves.retain(|local_move| name(local_move) != (choice.component, choice.transition));
                 }
             }
             let Some(dropped) = self.of(rule, interaction) else {
@@ -64,7 +66,7 @@ impl DeadInteractions {
                 let mut part = quantified_interaction.clone();
                 for (menus, only) in named_and_picked(&mut part).zip(combination) {
                     for menu in menus.iter_mut() {
-                        menu.moves.retain(|one| name(one) == only);
+                        menu.moves.retain(|local_move| name(local_move) == only);
                     }
                 }
                 left.push(part);

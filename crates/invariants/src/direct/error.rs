@@ -178,7 +178,10 @@ impl ErrorAutomaton {
     /// Whether some sum of the formula counts this state, or a structural formula names it.
     pub(crate) fn counts(&self, component: TypeId, state: StateId) -> bool {
         let names = |set: &Set| matches!(set, Set::States(places) if places.contains(&(component, state)));
-        self.compared.iter().flat_map(|sum| &sum.weights).any(|one| (one.0, one.1) == (component, state))
+        self.compared
+            .iter()
+            .flat_map(|sum| &sum.weights)
+            .any(|entry| (entry.0, entry.1) == (component, state))
             || self.structures.iter().flat_map(|formula| formula.sets()).any(names)
     }
 

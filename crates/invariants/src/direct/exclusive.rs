@@ -73,9 +73,9 @@ impl Step {
         let atoms = &system.rules[production.rule].atoms;
         let atom = |symbol: Option<SymbolId>, child: Option<usize>| match grammar.symbols[symbol?].kind {
             SymbolKind::Instance { atom, .. } => {
-                atoms.iter().positions(|one| matches!(one, Atom::Instance(_))).nth(atom)
+                atoms.iter().positions(|atom| matches!(atom, Atom::Instance(_))).nth(atom)
             }
-            _ => atoms.iter().positions(|one| matches!(one, Atom::Predicate(_))).nth(child?),
+            _ => atoms.iter().positions(|atom| matches!(atom, Atom::Predicate(_))).nth(child?),
         };
         let [left, right] = production.children;
         let completes = match grammar.symbols[production.result].kind {

@@ -36,8 +36,14 @@ impl Extension for Extensions<'_> {
     fn enter(&mut self, leaf: SymbolKind, component: TypeId, state: StateId) -> Option<Notes> {
         Some(Notes {
             seen: self.views.enter(leaf, component, state)?,
-            ready: self.readiness.as_mut().map_or(Some(NOTHING), |it| it.enter(leaf, component, state))?,
-            terms: self.structure.as_mut().map_or(Some(0), |it| it.enter(leaf, component, state))?,
+            ready: self
+                .readiness
+                .as_mut()
+                .map_or(Some(NOTHING), |readiness| readiness.enter(leaf, component, state))?,
+            terms: self
+                .structure
+                .as_mut()
+                .map_or(Some(0), |structure| structure.enter(leaf, component, state))?,
         })
     }
 
@@ -48,21 +54,30 @@ impl Extension for Extensions<'_> {
             ready: self
                 .readiness
                 .as_mut()
-                .map_or(Some(NOTHING), |it| it.join(join, [x.ready, y.ready], error))?,
-            terms: self.structure.as_mut().map_or(Some(0), |it| it.join(join, [x.terms, y.terms], error))?,
+                .map_or(Some(NOTHING), |readiness| readiness.join(join, [x.ready, y.ready], error))?,
+            terms: self
+                .structure
+                .as_mut()
+                .map_or(Some(0), |structure| structure.join(join, [x.terms, y.terms], error))?,
         })
     }
 
     fn end(&self, notes: Notes, error: &mut ErrorSoFar<'_>) -> bool {
         self.views.end(notes.seen, error)
-            && self.readiness.as_ref().is_none_or(|it| it.end(notes.ready, error))
-            && self.structure.as_ref().is_none_or(|it| it.end(notes.terms, error))
+            && self.readiness.as_ref().is_none_or(|readiness| readiness.end(notes.ready, error))
+            && self.structure.as_ref().is_none_or(|structure| structure.end(notes.terms, error))
     }
 
     fn covers(&self, symbol: SymbolId, one: Notes, other: Notes) -> bool {
         self.views.covers(symbol, one.seen, other.seen)
-            && self.readiness.as_ref().is_none_or(|it| it.covers(symbol, one.ready, other.ready))
-            && self.structure.as_ref().is_none_or(|it| it.covers(symbol, one.terms, other.terms))
+            && self
+                .readiness
+                .as_ref()
+                .is_none_or(|readiness| readiness.covers(symbol, one.ready, other.ready))
+            && self
+                .structure
+                .as_ref()
+                .is_none_or(|structure| structure.covers(symbol, one.terms, other.terms))
     }
 }
 

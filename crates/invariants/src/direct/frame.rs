@@ -138,7 +138,7 @@ impl<'a, E: Extension> Frame<'a, E> {
         let productions = grammar
             .productions
             .iter()
-            .map(|one| ProductionFrame { keys: Rows::new(one.shared.len()), partners: vec![] });
+            .map(|production| ProductionFrame { keys: Rows::new(production.shared.len()), partners: vec![] });
         let mut frame = Frame {
             system,
             places,
@@ -346,7 +346,11 @@ impl<'a, E: Extension> Frame<'a, E> {
         }
         let (mut live, mut patterns) = (false, 0u64);
         for interaction in production.interactions.iter().take_while(|_| self.follows_enabling) {
-            if !interaction.participants.iter().all(|one| self.places.offers(bound[one.slot], one.port)) {
+            if !interaction
+                .participants
+                .iter()
+                .all(|participant| self.places.offers(bound[participant.slot], participant.port))
+            {
                 continue;
             }
             live = true;
@@ -363,7 +367,7 @@ impl<'a, E: Extension> Frame<'a, E> {
                         && pattern
                             .conditions
                             .iter()
-                            .all(|one| one.matching.binary_search(&bound[one.slot]).is_ok())
+                            .all(|condition| condition.matching.binary_search(&bound[condition.slot]).is_ok())
                 }),
                 Group::Suspect => self.suspect.is_some_and(|suspect| {
                     suspect.rule == production.rule

@@ -485,7 +485,8 @@ impl<'a> Waiting<'a> {
     }
 
     fn slot_interaction(&self, id: InteractionId, slots: &Slots) -> Option<SlotInteraction> {
-        let interaction = Some(&self.rule.interactions[id]).filter(|one| !one.is_quantified())?;
+        let interaction =
+            Some(&self.rule.interactions[id]).filter(|interaction| !interaction.is_quantified())?;
         let participants = interaction.participants.iter();
         let participants =
             participants.map(|&(port, variable)| SlotParticipant { port, slot: slots.of(variable) });

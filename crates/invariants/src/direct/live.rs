@@ -88,10 +88,9 @@ fn graphs(system: &System) -> Result<IndexVec<TypeId, Graph>, String> {
         let transition_count = |&(port, variable): &_| {
             menu(system, rule.variables[variable].types.iter().copied(), port).len().max(1)
         };
-        let steps = rule
-            .interactions
-            .iter()
-            .map(|one| one.participants.iter().map(transition_count).fold(1, usize::saturating_mul));
+        let steps = rule.interactions.iter().map(|interaction| {
+            interaction.participants.iter().map(transition_count).fold(1, usize::saturating_mul)
+        });
         if steps.fold(0, usize::saturating_add) > MAX_STEPS {
             return Err(format!("rule {} expands to more than {MAX_STEPS} transitions", rule.label));
         }

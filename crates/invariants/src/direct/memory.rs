@@ -16,7 +16,7 @@ use paramcheck_nets::instance::unfold::{NotUnfolded, try_unfold};
 use paramcheck_text::limits::{Budget, Stop};
 
 use super::dead::DeadInteractions;
-use super::refute::catalogue::{Catalog, Refuting};
+use super::refute::catalog::{Catalog, Refuting};
 use super::refute::{self, Joins};
 use crate::kind::InvariantKind;
 use crate::pairs::{self, Precision, view::View};
@@ -100,12 +100,12 @@ impl Instance {
     ) -> Result<Option<Vec<i8>>, Stop> {
         if dead.all().is_empty() {
             let mut searched = self.searched.borrow_mut();
-            let (searches, catalogue) = searched.entry(kind).or_default();
+            let (searches, catalog) = searched.entry(kind).or_default();
             if *searches == SEARCHES_BEFORE_CATALOG {
-                *catalogue = Catalog::new(&self.net, kind, budget)?;
+                *catalog = Catalog::new(&self.net, kind, budget)?;
             }
             *searches += 1;
-            match catalogue.as_ref().map(|all| all.refuting(&self.net, marking)) {
+            match catalog.as_ref().map(|all| all.refuting(&self.net, marking)) {
                 Some(Refuting::None) => return Ok(None),
                 Some(Refuting::Least(set)) => return Ok(Some(set.to_vec())),
                 Some(Refuting::Several) | None => {}

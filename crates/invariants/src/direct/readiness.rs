@@ -99,8 +99,9 @@ impl Extension for Readiness<'_> {
         };
         let (left, right) = (lift(0), grammar.productions[id].right.map(|_| lift(1)));
         let mut is_reachable = true;
-        let summary =
-            self.summaries.join(Measure::Ready, id, left, right, |one| is_reachable &= enable(error, one));
+        let summary = self
+            .summaries
+            .join(Measure::Ready, id, left, right, |enabled| is_reachable &= enable(error, enabled));
         is_reachable.then_some(summary)
     }
 

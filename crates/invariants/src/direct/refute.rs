@@ -5,7 +5,7 @@
 //! most nodes of the tree, so the states learned from it generalize to many instances. The clauses for
 //! weighted sets are in [`weighted`], and those for quantified interactions in [`quantified_interaction`].
 
-pub(super) mod catalogue;
+pub(super) mod catalog;
 mod quantified_interaction;
 pub(super) mod rank;
 mod weighted;
@@ -110,10 +110,13 @@ pub(super) fn find_uniform(
 pub(crate) fn is_dead(net: &Net, dead: &DeadInteractions, transition: &NetTransition) -> bool {
     let Some(interaction) = transition.interaction else { return false };
     let moves = || {
-        transition.moves.iter().map(|one| (net.components()[one.component].component_type, one.transition))
+        transition
+            .moves
+            .iter()
+            .map(|local_move| (net.components()[local_move.component].component_type, local_move.transition))
     };
     dead.of(transition.rule, interaction)
-        .is_some_and(|all| all.iter().any(|one| moves().eq(one.iter().copied())))
+        .is_some_and(|all| all.iter().any(|firing| moves().eq(firing.iter().copied())))
 }
 
 impl<'a> Encoder<'a> {

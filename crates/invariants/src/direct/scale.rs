@@ -36,7 +36,8 @@ impl Scale {
             let (mut product, mut widest) = (1usize, 0);
             for &variable in variables.iter().sorted_unstable().dedup() {
                 let types = &system.rules[*rule].variables[variable].types;
-                let states: usize = types.iter().map(|&one| system.types[one].states.len()).sum();
+                let states: usize =
+                    types.iter().map(|&component_type| system.types[component_type].states.len()).sum();
                 product = product.saturating_mul(states / types.len().max(1));
                 widest = widest.max(types.len());
             }

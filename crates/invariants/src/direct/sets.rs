@@ -94,8 +94,9 @@ impl Parts {
         if id as usize == self.by_port.len() {
             let Part { component, weights } = self.list.get(id);
             let transitions = system.types[*component].transitions.iter();
-            let by_port = transitions
-                .filter_map(|one| Some((one.port?, weights[one.from.index()], weights[one.to.index()])));
+            let by_port = transitions.filter_map(|transition| {
+                Some((transition.port?, weights[transition.from.index()], weights[transition.to.index()]))
+            });
             self.by_port.push(by_port.sorted_unstable().dedup().collect());
         }
         PartId(id)
@@ -108,7 +109,9 @@ impl Parts {
 
     fn pairs(&self, id: PartId, port: PortId) -> impl Iterator<Item = (i64, i64)> {
         let all = &self.by_port[id.0 as usize];
-        let own = all[all.partition_point(|one| one.0 < port)..].iter().take_while(move |one| one.0 == port);
+        let own = all[all.partition_point(|entry| entry.0 < port)..]
+            .iter()
+            .take_while(move |entry| entry.0 == port);
         own.map(|&(_, from, to)| (from.into(), to.into()))
     }
 }
@@ -347,8 +350,11 @@ impl<'a> Sets<'a> {
             return self.push(id, left, right, known);
         }
         let states = &self.symbols[production.result].states;
-        let covering: Vec<usize> =
-            alike.iter().copied().filter(|&one| self.covers(states[one].summary, summary)).collect();
+        let covering: Vec<usize> = alike
+            .iter()
+            .copied()
+            .filter(|&position| self.covers(states[position].summary, summary))
+            .collect();
         for known in covering {
             self.push(id, left, right, known);
         }

@@ -79,7 +79,10 @@ pub fn excluded(
         return Ok(Excluded::NotFound);
     }
     steps.extend(
-        net.transitions().iter().filter(|one| !is_dead(net, &dead, one)).map(|one| one.moves.clone()),
+        net.transitions()
+            .iter()
+            .filter(|transition| !is_dead(net, &dead, transition))
+            .map(|transition| transition.moves.clone()),
     );
     for modulus in MODULI {
         budget.check()?;

@@ -181,7 +181,7 @@ impl TermTable {
         let written = match terms.get(term) {
             Term::Decided(value) => document::Term::Decided(*value),
             Term::Literal(_, open) => {
-                let [x, y] = open.positions.map(|one| one.map(named));
+                let [x, y] = open.positions.map(|position| position.map(named));
                 let ties = open.ties.iter().map(|tie| tie.map(|end| end.map(Idx::index))).collect();
                 document::Term::Open { x, y, ties }
             }

@@ -2,7 +2,7 @@
 
 use pretty_assertions::assert_eq;
 
-use super::refute::catalogue::{Catalog, Refuting};
+use super::refute::catalog::{Catalog, Refuting};
 use crate::kind::InvariantKind;
 use paramcheck_model::component::StateId;
 use paramcheck_model::error::{Comparison, Count, ErrorFormula};
@@ -125,10 +125,10 @@ fn refuting_sets_are_found_exactly_where_there_are_some_and_are_minimal() {
                         continue;
                     }
                     let sets = all_sets(&net, kind);
-                    let catalogue = Catalog::new(&net, kind, &Budget::unlimited()).unwrap();
+                    let catalog = Catalog::new(&net, kind, &Budget::unlimited()).unwrap();
                     for marking in markings(&net) {
                         let set = find(&net, kind, &marking);
-                        match catalogue.as_ref().map(|all| all.refuting(&net, &marking)) {
+                        match catalog.as_ref().map(|all| all.refuting(&net, &marking)) {
                             Some(Refuting::None) => assert_eq!(set, None),
                             Some(Refuting::Least(least)) => {
                                 assert_eq!(set.as_deref(), Some(least));

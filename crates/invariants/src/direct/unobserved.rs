@@ -21,7 +21,7 @@ impl Unobserved {
         let mut is_observed: IndexVec<PlaceId, bool> = places.all().map(|_| false).collect();
         let patterns = grammar.productions.iter().flat_map(|production| &production.patterns);
         for pattern in patterns.filter(|pattern| groups.contains(&Group::System(pattern.group))) {
-            for &place in pattern.conditions.iter().flat_map(|one| &one.matching) {
+            for &place in pattern.conditions.iter().flat_map(|condition| &condition.matching) {
                 is_observed[place] = true;
             }
         }

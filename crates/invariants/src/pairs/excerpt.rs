@@ -34,9 +34,15 @@ pub(super) type Sites<'a> = IndexVec<RuleId, Vec<Site<'a>>>;
 
 pub(super) fn sites(system: &System) -> Sites<'_> {
     fn of_rule(rule: &Rule) -> Vec<Site<'_>> {
-        let keyed = rule.interactions.iter().map(|one| {
-            let named = one.participants.iter().map(|&(_, variable)| variable).collect_vec();
-            ((named, one.quantified.iter().map(|term| (term.quantifier, &term.region)).collect_vec()), one)
+        let keyed = rule.interactions.iter().map(|interaction| {
+            let named = interaction.participants.iter().map(|&(_, variable)| variable).collect_vec();
+            (
+                (
+                    named,
+                    interaction.quantified.iter().map(|term| (term.quantifier, &term.region)).collect_vec(),
+                ),
+                interaction,
+            )
         });
         keyed.into_group_map().into_iter().sorted_by(|a, b| a.0.cmp(&b.0)).map(|(_, site)| site).collect()
     }
@@ -121,7 +127,9 @@ pub(super) fn all(
         sites,
         precision,
         clusters: if precision == Precision::Order { Vec::new() } else { clusters(system) },
-        most_extras: interactions().map(|one| extras(one, precision)).fold(precision.width(), usize::max),
+        most_extras: interactions()
+            .map(|interaction| extras(interaction, precision))
+            .fold(precision.width(), usize::max),
         known: FxHashMap::default(),
         waiting: VecDeque::new(),
         meter,
@@ -156,7 +164,8 @@ fn extras(interaction: &Interaction, precision: Precision) -> usize {
 
 /// The predicates whose nodes count as clusters: those after `within`, and those that do not call themselves.
 fn clusters(system: &System) -> Vec<PredicateId> {
-    let terms = system.rules.iter().flat_map(|rule| rule.interactions.iter()).flat_map(|one| &one.quantified);
+    let terms =
+        system.rules.iter().flat_map(|rule| rule.interactions.iter()).flat_map(|term| &term.quantified);
     let named = terms.filter_map(|term| match term.region {
         Region::Around { within, .. } => within,
         Region::In(_) => None,
@@ -280,7 +289,10 @@ impl Search<'_, '_> {
             part.core.renumber(rule.parameter_count, needed.len());
             let known = self.known.entry((rule.head, part.core.clone())).or_default();
             self.meter.spend(known.len())?;
-            if !known.iter().any(|fewer| fewer.iter().all(|one| part.bystanders.binary_search(one).is_ok())) {
+            if !known
+                .iter()
+                .any(|fewer| fewer.iter().all(|bystander| part.bystanders.binary_search(bystander).is_ok()))
+            {
                 known.push(part.bystanders.clone());
                 self.waiting.push_back((rule.head, Rc::new(part)));
             }
@@ -320,13 +332,16 @@ impl Excerpt {
             Some(variable) => variable.index(),
             None => rule.variables.len() + before + member_ref - call.arguments.len(),
         };
-        let member = |one: &Member| Member {
-            member_ref: here(one.member_ref),
-            regions: one.regions | regions,
-            ..*one
+        let member = |member: &Member| Member {
+            member_ref: here(member.member_ref),
+            regions: member.regions | regions,
+            ..*member
         };
-        let bystander =
-            |one: &Bystander| Bystander { gap: before + one.gap, regions: one.regions | regions, ..*one };
+        let bystander = |bystander: &Bystander| Bystander {
+            gap: before + bystander.gap,
+            regions: bystander.regions | regions,
+            ..*bystander
+        };
         self.core.members.extend(child.core.members.iter().map(member));
         self.bystanders.extend(child.bystanders.iter().map(bystander));
         self.core.ties.extend(child.core.ties.iter().map(|&(tie, ends)| (tie, ends.map(here))));
@@ -354,7 +369,9 @@ impl Excerpt {
                 }));
                 gaps.push(gaps[at] + usize::from(is_kept(member_ref)));
             }
-            bystanders.extend(self.bystanders.iter().map(|one| Bystander { gap: gaps[one.gap], ..*one }));
+            bystanders.extend(
+                self.bystanders.iter().map(|bystander| Bystander { gap: gaps[bystander.gap], ..*bystander }),
+            );
             bystanders.sort_unstable();
             bystanders.dedup();
         }

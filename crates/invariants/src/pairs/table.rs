@@ -117,13 +117,14 @@ impl Table<'_, '_> {
         for bystander in bystanders {
             scene.windows.push(self.windows_beside(core, bystander, scene.windows.len())?);
         }
-        let cast = core.members.iter().map(|one| (one.class, one.regions));
-        let cast = cast.chain(bystanders.iter().map(|one| (one.class, one.regions))).collect_vec();
+        let cast = core.members.iter().map(|member| (member.class, member.regions));
+        let cast =
+            cast.chain(bystanders.iter().map(|bystander| (bystander.class, bystander.regions))).collect_vec();
         if let Some(event) = &core.event {
             let extras = (0..members).filter(|at| !event.named.contains(at)).collect_vec();
             for interaction in &sites[event.rule][event.site] {
-                let is_meant = |one: &&InteractionFiring| {
-                    std::ptr::eq(&system.rules[one.rule].interactions[one.interaction], *interaction)
+                let is_meant = |firing: &&InteractionFiring| {
+                    std::ptr::eq(&system.rules[firing.rule].interactions[firing.interaction], *interaction)
                 };
                 let gone = self.gone.iter().filter(is_meant).collect_vec();
                 for picked in extras.iter().copied().permutations(interaction.picked().count()) {
@@ -155,7 +156,8 @@ impl Table<'_, '_> {
                 menus[at] = moving(system, member.class, None);
                 scene.steps.push(menus);
             }
-            for states in core.members.iter().map(|one| initial(system, one.class)).multi_cartesian_product()
+            for states in
+                core.members.iter().map(|member| initial(system, member.class)).multi_cartesian_product()
             {
                 self.add(&scene, &states)?;
             }
@@ -359,17 +361,18 @@ fn without(
         for at in
             (0..cast.len()).filter(|at| !single.contains(at) && cast[*at].1 >> choice.quantified & 1 == 1)
         {
-            menus[at].retain(|one| Some(*one) != done_by(at, (choice.component, choice.transition)));
+            menus[at]
+                .retain(|local_move| Some(*local_move) != done_by(at, (choice.component, choice.transition)));
         }
         return vec![menus];
     }
     let moves = single.iter().zip(&firing.combination);
-    let moves = moves.map(|(&at, &one)| done_by(at, one).filter(|one| menus[at].contains(one)));
+    let moves = moves.map(|(&at, &one)| done_by(at, one).filter(|local_move| menus[at].contains(local_move)));
     let Some(moves) = moves.collect::<Option<Vec<_>>>() else { return vec![menus] };
     // Split by the first participant that takes a different transition.
     let mut steps = Vec::new();
     for (&at, gone) in single.iter().zip(moves) {
-        menus[at].retain(|one| *one != gone);
+        menus[at].retain(|local_move| *local_move != gone);
         steps.extend((!menus[at].is_empty()).then(|| menus.clone()));
         menus[at] = vec![gone];
     }
@@ -379,7 +382,10 @@ fn without(
 /// The transitions on a port, or the internal ones.
 fn moving(system: &System, class: Class, port: Option<PortId>) -> Menu {
     let transitions = system.types[class.component].transitions.iter();
-    transitions.filter(|one| one.port == port).map(|one| (one.from, one.to)).collect()
+    transitions
+        .filter(|transition| transition.port == port)
+        .map(|transition| (transition.from, transition.to))
+        .collect()
 }
 
 fn staying(system: &System, class: Class) -> Menu {

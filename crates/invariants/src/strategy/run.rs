@@ -8,7 +8,7 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use paramcheck_model::system::System;
 use paramcheck_model::tree::{RewritingTree, TreeMarking};
 
-use super::{Attempt, QUICK_STATES};
+use super::{Attempt, SHALLOW_STATES};
 use crate::firing::{InteractionFiring, suspects};
 use crate::kind::InvariantKind;
 use crate::outcome::{BoundedExplorer, Outcome, Unfinished};
@@ -46,7 +46,7 @@ pub trait Prover {
     ///
     /// # Errors
     /// The engine cannot continue.
-    fn ask(
+    fn check_subject(
         &mut self,
         subject: &Subject,
         kinds: &[InvariantKind],
@@ -56,7 +56,7 @@ pub trait Prover {
     /// Drops an interaction that was proved never to fire, for all later queries.
     fn drop_dead(&mut self, firing: InteractionFiring, proof: Self::Proof);
 
-    /// Like [`Prover::ask`] for the error, but only for markings without an exclusive view. `known` is a
+    /// Like [`Prover::check_subject`] for the error, but only for markings without an exclusive view. `known` is a
     /// potential counterexample that these kinds do not exclude. An engine that does not support pairs
     /// returns `Exhausted`.
     ///
@@ -91,7 +91,7 @@ pub trait Prover {
 #[derive(Debug, Default)]
 pub struct Findings {
     /// The last potential counterexample.
-    candidate: Option<(RewritingTree, TreeMarking)>,
+    potential_counterexample: Option<(RewritingTree, TreeMarking)>,
     /// The sets of kinds that left a potential counterexample. Their subsets cannot yield a proof either.
     failed: Vec<Vec<InvariantKind>>,
     /// Whether the potential counterexample is known to contain no exclusive view.
@@ -102,7 +102,7 @@ impl Findings {
     /// Returns the outcome when all attempts ended without a proof. `dropped` lists the dropped interactions.
     pub fn without_proof<E>(self, dropped: Vec<InteractionFiring>) -> Outcome<E> {
         let kinds = self.tried();
-        match self.candidate {
+        match self.potential_counterexample {
             Some((tree, marking)) => {
                 Outcome::PotentialCounterexample { tree, marking, kinds, exclusive: self.exclusive, dropped }
             }
@@ -114,12 +114,12 @@ impl Findings {
     /// Returns the outcome when the engine was stopped.
     pub fn unfinished<E>(self, reason: Unfinished, dropped: Vec<InteractionFiring>) -> Outcome<E> {
         let tried = self.tried();
-        Outcome::Stopped { reason, candidate: self.candidate, tried, dropped }
+        Outcome::Stopped { reason, potential_counterexample: self.potential_counterexample, tried, dropped }
     }
 
     /// Records a potential counterexample that was found without pairs.
     fn note(&mut self, tree: RewritingTree, marking: TreeMarking) {
-        (self.candidate, self.exclusive) = (Some((tree, marking)), false);
+        (self.potential_counterexample, self.exclusive) = (Some((tree, marking)), false);
     }
 
     fn tried(&self) -> Vec<InvariantKind> {
@@ -214,8 +214,8 @@ impl<P: Prover> Run<'_, P> {
                 Ok(end_if(self.bounded_exploration.finds(*states)))
             }
             Attempt::Confirm { states } => {
-                let candidate = self.findings.candidate.as_ref();
-                Ok(end_if(candidate.is_some_and(|(tree, marking)| {
+                let potential_counterexample = self.findings.potential_counterexample.as_ref();
+                Ok(end_if(potential_counterexample.is_some_and(|(tree, marking)| {
                     self.bounded_exploration.confirms(tree, marking, *states)
                 })))
             }
@@ -233,17 +233,17 @@ impl<P: Prover> Run<'_, P> {
     }
 
     fn no_invariant(&mut self) -> Step<P> {
-        Ok(match self.prover.ask(&Subject::Error, &[], u64::MAX)? {
+        Ok(match self.prover.check_subject(&Subject::Error, &[], u64::MAX)? {
             CheckResult::Proved(proof) => Break(Some((Vec::new(), proof))),
             CheckResult::PotentialCounterexample(..) | CheckResult::Exhausted => Continue(()),
         })
     }
 
     fn prove(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        Ok(match self.prover.ask(&Subject::Error, kinds, effort)? {
+        Ok(match self.prover.check_subject(&Subject::Error, kinds, effort)? {
             CheckResult::Proved(proof) => Break(Some((kinds.to_vec(), proof))),
             CheckResult::PotentialCounterexample(tree, marking) => {
-                let is_reached = self.bounded_exploration.confirms(&tree, &marking, QUICK_STATES);
+                let is_reached = self.bounded_exploration.confirms(&tree, &marking, SHALLOW_STATES);
                 self.findings.note(tree, marking);
                 self.findings.failed.push(kinds.to_vec());
                 end_if(is_reached)
@@ -264,7 +264,7 @@ impl<P: Prover> Run<'_, P> {
             let before = suspects.len();
             let mut open = Vec::new();
             for suspect in suspects {
-                match self.prover.ask(&Subject::Enabled(suspect.clone()), kinds, effort)? {
+                match self.prover.check_subject(&Subject::Enabled(suspect.clone()), kinds, effort)? {
                     CheckResult::Proved(proof) => self.prover.drop_dead(suspect, proof),
                     CheckResult::PotentialCounterexample(..) => open.push(suspect),
                     CheckResult::Exhausted => {
@@ -278,7 +278,7 @@ impl<P: Prover> Run<'_, P> {
                 return Ok(Continue(()));
             }
             suspects = open;
-            match self.prover.ask(&Subject::Error, kinds, effort)? {
+            match self.prover.check_subject(&Subject::Error, kinds, effort)? {
                 CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
                 CheckResult::PotentialCounterexample(tree, marking) => self.findings.note(tree, marking),
                 CheckResult::Exhausted => self.is_exhausted = true,
@@ -287,7 +287,7 @@ impl<P: Prover> Run<'_, P> {
     }
 
     fn last_resort(&mut self, kinds: &[InvariantKind], effort: u64) -> Step<P> {
-        match self.prover.ask(&Subject::Error, kinds, effort)? {
+        match self.prover.check_subject(&Subject::Error, kinds, effort)? {
             CheckResult::Proved(proof) => return Ok(Break(Some((kinds.to_vec(), proof)))),
             CheckResult::PotentialCounterexample(tree, marking) => {
                 self.findings.note(tree, marking);
@@ -309,7 +309,8 @@ impl<P: Prover> Run<'_, P> {
         Ok(match self.prover.check_in_rounds(self.suspects.take().unwrap_or_default(), used, effort)? {
             CheckResult::Proved(proof) => Break(Some((used.to_vec(), proof))),
             CheckResult::PotentialCounterexample(tree, marking) if used == kinds => {
-                (self.findings.candidate, self.findings.exclusive) = (Some((tree, marking)), true);
+                (self.findings.potential_counterexample, self.findings.exclusive) =
+                    (Some((tree, marking)), true);
                 Continue(())
             }
             CheckResult::PotentialCounterexample(..) | CheckResult::Exhausted => Continue(()),
@@ -318,7 +319,8 @@ impl<P: Prover> Run<'_, P> {
 
     fn pairs(&mut self, precision: Precision, kinds: &[InvariantKind], effort: u64) -> Step<P> {
         let used = if self.is_beyond_sets { &[] } else { kinds };
-        let known = self.findings.candidate.as_ref().filter(|_| self.findings.have_failed(used));
+        let known =
+            self.findings.potential_counterexample.as_ref().filter(|_| self.findings.have_failed(used));
         match self.prover.check_with_pairs(precision, used, effort, known)? {
             CheckResult::Proved(proof) => return Ok(Break(Some((used.to_vec(), proof)))),
             CheckResult::PotentialCounterexample(tree, marking) => {
@@ -327,8 +329,8 @@ impl<P: Prover> Run<'_, P> {
                 // tried.
                 if used == kinds || known == Some(&found) {
                     let is_reached = known != Some(&found)
-                        && self.bounded_exploration.confirms(&found.0, &found.1, QUICK_STATES);
-                    (self.findings.candidate, self.findings.exclusive) = (Some(found), true);
+                        && self.bounded_exploration.confirms(&found.0, &found.1, SHALLOW_STATES);
+                    (self.findings.potential_counterexample, self.findings.exclusive) = (Some(found), true);
                     return Ok(end_if(is_reached));
                 }
             }

@@ -180,7 +180,12 @@ impl Prover for Script {
     type Proof = ();
     type Failure = ();
 
-    fn ask(&mut self, _: &Subject, kinds: &[InvariantKind], effort: u64) -> Result<CheckResult<()>, ()> {
+    fn check_subject(
+        &mut self,
+        _: &Subject,
+        kinds: &[InvariantKind],
+        effort: u64,
+    ) -> Result<CheckResult<()>, ()> {
         self.log.borrow_mut().push(query(kinds, effort));
         Ok((self.expected)())
     }

@@ -42,8 +42,9 @@ impl Plan<'_> {
         let summary = self.keys[predicate].values().iter().map(|(purpose, key)| {
             let (list, heading) = self.heading(*purpose, key);
             let listed = [&set.interior, &set.pending][list].iter();
-            let listed = listed.filter(|one| (&one.terms, &one.named) == (&heading.terms, &heading.named));
-            let values = listed.flat_map(|one| &one.values).filter_map(|numbers| match numbers[..] {
+            let listed =
+                listed.filter(|entry| (&entry.terms, &entry.named) == (&heading.terms, &heading.named));
+            let values = listed.flat_map(|entry| &entry.values).filter_map(|numbers| match numbers[..] {
                 [picked, post] => Some((picked, 0, post)),
                 [picked, pre, post] => Some((picked, pre, post)),
                 _ => None,

@@ -219,7 +219,7 @@ impl Planner<'_> {
             }
         }
         let mut named: Vec<_> =
-            named.iter().map(|one| one.index()).filter(|&one| self.is_borrowed(head, one)).collect();
+            named.iter().map(|index| index.index()).filter(|&index| self.is_borrowed(head, index)).collect();
         named.sort_unstable();
         let key = (!terms.is_empty()).then(|| self.key(head, purpose, Key::Pending { terms, named }));
         self.plan.products[rule].push(Product { purpose, factors, ends, key });

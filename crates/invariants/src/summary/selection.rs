@@ -48,7 +48,9 @@ impl<'a> Selection<'a> {
         let reachable =
             system.rules.enumerate().filter(|(_, rule)| system.predicates[rule.head].is_reachable);
         reachable.flat_map(move |(id, rule)| {
-            rule.interactions.indices().filter_map(move |one| Self::whole(system, Purpose::Step, id, one))
+            rule.interactions
+                .indices()
+                .filter_map(move |interaction| Self::whole(system, Purpose::Step, id, interaction))
         })
     }
 
@@ -74,22 +76,23 @@ impl<'a> Selection<'a> {
         if own().all(|firing| firing.choice.is_some()) {
             return vec![self];
         }
-        let left =
-            firings(system, rule, interaction).into_iter().filter(|one| own().all(|other| other != one));
+        let left = firings(system, rule, interaction)
+            .into_iter()
+            .filter(|candidate| own().all(|other| other != candidate));
         left.map(|firing| self.clone().only(&firing)).collect()
     }
 
     fn whole(system: &'a System, purpose: Purpose, rule: RuleId, interaction: InteractionId) -> Option<Self> {
-        let definition =
-            Some(&system.rules[rule].interactions[interaction]).filter(|one| one.is_quantified())?;
+        let definition = Some(&system.rules[rule].interactions[interaction])
+            .filter(|definition| definition.is_quantified())?;
         let menu = |port| menu(system, system.types.indices(), port);
         let named = definition.participants.iter().map(|&(port, variable)| (variable, menu(port))).collect();
         let mut picked = 0;
-        let terms = definition.quantified.iter().map(|one| {
-            let is_picked = u16::from(one.quantifier == Quantifier::Some);
+        let terms = definition.quantified.iter().map(|term| {
+            let is_picked = u16::from(term.quantifier == Quantifier::Some);
             let pick = is_picked << picked;
             picked += is_picked;
-            (Term { pick, port: one.port, menu: menu(one.port) }, &one.region)
+            (Term { pick, port: term.port, menu: menu(term.port) }, &term.region)
         });
         Some(Selection { purpose, rule, interaction, named, terms: terms.collect() })
     }

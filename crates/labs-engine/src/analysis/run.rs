@@ -52,7 +52,9 @@ pub(super) fn may_change(variables: &Variables<'_>, triples: &IndexVec<KindId, S
 
 /// All triples, by kind.
 fn each_triple(triples: &IndexVec<KindId, Structure>) -> impl Iterator<Item = (KindId, &Triple)> {
-    triples.enumerate().flat_map(|(kind, structure)| structure.triples.iter().map(move |one| (kind, one)))
+    triples
+        .enumerate()
+        .flat_map(|(kind, structure)| structure.triples.iter().map(move |triple| (kind, triple)))
 }
 
 fn target(variables: &Variables<'_>, kind: KindId, target: &Target) -> Option<Var> {

@@ -61,8 +61,8 @@ pub(super) fn counters(
                 let is_final = at.index() == 0;
                 let mut offered: Vec<OfferId> =
                     location.offers.iter().map(|offer| offers[offer.index()]).collect();
-                for one in &location.offers {
-                    places[*one].push(LocationId::new(at.index()));
+                for offer in &location.offers {
+                    places[*offer].push(LocationId::new(at.index()));
                 }
                 if is_final && component.parent.is_some() {
                     offered.push(done[id.index()]);

@@ -55,16 +55,16 @@ impl Shared {
             let name = tuple_name(system, id);
             let of = |agent: AgentId, bit: i64| {
                 let triples = &machine.agents[agent].triples;
-                let asks = triples.iter().any(|triple| triple.confirms & bit != 0);
+                let confirms = triples.iter().any(|triple| triple.confirms & bit != 0);
                 let sends = triples.iter().any(|triple| triple.propagates & bit != 0);
-                (asks, sends)
+                (confirms, sends)
             };
             let holders = &machine_tuple.copies;
             let is_active =
                 holders.len() > 1 && holders.iter().any(|copy| of(copy.agent, copy.bit) != (false, false));
             let mut own = IndexVec::new();
             for (position, holder) in holders.iter().enumerate() {
-                let (asks, sends) = of(holder.agent, holder.bit);
+                let (confirms, sends) = of(holder.agent, holder.bit);
                 let mut add = |what: &str, greatest: i64, initial: i64| {
                     structure.variables.push(Variable {
                         name: identifier(system, Some(holder.agent), &format!("{what} {name}")),
@@ -77,7 +77,7 @@ impl Shared {
                 let last = holders.len() as i64 - 1;
                 let rank = position as i64;
                 own.push(Copy {
-                    confirm: asks.then(|| add("confirms", 1, 0)),
+                    confirm: confirms.then(|| add("confirms", 1, 0)),
                     propagate: (sends || is_active).then(|| add("propagates", 1, 0)),
                     rank: is_active.then(|| add("rank of", last, rank)),
                 });

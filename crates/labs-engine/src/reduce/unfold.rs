@@ -58,7 +58,7 @@ pub(crate) fn unfold(
         label: action.map(|action| space.label(action)),
         store: store_of(whole, &fields(whole, state)),
     });
-    Ok(Evidence { steps: steps.collect(), cycle, leaves, searched: None })
+    Ok(Evidence { steps: steps.collect(), cycle, fault: leaves, searched: None })
 }
 
 fn fields(machine: &Machine<'_>, state: &Packed) -> Vec<i64> {

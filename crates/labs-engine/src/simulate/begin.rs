@@ -47,8 +47,8 @@ impl InitialSampler {
     /// There is no initial state, an assumption causes a runtime error, or the budget is exhausted.
     pub(super) fn new(machine: &Machine<'_>, budget: &Budget) -> Result<Self, Unsupported> {
         let mut parts = Vec::new();
-        for one in &machine.assumptions {
-            conjuncts(one, &mut parts);
+        for part in &machine.assumptions {
+            conjuncts(part, &mut parts);
         }
         let cells = machine.system.initial.len();
         let mut groups: Vec<Group> = Vec::new();
@@ -129,8 +129,8 @@ fn draw(machine: &Machine<'_>, cells: &[usize], fields: &mut [i64], rng: &mut Ra
 fn conjuncts<'c>(code: &'c Code, parts: &mut Vec<&'c Code>) {
     match code {
         Code::And(_) | Code::Forall(_) => {
-            for one in code.parts() {
-                conjuncts(one, parts);
+            for part in code.parts() {
+                conjuncts(part, parts);
             }
         }
         _ => parts.push(code),

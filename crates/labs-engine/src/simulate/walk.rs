@@ -31,7 +31,7 @@ pub enum End {
     /// No step is enabled.
     Stuck,
     /// This step causes a runtime error.
-    Leaves(Label, Fault),
+    Fault(Label, Fault),
 }
 
 /// A step that may be enabled.
@@ -82,7 +82,7 @@ impl<'e, 'a> Walker<'e, 'a> {
                 Err(Blocked::Disabled) => self.scratch.undo(),
                 Err(Blocked::Fault(fault)) => {
                     self.scratch.undo();
-                    return Ok(ControlFlow::Break(End::Leaves(self.label(candidate), fault)));
+                    return Ok(ControlFlow::Break(End::Fault(self.label(candidate), fault)));
                 }
                 Err(Blocked::Stopped(stop)) => return Err(stop),
             }

@@ -198,7 +198,7 @@ fn replay<'a>(
         assert!(!next.is_empty(), "{what}: step {number} of {evidence:?}");
         all.push(next);
     }
-    if let Some((label, fault)) = &evidence.leaves {
+    if let Some((label, fault)) = &evidence.fault {
         let last = all.last().expect("states");
         let leaves =
             last.iter().any(|state| stepper.successors(state).contains(&(label.clone(), Err(*fault))));
@@ -330,9 +330,10 @@ fn assert_bounded(
 }
 
 fn assert_simulates(what: &str, system: &System, engine: &Engine<'_>, rules: Rules, seed: u64) {
-    let is_of_runs = |one: &&Property| !matches!(one.modality, Modality::Fairly | Modality::FairlyInfinite);
-    let asked: Vec<Property> = system.properties.iter().filter(is_of_runs).cloned().collect();
-    let simulator = match engine.simulator(&asked, 20, seed, &Budget::unlimited()) {
+    let is_of_runs =
+        |property: &&Property| !matches!(property.modality, Modality::Fairly | Modality::FairlyInfinite);
+    let properties: Vec<Property> = system.properties.iter().filter(is_of_runs).cloned().collect();
+    let simulator = match engine.simulator(&properties, 20, seed, &Budget::unlimited()) {
         Ok(simulator) => simulator,
         Err(error) => panic!("{what}: {error}"),
     };
@@ -350,13 +351,13 @@ fn assert_simulates(what: &str, system: &System, engine: &Engine<'_>, rules: Rul
                 );
             }
             End::Bound => assert_eq!(judged.steps, 20, "{what}"),
-            End::Leaves(..) => assert!(evidence.leaves.is_some(), "{what}"),
+            End::Fault(..) => assert!(evidence.fault.is_some(), "{what}"),
         }
         let stores: Vec<_> = evidence.steps.iter().map(|step| &step.store.cells).collect();
-        for (at, property) in asked.iter().enumerate() {
+        for (at, property) in properties.iter().enumerate() {
             let holds = stores.iter().map(|cells| holds_in(system, &property.formula, cells, &rules));
             let Ok(holds) = holds.collect::<Result<Vec<bool>, _>>() else { continue };
-            let is_over = !matches!(judged.end, End::Leaves(..));
+            let is_over = !matches!(judged.end, End::Fault(..));
             let right = match property.modality {
                 Modality::Always => holds.iter().position(|holds| !holds),
                 Modality::Eventually { is_finally: true } if is_over && holds.last() == Some(&false) => {

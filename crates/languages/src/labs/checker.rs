@@ -153,7 +153,8 @@ impl Engine<'_, LabsModel> {
         budget: &Budget,
     ) -> Result<Results, NoStart> {
         let properties: Vec<_> = written(goals).collect();
-        let replies = self.model.translation(self.options.max_steps).ask(verifier, &properties, budget)?;
+        let replies =
+            self.model.translation(self.options.max_steps).run_verifier(verifier, &properties, budget)?;
         // The program that checks for runtime errors covers only the steps. The formula of an undecided
         // property may still cause one.
         let is_open = |finding: &Finding<_>| matches!(finding.status, Ok(Status::Unknown(_)));

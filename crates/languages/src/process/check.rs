@@ -24,7 +24,7 @@ impl Checker for Engine<'_, ProcessModel> {
         let checks: Vec<Check> = ids.iter().map(|id| model.system.checks[id.index()].clone()).collect();
         let process = model.with_checks(&checks);
         let findings = match &self.verifier {
-            Some(verifier) => process.ask(verifier, model.schedule, budget).collect(),
+            Some(verifier) => process.run_verifier(verifier, model.schedule, budget).collect(),
             None => annotated(
                 &model.system,
                 ProcessChecker::new(process, model.schedule, &self.options, budget).decide(),

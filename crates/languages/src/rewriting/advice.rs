@@ -44,15 +44,16 @@ pub(super) fn advise(core: &Core, result: &mut CheckResult, options: &Options<'_
                 let is_by_mona = result.engines.first().is_some_and(|run| run.engine == MONA);
                 all.extend(advisor.other_engine(unresolved, is_by_mona));
             }
-            if let Some(candidate) = &unresolved.candidate {
+            if let Some(potential_counterexample) = &unresolved.potential_counterexample {
                 let nearest = found.nearest.as_ref();
-                details.extend(nearest.map(|nearest| nearest_state(&core.system, candidate, nearest)));
-                let suggestions = found.suggestions.iter();
-                all.extend(
-                    suggestions
-                        .map(|suggestion| advisor.suggestion(suggestion, &verdict.error, candidate, nearest)),
+                details.extend(
+                    nearest.map(|nearest| nearest_state(&core.system, potential_counterexample, nearest)),
                 );
-                all.push(advisor.inspect(candidate));
+                let suggestions = found.suggestions.iter();
+                all.extend(suggestions.map(|suggestion| {
+                    advisor.suggestion(suggestion, &verdict.error, potential_counterexample, nearest)
+                }));
+                all.push(advisor.inspect(potential_counterexample));
             }
         }
         Evidence::Liveness(verdict) => match &verdict.status {
@@ -182,7 +183,7 @@ impl Advisor<'_> {
         &self,
         suggestion: &Suggestion,
         error: &NamedError,
-        candidate: &PotentialCounterexample,
+        potential_counterexample: &PotentialCounterexample,
         nearest: Option<&Nearest>,
     ) -> Advice {
         match suggestion {
@@ -190,7 +191,9 @@ impl Advisor<'_> {
             Suggestion::SplitPorts(split) => without_command(self.split_ports(split)),
             Suggestion::NeverFired(found) => without_command(self.never_fired(found)),
             Suggestion::PortPerPartner(shared) => without_command(self.port_per_partner(shared)),
-            Suggestion::Order(memorable) => without_command(self.order(memorable, candidate, nearest)),
+            Suggestion::Order(memorable) => {
+                without_command(self.order(memorable, potential_counterexample, nearest))
+            }
             Suggestion::DefaultInvariants => self.default_invariants(),
             Suggestion::Invariants(kinds) => {
                 let text = "try stronger invariants, which exclude this potential counterexample";
@@ -205,7 +208,12 @@ impl Advisor<'_> {
                 self.with_command(
                     text,
                     "check",
-                    &["--tree", &print_term(self.system, &candidate.tree), "--reduction", "all"],
+                    &[
+                        "--tree",
+                        &print_term(self.system, &potential_counterexample.tree),
+                        "--reduction",
+                        "all",
+                    ],
                 )
             }
             Suggestion::Sizes(size) => match self.is_symmetric(error, *size) {
@@ -293,12 +301,14 @@ impl Advisor<'_> {
     fn order(
         &self,
         memorable: &[(TypeId, Vec<StateId>)],
-        candidate: &PotentialCounterexample,
+        potential_counterexample: &PotentialCounterexample,
         nearest: Option<&Nearest>,
     ) -> String {
         let differing = nearest.map_or(&[][..], |nearest| &nearest.differing);
         let differs = |component| {
-            differing.iter().any(|&id| candidate.net.components()[id].component_type == component)
+            differing
+                .iter()
+                .any(|&id| potential_counterexample.net.components()[id].component_type == component)
         };
         let types = memorable.iter().sorted_by_key(|(component, _)| !differs(*component)).take(MAX_TYPES);
         let mut types = types.map(|(component, states)| {

@@ -101,14 +101,17 @@ impl Explainer<'_> {
     }
 
     fn potential_counterexample(&self, verdict: &Verdict, unresolved: &Unresolved) -> Explanation {
-        let Some(candidate) = &unresolved.candidate else { return Explanation::default() };
-        let (system, tree, net) = (self.system, &candidate.tree, &candidate.net);
+        let Some(potential_counterexample) = &unresolved.potential_counterexample else {
+            return Explanation::default();
+        };
+        let (system, tree, net) =
+            (self.system, &potential_counterexample.tree, &potential_counterexample.net);
         let remark = format!(
             "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
-            words::marking(system, net, &candidate.marking),
+            words::marking(system, net, &potential_counterexample.marking),
             verdict.error.name,
         );
-        let nearest = self.with_pictures.then(|| nearest(candidate, self.budget)).flatten();
+        let nearest = self.with_pictures.then(|| nearest(potential_counterexample, self.budget)).flatten();
         let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
         let picture = |title, marking: &Marking| {
             self.picture("architecture", title, || {
@@ -118,8 +121,9 @@ impl Explainer<'_> {
         let reachable = nearest
             .as_ref()
             .and_then(|nearest| picture("The most similar reachable state", &nearest.marking));
-        let pictures =
-            picture("The potential counterexample", &candidate.marking).into_iter().chain(reachable);
+        let pictures = picture("The potential counterexample", &potential_counterexample.marking)
+            .into_iter()
+            .chain(reachable);
         Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
     }
 

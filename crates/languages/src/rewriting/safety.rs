@@ -182,7 +182,7 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
     for (position, PotentialCounterexample { tree, net, marking, reach }) in
-        unresolved.candidate.iter().chain(&unresolved.others).enumerate()
+        unresolved.potential_counterexample.iter().chain(&unresolved.others).enumerate()
     {
         let (scene, lines) = (Scene { system, tree, net, marking }, [words::marking(system, net, marking)]);
         let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");

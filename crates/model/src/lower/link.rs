@@ -157,9 +157,9 @@ pub(super) fn used_first<D: Copy + Eq + Hash, U: Iterator<Item = D>>(
             };
             match is_done.get(&next) {
                 Some(true) => {}
-                Some(false) => {
-                    on_cycle(path.iter().map(|step| step.0).skip_while(|&it| it != next).collect())
-                }
+                Some(false) => on_cycle(
+                    path.iter().map(|step| step.0).skip_while(|&predicate| predicate != next).collect(),
+                ),
                 None => {
                     is_done.insert(next, false);
                     path.push((next, uses(next)));

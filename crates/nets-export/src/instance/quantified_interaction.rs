@@ -19,7 +19,9 @@ use super::{counter, step};
 
 /// Iterates over the quantified interaction and the participants of each triple, in order.
 pub(crate) fn parties(net: &Net) -> impl Iterator<Item = (&QuantifiedInteraction, Vec<&Menu>)> {
-    net.quantified_interactions().iter().flat_map(|one| one.parties().map(move |party| (one, party)))
+    net.quantified_interactions()
+        .iter()
+        .flat_map(|quantified| quantified.parties().map(move |party| (quantified, party)))
 }
 
 /// Adds the triples of all quantified interactions. Ids from `next_offer` on must be unused.
@@ -44,7 +46,7 @@ pub(super) fn add(
             triple.entry.push((counter, offers.of(structure, counter, ready)));
             triple.agents.push(menu.component.index() as u32);
             targets.retain(|(from, to)| *to != [*from]);
-            match menu.moves.iter().map(|one| one.to).all_equal_value() {
+            match menu.moves.iter().map(|local_move| local_move.to).all_equal_value() {
                 // A guard only reads.
                 _ if targets.is_empty() => {}
                 Ok(to) => triple.exit.push((counter, LocationId::new(to.index()))),
@@ -76,7 +78,10 @@ fn check_size(net: &Net) -> Result<(), NotEncoded> {
 
 /// Groups the moves of a menu by source location.
 fn cases(menu: &Menu) -> Cases {
-    let moves = menu.moves.iter().map(|one| [one.from, one.to].map(|state| LocationId::new(state.index())));
+    let moves = menu
+        .moves
+        .iter()
+        .map(|local_move| [local_move.from, local_move.to].map(|state| LocationId::new(state.index())));
     let moves: Vec<_> = moves.sorted().dedup().collect();
     let groups = moves.chunk_by(|one, other| one[0] == other[0]);
     let targets = groups.map(|group| (group[0][0], group.iter().map(|[_, to]| *to).collect()));

@@ -146,7 +146,7 @@ pub struct Choices {
 impl Choices {
     /// Selects the choices of `roles` that are enabled when the components are in the given states.
     pub(crate) fn select_enabled(&mut self, roles: &Roles, state: impl Fn(ComponentId) -> StateId) {
-        self.select(roles, |component, one| one.is_none_or(|one| one.from == state(component)));
+        self.select(roles, |component, one| one.is_none_or(|local_move| local_move.from == state(component)));
     }
 
     fn select(&mut self, roles: &Roles, allows: impl Fn(ComponentId, Option<&Move>) -> bool) {

@@ -84,8 +84,8 @@ pub struct NetTransition {
 impl NetTransition {
     /// Fires the transition in `marking`, in which it must be enabled.
     pub fn apply(&self, marking: &mut Marking) {
-        for one in &self.moves {
-            marking[one.component] = one.to;
+        for local_move in &self.moves {
+            marking[local_move.component] = local_move.to;
         }
     }
 
@@ -100,7 +100,9 @@ impl NetTransition {
     /// system.
     pub fn split(&self, system: &System) -> (&[Move], &[Move]) {
         let interaction = self.interaction.map(|id| &system.rules[self.rule].interactions[id]);
-        self.moves.split_at(interaction.map_or(1, |one| one.participants.len() + one.picked().count()))
+        self.moves.split_at(
+            interaction.map_or(1, |definition| definition.participants.len() + definition.picked().count()),
+        )
     }
 }
 
@@ -245,7 +247,7 @@ impl Net {
     ) -> Option<&QuantifiedInteraction> {
         self.quantified_interactions
             .iter()
-            .find(|one| (one.node, Some(one.interaction)) == (node, interaction))
+            .find(|quantified| (quantified.node, Some(quantified.interaction)) == (node, interaction))
     }
 
     /// The quantified interactions that have a choice, described component by component.
@@ -352,9 +354,10 @@ impl Net {
             return quantified_interaction.rule == step.rule
                 && quantified_interaction.has_choice(&step.moves);
         }
-        let first = step.moves.first().filter(|one| self.components.get(one.component).is_some());
-        first.is_some_and(|one| {
-            self.transitions_of(one.component).iter().any(|&id| self.transitions[id] == *step)
+        let first =
+            step.moves.first().filter(|local_move| self.components.get(local_move.component).is_some());
+        first.is_some_and(|local_move| {
+            self.transitions_of(local_move.component).iter().any(|&id| self.transitions[id] == *step)
         })
     }
 
@@ -366,11 +369,11 @@ impl Net {
 
     /// Whether some [step](Net::steps) has a move that is `wanted`. Choices are not listed for this.
     pub fn enables_move(&self, marking: &Marking, wanted: impl Fn(&Move) -> bool) -> bool {
-        let is_ready = |one: &Move| marking[one.component] == one.from;
+        let is_ready = |local_move: &Move| marking[local_move.component] == local_move.from;
         self.enabled(marking).any(|id| self.transitions[id].moves.iter().any(&wanted))
             || self.roles().iter().any(|roles| {
                 let moves = roles.members.iter().flat_map(|member| &member.moves).map(|(_, one)| one);
-                moves.filter(|one| wanted(one) && is_ready(one)).any(|own| {
+                moves.filter(|local_move| wanted(local_move) && is_ready(local_move)).any(|own| {
                     let with_it = roles.such_that(|id, one| {
                         if id == own.component { one == Some(own) } else { one.is_none_or(is_ready) }
                     });
@@ -411,8 +414,8 @@ impl Net {
         });
         let quantified =
             step.interaction.iter().flat_map(|&id| &system.rules[step.rule].interactions[id].quantified);
-        let all = quantified.filter(|one| one.quantifier == Quantifier::All);
-        itertools::join(own.chain(all.map(|one| format!("all {}", system.ports[one.port]))), " ")
+        let all = quantified.filter(|term| term.quantifier == Quantifier::All);
+        itertools::join(own.chain(all.map(|term| format!("all {}", system.ports[term.port]))), " ")
     }
 }
 

@@ -73,12 +73,13 @@ impl QuantifiedInteraction {
             return false;
         };
         let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
-        let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+        let others =
+            others.filter(|menu| picked.iter().all(|local_move| local_move.component != menu.component));
         let mut somes = self.by(Quantifier::Some).zip(picked);
         !moves.is_empty()
             && self.named.iter().zip(named).all(|(menu, one)| offers(menu, one))
             && somes.all(|(covered, one)| covered.members.iter().any(|menu| offers(menu, one)))
-            && picked.iter().map(|one| one.component).all_unique()
+            && picked.iter().map(|local_move| local_move.component).all_unique()
             && others.zip_longest(rest).all(|pair| pair.both().is_some_and(|(menu, one)| offers(menu, one)))
     }
 
@@ -97,7 +98,8 @@ impl QuantifiedInteraction {
         let picks = picks.filter(|picked| picked.iter().map(|menu| menu.component).all_unique());
         let parties = picks.map(move |picked| {
             let others = self.by(Quantifier::All).flat_map(|covered| &covered.members);
-            let others = others.filter(|menu| picked.iter().all(|one| one.component != menu.component));
+            let others =
+                others.filter(|menu| picked.iter().all(|local_move| local_move.component != menu.component));
             self.named.iter().chain(picked.iter().copied()).chain(others).collect_vec()
         });
         parties.filter(|party| !party.is_empty())

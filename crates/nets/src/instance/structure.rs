@@ -116,7 +116,7 @@ impl Signature {
         });
         let all = self.relations.iter().map(|&relation| relations.tuples(relation)).chain(created);
         all.enumerate()
-            .flat_map(|(number, tuples)| tuples.into_iter().map(move |one| (SymbolId::new(number), one)))
+            .flat_map(|(number, tuples)| tuples.into_iter().map(move |tuple| (SymbolId::new(number), tuple)))
             .collect()
     }
 }
@@ -252,7 +252,8 @@ fn ties(
     for &relation in &signature.relations {
         let Relation::Meets(first, second) = relation else { continue };
         for (node, bound) in bindings.variables.iter().enumerate() {
-            for named in bindings.interactions(system, net, node).map(|one| &one.participants) {
+            for named in bindings.interactions(system, net, node).map(|interaction| &interaction.participants)
+            {
                 for (&(p, x), &(q, y)) in named.iter().cartesian_product(named) {
                     if x != y && first.is_none_or(|port| port == p) && second.is_none_or(|port| port == q) {
                         ties.insert((relation, bound[x], bound[y]));

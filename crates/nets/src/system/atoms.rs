@@ -100,7 +100,9 @@ impl<'a> Atoms<'a> {
             let is_true = match atom {
                 Prepared::Error(check) => check.holds(self.net, marking)?,
                 Prepared::State(component, state) => marking[*component] == *state,
-                Prepared::Can(wanted) => self.net.enables_move(marking, |one| wanted.has_move(one)),
+                Prepared::Can(wanted) => {
+                    self.net.enables_move(marking, |local_move| wanted.has_move(local_move))
+                }
                 Prepared::Fires(_) | Prepared::FiresAny => false,
             };
             if is_true {
@@ -114,7 +116,7 @@ impl<'a> Atoms<'a> {
     pub fn of_step(&self, step: &NetTransition, letter: &mut [u64]) {
         for (bit, atom) in (0..).map(Bit).zip(&self.atoms) {
             let is_true = match atom {
-                Prepared::Fires(wanted) => step.moves.iter().any(|one| wanted.has_move(one)),
+                Prepared::Fires(wanted) => step.moves.iter().any(|local_move| wanted.has_move(local_move)),
                 Prepared::FiresAny => true,
                 Prepared::Error(_) | Prepared::State(..) | Prepared::Can(_) => false,
             };
@@ -168,7 +170,7 @@ impl Resolver<'_> {
         };
         let moves = components.enumerate().map(|(id, component)| {
             let transitions = types[component.component_type].transitions.iter();
-            transitions.map(|one| one.port == Some(port.port) && is_meant(id)).collect()
+            transitions.map(|transition| transition.port == Some(port.port) && is_meant(id)).collect()
         });
         Ok(TransitionSet(moves.collect()))
     }

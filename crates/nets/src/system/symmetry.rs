@@ -197,7 +197,7 @@ impl<'a> Finder<'a> {
         let tuples = tuples.map(|(relation, tuple)| {
             (
                 ItemKind::Tuple(relation),
-                tuple.into_iter().map(|one| (one.component, vec![one.position])).collect(),
+                tuple.into_iter().map(|member| (member.component, vec![member.position])).collect(),
             )
         });
         let mut items: IndexVec<ItemId, Item> =

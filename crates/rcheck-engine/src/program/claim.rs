@@ -84,8 +84,8 @@ impl Builder<'_, '_> {
         let state = self.state_variable("claim", (0, dead.max(1)), initial);
         let mut reads = transitions(automaton, state, &letter);
         let violated = if claim.is_safety {
-            let lost = (0..automaton.states.len() as u32).filter(|one| automaton.reads_all(*one));
-            any(lost.map(|one| is(state, one.into())))
+            let lost = (0..automaton.states.len() as u32).filter(|state| automaton.reads_all(*state));
+            any(lost.map(|sink| is(state, sink.into())))
         } else {
             self.lasso(claim, state, &mut steps, &mut reads)?
         };
@@ -103,13 +103,14 @@ impl Builder<'_, '_> {
                 Some(self.named("holds", holds)?)
             }
             AtomMeaning::Enabled(command) => {
-                let enabled = |step: &Draft| and(step.guard.clone(), executes(step, |one| one == *command));
+                let enabled =
+                    |step: &Draft| and(step.guard.clone(), executes(step, |candidate| candidate == *command));
                 Some(self.any("enabled", steps.iter().map(enabled).collect())?)
             }
             AtomMeaning::Executed(command) => {
                 let received = self.state_variable(&format!("received {atom}"), (0, 1), vec![0]);
                 for step in steps.iter_mut() {
-                    step.assignments.push((received, executes(step, |one| one == *command)));
+                    step.assignments.push((received, executes(step, |candidate| candidate == *command)));
                 }
                 Some(is(received, 1))
             }
@@ -127,7 +128,7 @@ impl Builder<'_, '_> {
     /// Returns the condition that a step makes an atom true.
     fn of_step(&self, property: &Property<'_>, atom: usize, step: &Draft) -> Built<Expression> {
         let mut commands = step.commands().iter().map(|(command, _)| *command);
-        let Some(producer) = commands.next().map(|one| property.of_producer(self.engine, one)) else {
+        let Some(producer) = commands.next().map(|command| property.of_producer(self.engine, command)) else {
             return Ok(FALSE);
         };
         let getter = commands.next().map(|command| self.engine.machine.unit_of(command));
@@ -204,9 +205,12 @@ impl Builder<'_, '_> {
             closed.push(equal(variable(own), variable(copy)));
         }
         // Every accepting loop passes the first mark, so it may as well begin there.
-        let begins =
-            claim.automaton.states.iter().positions(|own| own.iter().any(|one| has(one.marks, marks[0])));
-        let guard = and(is(saved, 0), any(begins.map(|one| is(state, machine::number(one)))));
+        let begins = claim
+            .automaton
+            .states
+            .iter()
+            .positions(|own| own.iter().any(|transition| has(transition.marks, marks[0])));
+        let guard = and(is(saved, 0), any(begins.map(|begin| is(state, machine::number(begin)))));
         self.add(
             Draft { label: "save".to_owned(), guard, assignments, meaning: Meaning::Loop },
             Phase::Step,
@@ -250,19 +254,19 @@ impl Builder<'_, '_> {
 fn transitions(automaton: &Automaton, state: VariableId, letter: &[VariableId]) -> Vec<(Draft, u64)> {
     let mut drafts = Vec::new();
     for (source, transitions) in (0..).zip(&automaton.states) {
-        for one in transitions {
+        for transition in transitions {
             let literals = (0..).zip(letter).cartesian_product([false, true]);
-            let demanded =
-                literals.filter(|((atom, _), holds)| one.cube.implies(&Cube::literal(Atom(*atom), *holds)));
+            let demanded = literals
+                .filter(|((atom, _), holds)| transition.cube.implies(&Cube::literal(Atom(*atom), *holds)));
             let guard =
                 and(is(state, source), all(demanded.map(|((_, flag), holds)| is(*flag, holds.into()))));
             let assignments = letter
                 .iter()
                 .map(|flag| (*flag, FALSE))
-                .chain([(state, number(one.target.into()))])
+                .chain([(state, number(transition.target.into()))])
                 .collect();
-            let label = format!("claim {source} to {}", one.target);
-            drafts.push((Draft { label, guard, assignments, meaning: Meaning::Nothing }, one.marks));
+            let label = format!("claim {source} to {}", transition.target);
+            drafts.push((Draft { label, guard, assignments, meaning: Meaning::Nothing }, transition.marks));
         }
     }
     drafts

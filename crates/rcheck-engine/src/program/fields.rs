@@ -105,7 +105,7 @@ impl Builder<'_, '_> {
             _ => None,
         };
         match (few(&left), few(&right)) {
-            (Some(left), Some(right)) if !left.iter().any(|one| right.contains(one)) => FALSE,
+            (Some(left), Some(right)) if !left.iter().any(|element| right.contains(element)) => FALSE,
             _ => equal(left, right),
         }
     }

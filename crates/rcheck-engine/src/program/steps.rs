@@ -185,13 +185,14 @@ impl<'e> Builder<'e, '_> {
         let mut parts = Vec::new();
         for (is_there, commands) in self.locations(view.myself) {
             let begin = parts.len();
-            let is_asked = and(is_there, is_meant.clone());
+            let is_addressed = and(is_there, is_meant.clone());
             for receive in &commands.receives {
-                let channel = self.evaluate(&receive.channel, view, &and(sends.clone(), is_asked.clone()))?;
+                let channel =
+                    self.evaluate(&receive.channel, view, &and(sends.clone(), is_addressed.clone()))?;
                 if !receive.edge.needs.is_subset(&sent.gives) {
                     continue;
                 }
-                let hears = and(is_asked.clone(), self.same(channel, view.channel.clone()));
+                let hears = and(is_addressed.clone(), self.same(channel, view.channel.clone()));
                 let guard = self.evaluate(&receive.edge.guard, view, &and(sends.clone(), hears.clone()))?;
                 let fits = self.fits(&receive.edge.update_limits, view)?;
                 let is_ready = self.named("ready", and(and(hears, truth(guard)), fits))?;

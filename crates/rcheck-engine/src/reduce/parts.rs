@@ -109,8 +109,8 @@ impl Renamer<'_> {
             Observation::Atom(term) => self.of_message(term),
             Observation::Not(inner) | Observation::Addressed { body: inner, .. } => self.observation(inner),
             Observation::All(all) | Observation::Any(all) => {
-                for one in all {
-                    self.observation(one);
+                for part in all {
+                    self.observation(part);
                 }
             }
             Observation::Iff(left, right) => {

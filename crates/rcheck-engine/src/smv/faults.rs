@@ -54,7 +54,7 @@ impl Writer<'_> {
     /// outside its range.
     pub(super) fn data(&self, when: &str, id: InstanceId, command: &Command) -> Vec<String> {
         let one = |(variable, term): &(MessageId, Expr)| {
-            self.leaves(when, View::of(id), term, self.system.messages[*variable].ty)
+            self.out_of_range(when, View::of(id), term, self.system.messages[*variable].ty)
         };
         command.data.iter().filter_map(one).collect()
     }
@@ -68,18 +68,18 @@ impl Writer<'_> {
         view: View<'_>,
     ) -> Vec<String> {
         let locals = &self.system.agent_of(id).locals;
-        let one = |(local, term): &(LocalId, Expr)| self.leaves(when, view, term, locals[*local].ty);
+        let one = |(local, term): &(LocalId, Expr)| self.out_of_range(when, view, term, locals[*local].ty);
         command.update.iter().filter_map(one).collect()
     }
 
     fn relabels(&self, when: &str, of: InstanceId, property: PropertyId) -> Option<String> {
         let term = self.system.agent_of(of).relabels.get(property)?.as_ref()?;
-        self.leaves(when, View::of(of), term, self.system.properties[property].ty)
+        self.out_of_range(when, View::of(of), term, self.system.properties[property].ty)
     }
 
     /// Returns the condition that `when` holds and a value is outside the range of its type; `None` if it
     /// cannot be.
-    fn leaves(&self, when: &str, view: View<'_>, term: &Expr, ty: Type) -> Option<String> {
+    fn out_of_range(&self, when: &str, view: View<'_>, term: &Expr, ty: Type) -> Option<String> {
         let Type::Range(..) = ty else { return None };
         let bounds = self.bounds(ty);
         if let Term::Constant(value) = term

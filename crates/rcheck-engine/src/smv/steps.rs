@@ -115,8 +115,9 @@ impl Writer<'_> {
             ];
             Some((position, all(&parts)))
         };
-        let found =
-            self.commands(id).filter_map(|one| ready(one).map(|(position, text)| (position, one.1, text)));
+        let found = self
+            .commands(id)
+            .filter_map(|command| ready(command).map(|(position, text)| (position, command.1, text)));
         found.collect()
     }
 

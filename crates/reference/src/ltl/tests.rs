@@ -120,7 +120,8 @@ impl Sample {
 
     fn is_counterexample(&self, formula: &Formula<Atom>, run: &Run<usize, usize>) -> bool {
         let positions = self.graph.follow(run).unwrap().positions.into_iter();
-        let positions = positions.map(|(state, label)| (vec![state.1], label.map(|it| vec![it.0]))).collect();
+        let positions =
+            positions.map(|(state, label)| (vec![state.1], label.map(|label| vec![label.0]))).collect();
         self.is_fair(run) && self.alphabet.value(formula, &Run { positions, end: run.end }) == Some(false)
     }
 }

@@ -23,8 +23,8 @@ pub struct Nearest {
 
 /// Finds the nearest reachable marking. Returns `None` if none was visited or the potential counterexample
 /// itself is reachable.
-pub fn nearest(candidate: &PotentialCounterexample, budget: &Budget) -> Option<Nearest> {
-    let PotentialCounterexample { net, marking: wanted, .. } = candidate;
+pub fn nearest(potential_counterexample: &PotentialCounterexample, budget: &Budget) -> Option<Nearest> {
+    let PotentialCounterexample { net, marking: wanted, .. } = potential_counterexample;
     let mut best: Option<(usize, Marking)> = None;
     let is_of_all = reachable(net, MAX_STATES, budget, |marking| {
         let differences =

@@ -40,12 +40,13 @@ pub(super) fn shared(system: &System, types: &[TypeId]) -> Option<SharedPort> {
 /// The ports that a component can take twice in a row, entering a new state each time.
 fn counted(component: &ComponentType) -> Vec<PortId> {
     let mut ports: Vec<PortId> = Vec::new();
-    for one in &component.transitions {
-        let Some(port) = one.port else { continue };
+    for transition in &component.transitions {
+        let Some(port) = transition.port else { continue };
         let goes_on = component.transitions.iter().any(|next| {
-            (next.port, next.from) == (one.port, one.to) && ![one.from, one.to].contains(&next.to)
+            (next.port, next.from) == (transition.port, transition.to)
+                && ![transition.from, transition.to].contains(&next.to)
         });
-        if one.from != one.to && goes_on && !ports.contains(&port) {
+        if transition.from != transition.to && goes_on && !ports.contains(&port) {
             ports.push(port);
         }
     }
@@ -55,11 +56,11 @@ fn counted(component: &ComponentType) -> Vec<PortId> {
 /// The partners of `port` of `variable` in binary interactions. Empty unless they all use the same port.
 fn partners(rule: &Rule, variable: VariableId, port: PortId) -> Vec<VariableId> {
     let mut met: Vec<(PortId, VariableId)> = Vec::new();
-    for one in rule.interactions.indices().map(|id: InteractionId| &rule.interactions[id]) {
-        let other = match one.participants[..] {
-            _ if one.is_quantified() => continue,
-            [one, other] if one == (port, variable) => other,
-            [other, one] if one == (port, variable) => other,
+    for interaction in rule.interactions.indices().map(|id: InteractionId| &rule.interactions[id]) {
+        let other = match interaction.participants[..] {
+            _ if interaction.is_quantified() => continue,
+            [interaction, other] if interaction == (port, variable) => other,
+            [other, interaction] if interaction == (port, variable) => other,
             _ => continue,
         };
         met.push(other);

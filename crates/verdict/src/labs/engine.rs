@@ -257,7 +257,7 @@ impl Search<'_> {
             }
             Ok(Outcome::Unknown(reason)) => Claim::Unknown(limit(reason, &self.options)),
             Ok(Outcome::Violated(evidence)) => Claim::Violated(property, self.violation(property, evidence)),
-            Ok(Outcome::Fault(fault, evidence)) => match evidence.leaves.clone() {
+            Ok(Outcome::Fault(fault, evidence)) => match evidence.fault.clone() {
                 Some((label, fault)) => {
                     self.fault.get_or_insert((run(evidence), label, fault));
                     Claim::Unknown(runtime_error())

@@ -74,7 +74,7 @@ pub fn simulate(
     let again = Again { system, rules, steps, simulator: simulator.as_ref().ok(), budget };
     let fault = judged.iter().zip(0..).find_map(|(run, number)| again.fault(properties, run, number));
     let frequency = |(position, property): (usize, &Property)| {
-        let holds = |run: &Judged| run.violated[position].is_none() && !matches!(run.end, End::Leaves(..));
+        let holds = |run: &Judged| run.violated[position].is_none() && !matches!(run.end, End::Fault(..));
         let held: Vec<bool> = judged.iter().map(holds).collect();
         let first = judged.iter().zip(0..).find_map(|(run, number)| Some((number, run.violated[position]?)));
         let status = match first.map(|(number, length)| again.violation(property, number, length)) {
@@ -165,7 +165,7 @@ impl Again<'_> {
             run.steps.truncate(self::length(length));
             return FaultyRun::of_formula(system, rules, &run, &properties[property], fault, budget);
         }
-        let End::Leaves(label, fault) = &judged.end else { return None };
+        let End::Fault(label, fault) = &judged.end else { return None };
         FaultyRun::of_step(system, rules, &self.run(number)?.0, label.clone(), *fault, budget).ok()
     }
 
@@ -174,7 +174,7 @@ impl Again<'_> {
         let ending = match end {
             End::Bound => Ending::Open,
             End::Stuck => Ending::Stuck,
-            End::Leaves(label, fault) => Ending::Fault(label, fault),
+            End::Fault(label, fault) => Ending::Fault(label, fault),
         };
         let replayed = replay_all(self.system, self.rules, &run, &ending, &for_replay(self.budget)).ok()?;
         Some(ReplayedRun::new(&run, replayed, ending))

@@ -75,7 +75,7 @@ impl Translation<'_> {
     ///
     /// # Errors
     /// There is no initial state, so that a verifier would prove anything.
-    pub fn ask(
+    pub fn run_verifier(
         &self,
         verifier: &Verifier<'_>,
         properties: &[&Property],
@@ -88,13 +88,13 @@ impl Translation<'_> {
             Ok(_) | Err(_) => {}
         }
         let fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
-        let ask = |(position, property): (usize, &&Property)| {
+        let check_property = |(position, property): (usize, &&Property)| {
             let budget = &share(budget, properties.len() - position);
             let finding = self
                 .run(verifier, Goal::Property(property), budget, |run| self.violation(property, run, budget));
             self.bounded(finding.unless_faulty(&fault)).recorded(&property.name, budget)
         };
-        let properties = properties.iter().enumerate().map(ask).collect();
+        let properties = properties.iter().enumerate().map(check_property).collect();
         Ok(Replies { fault: self.bounded(fault), properties })
     }
 

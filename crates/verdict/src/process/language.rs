@@ -31,7 +31,7 @@ pub struct ProcessChecks<'a> {
 
 impl ProcessChecks<'_> {
     /// Decides the properties with another verifier, one per call of the iterator.
-    pub fn ask(
+    pub fn run_verifier(
         self,
         verifier: &Verifier<'_>,
         schedule: Schedule,

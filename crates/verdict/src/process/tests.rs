@@ -270,7 +270,7 @@ fn several_processes_decide_as_one_does() {
             assert!(cluster.is_none() || alone == [false, false, false, true, false]);
             assert_eq!(found.never_offered[4].len(), 1);
             let verdicts =
-                found.checks.iter().map(|it| it.status.as_ref().unwrap()).zip(&found.never_offered);
+                found.checks.iter().map(|result| result.status.as_ref().unwrap()).zip(&found.never_offered);
             let Explored { states, transitions, .. } = found.explored;
             format!("{states} {transitions} {:?}", verdicts.collect::<Vec<_>>())
         };
@@ -352,7 +352,7 @@ fn round_robin_has_one_result_however_states_are_found() {
             let options = Setup { max_states, max_lts_states, schedule, ..Setup::default() };
             length(decided(&text, options).0)
         });
-        assert!(found.iter().all(|one| *one == found[0]), "{goal}: {found:?}");
+        assert!(found.iter().all(|result| *result == found[0]), "{goal}: {found:?}");
         kinds[usize::from(found[0].is_some())] += 1;
     }
     assert!(kinds.iter().all(|count| *count > 0), "{kinds:?}");

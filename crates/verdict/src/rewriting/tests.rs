@@ -46,8 +46,12 @@ fn stopped(error: &str, stop: Stop, budget: Budget) -> Status {
     let options = Tuning { budget, max_size: Some(5), ..Tuning::default() };
     let explorer = Explorer::new(&system, &error, 1, &options.budget);
     let tried = vec![InvariantKind::TRAP];
-    let outcome =
-        Outcome::<()>::Stopped { reason: Unfinished::Stopped(stop), candidate: None, tried, dropped: vec![] };
+    let outcome = Outcome::<()>::Stopped {
+        reason: Unfinished::Stopped(stop),
+        potential_counterexample: None,
+        tried,
+        dropped: vec![],
+    };
     let shared = Decider::new(&system);
     let query = Query { shared: &shared, system: &system, error: &error, options: &options };
     query.settle(outcome, explorer, |()| Ok(Ok(None))).expect("no bug")

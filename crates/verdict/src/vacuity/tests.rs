@@ -4,7 +4,7 @@ use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 use paramcheck_text::limits::Budget;
 
-use super::spoken::{mentioned_in, suffices};
+use super::mentioned::{mentioned_in, suffices};
 use super::{UpTo, Vacuous, vacuous};
 use crate::{Decider, Status, Tuning, decide};
 
@@ -127,7 +127,7 @@ fn states_whose_presence_decides() {
         ("wsks { ex1 x, y: x in lost & y in crit }", "crit lost", ""),
         ("wsks { ex1 x, y: x in lost & y in lost & x != y }", "lost", ""),
     ];
-    for (formula, spoken, sufficient) in cases {
+    for (formula, mentioned, sufficient) in cases {
         let system = users("free", &format!("error e = {formula};"));
         let formula = &system.error_named("e").expect("an error").formula;
         let names = |states: std::collections::BTreeSet<super::LocalState>| {
@@ -136,7 +136,7 @@ fn states_whose_presence_decides() {
         };
         assert_eq!(
             names(mentioned_in(&system, formula).into_iter().flatten().collect()),
-            spoken,
+            mentioned,
             "{formula:?}"
         );
         assert_eq!(names(suffices(&system, formula)), sufficient, "{formula:?}");

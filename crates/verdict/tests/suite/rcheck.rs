@@ -97,7 +97,7 @@ fn an_implication_between_conditions_may_be_vacuous() {
     let decision =
         decided(&one("n : 0..2", "n = 0", "{true} c! (true)()[n := 2 - n]", specs), Fairness::None);
     assert_eq!(
-        decision.results.iter().map(|one| !one.remarks.is_empty()).collect::<Vec<_>>(),
+        decision.results.iter().map(|result| !result.remarks.is_empty()).collect::<Vec<_>>(),
         [true, true, false]
     );
 }

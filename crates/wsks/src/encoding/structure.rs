@@ -219,7 +219,9 @@ impl Encoder<'_> {
         });
         let mut disjuncts = Vec::new();
         for rule in self.rules() {
-            disjuncts.extend(self.rule(rule).interactions.iter().map(|one| self.ties(rule, one, &wanted)));
+            disjuncts.extend(
+                self.rule(rule).interactions.iter().map(|interaction| self.ties(rule, interaction, &wanted)),
+            );
         }
         self.store.or(disjuncts)
     }
@@ -234,7 +236,10 @@ impl Encoder<'_> {
     ) -> FormulaId {
         let mut needed = Needed::default();
         let named = |side: usize| {
-            interaction.participants.iter().filter(move |one| wanted[side].1.is_none_or(|port| port == one.0))
+            interaction
+                .participants
+                .iter()
+                .filter(move |participant| wanted[side].1.is_none_or(|port| port == participant.0))
         };
         let mut disjuncts = Vec::new();
         for &(_, one) in named(0) {

@@ -233,7 +233,10 @@ fn a_sum_saturated_at_the_maximum_may_be_greater() {
             assert_eq!(is(comparison, bound, sum), [holds, !holds], "{sum} {} {bound}", comparison.symbol());
         }
     }
-    assert_eq!([AtLeast, Less].map(|one| is(one, u64::MAX, u64::MAX)), [[true, false], [false, true]]);
+    assert_eq!(
+        [AtLeast, Less].map(|comparison| is(comparison, u64::MAX, u64::MAX)),
+        [[true, false], [false, true]]
+    );
     for unclear in [AtMost, Greater, Equal, NotEqual] {
         assert_eq!(is(unclear, u64::MAX, u64::MAX), [true, true], "{}", unclear.symbol());
     }

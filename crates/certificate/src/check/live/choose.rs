@@ -93,15 +93,16 @@ impl<'a> Chooser<'a> {
     ) -> Result<Self, Rejection> {
         let (system, rule) = (query.system, &query.system.rules[junction.rule]);
         query.spend(query.never.len())?;
-        let never = query.never.iter().filter(|one| {
-            one.rule == junction.rule && one.places.iter().all(|place| junction.variables.contains(&place.0))
+        let never = query.never.iter().filter(|excluded| {
+            excluded.rule == junction.rule
+                && excluded.places.iter().all(|place| junction.variables.contains(&place.0))
         });
-        let types = junction.variables.iter().map(|it| &rule.variables[*it].types);
+        let types = junction.variables.iter().map(|variable| &rule.variables[*variable].types);
         let mut chooser = Chooser {
             query,
             steps: Vec::new(),
             internal: Vec::new(),
-            never: never.map(|one| by_slots(junction, &one.places)).collect(),
+            never: never.map(|excluded| by_slots(junction, &excluded.places)).collect(),
             outside: types.map(|types| types.iter().map(|component| (*component, 0)).collect()).collect(),
             kept: junction
                 .slots(&junction.result)
@@ -112,7 +113,10 @@ impl<'a> Chooser<'a> {
         };
         for ((slot, _), context) in chooser.kept.iter().zip(contexts) {
             for (component, edges) in &mut chooser.outside[*slot] {
-                let open = system.types[*component].transitions.iter().filter(|one| context.may_fire(one));
+                let open = system.types[*component]
+                    .transitions
+                    .iter()
+                    .filter(|transition| context.may_fire(transition));
                 *edges |= open.fold(0, |all, one| all | query.graphs[*component].edge(one.from, one.to));
             }
         }
@@ -122,10 +126,16 @@ impl<'a> Chooser<'a> {
             let effect = signs.iter().any(|sign| *sign != 0).then(|| *first.entry(signs).or_insert(at));
             chooser.steps.push(Placed { effect, ..chooser.place(junction, step)? });
         }
-        let named = junction.interactions().iter().flat_map(|one| &one.participants).map(|it| it.1);
+        let named = junction
+            .interactions()
+            .iter()
+            .flat_map(|interaction| &interaction.participants)
+            .map(|participant| participant.1);
         for variable in named.collect::<BTreeSet<_>>() {
-            for step in
-                rule.variables[variable].types.iter().flat_map(|it| steps::internal(system, variable, *it))
+            for step in rule.variables[variable]
+                .types
+                .iter()
+                .flat_map(|component_type| steps::internal(system, variable, *component_type))
             {
                 chooser.internal.push(chooser.place(junction, &step)?);
             }
@@ -138,13 +148,21 @@ impl<'a> Chooser<'a> {
         self.query.spend(self.never.len() + preferred.len())?;
         let taken = step.before();
         let (before, after) = (by_slots(junction, &taken), by_slots(junction, &step.after()));
-        let is_never =
-            |places: &Places| self.never.iter().any(|one| one.iter().all(|it| places.contains(it)));
-        let changes = step.0.iter().filter(|one| one.from != one.to);
-        let position = preferred.iter().position(|one| one.rule == junction.rule && one.places == taken);
+        let is_never = |places: &Places| {
+            self.never.iter().any(|excluded| excluded.iter().all(|place| places.contains(place)))
+        };
+        let changes = step.0.iter().filter(|local_move| local_move.from != local_move.to);
+        let position = preferred
+            .iter()
+            .position(|preference| preference.rule == junction.rule && preference.places == taken);
         Ok(Placed {
             edges: changes
-                .map(|it| (junction.slot(it.variable), graphs[it.component].edge(it.from, it.to)))
+                .map(|local_move| {
+                    (
+                        junction.slot(local_move.variable),
+                        graphs[local_move.component].edge(local_move.from, local_move.to),
+                    )
+                })
                 .collect(),
             strength: step.strength(fairness),
             priority: position.map_or(1, |position| position + 2),
@@ -182,7 +200,7 @@ impl<'a> Chooser<'a> {
         for ((at, firing), edges) in open.iter().zip(to_come.iter().rev()) {
             let step = &self.steps[*at];
             let is_possible =
-                |outline: &Outline| self.is_possible(outline, firing[0].iter().map(|it| it.0), edges);
+                |outline: &Outline| self.is_possible(outline, firing[0].iter().map(|place| place.0), edges);
             for (mut outline, fired) in std::mem::take(&mut choices) {
                 self.query.spend(WORK_PER_CHOICE + outline.size())?;
                 hold(choices.len(), outline.size())?;
@@ -226,8 +244,9 @@ impl<'a> Chooser<'a> {
         for (slot, edge) in &step.edges {
             outline.slots[*slot].touched |= edge;
         }
-        let is_disabled =
-            before.iter().any(|(slot, state)| outline.slots[*slot].marked().is_some_and(|it| it != *state));
+        let is_disabled = before
+            .iter()
+            .any(|(slot, state)| outline.slots[*slot].marked().is_some_and(|marked| marked != *state));
         outline.activity = outline.activity.max(2 * step.priority + usize::from(!is_disabled));
         outline
     }
@@ -275,19 +294,19 @@ impl<'a> Chooser<'a> {
                 self.query.spend(self.steps.len() + self.internal.len())?;
                 hold(reached.len(), start.len())?;
                 for (at, step) in self.steps.iter().chain(&self.internal).enumerate() {
-                    if step
-                        .before
-                        .iter()
-                        .any(|it| (outline.slots[it.0].component, marking[it.0]) != (it.1, Some(it.2)))
-                    {
+                    if step.before.iter().any(|place| {
+                        (outline.slots[place.0].component, marking[place.0]) != (place.1, Some(place.2))
+                    }) {
                         continue;
                     }
                     if forced.insert(at) {
                         let Some([_, after]) = step.firing(outline) else { return Ok(None) };
                         outline.see(&after, self.keeps_tuples);
                     }
-                    newest
-                        .extend(Some(changed(&marking, &step.after)).filter(|it| reached.insert(it.clone())));
+                    newest.extend(
+                        Some(changed(&marking, &step.after))
+                            .filter(|successor| reached.insert(successor.clone())),
+                    );
                 }
             }
         }

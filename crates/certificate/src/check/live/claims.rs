@@ -38,8 +38,9 @@ impl Set {
         for (slot, context) in self.slots.iter_mut().zip(contexts).filter(|_| self.kind.is_none()) {
             slot.take_if(|part| {
                 let transitions = system.types[part.component].transitions.iter();
-                let mut open = transitions.filter(|one| one.port.is_some() && context.may_fire(one));
-                open.all(|one| part.weight(one.from) == part.weight(one.to))
+                let mut open = transitions
+                    .filter(|transition| transition.port.is_some() && context.may_fire(transition));
+                open.all(|transition| part.weight(transition.from) == part.weight(transition.to))
             });
         }
         self
@@ -210,9 +211,14 @@ fn unite(junction: &Junction<'_>, steps: &[Step], left: &Set, right: Option<&Set
     let mut signs = Vec::new();
     for step in steps {
         let (mut taken, mut given, mut has_its_types) = (0, 0, true);
-        for one in &step.0 {
-            match parts[junction.slot(one.variable)].filter(|part| part.component == one.component) {
-                Some(part) => (taken, given) = (taken + part.weight(one.from), given + part.weight(one.to)),
+        for local_move in &step.0 {
+            match parts[junction.slot(local_move.variable)]
+                .filter(|part| part.component == local_move.component)
+            {
+                Some(part) => {
+                    (taken, given) =
+                        (taken + part.weight(local_move.from), given + part.weight(local_move.to))
+                }
                 None => has_its_types = false,
             }
         }
@@ -222,8 +228,9 @@ fn unite(junction: &Junction<'_>, steps: &[Step], left: &Set, right: Option<&Set
             None => signs.push(given.cmp(&taken) as i8),
         }
     }
-    let slots = junction.result.variables.iter().map(|it| parts[junction.slot(*it)].cloned()).collect();
+    let slots =
+        junction.result.variables.iter().map(|variable| parts[junction.slot(*variable)].cloned()).collect();
     let initial =
-        left.kind.map_or(0, |kind| kind.add_initial(left.initial, right.map_or(0, |it| it.initial)));
+        left.kind.map_or(0, |kind| kind.add_initial(left.initial, right.map_or(0, |right| right.initial)));
     Some((Set { kind: left.kind, slots, initial }, signs))
 }

@@ -128,7 +128,11 @@ fn guesses(
         }
     } else {
         let types = &query.system.rules[leaf.rule].variables[leaf.variables[0]].types;
-        cases.extend(types.iter().map(|it| (*it, None, false, query.graphs[*it].states)));
+        cases.extend(
+            types
+                .iter()
+                .map(|component_type| (*component_type, None, false, query.graphs[*component_type].states)),
+        );
     }
     let (mut table, mut held) = (Table::default(), 0);
     for (component, start, waits, domain) in cases {
@@ -213,8 +217,9 @@ fn for_agreeing(
     visit: &mut Pairing<'_>,
 ) -> Result<(), Rejection> {
     let shared = junction.shared();
-    let key =
-        |outline: &Outline, side: usize| shared.iter().map(|it| outline.slots[it[side]].exact()).collect();
+    let key = |outline: &Outline, side: usize| {
+        shared.iter().map(|pair| outline.slots[pair[side]].exact()).collect()
+    };
     let mut partners: FxHashMap<Vec<_>, Vec<(Option<&Outline>, Vec<_>)>> = FxHashMap::default();
     if let Some(second) = parts.get(1) {
         for (outline, claims) in second {

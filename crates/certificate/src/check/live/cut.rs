@@ -83,7 +83,8 @@ impl Junction<'_> {
     /// The slots of the first and of the second part that hold the same component.
     pub(super) fn shared(&self) -> Vec<[usize; 2]> {
         let [left, right] = &self.parts[..] else { return Vec::new() };
-        let both = |(at, variable)| Some([left.variables.iter().position(|it| it == variable)?, at]);
+        let both =
+            |(at, variable)| Some([left.variables.iter().position(|candidate| candidate == variable)?, at]);
         right.variables.iter().enumerate().filter_map(both).collect()
     }
 
@@ -107,7 +108,8 @@ impl<'a> Grammar<'a> {
     pub(super) fn of(query: &Query<'a>, names: &Names<'_>, cuts: &[Cut]) -> Result<Self, Rejection> {
         let mut grammar = Grammar::default();
         for predicate in query.system.predicates.iter() {
-            let slots = predicate.parameters.iter().map(|one| one.ownership == Ownership::Borrowed);
+            let slots =
+                predicate.parameters.iter().map(|parameter| parameter.ownership == Ownership::Borrowed);
             grammar.symbol(Some(Symbol::Predicate(predicate.name.clone())), slots);
         }
         let mut cuts =
@@ -135,7 +137,8 @@ impl<'a> Grammar<'a> {
     /// The parts of a rule in this order, with a junction for each leaf.
     fn parts(&mut self, query: &Query<'a>, id: RuleId, order: &[RulePart]) -> Result<Vec<Piece>, Rejection> {
         let rule = &query.system.rules[id];
-        let unpassed = unpassed_parameters(query.system, rule).map(|it| RulePart::Parameter(it.index()));
+        let unpassed =
+            unpassed_parameters(query.system, rule).map(|parameter| RulePart::Parameter(parameter.index()));
         let mut given = order.to_vec();
         given.sort_unstable();
         if given.is_empty() || !(0..rule.atoms.len()).map(RulePart::Atom).chain(unpassed).eq(given) {
@@ -177,24 +180,28 @@ impl<'a> Grammar<'a> {
             let parts: Vec<Piece> = [result].into_iter().chain(all.get(count - 1).cloned()).collect();
             let mut is_borrowed = BTreeMap::new();
             for (variable, context) in
-                parts.iter().flat_map(|it| it.variables.iter().zip(&self.contexts[it.symbol]))
+                parts.iter().flat_map(|part| part.variables.iter().zip(&self.contexts[part.symbol]))
             {
                 *is_borrowed.entry(*variable).or_insert(true) &= context.is_owner;
             }
             query.spend(all.len() + waiting.len())?;
             hold(count, is_borrowed.len())?;
-            let is_here =
-                |one: &mut &Interaction| one.participants.iter().all(|it| is_borrowed.contains_key(&it.1));
+            let is_here = |interaction: &mut &Interaction| {
+                interaction.participants.iter().all(|participant| is_borrowed.contains_key(&participant.1))
+            };
             let adds = Adds::Interactions(waiting.extract_if(.., is_here).collect());
             let parameters = (0..rule.parameter_count).map(VariableId::new);
             result = if count >= all.len() {
                 Piece { symbol: rule.head.index(), variables: parameters.collect() }
             } else {
                 let later = all[count..].iter().flat_map(|part| part.variables.iter().copied());
-                let named = waiting.iter().flat_map(|one| &one.participants).map(|it| it.1);
+                let named = waiting
+                    .iter()
+                    .flat_map(|interaction| &interaction.participants)
+                    .map(|variable| variable.1);
                 let needed = parameters.chain(later).chain(named);
                 let kept: BTreeMap<_, _> =
-                    needed.filter_map(|it| Some((it, *is_borrowed.get(&it)?))).collect();
+                    needed.filter_map(|variable| Some((variable, *is_borrowed.get(&variable)?))).collect();
                 let name = Symbol::Prefix { rule: rule.label.clone(), parts: count };
                 Piece {
                     symbol: self.symbol(Some(name), kept.values().copied()),
@@ -219,7 +226,9 @@ impl<'a> Grammar<'a> {
             {
                 around[slot] = above.clone();
             }
-            for (port, variable) in junction.interactions().iter().flat_map(|one| &one.participants) {
+            for (port, variable) in
+                junction.interactions().iter().flat_map(|interaction| &interaction.participants)
+            {
                 around[junction.slot(*variable)].ports.insert(*port);
             }
             for [left, _] in junction.shared() {

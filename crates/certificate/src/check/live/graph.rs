@@ -35,8 +35,8 @@ pub(super) struct Graph {
 
 impl Graph {
     pub(super) fn of(component: &ComponentType) -> Result<Graph, Rejection> {
-        let moving = component.transitions.iter().filter(|one| one.from != one.to);
-        let edges: BTreeSet<_> = moving.map(|one| [one.from, one.to]).collect();
+        let moving = component.transitions.iter().filter(|transition| transition.from != transition.to);
+        let edges: BTreeSet<_> = moving.map(|transition| [transition.from, transition.to]).collect();
         if component.states.len() > States::BITS as usize || edges.len() > Edges::BITS as usize {
             let what = "liveness properties where a component type has more than 64 states or 128 edges";
             return Err(Rejection::Unsupported { what });

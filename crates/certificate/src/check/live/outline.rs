@@ -114,7 +114,9 @@ impl Outline {
 
     /// Whether an owed tuple is contained in a seen tuple, which is a contradiction.
     pub(super) fn has_clash(&self) -> bool {
-        self.owed.iter().any(|owed| self.seen.iter().any(|seen| owed.iter().all(|it| seen.contains(it))))
+        self.owed
+            .iter()
+            .any(|owed| self.seen.iter().any(|seen| owed.iter().all(|place| seen.contains(place))))
     }
 
     /// Projects the outline to the `kept` slots, each given with whether it is closed.
@@ -122,10 +124,10 @@ impl Outline {
         let slots = kept.iter().map(|&(at, is_closed)| {
             if is_closed { Slot::bare(self.slots[at].component, Motion::Closed) } else { self.slots[at] }
         });
-        let position = |slot| kept.iter().position(|one| *one == (slot, false));
+        let position = |slot| kept.iter().position(|candidate| *candidate == (slot, false));
         // A subtuple of a seen tuple is also seen, but a subtuple of an owed tuple is not owed.
         let seen = self.seen.iter().map(|tuple| renamed(tuple, position)).filter(|rest| rest.len() >= 2);
-        let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|it| position(it.0).is_some()));
+        let whole = self.owed.iter().filter(|tuple| tuple.iter().all(|place| position(place.0).is_some()));
         let owed = whole.map(|tuple| renamed(tuple, position)).collect();
         Outline {
             slots: slots.collect(),

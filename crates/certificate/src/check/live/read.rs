@@ -132,8 +132,9 @@ impl Reader<'_> {
         let configurations =
             Section::Main.read_each("configurations", &certificate.configurations, |given| {
                 let symbol = self.names.predicate(&given.predicate)?.index();
-                let own = |set: usize| numbers.get(set).filter(|it| it.0 == symbol).map(|it| it.1);
-                let claims = given.claims.iter().map(|one| claim(*one, &sets[symbol], own));
+                let own =
+                    |set: usize| numbers.get(set).filter(|entry| entry.0 == symbol).map(|entry| entry.1);
+                let claims = given.claims.iter().map(|stated| claim(*stated, &sets[symbol], own));
                 let claims = Claims::new(&sets[symbol], claims.collect::<Result<_, _>>()?);
                 Ok((symbol, self.outline(given, &grammar.contexts[symbol])?, claims))
             })?;

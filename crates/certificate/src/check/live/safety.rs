@@ -27,13 +27,13 @@ pub(super) enum Role {
 /// The states in which the component of an instance atom may be, late in a run that violates the property.
 pub(super) fn domain(query: &Query<'_>, rule: RuleId, atom: &InstanceAtom, role: Role) -> States {
     let graph = &query.graphs[atom.component];
-    let those = |is_in: &dyn Fn(_) -> bool| states_in(graph.states).filter(|it| is_in(*it)).map(only).sum();
+    let those =
+        |is_in: &dyn Fn(_) -> bool| states_in(graph.states).filter(|state| is_in(*state)).map(only).sum();
     let among = |places: &Places| -> States { those(&|state| places.contains(&(atom.component, state))) };
     let never = those(&|state| {
-        query
-            .never
-            .iter()
-            .any(|one| one.rule == rule && one.places == [(atom.variable, atom.component, state)])
+        query.never.iter().any(|excluded| {
+            excluded.rule == rule && excluded.places == [(atom.variable, atom.component, state)]
+        })
     });
     let start = those(&|state| atom.initial.contains(&state));
     let reached = graph.reached(start, never);
@@ -56,8 +56,8 @@ pub(super) fn check_never(query: &Query<'_>, proof: Option<&Certificate>) -> Res
     }
     let mut system = without_errors(query.system);
     let group = system.pattern_groups.push("never".to_owned());
-    for one in &query.never {
-        system.rules[one.rule].patterns.push(all_marked(group, &one.places));
+    for excluded in &query.never {
+        system.rules[excluded.rule].patterns.push(all_marked(group, &excluded.places));
     }
     let error = NamedError { name: "never".to_owned(), formula: ErrorFormula::Pattern(group) };
     check_proof(query, "never_proof", &system, &error, proof)

@@ -33,27 +33,27 @@ pub(super) struct Step(pub(super) Vec<Move>);
 impl Step {
     /// The places that the step consumes.
     pub(super) fn before(&self) -> Vec<Bound> {
-        self.0.iter().map(|one| (one.variable, one.component, one.from)).collect()
+        self.0.iter().map(|local_move| (local_move.variable, local_move.component, local_move.from)).collect()
     }
 
     /// The places that the step produces.
     pub(super) fn after(&self) -> Vec<Bound> {
-        self.0.iter().map(|one| (one.variable, one.component, one.to)).collect()
+        self.0.iter().map(|local_move| (local_move.variable, local_move.component, local_move.to)).collect()
     }
 
     pub(super) fn strength(&self, fairness: &Fairness) -> Strength {
-        fairness.of(self.0.iter().map(|one| (one.component, one.transition)))
+        fairness.of(self.0.iter().map(|local_move| (local_move.component, local_move.transition)))
     }
 
     fn describe(&self, system: &System) -> String {
-        let moves = self.0.iter().map(|one| {
-            let component = &system.types[one.component];
-            let port = component.transitions[one.transition].port;
+        let moves = self.0.iter().map(|local_move| {
+            let component = &system.types[local_move.component];
+            let port = component.transitions[local_move.transition].port;
             let port = port.map_or(String::new(), |port| format!("-{}", system.ports[port]));
             format!(
                 "`{} {port}-> {}`",
-                system.state_name(one.component, one.from),
-                component.states[one.to].name
+                system.state_name(local_move.component, local_move.from),
+                component.states[local_move.to].name
             )
         });
         moves.collect::<Vec<_>>().join(" with ")
@@ -90,12 +90,12 @@ pub(super) fn of_interactions<'a>(
             }
             begun = begun
                 .iter()
-                .flat_map(|first| moves.iter().map(|one| [&first[..], &[*one]].concat()))
+                .flat_map(|first| moves.iter().map(|local_move| [&first[..], &[*local_move]].concat()))
                 .collect();
             query.spend(begun.len())?;
         }
         for moves in &mut begun {
-            moves.sort_by_key(|one| one.variable);
+            moves.sort_by_key(|local_move| local_move.variable);
         }
         steps.extend(begun.into_iter().map(Step));
     }

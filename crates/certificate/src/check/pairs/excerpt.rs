@@ -78,8 +78,10 @@ type Bystanders = BTreeSet<(usize, Standing)>;
 
 /// Whether two interactions of a rule differ in nothing but ports.
 pub(super) fn alike(one: &Interaction, other: &Interaction) -> bool {
-    let variables = [one, other].map(|it| it.participants.iter().map(|(_, variable)| variable));
-    let terms = [one, other].map(|it| it.quantified.iter().map(|term| (term.quantifier, &term.region)));
+    let variables =
+        [one, other].map(|interaction| interaction.participants.iter().map(|(_, variable)| variable));
+    let terms = [one, other]
+        .map(|interaction| interaction.quantified.iter().map(|term| (term.quantifier, &term.region)));
     variables[0].clone().eq(variables[1].clone()) && terms[0].clone().eq(terms[1].clone())
 }
 
@@ -104,7 +106,7 @@ impl<'a> Finder<'a> {
         };
         let width = views.iter().map(|view| view.places.len()).max().unwrap_or(1);
         let interactions = system.rules.iter().flat_map(|rule| rule.interactions.iter());
-        let most = interactions.map(|one| needed(one, width)).max().unwrap_or(0).max(width);
+        let most = interactions.map(|interaction| needed(interaction, width)).max().unwrap_or(0).max(width);
         Finder { system, width, most, links: views.iter().filter_map(link).collect(), has_bystanders }
     }
 
@@ -186,7 +188,7 @@ impl<'a> Finder<'a> {
                 meter.tick()?;
                 let mut earlier = rule.interactions.iter().take(own.index());
                 if bodies[0].chosen <= needed(interaction, self.width)
-                    && !earlier.any(|one| alike(one, interaction))
+                    && !earlier.any(|previous| alike(previous, interaction))
                 {
                     bodies.push(self.body(id, children, Some(own)));
                 }
@@ -265,13 +267,13 @@ impl<'a> Finder<'a> {
         let parameters = rule.variables.indices().take(rule.parameter_count).map(Name::Variable);
         let mut names: FxHashMap<Name, Name> = parameters.map(|name| (name, name)).collect();
         let mut to_the_left = vec![0];
-        for one in &body.listed {
-            let is_new = matches!(one.name, Name::Variable(it) if it.index() >= rule.parameter_count);
-            if !is_new || choice.contains(&one.name) || body.named.contains(&one.name) {
-                let name = *names.entry(one.name).or_insert(Name::Position(result.listed.len()));
-                result.listed.push(Listed { name, ..one.clone() });
+        for listed in &body.listed {
+            let is_new = matches!(listed.name, Name::Variable(it) if it.index() >= rule.parameter_count);
+            if !is_new || choice.contains(&listed.name) || body.named.contains(&listed.name) {
+                let name = *names.entry(listed.name).or_insert(Name::Position(result.listed.len()));
+                result.listed.push(Listed { name, ..listed.clone() });
             } else if self.has_bystanders {
-                result.bystanders.insert((result.listed.len(), one.standing.clone()));
+                result.bystanders.insert((result.listed.len(), listed.standing.clone()));
             }
             to_the_left.push(result.listed.len());
         }
@@ -313,13 +315,15 @@ impl Excerpt {
             Name::Variable(parameter) => Name::Variable(arguments[parameter.index()]),
             Name::Position(position) => Name::Position(offset + position),
         };
-        let standing =
-            |one: &Standing| Standing { class: one.class, regions: [&one.regions[..], regions].concat() };
-        for one in &child.listed {
+        let standing = |standing: &Standing| Standing {
+            class: standing.class,
+            regions: [&standing.regions[..], regions].concat(),
+        };
+        for listed in &child.listed {
             self.listed.push(Listed {
-                name: name(&one.name),
-                standing: standing(&one.standing),
-                below: one.below.clone(),
+                name: name(&listed.name),
+                standing: standing(&listed.standing),
+                below: listed.below.clone(),
             });
         }
         self.bystanders.extend(child.bystanders.iter().map(|(left, one)| (offset + left, standing(one))));
@@ -332,10 +336,10 @@ impl Excerpt {
     /// Links the components whose nearest node of `predicate` is this node.
     fn enclose(&mut self, predicate: PredicateId) {
         let mut earlier = Vec::new();
-        for one in &mut self.listed {
-            if one.below.insert(predicate) {
-                self.links.extend(earlier.iter().map(|left| (Link::Cluster(predicate), *left, one.name)));
-                earlier.push(one.name);
+        for listed in &mut self.listed {
+            if listed.below.insert(predicate) {
+                self.links.extend(earlier.iter().map(|left| (Link::Cluster(predicate), *left, listed.name)));
+                earlier.push(listed.name);
             }
         }
     }

@@ -57,7 +57,8 @@ pub(super) fn check(
         };
         let rule = &system.rules[id];
         for (position, interaction) in rule.interactions.iter().enumerate() {
-            let gone = gone.iter().filter(|one| (one.rule, one.interaction.index()) == (id, position));
+            let gone =
+                gone.iter().filter(|removed| (removed.rule, removed.interaction.index()) == (id, position));
             if alike(interaction, &rule.interactions[first])
                 && let Some(index) = case.made_by(interaction, &gone.collect::<Vec<_>>(), meter)?
             {
@@ -127,7 +128,7 @@ impl Case<'_> {
             let (rule, variable, _) = listed[*at].standing.class;
             self.system.rules[rule]
                 .instance_atoms()
-                .any(|it| it.variable == variable && it.initial.contains(state))
+                .any(|atom| atom.variable == variable && atom.initial.contains(state))
         };
         let reject = |index, problem: &str| Err(Rejection::View { index, problem: problem.to_owned() });
         for (tuple, group) in self.tuples.iter().flatten() {
@@ -138,7 +139,8 @@ impl Case<'_> {
             }
         }
         for (at, mover) in listed.iter().enumerate() {
-            let mut moves: Vec<_> = listed.iter().map(|one| self.unnamed(&one.standing, None)).collect();
+            let mut moves: Vec<_> =
+                listed.iter().map(|listed| self.unnamed(&listed.standing, None)).collect();
             let internal = self.system.types[mover.standing.class.2].internal_transitions();
             moves[at] = internal.map(|(_, transition)| (transition.from, transition.to)).collect();
             if let Some(index) = self.made(&moves, None, |_| false, meter)? {
@@ -172,12 +174,12 @@ impl Case<'_> {
             }
         }
         for participants in assignments {
-            let role = |at| participants.iter().position(|it| *it == Name::Position(at));
+            let role = |at| participants.iter().position(|candidate| *candidate == Name::Position(at));
             let moves = listed.iter().enumerate().map(|(at, one)| match role(at) {
                 Some(role) => self.on_port(&one.standing, ports[role]),
                 None => self.unnamed(&one.standing, Some(interaction)),
             });
-            let is_gone = |step: &[Move]| gone.iter().any(|one| self.is_of(one, &participants, step));
+            let is_gone = |step: &[Move]| gone.iter().any(|removed| self.is_of(removed, &participants, step));
             if let Some(index) = self.made(&moves.collect::<Vec<_>>(), Some(interaction), is_gone, meter)? {
                 return Ok(Some(index));
             }
@@ -230,7 +232,8 @@ impl Case<'_> {
             return Ok(None);
         }
         let mut step: Vec<Move> = Vec::new();
-        let mut open: Vec<(usize, Move)> = moves.iter().take(1).flatten().map(|one| (0, *one)).collect();
+        let mut open: Vec<(usize, Move)> =
+            moves.iter().take(1).flatten().map(|local_move| (0, *local_move)).collect();
         while let Some((last, one)) = open.pop() {
             meter.tick()?;
             step.truncate(last);
@@ -239,7 +242,7 @@ impl Case<'_> {
                 continue;
             }
             if let Some(next) = moves.get(last + 1) {
-                open.extend(next.iter().map(|one| (last + 1, *one)));
+                open.extend(next.iter().map(|local_move| (last + 1, *local_move)));
             } else if let Some(index) = (0..=last).find_map(|last| self.view_up_to(last, |at| step[at].1))
                 && !is_gone(&step)
                 && self

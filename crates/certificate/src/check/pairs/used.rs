@@ -65,8 +65,8 @@ impl Used {
     ) -> Result<(), Rejection> {
         let mut notes = Interner::default();
         notes.intern(Seen::new());
-        let listed = section.read_each("configurations", &proof.configurations, |one| {
-            Ok(notes.intern(self.read(&one.seen)?))
+        let listed = section.read_each("configurations", &proof.configurations, |configuration| {
+            Ok(notes.intern(self.read(&configuration.seen)?))
         })?;
         if !self.whole.is_empty() {
             extensions.markings.push(Recognizer { used: self, notes, nodes: FxHashMap::default() }, listed);

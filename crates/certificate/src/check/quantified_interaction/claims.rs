@@ -23,7 +23,7 @@ impl QuantifiedInteractions<'_> {
         let keys = &self.keys[predicate];
         let mut summary = vec![Vec::new(); keys.len()];
         for (is_pending, listed) in
-            interior.iter().map(|one| (false, one)).chain(pending.iter().map(|one| (true, one)))
+            interior.iter().map(|entry| (false, entry)).chain(pending.iter().map(|entry| (true, entry)))
         {
             let is_it = |(key, terms): (&Key, &Vec<String>)| {
                 (key.is_pending(), key.of, &key.named, terms)

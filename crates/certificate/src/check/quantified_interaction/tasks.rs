@@ -59,11 +59,11 @@ impl Variant {
             .iter()
             .map(|&(port, variable)| (Offer::whole(system, 0, port), variable))
             .unzip();
-        for one in &interaction.quantified {
-            let bit = if one.quantifier == Quantifier::Some { next_bit(&offers) } else { 0 };
-            offers.push(Offer::whole(system, bit, one.port));
+        for term in &interaction.quantified {
+            let bit = if term.quantifier == Quantifier::Some { next_bit(&offers) } else { 0 };
+            offers.push(Offer::whole(system, bit, term.port));
         }
-        let regions = interaction.quantified.iter().map(|one| one.region.clone()).collect();
+        let regions = interaction.quantified.iter().map(|term| term.region.clone()).collect();
         Variant { of: None, rule, offers, named, regions }
     }
 
@@ -106,12 +106,14 @@ impl Variant {
             {
                 let mut variant = Variant::whole(system, rule, id);
                 let mut gone = Vec::new();
-                for one in dropped.iter().filter(|one| (one.rule, one.interaction) == (rule, id)) {
-                    match one.choice {
+                for removed in
+                    dropped.iter().filter(|removed| (removed.rule, removed.interaction) == (rule, id))
+                {
+                    match removed.choice {
                         Some(Choice { quantified: all, transition: never }) => {
                             variant.offers[variant.named.len() + all].moves.retain(|m| *m != never)
                         }
-                        None => gone.push(&one.moves),
+                        None => gone.push(&removed.moves),
                     }
                 }
                 if gone.is_empty() {
@@ -138,8 +140,8 @@ impl Variant {
                 let moves = self.offers[at]
                     .moves
                     .iter()
-                    .filter(|one| types.is_none_or(|types| types.contains(&one.0)));
-                all.extend(moves.map(|one| [&begun[..], &[*one]].concat()));
+                    .filter(|local_move| types.is_none_or(|types| types.contains(&local_move.0)));
+                all.extend(moves.map(|local_move| [&begun[..], &[*local_move]].concat()));
             }
         }
         Ok(all)
@@ -330,7 +332,8 @@ impl<'a> QuantifiedInteractions<'a> {
         task.due = ended.iter().map(|(offer, _)| offer.bit).sum();
         if !terms.is_empty() {
             let borrowed = self.parameters(head, Ownership::Borrowed);
-            let named = borrowed.filter(|&one| task.named.contains(&VariableId::new(one))).collect();
+            let named =
+                borrowed.filter(|&variable| task.named.contains(&VariableId::new(variable))).collect();
             task.result = Some(self.number(head, Key { of: key.of, terms, named }));
         }
         self.tasks[rule].push(task);

@@ -76,7 +76,7 @@ fn counting_transitions_agrees_with_enumeration() {
     let mut results = [0, 0];
     // Drop nothing, each one, every second, all but one.
     let mut drops: Vec<Vec<Combination>> = vec![Vec::new()];
-    drops.extend(every.iter().map(|one| vec![one.clone()]));
+    drops.extend(every.iter().map(|choice| vec![choice.clone()]));
     drops.extend(every.iter().map(|one| every.iter().filter(|other| *other != one).cloned().collect()));
     drops.push(every.iter().step_by(2).cloned().collect());
     drops.push(every.clone());

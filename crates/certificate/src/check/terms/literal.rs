@@ -97,7 +97,7 @@ pub(super) fn leaf(atom: &Atom, component: Option<Component>, chosen: u64) -> Kn
                 Relation::Within(_) => (At::Below, true),
                 Relation::Meets(..) => (At::Variable(VariableId::new(0)), false),
             };
-            [open.x, open.y] = [x, y].map(|one| if is_it(one) { here } else { At::Elsewhere });
+            [open.x, open.y] = [x, y].map(|variable| if is_it(variable) { here } else { At::Elsewhere });
             (is_it(x) && is_it(y) && !is_reflexive).then_some(false)
         }
     };

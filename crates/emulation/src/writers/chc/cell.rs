@@ -121,7 +121,7 @@ impl Cell {
         match self.kind {
             Kind::Integer => vec![integer(number)],
             Kind::Boolean => vec![(number != 0).to_string()],
-            Kind::OneOf(count) => (0..count).map(|one| (one as i64 == number).to_string()).collect(),
+            Kind::OneOf(count) => (0..count).map(|index| (index as i64 == number).to_string()).collect(),
         }
     }
 
@@ -147,9 +147,9 @@ impl Cell {
     /// Like [`Cell::is`], but also requires all other Booleans to be false.
     pub(super) fn is_only(&self, number: usize) -> String {
         let Some(count) = self.count() else { return self.is(number) };
-        let literal = |one: usize| {
-            let name = self.boolean_of(one);
-            if one == number { name } else { format!("(not {name})") }
+        let literal = |index: usize| {
+            let name = self.boolean_of(index);
+            if index == number { name } else { format!("(not {name})") }
         };
         all_of(&(0..count).map(literal).collect::<Vec<_>>())
     }

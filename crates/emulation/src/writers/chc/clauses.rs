@@ -214,7 +214,8 @@ impl Writer<'_> {
     /// Returns the invariants that the step clause assumes and the error clause proves: one-hot constraints
     /// and the values of variables.
     fn invariants(&self, cells: &[&Cell]) -> Vec<String> {
-        let of_variables = self.program.structure.invariants.iter().map(|one| self.condition(one));
+        let of_variables =
+            self.program.structure.invariants.iter().map(|invariant| self.condition(invariant));
         cells.iter().filter_map(|cell| cell.is_one()).chain(of_variables).collect()
     }
 

@@ -420,8 +420,8 @@ fn dealt_states_come_to_their_owners_once() {
     let all = simulate(3, 2, |cluster| {
         let (shape, mut got) = (cluster.shape(), Vec::new());
         let own = [0..0, 0..10, 10..6_000][shape.process].clone();
-        Job::of(cluster).deal(own.map(state), |one| got.push(one), &Budget::unlimited()).unwrap();
-        assert!(got.iter().all(|one| cluster::owner(shape, one) / shape.workers == shape.process));
+        Job::of(cluster).deal(own.map(state), |state| got.push(state), &Budget::unlimited()).unwrap();
+        assert!(got.iter().all(|state| cluster::owner(shape, state) / shape.workers == shape.process));
         got
     });
     assert!(all.into_iter().flatten().sorted().eq((0..6_000).map(state)));

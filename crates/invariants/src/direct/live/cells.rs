@@ -85,7 +85,7 @@ impl<'q> Cells<'q> {
                 SymbolKind::Predicate(_) | SymbolKind::Prefix => continue,
             };
             let junction =
-                Junction::of_leaf(query, setting, symbol, rule, variable, atom.map(|it| it.component));
+                Junction::of_leaf(query, setting, symbol, rule, variable, atom.map(|atom| atom.component));
             let domains = if let Some(atom) = atom {
                 let domain = query.domain(&setting.never, rule, atom);
                 vec![(atom.component, domain.waiting, true), (atom.component, domain.any_component, false)]

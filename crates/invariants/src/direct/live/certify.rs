@@ -31,11 +31,11 @@ pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> Liv
         live: live.name.clone(),
         property: live.text.clone(),
         fairness: (!live.form.is_possibility()).then(|| words(system, fairness)),
-        never: setting.never.iter().map(|one| together(system, one)).collect(),
+        never: setting.never.iter().map(|excluded| together(system, excluded)).collect(),
         never_proof: None,
         ending: None,
         precision: setting.precision,
-        preferred: setting.preferred.iter().map(|one| together(system, one)).collect(),
+        preferred: setting.preferred.iter().map(|preference| together(system, preference)).collect(),
         cuts: cuts(engine),
         sets: Vec::new(),
         configurations: Vec::new(),
@@ -45,23 +45,28 @@ pub(super) fn certificate(setting: &Setting, fixpoint: &Fixpoint<'_, '_>) -> Liv
         first.push(certificate.sets.len());
         certificate.sets.extend(sets(fixpoint, id, symbol));
     }
-    for one in fixpoint.configurations.iter().filter(|one| !one.is_dropped) {
-        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[one.symbol].kind else { continue };
-        let (learned, first): (_, usize) = (&fixpoint.sets.symbols[one.symbol], first[one.symbol]);
-        let marked = learned.elements_in(fixpoint.elements.get(one.elements)).map(|(set, count)| {
-            Claim::Marked { set: first + set, marked: level::claim(learned.states[set].kind, count) }
-        });
-        let trends = (first + learned.states.len()..).zip(&fixpoint.trends.get(one.trends)[1..]);
+    for configuration in fixpoint.configurations.iter().filter(|configuration| !configuration.is_dropped) {
+        let SymbolKind::Predicate(predicate) = engine.grammar.symbols[configuration.symbol].kind else {
+            continue;
+        };
+        let (learned, first): (_, usize) =
+            (&fixpoint.sets.symbols[configuration.symbol], first[configuration.symbol]);
+        let marked =
+            learned.elements_in(fixpoint.elements.get(configuration.elements)).map(|(set, count)| {
+                Claim::Marked { set: first + set, marked: level::claim(learned.states[set].kind, count) }
+            });
+        let trends = (first + learned.states.len()..).zip(&fixpoint.trends.get(configuration.trends)[1..]);
         let kept = trends.filter(|(_, trend)| **trend != Trend::Lost);
         let falls = kept.map(|(set, trend)| Claim::Falls { set, strict: *trend == Trend::Falls });
-        let Outline { slots, waits, activity, seen, owed, .. } = fixpoint.cells.outlines.get(one.choice.cell);
+        let Outline { slots, waits, activity, seen, owed, .. } =
+            fixpoint.cells.outlines.get(configuration.choice.cell);
         let place = |&(at, state): &(usize, StateId)| {
             (at, system.types[slots[at].component].states[state].name.clone())
         };
         let tuples = |all: &[Tuple]| all.iter().map(|tuple| tuple.iter().map(place).collect()).collect();
         certificate.configurations.push(data::Configuration {
             predicate: system.predicates[predicate].name.clone(),
-            places: slots.iter().map(|one| slot(fixpoint.cells.query, one)).collect(),
+            places: slots.iter().map(|slot_value| slot(fixpoint.cells.query, slot_value)).collect(),
             waits: *waits,
             activity: *activity,
             seen: tuples(seen),
@@ -105,7 +110,7 @@ fn cuts(Direct { system, grammar, .. }: &Direct<'_>) -> Vec<data::Cut> {
     let by_rule = grammar.productions.as_slice().chunk_by(|one, other| one.rule == other.rule);
     let cuts = by_rule.map(|productions| data::Cut {
         rule: system.rules[productions[0].rule].label.clone(),
-        order: productions.iter().flat_map(|one| one.sites).flatten().map(part).collect(),
+        order: productions.iter().flat_map(|production| production.sites).flatten().map(part).collect(),
     });
     cuts.collect()
 }
@@ -146,7 +151,7 @@ fn sets(Fixpoint { cells, sets, ranks, .. }: &Fixpoint<'_, '_>, id: SymbolId, at
     let rankings = shown[1..].iter().map(|parts| data::Set {
         at: at.clone(),
         kind: data::RANK.to_owned(),
-        slots: parts.iter().map(|one| one.map(|one| ranks.parts.get(one).named(system, true))).collect(),
+        slots: parts.iter().map(|part| part.map(|id| ranks.parts.get(id).named(system, true))).collect(),
         initial: 0,
     });
     invariants.chain(rankings).collect()

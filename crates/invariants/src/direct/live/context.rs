@@ -53,7 +53,7 @@ pub(super) fn contexts(
             here[slot] = above.clone();
         }
         for &SlotParticipant { port, slot } in
-            production.interactions.iter().flat_map(|one| &one.participants)
+            production.interactions.iter().flat_map(|interaction| &interaction.participants)
         {
             here[slot].ports.insert(port);
         }
@@ -76,7 +76,8 @@ pub(super) fn contexts(
         budget.check()?;
         for (component, graph) in system.types.iter().zip(graphs) {
             let is_open = |port| open.is_shared || open.ports.contains(&port);
-            let transitions = component.transitions.iter().filter(|one| one.port.is_some_and(is_open));
+            let transitions =
+                component.transitions.iter().filter(|transition| transition.port.is_some_and(is_open));
             let edges = transitions.fold(0, |edges, one| edges | graph.edge(one));
             open.by_ports.push(edges);
         }
@@ -93,7 +94,7 @@ fn borrowing(Direct { system, grammar, .. }: &Direct<'_>) -> Contexts {
             SymbolKind::Predicate(id) => system.predicates[id]
                 .parameters
                 .iter()
-                .map(|one| slot(one.ownership == Ownership::Borrowed))
+                .map(|parameter| slot(parameter.ownership == Ownership::Borrowed))
                 .collect(),
             SymbolKind::Instance { .. } => vec![slot(false)],
             SymbolKind::Borrowed { .. } => vec![slot(true)],

@@ -39,7 +39,7 @@ pub(super) struct Graph {
 impl Graph {
     /// `None` if there are more states or edges than bits.
     pub(super) fn new(component: &ComponentType) -> Option<Self> {
-        let all = component.transitions.iter().map(|one| (one.from, one.to));
+        let all = component.transitions.iter().map(|transition| (transition.from, transition.to));
         let list = all.filter(|(from, to)| from != to).sorted().dedup().collect_vec();
         (component.states.len() <= States::BITS as usize && list.len() <= Edges::BITS as usize).then(|| {
             Graph {

@@ -51,11 +51,11 @@ pub(super) struct Step {
 
 impl Step {
     pub(super) fn before(&self) -> impl Iterator<Item = (usize, StateId)> {
-        self.moves.iter().map(|one| (one.slot, one.from))
+        self.moves.iter().map(|local_move| (local_move.slot, local_move.from))
     }
 
     pub(super) fn after(&self) -> impl Iterator<Item = (usize, StateId)> {
-        self.moves.iter().map(|one| (one.slot, one.to))
+        self.moves.iter().map(|local_move| (local_move.slot, local_move.to))
     }
 }
 
@@ -85,8 +85,9 @@ impl Junction {
     pub(super) fn of_production(query: &Query<'_>, setting: &Setting, production: &Production) -> Self {
         let (system, at) =
             (query.engine.system, Scope { rule: production.rule, variables: &production.variables });
-        let parties =
-            production.interactions.iter().map(|one| one.participants.iter().map(|it| it.slot).collect_vec());
+        let parties = production.interactions.iter().map(|interaction| {
+            interaction.participants.iter().map(|participant| participant.slot).collect_vec()
+        });
         let parties = parties.collect_vec();
         let mut junction = Self::empty(setting, at, &parties, production.result, production.output.clone());
         for (interaction, slots) in production.interactions.iter().zip(&parties) {
@@ -131,10 +132,11 @@ impl Junction {
         result: SymbolId,
         output: Vec<usize>,
     ) -> Self {
-        let never = setting.never.iter().filter(|one| one.rule == rule).filter_map(|one| {
+        let never = setting.never.iter().filter(|excluded| excluded.rule == rule).filter_map(|excluded| {
             parties.iter().find_map(|party| {
                 let slot = |variable| party.iter().copied().find(|&slot| variables[slot] == variable);
-                one.places
+                excluded
+                    .places
                     .iter()
                     .map(|&(variable, component, state)| Some((slot(variable)?, component, state)))
                     .collect()
@@ -158,18 +160,30 @@ impl Junction {
         });
         let moves = moves.collect_vec();
         let is_never = |state: fn(&Move) -> StateId| {
-            let has = |place: &_| moves.iter().any(|one| (one.slot, one.component, state(one)) == *place);
+            let has = |place: &_| {
+                moves
+                    .iter()
+                    .any(|local_move| (local_move.slot, local_move.component, state(local_move)) == *place)
+            };
             self.never.iter().any(|places| places.iter().all(has))
         };
-        let before =
-            moves.iter().map(|one| (variables[one.slot], one.component, one.from)).sorted().collect_vec();
-        let preferred = setting.preferred.iter().position(|one| one.rule == rule && one.places == before);
-        let changes = |one: &&Move| one.from != one.to;
-        let alike =
-            self.steps.iter().position(|it| it.moves.iter().filter(changes).eq(moves.iter().filter(changes)));
+        let before = moves
+            .iter()
+            .map(|local_move| (variables[local_move.slot], local_move.component, local_move.from))
+            .sorted()
+            .collect_vec();
+        let preferred = setting
+            .preferred
+            .iter()
+            .position(|preference| preference.rule == rule && preference.places == before);
+        let changes = |local_move: &&Move| local_move.from != local_move.to;
+        let alike = self
+            .steps
+            .iter()
+            .position(|candidate| candidate.moves.iter().filter(changes).eq(moves.iter().filter(changes)));
         Step {
             strength: query.fairness.of(parts.iter().copied()),
-            is_excluded: is_never(|one| one.from) || is_never(|one| one.to),
+            is_excluded: is_never(|local_move| local_move.from) || is_never(|local_move| local_move.to),
             priority: preferred.map_or(1, |position| position as u32 + 2),
             effect: moves.iter().find(changes).map(|_| alike.unwrap_or(self.steps.len()) as u32),
             moves,
@@ -188,14 +202,18 @@ impl Junction {
         else {
             return Ok(Vec::new());
         };
-        let may_be = |one: &Move| outline.slots[one.slot].may_be(one.component, one.from);
+        let may_be =
+            |local_move: &Move| outline.slots[local_move.slot].may_be(local_move.component, local_move.from);
         let open = (0..).zip(&self.steps).filter(|(_, step)| step.moves.iter().all(may_be));
         let (allowed, others): (SmallVec<[_; 8]>, SmallVec<[_; 8]>) =
             open.partition(|(_, step)| outline.allows(step));
         // Whether a component can still complete a cycle, using the context and the steps from `next` on.
         let can_cycle = |outline: &Outline, at: usize, next: usize| {
             let slot = &outline.slots[at];
-            let later = allowed[next..].iter().flat_map(|(_, step)| &step.moves).filter(|one| one.slot == at);
+            let later = allowed[next..]
+                .iter()
+                .flat_map(|(_, step)| &step.moves)
+                .filter(|local_move| local_move.slot == at);
             !slot.moves() || {
                 let edges = later.fold(self.above(query, at, slot.component), |all, one| all | one.edge);
                 query.graphs[slot.component].has_tour(slot.visited, slot.touched | edges, slot.avoided)
@@ -208,8 +226,9 @@ impl Junction {
         }
         let mut choices = vec![(outline, Fired::new())];
         for (position, &(id, step)) in allowed.iter().enumerate() {
-            let is_left =
-                |outline: &Outline| step.moves.iter().all(|one| can_cycle(outline, one.slot, position + 1));
+            let is_left = |outline: &Outline| {
+                step.moves.iter().all(|local_move| can_cycle(outline, local_move.slot, position + 1))
+            };
             for (mut without, fired) in std::mem::take(&mut choices) {
                 effort.spend(1)?;
                 let mut with = without.clone();
@@ -277,9 +296,9 @@ impl Junction {
         for _ in 0..=LOOK_AHEAD {
             for at in std::mem::replace(&mut done, markings.len())..markings.len() {
                 for (id, step) in (0..).zip(self.steps.iter().chain(&self.internal)) {
-                    let is_there = |one: &Move| {
-                        markings[at][one.slot] == Some(one.from)
-                            && outline.slots[one.slot].component == one.component
+                    let is_there = |local_move: &Move| {
+                        markings[at][local_move.slot] == Some(local_move.from)
+                            && outline.slots[local_move.slot].component == local_move.component
                     };
                     if !step.moves.iter().all(is_there) {
                         continue;

@@ -89,12 +89,16 @@ impl Failure {
             };
             for &step in cells.steps.get(configuration.choice.fired) {
                 let moves = junction.steps[step as usize].moves.iter();
-                let moves = moves.map(|one| (component(&net, bound[one.slot]), one.from, one.to));
+                let moves = moves.map(|local_move| {
+                    (component(&net, bound[local_move.slot]), local_move.from, local_move.to)
+                });
                 let moves = moves.sorted().collect_vec();
-                let near = moves.iter().take(1).flat_map(|one| net.transitions_of(one.0));
+                let near = moves.iter().take(1).flat_map(|local_move| net.transitions_of(local_move.0));
                 limit.recurring.extend(near.filter(|&&id| {
                     let own = net.transitions()[id].moves.iter();
-                    own.map(|one| (one.component, one.from, one.to)).sorted().eq(moves.iter().copied())
+                    own.map(|local_move| (local_move.component, local_move.from, local_move.to))
+                        .sorted()
+                        .eq(moves.iter().copied())
                 }));
             }
         }

@@ -45,11 +45,13 @@ impl Query<'_> {
         let (system, group) = (self.engine.system, PatternGroupId::new(0));
         let mut suspects = self.suspects()?;
         // `probe` has one pattern per list of variables, which identifies the components bound to them.
-        let scopes =
-            suspects.iter().map(|one| (one.rule, one.places.iter().map(|place| place.0).collect_vec()));
+        let scopes = suspects
+            .iter()
+            .map(|suspect| (suspect.rule, suspect.places.iter().map(|place| place.0).collect_vec()));
         let scopes = scopes.unique().collect_vec();
         let patterns = scopes.iter().enumerate().map(|(at, (rule, variables))| {
-            let conditions = variables.iter().map(|&it| (it, places(system, &system.rules[*rule], it)));
+            let conditions =
+                variables.iter().map(|&variable| (variable, places(system, &system.rules[*rule], variable)));
             (*rule, Pattern { group: PatternGroupId::new(at), conditions: conditions.collect() })
         });
         let probe = with_patterns(system, &vec![""; scopes.len()], patterns);
@@ -59,12 +61,18 @@ impl Query<'_> {
             if never.is_empty() {
                 break;
             }
-            let instrumented = with_patterns(system, &["never"], never.iter().map(|one| one.pattern(group)));
-            let (tree, potential_counterexample) =
-                match self.ask(&instrumented, "never", ErrorFormula::Pattern(group), invariants, joins)? {
-                    Safety::Proved(proof) => return Ok(Some((never, *proof))),
-                    Safety::PotentialCounterexample(tree, marking) => (tree, marking),
-                };
+            let instrumented =
+                with_patterns(system, &["never"], never.iter().map(|excluded| excluded.pattern(group)));
+            let (tree, potential_counterexample) = match self.check_formula(
+                &instrumented,
+                "never",
+                ErrorFormula::Pattern(group),
+                invariants,
+                joins,
+            )? {
+                Safety::Proved(proof) => return Ok(Some((never, *proof))),
+                Safety::PotentialCounterexample(tree, marking) => (tree, marking),
+            };
             let net = self.unfold(&probe, &tree)?;
             let reached = if explored.insert(tree) { self.some_markings(&net)? } else { Vec::new() };
             let markings =
@@ -94,19 +102,24 @@ impl Query<'_> {
     fn suspects(&self) -> Result<BTreeSet<Together>, Halt> {
         let (system, mut suspects) = (self.engine.system, BTreeSet::new());
         for (id, rule) in self.rules() {
-            let parties = rule.interactions.iter().map(|one| one.participants.iter().map(|it| it.1).sorted());
+            let parties = rule
+                .interactions
+                .iter()
+                .map(|interaction| interaction.participants.iter().map(|participant| participant.1).sorted());
             let tied = parties.flat_map(|party| party.clone().combinations(1).chain(party.combinations(2)));
             let scopes = rule.instance_atoms().map(|atom| vec![atom.variable]).chain(tied).unique();
-            let bound = |it| {
-                places(system, rule, it).into_iter().map(move |(component, state)| (it, component, state))
+            let bound = |variable| {
+                places(system, rule, variable)
+                    .into_iter()
+                    .map(move |(component, state)| (variable, component, state))
             };
             let few = scopes.flat_map(|scope| scope.into_iter().map(bound).multi_cartesian_product());
             let taken = rule.interactions.indices().flat_map(|interaction| firings(system, id, interaction));
-            for one in few
+            for together in few
                 .map(|places| Together { rule: id, places })
-                .chain(taken.map(|it| Together::before(system, &it)))
+                .chain(taken.map(|firing| Together::before(system, &firing)))
             {
-                if suspects.insert(one) && suspects.len() > MAX_SUSPECTS {
+                if suspects.insert(together) && suspects.len() > MAX_SUSPECTS {
                     return Err(Halt::Effort);
                 }
             }
@@ -154,10 +167,10 @@ fn places(system: &System, rule: &Rule, variable: VariableId) -> Vec<(TypeId, St
 
 /// Returns the combinations that do not follow from a shorter one.
 fn minimal(all: &BTreeSet<Together>) -> Vec<Together> {
-    let follows = |one: &Together| {
-        let mut parts =
-            (1..one.places.len().min(3)).flat_map(|size| one.places.iter().copied().combinations(size));
-        parts.any(|places| all.contains(&Together { rule: one.rule, places }))
+    let follows = |together: &Together| {
+        let mut parts = (1..together.places.len().min(3))
+            .flat_map(|size| together.places.iter().copied().combinations(size));
+        parts.any(|places| all.contains(&Together { rule: together.rule, places }))
     };
-    all.iter().filter(|one| !follows(one)).cloned().collect()
+    all.iter().filter(|together| !follows(together)).cloned().collect()
 }

@@ -93,7 +93,7 @@ pub(super) struct Outline {
 }
 
 fn is_within<T: PartialEq>(part: &[T], whole: &[T]) -> bool {
-    part.iter().all(|one| whole.contains(one))
+    part.iter().all(|element| whole.contains(element))
 }
 
 fn insert(all: &mut Vec<Tuple>, tuple: Tuple) {
@@ -150,18 +150,23 @@ impl Outline {
 
     /// Whether `step` can fire infinitely often, given that its participants may be in its source states.
     pub(super) fn allows(&self, step: &Step) -> bool {
-        !step.is_excluded && step.moves.iter().all(|one| one.from == one.to || self.slots[one.slot].moves())
+        !step.is_excluded
+            && step
+                .moves
+                .iter()
+                .all(|local_move| local_move.from == local_move.to || self.slots[local_move.slot].moves())
     }
 
     /// Records that an allowed step fires infinitely often.
     pub(super) fn fire(&mut self, step: &Step) -> Option<()> {
         self.see(step.before())?;
         self.see(step.after())?;
-        for one in &step.moves {
-            self.slots[one.slot].touched |= one.edge;
+        for local_move in &step.moves {
+            self.slots[local_move.slot].touched |= local_move.edge;
         }
-        let is_enabled =
-            step.before().all(|(slot, from)| self.slots[slot].motion.state().is_none_or(|it| it == from));
+        let is_enabled = step
+            .before()
+            .all(|(slot, from)| self.slots[slot].motion.state().is_none_or(|state| state == from));
         self.activity = self.activity.max(2 * step.priority + u32::from(is_enabled));
         Some(())
     }
@@ -170,7 +175,9 @@ impl Outline {
     pub(super) fn neglect(&mut self, step: &Step) -> Option<()> {
         match step.strength {
             Strength::Unfair | Strength::Progress => Some(()),
-            Strength::Weak => step.moves.iter().any(|one| self.slots[one.slot].moves()).then_some(()),
+            Strength::Weak => {
+                step.moves.iter().any(|local_move| self.slots[local_move.slot].moves()).then_some(())
+            }
             Strength::Strong => self.owe(step.before(), Tuples::Keep),
         }
     }
@@ -216,8 +223,9 @@ impl Outline {
         let Outline { waits, activity, has_tuples, .. } = *self;
         let slots = output.iter().enumerate().map(slot).collect();
         let mut kept = Outline { slots, waits, activity, has_tuples, ..Outline::default() };
-        let there =
-            |&(slot, state): &(usize, StateId)| Some((output.iter().position(|&it| it == slot)?, state));
+        let there = |&(slot, state): &(usize, StateId)| {
+            Some((output.iter().position(|&candidate| candidate == slot)?, state))
+        };
         for tuple in &self.seen {
             let left = kept.moving(tuple.iter().filter_map(there));
             if left.len() > 1 {

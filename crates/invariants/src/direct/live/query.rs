@@ -56,8 +56,8 @@ impl Limit {
     /// Returns, for each component, the nonempty ascending list of states that it visits infinitely often.
     pub fn visited(&self, net: &Net) -> IndexVec<ComponentId, Vec<StateId>> {
         let mut visited: IndexVec<_, States> = self.marking.iter().map(|_| 0).collect();
-        for one in self.recurring.iter().flat_map(|&id| &net.transitions()[id].moves) {
-            visited[one.component] |= graph::bit(one.from);
+        for local_move in self.recurring.iter().flat_map(|&id| &net.transitions()[id].moves) {
+            visited[local_move.component] |= graph::bit(local_move.from);
         }
         let states =
             |(id, &all)| if all == 0 { vec![self.marking[id]] } else { graph::members(all).collect() };

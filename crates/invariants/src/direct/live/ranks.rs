@@ -138,10 +138,10 @@ impl Ranks {
 
     fn trends(&self, junction: &Junction, parts: &[Option<u32>]) -> Vec<Trend> {
         let trends = junction.steps.iter().map(|step| {
-            let changes = step.moves.iter().filter_map(|one| {
-                let Part { component, weights } = self.parts.get(parts[one.slot]?);
-                (*component == one.component)
-                    .then(|| i64::from(weights[one.to.index()] - weights[one.from.index()]))
+            let changes = step.moves.iter().filter_map(|local_move| {
+                let Part { component, weights } = self.parts.get(parts[local_move.slot]?);
+                (*component == local_move.component)
+                    .then(|| i64::from(weights[local_move.to.index()] - weights[local_move.from.index()]))
             });
             match changes.sum::<i64>() {
                 1.. => Trend::Lost,
@@ -162,13 +162,13 @@ impl Ranks {
         fired: &Fired,
     ) -> Option<Vec<Trend>> {
         let mut trends = vec![Trend::Lost; self.shown[symbol].values().len()];
-        for one in combinations {
-            let below = parts.iter().zip(one.parts).map(|(trends, at)| trends[at]);
-            let mut all = below.chain(fired.iter().map(|&step| one.trends[step as usize]));
+        for combination in combinations {
+            let below = parts.iter().zip(combination.parts).map(|(trends, at)| trends[at]);
+            let mut all = below.chain(fired.iter().map(|&step| combination.trends[step as usize]));
             if let Some(trend) =
                 all.try_fold(Trend::Level, |sum, more| (more != Trend::Lost).then(|| sum.max(more)))
             {
-                trends[one.result] = trends[one.result].max(trend);
+                trends[combination.result] = trends[combination.result].max(trend);
             }
         }
         (trends[0] != Trend::Falls).then_some(trends)

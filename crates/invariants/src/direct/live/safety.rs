@@ -53,10 +53,12 @@ pub(super) fn with_patterns(
 impl Query<'_> {
     pub(super) fn domain(&self, never: &[Together], rule: RuleId, atom: &InstanceAtom) -> Domain {
         let graph = &self.graphs[atom.component];
-        let own = |places: &Places| set_of(places.iter().filter(|it| it.0 == atom.component).map(|it| it.1));
-        let never = set_of(never.iter().filter_map(|one| match one.places[..] {
+        let own = |places: &Places| {
+            set_of(places.iter().filter(|place| place.0 == atom.component).map(|place| place.1))
+        };
+        let never = set_of(never.iter().filter_map(|excluded| match excluded.places[..] {
             [(variable, component, state)]
-                if (one.rule, variable, component) == (rule, atom.variable, atom.component) =>
+                if (excluded.rule, variable, component) == (rule, atom.variable, atom.component) =>
             {
                 Some(state)
             }
@@ -99,7 +101,7 @@ impl Query<'_> {
                 let no_end = set_of(owed.map(|(_, one)| one.from))
                     | (self.graphs[component].states & !domain.any_component);
                 for (group, states) in
-                    [(excused, no_end), (waits, domain.waiting)].into_iter().filter(|it| it.1 != 0)
+                    [(excused, no_end), (waits, domain.waiting)].into_iter().filter(|entry| entry.1 != 0)
                 {
                     let places = members(states).map(|state| (component, state)).collect();
                     patterns.push((id, Pattern { group, conditions: vec![(atom.variable, places)] }));
@@ -111,19 +113,22 @@ impl Query<'_> {
             formula = ErrorFormula::And(vec![formula, ErrorFormula::Pattern(waits)]);
         }
         let instrumented = with_patterns(system, &["excused", "waits"], patterns);
-        let (tree, marking) = match self.ask(&instrumented, "ending", formula, invariants, joins)? {
+        let (tree, marking) = match self.check_formula(&instrumented, "ending", formula, invariants, joins)? {
             Safety::Proved(proof) => return Ok(Ok(*proof)),
             Safety::PotentialCounterexample(tree, marking) => (tree, marking),
         };
         let net = self.unfold(&instrumented, &tree)?;
         let marking = marking::from_tree(&net, &marking).ok_or(Halt::Effort)?;
-        let mut waiting =
-            net.patterns().iter().filter(|one| one.group == waits).flat_map(|one| &one.conditions);
+        let mut waiting = net
+            .patterns()
+            .iter()
+            .filter(|pattern| pattern.group == waits)
+            .flat_map(|pattern| &pattern.conditions);
         let waiting = waiting.find(|(id, states)| states.contains(&marking[*id])).map(|(id, _)| *id);
         Ok(Err(Limit { tree, marking, recurring: Vec::new(), waiting }))
     }
 
-    pub(super) fn ask(
+    pub(super) fn check_formula(
         &self,
         system: &System,
         name: &str,

@@ -76,8 +76,11 @@ impl Attempts<'_> {
 
     fn refine_limits(&mut self) -> Result<Option<LivenessCertificate>, Stop> {
         let fairness = &self.query.fairness;
-        let has_strong =
-            fairness.named.values().chain([&fairness.otherwise]).any(|one| *one == Strength::Strong);
+        let has_strong = fairness
+            .named
+            .values()
+            .chain([&fairness.otherwise])
+            .any(|candidate| *candidate == Strength::Strong);
         (self.setting.precision, self.setting.preferred) = (Precision::Moves, Vec::new());
         while let Some(proof) = self.limits(MAX_JOINS)? {
             let Some(limit) = self.left.as_ref().filter(|_| proof.is_none() && !self.is_violated) else {
@@ -89,7 +92,7 @@ impl Attempts<'_> {
                 continue;
             }
             let mut unlikely = within_effort(self.query.unlikely(limit))?.into_iter().flatten();
-            match unlikely.find(|one| !preferred.contains(one)) {
+            match unlikely.find(|candidate| !preferred.contains(candidate)) {
                 Some(one) if preferred.len() < MAX_PREFERRED => preferred.push(one),
                 _ if has_strong && *precision == Precision::Marking => {
                     (*precision, *preferred) = (Precision::Tuples, Vec::new());

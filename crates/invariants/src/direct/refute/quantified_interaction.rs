@@ -32,7 +32,8 @@ struct Options {
 impl Options {
     fn add(&mut self, net: &Net, pick: u16, menu: &Menu) {
         let place = |state| net.place(menu.component, state).index();
-        self.moves.extend(menu.moves.iter().map(|one| (pick, place(one.from), place(one.to))));
+        self.moves
+            .extend(menu.moves.iter().map(|local_move| (pick, place(local_move.from), place(local_move.to))));
         self.must |= pick == 0;
     }
 }

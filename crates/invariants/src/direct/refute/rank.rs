@@ -27,8 +27,8 @@ const MAX_CHECKS_PER_TRANSITION: u64 = 500;
 pub fn ranking(net: &Net, transitions: &[NetTransitionId], budget: &Budget) -> Result<Option<Vec<i8>>, Stop> {
     // Usually, firing each transition once restores the marking. The solver is slow to detect this.
     let moves = transitions.iter().flat_map(|&id| &net.transitions()[id].moves);
-    let taken = moves.clone().map(|one| (one.component, one.from)).sorted();
-    if taken.eq(moves.map(|one| (one.component, one.to)).sorted()) {
+    let taken = moves.clone().map(|local_move| (local_move.component, local_move.from)).sorted();
+    if taken.eq(moves.map(|local_move| (local_move.component, local_move.to)).sorted()) {
         return Ok(None);
     }
     for bound in [1, MAX_WEIGHT] {
@@ -57,9 +57,15 @@ fn up_to(
     for &transition in transitions {
         encoder.check()?;
         let (mut pre, mut post): (Vec<Lit>, Vec<Lit>) = Default::default();
-        for one in net.transitions()[transition].moves.iter().filter(|one| one.from != one.to) {
-            pre.extend(&encoder.members[net.place(one.component, one.from).index() * bound..][..bound]);
-            post.extend(&encoder.members[net.place(one.component, one.to).index() * bound..][..bound]);
+        for local_move in
+            net.transitions()[transition].moves.iter().filter(|local_move| local_move.from != local_move.to)
+        {
+            pre.extend(
+                &encoder.members[net.place(local_move.component, local_move.from).index() * bound..][..bound],
+            );
+            post.extend(
+                &encoder.members[net.place(local_move.component, local_move.to).index() * bound..][..bound],
+            );
         }
         let (taken, given) = (encoder.counter(&pre, pre.len()), encoder.counter(&post, post.len()));
         for (taken, given) in taken.into_iter().zip(given) {

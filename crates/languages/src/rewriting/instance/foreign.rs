@@ -4,7 +4,7 @@ use paramcheck_interface::{Bug, CheckResult, Decided, PropertyId, Reason, Unknow
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_text::limits::Budget;
 use paramcheck_verdict::Finding;
-use paramcheck_verdict::instance::ask;
+use paramcheck_verdict::instance::run_verifier;
 use paramcheck_verdict::verifiers::Verifier;
 
 use super::InstanceModel;
@@ -30,7 +30,7 @@ impl InstanceModel {
                 Ok(instance) => instance,
                 Err(limit) => return Ok(CheckResult::new(property.clone(), self.scope(), limit.into())),
             };
-            last = ask(verifier, &core.source.name, &core.system, &instance.net, error, budget);
+            last = run_verifier(verifier, &core.source.name, &core.system, &instance.net, error, budget);
             if last.violation().is_some() {
                 let trace = |sequence| instance.recorder(core).error(property, &error.formula, &sequence);
                 return to_result(last, property, instance.scope(core), budget, trace);

@@ -89,7 +89,7 @@ impl Graph {
             (u32::MAX, ends.collect())
         });
         let tuples = tuples.iter().map(|(relation, tuple)| {
-            let ends = tuple.iter().map(|one| (one.component, vec![one.position as u32]));
+            let ends = tuple.iter().map(|member| (member.component, vec![member.position as u32]));
             (u32::MAX - 1 - relation.index() as u32, ends.collect())
         });
         let raw: Vec<(u32, Vec<RawEnd>)> =

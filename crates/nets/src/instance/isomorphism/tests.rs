@@ -201,8 +201,9 @@ fn forms_match_the_definition_on_instances() {
 #[test]
 fn renamed_nets_have_the_same_form() {
     let mut random = Random(1);
-    let cube =
-        (0..8).flat_map(|one| [1, 2, 4].map(|bit| (one, one ^ bit))).filter(|(one, other)| one < other);
+    let cube = (0..8)
+        .flat_map(|vertex| [1, 2, 4].map(|bit| (vertex, vertex ^ bit)))
+        .filter(|(one, other)| one < other);
     let petersen = (0..5).flat_map(|i| [(i, (i + 1) % 5), (i, i + 5), (i + 5, (i + 2) % 5 + 5)]);
     let clique = (0..9).array_combinations().map(|[one, other]| (one, other));
     let grid = (0..6).flat_map(|row| {

@@ -66,8 +66,7 @@ pub(crate) fn rows_suffice(net: &Net, formula: &StructuralFormula) -> bool {
 
 /// Whether `formula` in `net` can be evaluated on rows.
 fn has_rows(net: &Net, formula: &StructuralFormula) -> bool {
-    let binds_set =
-        |one: &Subformula| matches!(one, Subformula::Quantified(by, ..) if by.order == Order::Second);
+    let binds_set = |subformula: &Subformula| matches!(subformula, Subformula::Quantified(by, ..) if by.order == Order::Second);
     net.components().len() <= MAX_COMPONENTS && !formula.subformulas.iter().any(binds_set)
 }
 

@@ -48,11 +48,13 @@ pub(super) fn size<E>(
     let mut document = None;
     let mut size: usize = 0;
     for (position, node) in tree.nodes.iter().enumerate() {
-        for interaction in system.rules[node.rule].interactions.iter().filter(|one| one.is_quantified()) {
+        for interaction in
+            system.rules[node.rule].interactions.iter().filter(|interaction| interaction.is_quantified())
+        {
             step()?;
             let document = document.get_or_insert_with(|| Document::new(system, tree, layout));
             let regions =
-                interaction.quantified.iter().flat_map(|one| document.region(position, &one.region));
+                interaction.quantified.iter().flat_map(|term| document.region(position, &term.region));
             let covered: usize = regions.map(|interval| interval.len()).sum();
             size = size.saturating_add(
                 (interaction.participants.len() + covered) << interaction.picked().count().saturating_sub(1),
@@ -114,7 +116,7 @@ impl<'a> Document<'a> {
         let named = definition.participants.iter();
         let named = named.map(|&(port, variable)| self.menu(self.layout.component(node, variable)?, port));
         let named: Vec<Menu> = named.collect::<Option<_>>()?;
-        let quantified = definition.quantified.iter().map(|one| self.covered(node, one, &named)).collect();
+        let quantified = definition.quantified.iter().map(|term| self.covered(node, term, &named)).collect();
         Some(QuantifiedInteraction { node, rule, interaction, named, quantified })
     }
 

@@ -129,7 +129,7 @@ impl Checker<'_> {
         let fits = match live {
             Liveness::Response { from: places, .. } | Liveness::PossibleEach(places) => component
                 .and_then(|id| self.net.components().get(id))
-                .is_some_and(|one| places.iter().any(|&(own, _)| own == one.component_type)),
+                .is_some_and(|component| places.iter().any(|&(own, _)| own == component.component_type)),
             _ => component.is_none(),
         };
         if !fits {
@@ -159,14 +159,20 @@ impl Checker<'_> {
     /// run can alternate between them.
     fn fair_loop(&self, from: usize) -> Result<(), Rejection> {
         let effect = |step: &NetTransition| {
-            step.moves.iter().map(|one| (one.component, one.from, one.to)).sorted().collect_vec()
+            step.moves
+                .iter()
+                .map(|local_move| (local_move.component, local_move.from, local_move.to))
+                .sorted()
+                .collect_vec()
         };
         let trace = &self.lasso.trace;
         let fired: FxHashSet<_> = trace.steps[from..].iter().map(effect).collect();
         let markings = &trace.markings[from..trace.steps.len()];
         for (position, marking) in markings.iter().enumerate() {
             for step in self.steps(marking)?.filter(|step| !fired.contains(&effect(step))) {
-                let enables = |other: &Marking| step.moves.iter().all(|one| other[one.component] == one.from);
+                let enables = |other: &Marking| {
+                    step.moves.iter().all(|local_move| other[local_move.component] == local_move.from)
+                };
                 let name = || self.net.step_name(self.system, &step);
                 match strength(self.net, self.fairness, &step) {
                     Strength::Strong => return Err(Rejection::Strong(name(), from + position + 1)),

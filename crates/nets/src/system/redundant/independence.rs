@@ -25,7 +25,9 @@ pub(super) fn dependent(net: &Net, budget: &Budget) -> Result<Vec<u64>, Stop> {
             for &other in net.transitions_of(m.component) {
                 let other_moves = &net.transitions()[other].moves;
                 let is_moved = m.from != m.to
-                    || other_moves.iter().any(|one| one.component == m.component && one.from != one.to);
+                    || other_moves.iter().any(|local_move| {
+                        local_move.component == m.component && local_move.from != local_move.to
+                    });
                 if is_moved {
                     row[other.index() / 64] |= 1 << (other.index() % 64);
                 }

@@ -136,8 +136,8 @@ impl Concurrency {
         let mut together = Concurrency { rows: net.per_place(FixedBitSet::with_capacity(net.place_count())) };
         let initial = net.components().enumerate().map(|(id, component)| net.place(id, component.initial));
         let initial: Vec<NetPlaceId> = initial.collect();
-        for &one in &initial {
-            together.rows[one].extend(initial.iter().map(|place| place.index()));
+        for &row in &initial {
+            together.rows[row].extend(initial.iter().map(|place| place.index()));
         }
         let mut step = budget.pace();
         loop {

@@ -64,9 +64,13 @@ impl<'a> Runs<'a> {
             actor = enabled.copied().min_by_key(|agent| (agent + agents - node.turn) % agents);
         }
         let turn = actor.map_or(0, |actor| (actor + 1) % agents);
-        let is_allowed =
-            move |it: &&Transition| actor.is_none_or(|actor| lts.agent_sets[it.agents].contains(&actor));
-        transitions.iter().filter(is_allowed).map(move |it| (it, Node { state: it.target, turn }))
+        let is_allowed = move |transition: &&Transition| {
+            actor.is_none_or(|actor| lts.agent_sets[transition.agents].contains(&actor))
+        };
+        transitions
+            .iter()
+            .filter(is_allowed)
+            .map(move |transition| (transition, Node { state: transition.target, turn }))
     }
 
     fn can(&self, node: Node, labels: &[LabelId]) -> bool {

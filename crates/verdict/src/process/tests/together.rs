@@ -95,9 +95,9 @@ fn too_little_memory_in_one_process_ends_all() {
 
 /// A cluster in which process 1 times out after the given number of rounds.
 #[derive(Debug)]
-struct Ending<'a>(&'a dyn Cluster, AtomicUsize);
+struct TimingOut<'a>(&'a dyn Cluster, AtomicUsize);
 
-impl Cluster for Ending<'_> {
+impl Cluster for TimingOut<'_> {
     fn shape(&self) -> Shape {
         self.0.shape()
     }
@@ -124,9 +124,12 @@ impl Cluster for Ending<'_> {
 fn a_limit_after_any_round_is_named_by_the_others() {
     let is_proved = |rounds: &usize| {
         let found = simulate(2, 1, |cluster| {
-            proved(Some(&Ending(cluster, AtomicUsize::new(*rounds))), TWO_TURNS_EACH, &in_turn(4))
+            proved(Some(&TimingOut(cluster, AtomicUsize::new(*rounds))), TWO_TURNS_EACH, &in_turn(4))
         });
-        assert!(found.iter().all(|one| [Ok(4), Err(Stop::Time.into())].contains(one)), "{rounds}: {found:?}");
+        assert!(
+            found.iter().all(|result| [Ok(4), Err(Stop::Time.into())].contains(result)),
+            "{rounds}: {found:?}"
+        );
         found[1].is_ok()
     };
     assert!((1..200).find(is_proved) > Some(20));

@@ -65,8 +65,10 @@ impl Catalog {
                 sets.sort_by_cached_key(|set| set.iter().filter(|&&weight| weight != 0).count());
                 return Ok((result == lbool::FALSE).then_some(Catalog { kind, sets }));
             }
-            let set: Vec<i8> =
-                members.iter().map(|&one| (encoder.solver.value_lit(one) == lbool::TRUE).into()).collect();
+            let set: Vec<i8> = members
+                .iter()
+                .map(|&member| (encoder.solver.value_lit(member) == lbool::TRUE).into())
+                .collect();
             encoder
                 .clause(members.iter().zip(&set).map(|(&one, &weight)| if weight == 0 { one } else { !one }));
             sets.push(set);
