@@ -28,7 +28,7 @@ fn verdicts_on_processes_are_recorded() {
     let system = &paramcheck_process::load(text, paramcheck_process::Language::Ccs).system.unwrap();
     let checks = process::ProcessChecks { name: "model", system, checks: &system.checks };
     assert_recorded(["p", "q"], |verifier, budget| {
-        checks.ask(verifier, Schedule::Any, budget).for_each(drop)
+        checks.run_verifier(verifier, Schedule::Any, budget).for_each(drop)
     });
 }
 
@@ -41,7 +41,7 @@ fn verdicts_on_labs_are_recorded() {
     let (source, rules) = (&SourceFile::new("model", text), <_>::default());
     let translation = labs::verifiers::Translation { source, system, rules, max_steps: None };
     assert_recorded(["P", "Q"], |verifier, budget| {
-        translation.ask(verifier, &Vec::from_iter(&system.properties), budget).unwrap();
+        translation.run_verifier(verifier, &Vec::from_iter(&system.properties), budget).unwrap();
     });
 }
 
