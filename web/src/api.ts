@@ -2,43 +2,202 @@
 
 /** A suggestion for what to try next. */
 export type Advice = {
-  /** A command that follows it: its name (`check`, `draw`, …), then its options. The caller inserts the model's file and settings after the name. Empty if there is no command. */
+  /** The suggested command: its name (`check`, `draw`, …), then its options. The caller inserts the model's file and settings after the name. Empty if there is no command. */
   command: Array<string>;
   /** The suggestion. It may have several lines. */
   text: string;
+};
+
+/** The calls of the web API, by name. */
+export type Calls = {
+  certify: {
+    /** The request of the call `certify`. */
+    request: {
+      /** The text of a certificate. */
+      certificate: string;
+      /** The model. */
+      model: ModelText;
+    };
+    /** The result of checking a certificate. */
+    response: {
+      /** Whether the certificate is valid. */
+      accepted: boolean;
+      /** The claim that the certificate proves, or the reason why it is rejected. */
+      text: string;
+    };
+  };
+  check: {
+    /** The request of the call `check`. */
+    request: {
+      /** Whether evidence and advice follow each verdict; true by default. */
+      evidence?: boolean | null;
+      /** The model. */
+      model: ModelText;
+      /** The names of the properties to check; if absent, the default properties. */
+      properties?: Array<string> | null;
+      /** The time limit per property, in seconds. The properties share the total. The server's limit also applies. */
+      time_limit?: number | null;
+    };
+    response: StreamEvent;
+  };
+  crosscheck: {
+    /** The request of the call `crosscheck`. */
+    request: {
+      /** The size of the largest instances to explore. The smallest instances are always explored. */
+      max_size?: number | null;
+      /** The model. */
+      model: ModelText;
+    };
+    response: Crosscheck;
+  };
+  draw: {
+    /** The request of the call `draw`. */
+    request: {
+      /** The instance to draw. */
+      instance?: InstanceChoice;
+      /** The model. */
+      model: ModelText;
+    };
+    /** The pictures of a model in its initial state. */
+    response: {
+      /** The pictures, the most informative first. */
+      pictures: Array<Picture>;
+      /** The number of components, if an instance is drawn. */
+      size: number | null;
+    };
+  };
+  explain: {
+    /** The request of the call `explain`. */
+    request: {
+      /** The instance in which the invariants are shown. */
+      instance?: InstanceChoice;
+      /** The model. */
+      model: ModelText;
+      /** The name of a property. */
+      property: string;
+    };
+    response: Explanation;
+  };
+  gallery: {
+    request: Record<string, unknown>;
+    response: Gallery;
+  };
+  grow: {
+    /** The request of the call `grow`. */
+    request: {
+      /** The model. */
+      model: ModelText;
+      /** A rewriting tree, which may have unexpanded nodes. */
+      tree: Growth;
+    };
+    /** A partial rewriting tree, and pictures of its smallest completion. */
+    response: {
+      /** The completed tree, as accepted by `--tree`. */
+      instance: string;
+      /** Whether every node of the partial tree has a rule. */
+      is_complete: boolean;
+      /** The picture keys of the components that the completion adds. */
+      pending: Array<string>;
+      /** The pictures that depend on the instance. */
+      pictures: Array<Picture>;
+      /** The partial tree, with the rules that apply at each node. */
+      root: GrownNode;
+      /** The number of components of the completed instance. */
+      size: number;
+    };
+  };
+  model: {
+    /** A request that consists of a model. */
+    request: {
+      /** The model. */
+      model: ModelText;
+    };
+    response: Overview;
+  };
+  report: {
+    /** A request that consists of a model. */
+    request: {
+      /** The model. */
+      model: ModelText;
+    };
+    /** The response to the call `report`. */
+    response: {
+      /** The report as an HTML document. */
+      html: string;
+    };
+  };
+  step: {
+    /** The request of the call `step`. The simulator replays `trace`, then takes `choices`, then takes `random` steps. */
+    request: {
+      /** The steps to take, as indices into the enabled steps, from 0. Nondeterministic initial values are chosen first. */
+      choices?: Array<number>;
+      /** The instance, unless `trace` determines it. */
+      instance?: InstanceChoice;
+      /** The model. */
+      model: ModelText;
+      /** Random steps. They stop early if no step is enabled or a property is newly violated. */
+      random?: {
+        /** The seed. */
+        seed: number;
+        /** The maximum number of steps. */
+        steps: number;
+      } | null;
+      /** A trace to replay. Its settings replace the model's, but the parameters must match. */
+      trace?: Trace | null;
+    };
+    response: StepResponse;
+  };
+};
+
+/** A model on the index page of a site. */
+export type Card = {
+  description: string;
+  /** The link to the model's page. */
+  href: string;
+  /** The model's path relative to its folder. */
+  path: string;
+  picture: Picture | null;
+  title: string | null;
+  topic: string;
+  verdicts: Array<{
+    /** The kind of a property. */
+    kind: "error" | "invariant" | "liveness" | "ltl";
+    property: string;
+    verdict: Verdict;
+  }>;
 };
 
 /** The result for one property. */
 export type CheckResult = ({
   /** Suggestions for what to try next. */
   advice: Array<Advice>;
-  /** Results that only one engine has. */
+  /** Engine-specific results. */
   details: Array<Detail>;
-  /** The engines that ran; filled in by the driver. */
+  /** The outcome of each engine that ran. The driver fills in this field. */
   engines: Array<{
     /** The engine's name. */
     engine: string;
-    /** The time taken. */
+    /** The elapsed time. */
     time_ms: number;
-    /** The reason for *unknown*. */
+    /** The reason, if the verdict is unknown. */
     unknown: Unknown | null;
-    /** Its verdict. */
+    /** The engine's verdict. */
     verdict: Verdict;
   }>;
-  /** The formula, in the model's syntax and with the parentheses that matter. */
+  /** The formula in the model's syntax, with parentheses where they are needed. */
   formula: string;
-  /** The kind. */
+  /** The kind of property. */
   kind: "error" | "invariant" | "liveness" | "ltl";
   /** The name, unique within the model. */
   property: string;
-  /** Observations that help to interpret the verdict, one sentence each. */
+  /** Remarks that help to interpret the verdict, one sentence per entry. */
   remarks: Array<string>;
-  /** The systems and runs that the verdict is about. */
+  /** The systems and runs that the verdict covers. */
   scope: Scope;
-  /** The time taken; filled in by the driver if it is zero. */
+  /** The elapsed time. The driver fills in this field if the engine leaves it at zero. */
   time_ms: number;
 }) & ({
-  /** The method, and who checked it. */
+  /** The proof method, and the way in which the proof was rechecked. */
   proof: {
     /** The independent check that the proof has passed. */
     checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
@@ -53,245 +212,58 @@ export type CheckResult = ({
   trace: Trace;
   verdict: "violated";
 } | {
-  /** The reason. */
+  /** The reason why the result is unknown. */
   unknown: Unknown;
   verdict: "unknown";
 });
 
-/** A line of the response to `check`. */
-export type StreamEvent = {
-  event: "model";
-  /** The content of the model. */
-  model: Overview;
-} | {
-  event: "progress";
-  /** Its name. */
-  property: string;
-  /** The current activity. */
-  text: string;
-} | {
-  event: "verdict";
-  /** The result. */
-  outcome: Outcome;
-} | {
-  event: "advice";
-  /** The result, with the same verdict as before. */
-  outcome: Outcome;
-} | {
-  event: "evidence";
-  /** The evidence. */
-  evidence: Evidence;
-  /** The name of the property. */
-  property: string;
-} | {
-  event: "done";
-};
-
-/** The calls of the web API, by name. */
-export type Calls = {
-  check: {
-    response: StreamEvent;
-    /** The request of the call `ask`. */
-    request: {
-      /** Whether evidence and advice follow each verdict, as they do by default. */
-      evidence?: boolean | null;
-      /** The model. */
-      model: ModelText;
-      /** The names of the properties to check, instead of the default ones. */
-      properties?: Array<string> | null;
-      /** The seconds per property, which all properties share. The server's limit applies as well. */
-      time_limit?: number | null;
-    };
-  };
-  certify: {
-    /** The result of checking a certificate. */
-    response: {
-      /** Whether the certificate is a proof. */
-      accepted: boolean;
-      /** The statement that it proves, or the reason why it is rejected. */
-      text: string;
-    };
-    /** The request of the call `certify`. */
-    request: {
-      /** The text of a certificate. */
-      certificate: string;
-      /** The model. */
-      model: ModelText;
-    };
-  };
-  crosscheck: {
-    response: Crosscheck;
-    /** The request of the call `crosscheck`. */
-    request: {
-      /** The size of the largest instances to explore. The smallest instances are always explored. */
-      max_size?: number | null;
-      /** The model. */
-      model: ModelText;
-    };
-  };
-  draw: {
-    /** The pictures of a model in its initial state. */
-    response: {
-      /** The pictures, the most informative first. */
-      pictures: Array<Picture>;
-      /** The number of components, if an instance is drawn. */
-      size: number | null;
-    };
-    /** The request of the call `draw`. */
-    request: {
-      /** The instance to draw. */
-      instance?: InstanceChoice;
-      /** The model. */
-      model: ModelText;
-    };
-  };
-  explain: {
-    response: Explanation;
-    /** The request of the call `explain`. */
-    request: {
-      /** The instance in which the invariants are shown. */
-      instance?: InstanceChoice;
-      /** The model. */
-      model: ModelText;
-      /** The name of a property. */
-      property: string;
-    };
-  };
-  gallery: {
-    response: Gallery;
-    request: Record<string, unknown>;
-  };
-  grow: {
-    /** A partial rewriting tree, and pictures of its smallest completion. */
-    response: {
-      /** The completed tree. */
-      instance: string;
-      /** Whether no node is open. */
-      is_complete: boolean;
-      /** The picture keys of the components that the completion adds. */
-      pending: Array<string>;
-      /** The pictures that depend on the instance. */
-      pictures: Array<Picture>;
-      /** The partial tree, with the rules that apply at each node. */
-      root: GrownNode;
-      /** Its number of components. */
-      size: number;
-    };
-    /** The request of the call `grow`. */
-    request: {
-      /** The model. */
-      model: ModelText;
-      /** A rewriting tree, which may have open nodes. */
-      tree: Growth;
-    };
-  };
-  model: {
-    response: Overview;
-    /** A request that consists of a model. */
-    request: {
-      /** The model. */
-      model: ModelText;
-    };
-  };
-  report: {
-    /** The response to the call `report`. */
-    response: {
-      /** The report as an HTML document. */
-      html: string;
-    };
-    /** A request that consists of a model. */
-    request: {
-      /** The model. */
-      model: ModelText;
-    };
-  };
-  step: {
-    response: StepResponse;
-    /** The request of the call `step`: the steps of `trace`, then `choices`, then `random` steps. */
-    request: {
-      /** The numbers of enabled steps, from 0. Open initial values are chosen first. */
-      choices?: Array<number>;
-      /** The instance, unless a trace names it. */
-      instance?: InstanceChoice;
-      /** The model. */
-      model: ModelText;
-      /** Random steps. They end early if no step is enabled, or if another property becomes violated. */
-      random?: {
-        /** The seed. */
-        seed: number;
-        /** Their maximum number. */
-        steps: number;
-      } | null;
-      /** A trace. Its settings replace those of the model, but the parameters must be the same. */
-      trace?: Trace | null;
-    };
-  };
-};
-
-/** A model on the index page of a site. */
-export type Card = {
-  description: string;
-  /** The link to its page. */
-  href: string;
-  /** The model's path below its folder. */
-  path: string;
-  picture: Picture | null;
-  title: string | null;
-  topic: string;
-  verdicts: Array<{
-    kind: "error" | "invariant" | "liveness" | "ltl";
-    property: string;
-    verdict: Verdict;
-  }>;
-};
-
-/** The result of [`Family::crosscheck`]. */
+/** A comparison of verdicts for all sizes with the exhaustive exploration of small instances. */
 export type Crosscheck = {
   /** One comparison for each result. */
   comparisons: Array<{
-    /** Whether they are consistent. If not, this is a bug. */
+    /** Whether the verdicts are consistent. An inconsistency is a bug in paramcheck. */
     agrees: boolean;
-    /** The verdict of exploration for each explored size; absent for a size without instances. */
+    /** The verdict of the exploration for each explored size; absent for a size without instances. */
     by_size: Array<Verdict | null>;
     /** The property's name. */
     property: string;
-    /** The outcome as a phrase. */
+    /** The outcome of the comparison, as a phrase. */
     text: string;
     /** The verdict for all sizes. */
     verdict: Verdict;
   }>;
-  /** The limit that ended the exploration, if one did. */
+  /** The limit that stopped the exploration, if any. */
   incomplete: Unknown | null;
   /** The sizes that were explored completely, in ascending order. */
   sizes: Array<{
-    /** The number of instances, in decimal. */
+    /** The number of instances, as a decimal string. */
     instances: string;
-    /** The number of their nets up to isomorphism, in decimal, if it was computed. */
+    /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
     nets: string | null;
     /** The number of components. */
     size: number;
-    /** The total number of their states, in decimal, if they were explored. */
+    /** The total number of states of these instances, as a decimal string, if they were explored. */
     states: string | null;
   }>;
 };
 
-/** A fact that only one engine or language has. All details are printed alike, and no code branches on one. */
+/** An engine-specific or language-specific result. All details are printed in the same way, and no code branches on them. */
 export type Detail = {
   /** A short label in kebab case, as in `dropped-interactions`. */
   key: string;
-  /** The fact as text. It may have several lines. */
+  /** The detail as text. It may have several lines. */
   text: string;
-  /** The fact for programs; `null` if the text is all there is. */
+  /** The machine-readable value; `null` if there is only text. */
   value: unknown;
 };
 
 /** An error or a warning. */
 export type DiagnosticReport = {
-  /** The code, which `paramcheck explain` explains. */
+  /** The diagnostic code. `paramcheck explain CODE` describes it. */
   code: string;
   /** The first column. */
   column?: number;
-  /** The column after the last one. */
+  /** The column after the last character. */
   end_column?: number;
   /** The last line. */
   end_line?: number;
@@ -301,78 +273,78 @@ export type DiagnosticReport = {
   labels: Array<{
     /** The first column. */
     column: number;
-    /** The column after the last one. */
+    /** The column after the last character. */
     end_column: number;
     /** The last line. */
     end_line: number;
     /** The first line. */
     line: number;
-    /** The remark; may be empty. */
+    /** The label; may be empty. */
     text: string;
   }>;
   /** The first line. */
   line?: number;
   /** The message, in one sentence. */
   message: string;
-  /** `error` or `warning`. A warning that the call denies is an error. */
+  /** `error` or `warning`. A warning denied by `--deny` is an error. */
   severity: string;
-  /** The name of the text that positions refer to: a file, or an option such as `--error`. */
+  /** The source to which positions refer: a file name, or an option such as `--error`. */
   source: string | null;
 };
 
-/** The output of a command. Lists other than `files` and `results` are absent if they are empty. */
+/** The output of a command. Empty lists are omitted, except for `files` and `results`. */
 export type Document = {
-  /** The cluster, if the call has one. */
+  /** The cluster's statistics, if the search was distributed. */
   cluster?: {
-    /** The reason why the processes could not start or continue together. */
+    /** The reason why the cluster could not start or was aborted, if any. */
     abort_reason: string | null;
-    /** The number of bytes that this process has sent. */
+    /** The number of bytes that this process sent. */
     bytes_sent: number;
-    /** The level that the last search has reached. */
+    /** The breadth-first level that the last search reached. */
     level: number;
-    /** The number of this process, from 0. */
+    /** The index of this process, from 0. */
     process: number;
     /** The number of processes. */
     processes: number;
-    /** The number of rounds in which the workers have exchanged states. */
+    /** The number of rounds in which the workers exchanged states. */
     rounds: number;
     /** The number of workers in each process. */
     workers: number;
   } | null;
-  /** The command that was called. */
+  /** The command that was run. */
   command: string;
-  /** The comparisons of `crosscheck`. */
+  /** The comparisons made by `crosscheck`. */
   crosschecks?: Array<{
     /** One comparison for each result. */
     comparisons: Array<{
-      /** Whether they are consistent. If not, this is a bug. */
+      /** Whether the verdicts are consistent. An inconsistency is a bug in paramcheck. */
       agrees: boolean;
-      /** The verdict of exploration for each explored size; absent for a size without instances. */
+      /** The verdict of the exploration for each explored size; absent for a size without instances. */
       by_size: Array<Verdict | null>;
       /** The property's name. */
       property: string;
-      /** The outcome as a phrase. */
+      /** The outcome of the comparison, as a phrase. */
       text: string;
       /** The verdict for all sizes. */
       verdict: Verdict;
     }>;
     /** The model's file. */
     file: string;
-    /** The limit that ended the exploration, if one did. */
+    /** The limit that stopped the exploration, if any. */
     incomplete: Unknown | null;
     /** The sizes that were explored completely, in ascending order. */
     sizes: Array<{
-      /** The number of instances, in decimal. */
+      /** The number of instances, as a decimal string. */
       instances: string;
-      /** The number of their nets up to isomorphism, in decimal, if it was computed. */
+      /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
       nets: string | null;
       /** The number of components. */
       size: number;
-      /** The total number of their states, in decimal, if they were explored. */
+      /** The total number of states of these instances, as a decimal string, if they were explored. */
       states: string | null;
     }>;
   }>;
-  /** The results of `test` that are not as expected. */
+  /** The unexpected results found by `test`. */
   differences?: Array<{
     /** The expected result, if the property is listed. */
     expected: string | null;
@@ -380,48 +352,48 @@ export type Document = {
     file: string;
     /** The actual result, if the property exists. */
     found: string | null;
-    /** Its line in `expected.toml`. */
+    /** The line of the expectation in `expected.toml`. */
     line: number | null;
     /** The property's name. */
     property: string;
   }>;
-  /** The models, in the order of the call. A range of parameter values gives one entry per value. */
+  /** The models, in command-line order. A range of parameter values gives one entry per value. */
   files: Array<{
     /** Errors and warnings. */
     diagnostics: Array<DiagnosticReport>;
-    /** The file as named in the call; `<stdin>` for `-`. */
+    /** The file name as given on the command line; `<stdin>` for `-`. */
     file: string;
     /** The language, if the model was loaded. */
     language: string | null;
-    /** The values of its parameters. */
+    /** The values of the model's parameters. */
     parameters: Record<string, number>;
     /** The properties, with `--list`. */
     properties?: Array<Property> | null;
     /** A short description, if the model was loaded. */
     title: string | null;
-    /** The number of state spaces that `--limit` has left out. */
+    /** The number of state spaces omitted because of `--limit`. */
     unlisted?: number | null;
   }>;
-  /** The lists of `instances`. */
+  /** The instances listed by `instances`. */
   instances?: Array<{
     /** The number of instances of each size, in ascending order of size. */
     counts: Array<{
-      /** The number of instances, in decimal. */
+      /** The number of instances, as a decimal string. */
       instances: string;
-      /** The number of their nets up to isomorphism, in decimal, if it was computed. */
+      /** The number of distinct Petri nets up to isomorphism, as a decimal string, if it was computed. */
       nets: string | null;
       /** The number of components. */
       size: number;
-      /** The total number of their states, in decimal, if they were explored. */
+      /** The total number of states of these instances, as a decimal string, if they were explored. */
       states: string | null;
     }>;
     /** The model's file. */
     file: string;
-    /** The limit that ended the enumeration, if one did. */
+    /** The limit that stopped the enumeration, if any. */
     incomplete: Unknown | null;
-    /** The first instances. */
+    /** The first instances, up to the requested limit. */
     listed: Array<{
-      /** Its components and interactions. */
+      /** Descriptions of the instance's components and interactions. */
       details: Array<Detail>;
       /** The rewriting tree, as accepted by `--tree`. */
       instance: string;
@@ -431,52 +403,52 @@ export type Document = {
   }>;
   /** The judgments of `certify` and `replay`. */
   judgments?: Array<{
-    /** The file of the certificate or trace. */
+    /** The name of the certificate or trace file. */
     evidence: string;
     /** The model's file. */
     file: string;
     /** The outcome. */
     outcome: "accepted" | "rejected" | "undecided";
-    /** The number of steps of a trace that were replayed. */
+    /** The number of replayed steps, for a trace. */
     steps: number | null;
-    /** The statement that the evidence supports, or the reason why it does not. */
+    /** The claim that the evidence establishes, or the reason why it is not accepted. */
     text: string;
   }>;
   /** The results, in the order of the files and their properties. */
   results: Array<({
     /** Suggestions for what to try next. */
     advice: Array<Advice>;
-    /** Results that only one engine has. */
+    /** Engine-specific results. */
     details: Array<Detail>;
-    /** The engines that ran; filled in by the driver. */
+    /** The outcome of each engine that ran. The driver fills in this field. */
     engines: Array<{
       /** The engine's name. */
       engine: string;
-      /** The time taken. */
+      /** The elapsed time. */
       time_ms: number;
-      /** The reason for *unknown*. */
+      /** The reason, if the verdict is unknown. */
       unknown: Unknown | null;
-      /** Its verdict. */
+      /** The engine's verdict. */
       verdict: Verdict;
     }>;
-    /** Its explanation, with `--why`. */
+    /** The explanation of the result, with `--why`. */
     explanation?: Explanation | null;
     /** The model's file. */
     file: string;
-    /** The formula, in the model's syntax and with the parentheses that matter. */
+    /** The formula in the model's syntax, with parentheses where they are needed. */
     formula: string;
-    /** The kind. */
+    /** The kind of property. */
     kind: "error" | "invariant" | "liveness" | "ltl";
     /** The name, unique within the model. */
     property: string;
-    /** Observations that help to interpret the verdict, one sentence each. */
+    /** Remarks that help to interpret the verdict, one sentence per entry. */
     remarks: Array<string>;
-    /** The systems and runs that the verdict is about. */
+    /** The systems and runs that the verdict covers. */
     scope: Scope;
-    /** The time taken; filled in by the driver if it is zero. */
+    /** The elapsed time. The driver fills in this field if the engine leaves it at zero. */
     time_ms: number;
   }) & ({
-    /** The method, and who checked it. */
+    /** The proof method, and the way in which the proof was rechecked. */
     proof: {
       /** The independent check that the proof has passed. */
       checked_by: "certificate" | "reference-semantics" | "none" | "other-verifier";
@@ -491,15 +463,15 @@ export type Document = {
     trace: Trace;
     verdict: "violated";
   } | {
-    /** The reason. */
+    /** The reason why the result is unknown. */
     unknown: Unknown;
     verdict: "unknown";
   })>;
   /** The version of this format. */
   schema_version: number;
-  /** The state counts of `explore`. */
+  /** The state counts computed by `explore`. */
   state_spaces?: Array<{
-    /** The number of deadlock states, in decimal, if they were counted. */
+    /** The number of deadlock states, as a decimal string, if they were counted. */
     deadlocks: string | null;
     /** The greatest distance of a state from the initial states, if it is known. */
     depth: number | null;
@@ -507,33 +479,33 @@ export type Document = {
     details: Array<Detail>;
     /** The model's file. */
     file: string;
-    /** The limit that ended the search. If there is one, the counts are lower bounds. */
+    /** The limit that stopped the search, if any. In that case, the counts are lower bounds. */
     incomplete: Unknown | null;
-    /** The system. */
+    /** The system that was explored. */
     scope: Scope;
-    /** The number of states, in decimal. */
+    /** The number of states, as a decimal string. */
     states: string;
-    /** The time taken. */
+    /** The elapsed time. */
     time_ms: number;
-    /** The number of transitions, in decimal, if they were counted. */
+    /** The number of transitions, as a decimal string, if they were counted. */
     transitions: string | null;
   }>;
-  /** The limit because of which the process was ended abruptly. Details may then be missing, and long lists may be cut short. */
+  /** The limit that forced the process to terminate abruptly, if any. In that case, details may be missing and long lists may be truncated. */
   stopped: Unknown | null;
   /** The program that wrote the document. */
   tool: {
     /** Always `paramcheck`. */
     name: string;
-    /** Its version. */
+    /** The program's version. */
     version: string;
   };
-  /** The number of properties of the last model that there was no time to list in `results`. They are unknown, because of the limit in `stopped`. */
+  /** The number of properties of the last model that are missing from `results` for lack of time. Their verdict is unknown, because of the limit in `stopped`. */
   unlisted_results?: number | null;
 };
 
-/** The material that shows why a verdict is right. */
+/** The evidence for a verdict. */
 export type Evidence = {
-  /** The certificate of a proof, as the text of a file. */
+  /** The certificate of a proof, as the contents of a certificate file. */
   certificate: string | null;
   /** The explanation of a proof for all sizes, or of a potential counterexample. */
   explanation: Explanation | null;
@@ -545,58 +517,58 @@ export type Evidence = {
 
 /** A model in a gallery. */
 export type Example = {
-  /** Its description in one line; may be empty. */
+  /** A one-line description; may be empty. */
   description: string;
-  /** The model, whose name is that of its file without folders. */
+  /** The model. Its name is the file name, without folders. */
   model: ModelText;
-  /** Its path below the folder, with `/` as separator. */
+  /** The path relative to the folder, with `/` as separator. */
   path: string;
   /** The title in words, if the opening comment has one. */
   title: string | null;
-  /** The heading under which it appears. */
+  /** The heading under which the model appears. */
   topic: string;
 };
 
 /** The explanation of a result in terms of the model. */
 export type Explanation = {
-  /** The instance in which the invariants are spelled out. */
+  /** The instance used to illustrate the invariants. */
   instance: string | null;
-  /** The invariants of the proof. They have the same order and meaning in every instance. */
+  /** The invariants of the proof. Their order and meaning are the same in every instance. */
   invariants: Array<{
-    /** The statements of similar families, whose members are included. */
-    similar: Array<string>;
-    /** The reason why it is inductive. */
+    /** The reason why the invariant is inductive. */
     because: string;
-    /** The kind, as in `trap`. */
+    /** The kind of invariant, such as `trap`. */
     kind: string;
-    /** Its first members in the instance. */
+    /** The first members of the family in the example instance. */
     members: Array<{
-      /** The statement, as in `[Node#1 busy] + [Node#2 busy] = 1`. A bracket is 1 if the component is in that state. */
+      /** The formula, such as `[Node#1 busy] + [Node#2 busy] = 1`. A bracketed term is 1 if the component is in that state, and 0 otherwise. */
       formula: string;
       /** The instance with these states highlighted. */
       picture: Picture | null;
-      /** The local states that it counts, as in `Node#1 busy`. */
+      /** The local states that the invariant counts, such as `Node#1 busy`. */
       places: Array<string>;
     }>;
-    /** The statement. It may have several lines. */
+    /** The statements of similar families that have been merged into this one. */
+    similar: Array<string>;
+    /** The statement of the invariant. It may have several lines. */
     summary: string;
   }>;
   /** Pictures that the remarks refer to. */
   pictures: Array<Picture>;
-  /** The rest of the argument, one sentence each. */
+  /** The rest of the argument, one sentence per entry. */
   remarks: Array<string>;
-  /** Its number of components. */
+  /** The number of components of that instance. */
   size: number | null;
 };
 
-/** The assumption that restricts the infinite runs on which liveness is checked. */
+/** The fairness assumption, which restricts the infinite runs on which liveness properties are checked. */
 export type Fairness = "none" | "weak" | "strong";
 
 /** The models that are served: the built-in examples, a folder, or one file. */
 export type Gallery = {
   /** The models, grouped by topic. */
   models: Array<Example>;
-  /** The path of the model to open at once. */
+  /** The path of the model to open initially. */
   open: string | null;
   /** The files that could not be read, each with the reason. */
   skipped: Array<string>;
@@ -606,7 +578,7 @@ export type Gallery = {
   title: string;
 };
 
-/** A node of a partial rewriting tree. */
+/** A node of a partial rewriting tree, with the rules that apply to it. */
 export type GrownNode = {
   /** The subtrees. */
   children: Array<GrownNode>;
@@ -614,40 +586,40 @@ export type GrownNode = {
   keys: Array<string>;
   /** The predicate to rewrite. */
   predicate: string;
-  /** The chosen rule; absent while the node is open. */
+  /** The name of the chosen rule; absent if no rule has been chosen yet. */
   rule: string | null;
   /** The rules of the predicate. */
   rules: Array<{
-    /** The number of subtrees. */
+    /** The number of subtrees that the rule requires. */
     calls: number;
     /** The name, as in `Chain.2`. */
     name: string;
-    /** The rule as written. */
+    /** The source text of the rule. */
     text: string;
   }>;
 };
 
-/** A node of a rewriting tree under construction. */
+/** A node of a partial rewriting tree, as given in a request. */
 export type Growth = {
   /** The subtrees. */
   children: Array<Growth>;
-  /** The rule; absent while the node is open. */
+  /** The name of the chosen rule; absent if no rule has been chosen yet. */
   rule?: string | null;
 };
 
-/** An instance of a parameterized model; by default a small one that shows its structure. */
+/** An instance of a parameterized model. The default is a small instance that shows the model's structure. */
 export type InstanceChoice = {
-  /** The number of components. The most balanced instance of this size is taken. */
+  /** The number of components. The most balanced instance of this size is used. */
   size?: number | null;
   /** A rewriting tree, as in `Ring.1(Chain.1)`. It takes precedence over the size. */
   tree?: string | null;
 };
 
-/** The text of a model, with its settings. */
+/** The source text of a model, with its settings. */
 export type ModelText = {
-  /** The language; by default, the extension of the name determines it. */
+  /** The language; by default, it is inferred from the file extension. */
   language?: string | null;
-  /** The name of its file. No file is opened. */
+  /** The file name. The server does not open this file. */
   name: string;
   /** The parameters, schedule, fairness and language options. */
   settings?: Settings;
@@ -655,34 +627,34 @@ export type ModelText = {
   text: string;
 };
 
-/** A result, with the texts that describe it. */
+/** A result, with its textual descriptions. */
 export type Outcome = {
   /** The advice, with complete commands. */
   advice: Array<{
-    /** A command that follows it. */
+    /** A command that carries out the suggestion. */
     command: string | null;
-    /** The suggestion. Lines after the first are model text. */
+    /** The suggestion. Any lines after the first are model source code. */
     text: string;
   }>;
   /** The result, as in `--json`. */
   result: CheckResult;
   /** The claim and the method, in one line. */
   summary: string;
-  /** The output of the command line. */
+  /** The result as the command line prints it. */
   text: string;
 };
 
-/** The content of a model. */
+/** An overview of a model. */
 export type Overview = {
-  /** Errors and warnings; of very many, the first ones. */
+  /** Errors and warnings. A very long list is truncated. */
   diagnostics: Array<DiagnosticReport>;
   /** Whether the model has instances of different sizes. */
   is_parameterized: boolean;
-  /** The name of its language. */
+  /** The name of the model's language. */
   language: string;
   /** The options of the language. */
   options: Array<{
-    /** Its description. */
+    /** The help text. */
     help: string;
     /** The name. */
     name: string;
@@ -691,13 +663,13 @@ export type Overview = {
   }>;
   /** The declared parameters, including those without a value. */
   parameters: Array<string>;
-  /** The pictures, the most informative first. The call `ask` leaves this empty. */
+  /** The pictures, the most informative first. Empty in the call `check`. */
   pictures: Array<Picture>;
   /** The properties that are checked by default. */
   properties: Array<Property>;
   /** The schedules of the language. */
   schedules: Array<Schedule>;
-  /** The sizes that have an instance and can be drawn, in ascending order. The call `ask` leaves this empty. */
+  /** The sizes that have an instance and can be drawn, in ascending order. Empty in the call `check`. */
   sizes: Array<number>;
   /** A short description; absent if the text has errors. */
   title: string | null;
@@ -707,7 +679,7 @@ export type Overview = {
 export type Picture = {
   /** The name of the picture's kind, as in `architecture`. */
   kind: string;
-  /** The reason why there is no document. */
+  /** The reason why the picture could not be drawn, if `svg` is absent. */
   missing: string | null;
   /** The SVG document. Groups that can be highlighted have a `data-key` attribute. */
   svg: string | null;
@@ -717,30 +689,30 @@ export type Picture = {
 
 /** A property of a model. */
 export type Property = {
-  /** The formula, in the model's syntax and with the parentheses that matter. */
+  /** The formula in the model's syntax, with parentheses where they are needed. */
   formula: string;
-  /** The kind. */
+  /** The kind of property. */
   kind: "error" | "invariant" | "liveness" | "ltl";
   /** The name, unique within the model. */
   property: string;
 };
 
-/** The reason why a call has no response. It comes with a status of 400 or more, or as the last event of a stream. */
+/** The reason why a call failed. It is sent with an HTTP status of 400 or more, or as the last event of a stream. */
 export type Rejection = {
   event: "rejection";
-  /** A possible remedy. */
+  /** A suggested fix. */
   help: string | null;
-  /** The problem. */
+  /** The error message. */
   message: string;
 };
 
-/** The data in an HTML report: its `<script id="data">` holds it in gzip and Base64. */
+/** The data of an HTML report. It is stored in `<script id="data">`, compressed with gzip and encoded in Base64. */
 export type Report = {
-  /** On the index page of a site, the models that have pages of their own. */
+  /** On the index page of a site, the models that have their own pages. */
   cards: Array<Card>;
   /** On the other pages of a site, the link to the index page. */
   home: string | null;
-  /** The models that it shows in full. */
+  /** The models that the report shows in full. */
   models: Array<Reported>;
   /** The title. */
   title: string;
@@ -750,9 +722,9 @@ export type Report = {
 
 /** A model with its results. */
 export type Reported = {
-  /** Its diagnostics, properties and pictures. */
+  /** The model's diagnostics, properties and pictures. */
   about: Overview;
-  /** The verdicts compared with an independent method. */
+  /** The comparison of the verdicts with an independent method. */
   crosscheck: Crosscheck | null;
   /** The model. */
   example: Example;
@@ -760,7 +732,7 @@ export type Reported = {
   results: Array<{
     /** The evidence. */
     evidence: Evidence;
-    /** The explanation of a proof in larger instances, in ascending order of size. */
+    /** Explanations of the proof in larger instances, in ascending order of size. */
     larger: Array<Explanation>;
     /** The result. */
     outcome: Outcome;
@@ -775,16 +747,16 @@ export type Run = {
     fills: Record<string, string>;
     /** The picture key. */
     key: string;
-    /** The position of the agent's control state in the trace's variables. */
+    /** The index of the agent's control state in the trace's variables. */
     variable: number;
   }>;
   /** One frame for the initial state, and one for each step. */
   frames: Array<{
-    /** The picture keys of the step that led here. */
+    /** The picture keys of the step that led to this state. */
     keys: Array<string>;
-    /** The line of that step in the model, from 1. */
+    /** The source line of that step, from 1. */
     line: number | null;
-    /** The picture keys of the nodes at which agents are. */
+    /** The picture keys of the agents' current locations. */
     locations: Array<string>;
     /** The names of the properties that the state violates. */
     violated: Array<string>;
@@ -798,13 +770,13 @@ export type Run = {
 /** The order in which agents act. */
 export type Schedule = "any" | "round-robin" | "strict-turns";
 
-/** The systems and runs that a result is about. */
+/** The systems and runs that a result covers. */
 export type Scope = ({
-  /** The fairness assumption; absent for the one that the model declares, if any. */
+  /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness: Fairness | null;
-  /** The bound on the length of runs, if there is one. */
+  /** The maximum length of the runs in steps, if they are bounded. */
   max_steps: number | null;
-  /** The values of the language's own options, by name. A flag that is set has the value `true`. */
+  /** The values of the language-specific options, by name. A flag that is set has the value `true`. */
   options: Record<string, string>;
   /** The values of the model's parameters, as in `n=3`. */
   parameters: Record<string, number>;
@@ -830,11 +802,11 @@ export type Scope = ({
   kind: "system";
 });
 
-/** Everything apart from the text that affects verdicts. Traces and `expected.toml` store the same value. */
+/** The settings that affect verdicts. Traces and `expected.toml` store them in the same form. */
 export type Settings = {
-  /** The fairness assumption; absent for the one that the model declares, if any. */
+  /** The fairness assumption. If it is absent, the model's own fairness declarations apply. */
   fairness?: Fairness | null;
-  /** The values of the language's own options, by name. A flag that is set has the value `true`. */
+  /** The values of the language-specific options, by name. A flag that is set has the value `true`. */
   options?: Record<string, string>;
   /** The values of the model's parameters, as in `n=3`. */
   parameters?: Record<string, number>;
@@ -844,18 +816,18 @@ export type Settings = {
 
 /** A step of a trace. */
 export type Step = {
-  /** The variables that change, in ascending order. */
+  /** The new values of the variables that change, in ascending order of index. */
   changes: Array<{
     /** The value after the step. */
     value: Value;
-    /** The position in the trace's variables. */
+    /** The index into the trace's variables. */
     variable: number;
   }>;
-  /** The whole step in one line, including who takes it: `out(Node#1) in(Node#2)`, `sensor: warn *() -> ann`. */
+  /** A one-line description of the step and its participants, such as `out(Node#1) in(Node#2)` or `sensor: warn *() -> ann`. */
   label: string;
   /** The agents that take part, the initiator first. */
   participants: Array<{
-    /** Its port or action; may be empty. */
+    /** The agent's port or action; may be empty. */
     action: string;
     /** The agent, as in [`Variable::agent`]. */
     agent: string;
@@ -864,42 +836,71 @@ export type Step = {
 
 /** A run and its possible continuations. */
 export type StepResponse = {
-  /** The choices that were taken after the request's trace, including the random ones. */
+  /** The choices made after the request's trace, including the random ones. */
   choices: Array<number>;
-  /** The labels of the choices of initial values. */
+  /** The labels of the chosen initial values. */
   chosen: Array<string>;
-  /** The first of the steps that are enabled at the end. */
+  /** The steps enabled in the last state. A long list is truncated. */
   enabled: Array<{
-    /** The variables that change, in ascending order. */
+    /** The new values of the variables that change, in ascending order of index. */
     changes: Array<{
       /** The value after the step. */
       value: Value;
-      /** The position in the trace's variables. */
+      /** The index into the trace's variables. */
       variable: number;
     }>;
-    /** The picture keys on which a click selects it. */
+    /** The keys of the picture elements that select the step when clicked. */
     handles: Array<string>;
-    /** The picture keys that it highlights. */
+    /** The keys of the picture elements that the step highlights. */
     keys: Array<string>;
-    /** The whole step in one line, including who takes it: `out(Node#1) in(Node#2)`, `sensor: warn *() -> ann`. */
+    /** A one-line description of the step and its participants, such as `out(Node#1) in(Node#2)` or `sensor: warn *() -> ann`. */
     label: string;
     /** The agents that take part, the initiator first. */
     participants: Array<{
-      /** Its port or action; may be empty. */
+      /** The agent's port or action; may be empty. */
       action: string;
       /** The agent, as in [`Variable::agent`]. */
       agent: string;
     }>;
   }>;
-  /** The number of enabled steps, up to 2^53 - 1. */
+  /** The number of enabled steps, capped at 2^53 - 1. */
   enabled_count: number;
-  /** The run; absent while an initial value is open. */
+  /** The run; absent while an initial value remains to be chosen. */
   run: Run | null;
 };
 
-/** A run, as a sequence of events and of changes to named variables. It can be replayed without further input. */
+/** One line of the response to `check`. */
+export type StreamEvent = {
+  event: "model";
+  /** An overview of the model. */
+  model: Overview;
+} | {
+  event: "progress";
+  /** The name of the property. */
+  property: string;
+  /** The current activity. */
+  text: string;
+} | {
+  event: "verdict";
+  /** The result. */
+  outcome: Outcome;
+} | {
+  event: "advice";
+  /** The result, with the same verdict as before. */
+  outcome: Outcome;
+} | {
+  event: "evidence";
+  /** The evidence. */
+  evidence: Evidence;
+  /** The name of the property. */
+  property: string;
+} | {
+  event: "done";
+};
+
+/** A recorded run: a sequence of events, each with its changes to named variables. A trace contains everything that is needed to replay it on the model. */
 export type Trace = {
-  /** The continuation after the last step. */
+  /** The behavior of the run after its last step. */
   end: {
     kind: "open";
   } | {
@@ -921,32 +922,32 @@ export type Trace = {
   instance?: string | null;
   /** The model's language. */
   language: string;
-  /** The bound on the length of runs under which it is a counterexample, if there is one. */
+  /** The step bound under which the trace is a counterexample, if any. */
   max_steps?: number | null;
   /** The property that the run violates, if it is a counterexample. */
   property?: Property | null;
-  /** The settings under which it is a run of the model. */
+  /** The settings under which the trace is a run of the model. */
   settings: Settings;
   /** The steps. */
   steps: Array<Step>;
   /** The variables of a state. */
   variables: Array<{
-    /** The agent or component that owns it, as in `Phil#1`; empty for a global variable. */
+    /** The agent or component that owns the variable, such as `Phil#1`; empty for a global variable. */
     agent: string;
-    /** Whether it is bookkeeping, such as a pending message. It is replayed, but printed only with `--full`. */
+    /** Whether the variable holds internal data, such as a pending message. Internal variables are replayed, but printed only with `--full`. */
     internal?: boolean;
     /** The name; absent for the agent's control state. */
     name?: string | null;
   }>;
-  /** The agents that witness the violation: they satisfy the error condition, or they starve. */
+  /** The agents that witness the violation: those that satisfy the error condition, or those that starve. */
   witnesses?: Array<string>;
 };
 
-/** The reason why there is no verdict. */
+/** The reason for an unknown verdict. */
 export type Unknown = {
-  /** The reason, for programs. */
+  /** The machine-readable reason. */
   reason: "time-limit" | "memory-limit" | "interrupted" | "work-limit" | "lost-process" | "state-limit" | "bounded" | "inconclusive" | "runtime-error" | "unsupported" | "engine-failed";
-  /** The reason and what is known nevertheless, as a phrase: `no counterexample with up to 5 Cache`. */
+  /** The reason and any partial result, as a phrase: `no counterexample with up to 5 Cache`. */
   text: string;
 };
 
