@@ -82,7 +82,7 @@ static LONG_VERSION: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
     let with = if cfg!(feature = "distributed") { "with" } else { "without" };
     let mona = if cfg!(feature = "mona") {
         "with MONA 1.4-18, which is licensed under the GNU General Public License, version 2 or later.\n\
-         That license applies to this whole build. Builds without MONA are under MIT or Apache-2.0."
+         That license applies to this whole build. Other builds are under MIT or Apache-2.0."
     } else {
         "without MONA (see mona/README.md)\nLicense: MIT or Apache-2.0"
     };

@@ -614,6 +614,6 @@ fn nonsense_is_rejected_by_a_child() {
         let output = child.wait_with_output().unwrap();
         drop(input);
         let message = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(message.starts_with(r#"{"Refused":"#) && !output.status.success(), "{request}: {message}");
+        assert!(message.starts_with(r#"{"Rejected":"#) && !output.status.success(), "{request}: {message}");
     }
 }

@@ -203,7 +203,7 @@ fn corrupted_proofs_with_lemmas_are_rejected() {
             of_views(|it| it.exclusive.iter_mut().for_each(|view| view.used = false)),
             "belongs to no used view",
         ),
-        (of_views(|it| it.exclusive[0].places.clear()), "has 0 places"),
+        (of_views(|it| it.exclusive[0].places.clear()), "cannot have 0 places"),
         (of_views(|it| it.exclusive[0].places[0].variable.push('z')), "has no `Proc(xz)`"),
         (of_seen(&Vec::clear), "not closed"),
         (of_seen(&|seen| seen.extend(&all)), "not closed"),

@@ -248,7 +248,7 @@ impl Curve {
         self.slope(t).unit()
     }
 
-    /// Returns the vector from the midpoint of the chord to the control point.
+    /// Returns the vector from the midpoint between the ends to the control point.
     pub(crate) fn bulge(self) -> Point {
         self.control - (self.from + self.to) * 0.5
     }

@@ -58,7 +58,9 @@ impl Tool {
     ) -> Replies {
         let backend = Function(&|program, _| self.result(program));
         let translation = Translation { source: &SourceFile::new("model", ""), system, rules, max_steps };
-        translation.run_verifier(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited()).unwrap()
+        translation
+            .run_verifier(&backend.verifier(), &Vec::from_iter(properties), &Budget::unlimited())
+            .unwrap()
     }
 }
 

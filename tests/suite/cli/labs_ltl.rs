@@ -75,8 +75,8 @@ fn ambiguous_formulas_are_rejected() {
     assert_snapshot!("labs-ltl-wrong", wrong.map(errors).concat());
     assert!(errors(&format!("ltl {} true", "G (".repeat(5_000))).contains("too deep"));
     assert!(errors(&format!("ltl G {} F true", "forall A a, ".repeat(5_000))).contains("too deep"));
-    assert!(errors(&format!("ltl {} F x of a = 1", "X forall A a, ".repeat(99))).contains("10000 parts"));
-    assert!(errors(&format!("ltl {} F x of a = 1", "forall A a, ".repeat(40))).contains("10000 parts"));
+    assert!(errors(&format!("ltl {} F x of a = 1", "X forall A a, ".repeat(99))).contains("10000 nodes"));
+    assert!(errors(&format!("ltl {} F x of a = 1", "forall A a, ".repeat(40))).contains("10000 nodes"));
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn languages_do_not_import_each_other() {
 
 #[test]
 fn shared_types_are_defined_once() {
-    for name in ["Answer", "Trace", "Options", "Settings", "Unknown"] {
+    for name in ["CheckResult", "Trace", "Options", "Settings", "Unknown"] {
         let defines = |text: &str| {
             words(text)
                 .tuple_windows()

@@ -42,7 +42,7 @@ static INTERROGATIVE: LazyLock<Regex> = LazyLock::new(|| {
 
 /// Reduces code to its line breaks, so that line numbers stay the same.
 fn blank(code: &str) -> String {
-    format!("_{}", "\n".repeat(code.matches('\n').count()))
+    format!("~{}", "\n".repeat(code.matches('\n').count()))
 }
 
 /// Keeps the matches of `pattern` that are prose, and blanks the rest of `text`.
@@ -60,11 +60,15 @@ fn keep(text: &str, pattern: &Regex, is_prose: impl Fn(&str) -> bool) -> String 
 fn prose(path: &str, text: &str) -> Option<String> {
     let is_test = path.split(['/', '.']).any(|part| part == "tests");
     let prose = match path.rsplit_once('.')?.1 {
-        "md" | "ts" | "tsx" | "html" | "cff" => text.to_owned(),
+        "md" | "html" => text.to_owned(),
+        // Text in JSX is not quoted, so all of a component counts.
+        "tsx" => text.to_owned(),
         _ if path.starts_with("examples/") || path.starts_with("templates/") => {
             keep(text, &MODEL_COMMENT, |_| true)
         }
-        "rs" => keep(text, &RUST_TOKEN, |token| token.starts_with("//") || !is_test && token.contains(' ')),
+        "rs" | "ts" => {
+            keep(text, &RUST_TOKEN, |token| token.starts_with("//") || !is_test && token.contains(' '))
+        }
         _ => return None,
     };
     Some(CODE.replace_all(&prose, |code: &Captures<'_>| blank(&code[0])).into_owned())

@@ -226,8 +226,10 @@ fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> V
         remarks.push("note: the instance is too large to show the argument; select a smaller one".to_owned());
         return remarks;
     };
-    let sentences =
-        argument.iter().map(|sentence| "- ".repeat(sentence.depth) + &sentence.text).collect_vec();
+    let sentences = argument
+        .iter()
+        .map(|sentence| "- ".repeat(sentence.depth.saturating_sub(1)) + &sentence.text)
+        .collect_vec();
     remarks.extend(list(&format!("for example, in an instance with {size}"), &sentences));
     if !is_whole {
         remarks.push("note: some cases are omitted here; the certificate covers them".to_owned());

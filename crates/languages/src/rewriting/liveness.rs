@@ -126,7 +126,7 @@ fn weaker_levels(system: &System, verdict: &LivenessVerdict) -> Option<Detail> {
     let text = itertools::join(text, " and ");
     let value: serde_json::Map<_, _> =
         violated().map(|(strength, tree)| (level(strength).name().to_owned(), tree.size().into())).collect();
-    (!value.is_empty()).then(|| Detail::new("violated", text).with_value(value))
+    (!value.is_empty()).then(|| Detail::new("needs-fairness", format!("violated {text}")).with_value(value))
 }
 
 fn more_fairness(system: &System, more: &MoreFairness) -> String {
