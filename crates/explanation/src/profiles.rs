@@ -2,8 +2,8 @@
 //!
 //! A system with many types of clients has far too many trees of one size to list, but most of them differ
 //! only in the order of the clients. This module builds trees from smaller ones, predicate by predicate, and
-//! keeps one tree for each set of rules and number of components per type. It therefore soon finds a tree
-//! that uses all rules, or one that has enough components for an error.
+//! keeps one tree per *profile*: the rules that a tree uses, and its number of components of each type. It
+//! therefore soon finds a tree that uses all rules, or one that has enough components for an error.
 //!
 //! Not every arrangement is tried, which matters if an error condition refers to neighbors. So callers try
 //! the full enumeration first.

@@ -1,4 +1,4 @@
-//! Runs of a system from runs of its quotient under symmetry.
+//! Lifts runs of the quotient under symmetry to runs of the original system.
 //!
 //! A search up to symmetry replaces each state by its *representative*, so its runs are not runs of the system. But
 //! the quotient is bisimilar to the system, which can therefore follow them step by step (Ip and Dill, *Better
@@ -11,14 +11,16 @@ use paramcheck_temporal::system::{End, Run};
 
 use crate::system::{Action, TransitionSystem};
 
-/// The maximum number of times that a cycle is repeated until the components are in their places again.
+/// The maximum number of times that a cycle is repeated before it must return to an earlier state of the
+/// original system.
 const MAX_ROUNDS: usize = 1_000;
 
 /// A run of `system` whose states have the states of `run` as their representatives.
 ///
-/// Each step is the first that fits and for which `is_alike(position, from, action)` holds: it says whether that
-/// action in that state can stand for the step at that position of `run`. Returns `None` if the steps of some state
-/// are not known, or if a cycle does not close.
+/// Each step goes to the first successor that has the required representative and satisfies
+/// `is_alike(position, from, action)`. This callback returns whether taking `action` in state `from` matches
+/// the step of `run` at `position`. Returns `None` if the steps of some state are not known, or if a cycle
+/// does not close.
 pub fn lift<T: TransitionSystem>(
     system: &T,
     run: &Run<T::State, Action>,

@@ -1,7 +1,8 @@
 //! Numbered states, each with a mark.
 //!
-//! Depth-first searches look a state up and then read its mark, so the two share a cache line. The table is open
-//! addressing by hand, because the slots of all successors of a state can then be fetched at once.
+//! Depth-first searches look a state up and then read its mark, so the two share a cache line. The hash table
+//! is handwritten, with open addressing, so that the slots of all successors of a state can be prefetched
+//! together.
 
 use paramcheck_text::index::Idx;
 
@@ -21,7 +22,7 @@ fn row_in(slot: u64) -> RowId {
 /// The initial number of slots.
 const MIN_SLOTS: usize = 1 << 8;
 
-/// The maximum number of states. Greater numbers are left for marks.
+/// The maximum number of states. Larger numbers are reserved for special marks.
 pub(crate) const MAX_STATES: usize = u32::MAX as usize - 8;
 
 /// A set of states of one width, numbered from 0.
@@ -31,7 +32,8 @@ pub(crate) struct Table {
     rows: Vec<u64>,
     words: usize,
     len: usize,
-    /// The upper half of a hash and a number plus 1, or 0 if free. The length is a power of two.
+    /// Each slot packs the upper 32 bits of a state's hash with that state's number plus 1. A free slot is 0.
+    /// The length is a power of two.
     slots: Vec<u64>,
 }
 
@@ -65,7 +67,7 @@ impl Table {
         self.rows[number.index() * (self.words + 1) + self.words] = mark.into();
     }
 
-    /// The number of bytes that it takes with `more` further states.
+    /// The size of the table in bytes after adding `more` states.
     pub(crate) fn bytes_with(&self, more: usize) -> usize {
         let slots = if self.len + more > self.room() { self.slots.len() * 2 } else { self.slots.len() };
         ((self.len + more) * (self.words + 1) + slots) * size_of::<u64>()

@@ -2,9 +2,9 @@
 //! choices.
 //!
 //! A choice of a quantified interaction has a *value*, the sum of its participants' contributions
-//! ([`values`]). Participants choose independently, except that each `some` picks exactly one. The values of
-//! all choices are therefore a product over disjoint parts of the instance. Besides its parameters, the
-//! interface of a subtree has a [`Summary`], with one set of values per [`Key`]:
+//! ([`values`]). Participants choose independently, except that each `some` picks exactly one component. The
+//! values of all choices are therefore a product over disjoint parts of the instance. Besides its parameters,
+//! the interface of a subtree has a [`Summary`], with one set of values per [`Key`]:
 //!
 //! - *interior*: the contribution of its components to a quantified interaction outside the subtree;
 //! - *pending*: the partial values of its own quantified interactions whose regions extend outside the
@@ -50,7 +50,7 @@ pub enum Site {
 /// The data about one component that a measure needs.
 #[derive(Clone, Copy, Debug)]
 pub enum Member<'a> {
-    /// Its type, and the weight of each of its states in a set.
+    /// The component's type, and the weight that an invariant gives to each of its states.
     Weighted(TypeId, &'a [i8]),
     /// Its type and its current state.
     At(TypeId, StateId),
@@ -117,8 +117,8 @@ impl Plan<'_> {
     }
 
     /// Returns the summary of the head of `rule`, given the join of all its sites. Calls `found` for each
-    /// quantified interaction that is completed here with a choice that is enabled or that violates the
-    /// invariant.
+    /// quantified interaction that is completed at this rule, if one of its choices is enabled or violates
+    /// the invariant.
     pub fn close(
         &self,
         algebra: &mut Algebra,

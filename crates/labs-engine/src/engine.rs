@@ -1,8 +1,9 @@
 //! State counts and verdicts for a system of agents.
 //!
-//! [`Engine::explore`] counts states, and [`Engine::decide`] checks a property. This module chooses the machine and
-//! the reductions, and [`search`] chooses the search of `paramcheck_explore`. A violation comes with a counterexample
-//! ([`Evidence`]). A search that reaches a limit proves nothing.
+//! [`Engine::explore`] counts states, and [`Engine::decide`] checks a property. This module builds the
+//! [`Machine`] and selects the reductions, and [`search`] selects a search algorithm from
+//! `paramcheck_explore`. A violation comes with a counterexample ([`Evidence`]). A search that reaches a
+//! limit proves nothing.
 
 use paramcheck_explore::labeled::Labeled;
 use paramcheck_explore::result::{CheckResult, Incomplete, Limits};
@@ -31,7 +32,7 @@ mod search;
 pub use super::evidence::{Evidence, Step};
 pub use count::Counts;
 
-/// The maximum number of states in which a shorter counterexample is sought, once there is one.
+/// The maximum number of states to explore when trying to shorten a counterexample.
 const MAX_SHORTENED: usize = 1 << 20;
 
 /// The verdict on a property.
@@ -161,8 +162,8 @@ impl<'a> Engine<'a> {
         })
     }
 
-    /// Decides a property without the cells that it does not depend on, or with all cells if the counterexample
-    /// cannot be unfolded.
+    /// Decides a property after slicing away the cells that cannot affect it. Retries with all cells if the
+    /// counterexample cannot be unfolded into a run of the full system.
     fn sliced(
         &self,
         property: &Property,

@@ -6,9 +6,10 @@
 //! - *Idle messages* ([`messages`]): a pending message that can never have an effect counts as already sent.
 //! - *Symmetry* ([`symmetry`]): states that differ by a permutation of agents are merged.
 //!
-//! Both preserve the truth of formulas, the successors up to idle messages, and whether a run ends. Reduced
-//! runs omit idle messages, so no reduction applies if steps are counted. None applies under fairness either,
-//! because a message is a step of its agent.
+//! Both reductions preserve the truth of formulas and whether a run ends. They also preserve the successors
+//! of a state, apart from steps that send idle messages. Reduced runs omit idle messages, so no reduction
+//! applies if steps are counted. None applies under fairness either, because a message is a step of its
+//! agent.
 
 use paramcheck_labs::semantics::step::Fairness;
 

@@ -3,8 +3,8 @@
 //! The shapes of a certificate distinguish component types. So one position in a tree may have many roles
 //! that together accept every subtree and contribute no places. This module merges the alternative roles of a
 //! node by a top-down subset construction, merges equivalent roles, and removes roles that accept every tree
-//! without contributing places. The last test is exact: for every tree, `classes` has the set of roles that
-//! accept it.
+//! without contributing places. The test for such roles is exact, because `classes` computes, for every tree,
+//! the set of roles that accept it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +33,7 @@ type Any = BTreeSet<usize>;
 type Wide = (Variant, Vec<Any>);
 
 impl Pattern {
-    /// Returns a pattern with the same sets, simplified as far as the limits allow.
+    /// Returns a pattern that describes the same invariants, simplified as far as the limits allow.
     pub(crate) fn simplified(mut self, system: &System) -> Pattern {
         for _ in 0..MAX_ROUNDS {
             let Some(next) = round(system, &self) else { break };
@@ -81,8 +81,8 @@ fn without_places(roles: &[Role]) -> Any {
     })
 }
 
-/// For each predicate, the subsets of `among` that are exactly the accepting roles of some tree. Returns
-/// `None` if there are too many.
+/// Groups the trees of each predicate by the roles in `among` that accept them, and returns these sets of
+/// roles. Returns `None` if there are too many.
 fn classes<'a>(system: &'a System, roles: &[Role], among: &Any) -> Option<BTreeMap<&'a str, BTreeSet<Any>>> {
     let mut classes: BTreeMap<&str, BTreeSet<Any>> = BTreeMap::new();
     loop {

@@ -39,7 +39,8 @@ impl Checker for Engine<'_, ProcessModel> {
     }
 }
 
-/// Adds the size of the state space, and remarks on vacuous proofs, to the findings of the built-in engine.
+/// Annotates the built-in engine's findings with the size of the state space and with remarks on vacuous
+/// proofs.
 fn annotated(system: &System, found: Findings) -> Vec<Finding<Execution>> {
     let Findings { explored, mut checks, never_offered } = found;
     let size =

@@ -1,4 +1,5 @@
-//! Checks that agents relabel the property variables that other instances use to address them.
+//! Checks that each agent relabels (defines) every property variable that other instances use to address that
+//! agent.
 
 use rustc_hash::FxHashSet;
 

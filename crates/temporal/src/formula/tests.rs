@@ -145,7 +145,7 @@ fn operators_bind_as_documented() {
     ];
     for (left, right) in same {
         let whole = |text: &str| parsed(text).unwrap_or_else(|error| panic!("{text}: {error}"));
-        // The parentheses on the right nest lists that are flat on the left.
+        // Flatten both, because the parentheses in `right` nest conjunctions that are flat in `left`.
         assert_eq!(flat(whole(left)), flat(whole(right)), "{left}");
     }
     assert_eq!(parsed("a & b & c").unwrap(), Formula::And(vec![atom("a"), atom("b"), atom("c")]));

@@ -19,8 +19,8 @@ use crate::diagnostic::codes::input::TOO_LARGE;
 use crate::line::BREAKS;
 use crate::source::Span;
 
-/// The maximum length of a name or number. Names are copied into every result, and results must remain printable
-/// after a limit has been reached.
+/// The maximum length of a name or number. Names are copied into every result, so they must be short enough
+/// to print even after a resource limit has been reached.
 const MAX_TOKEN_BYTES: usize = 128 << 10;
 
 /// A comment in the source text.

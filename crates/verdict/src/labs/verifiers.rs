@@ -1,7 +1,7 @@
 //! LAbS systems as programs for other verifiers.
 //!
-//! A counterexample counts after it has been replayed and judged on the reference semantics. A proof counts only if
-//! the verifier has also excluded runtime errors.
+//! A counterexample is accepted only after a replay with the reference semantics has confirmed the violation.
+//! A proof counts only if the verifier has also excluded runtime errors.
 
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};
@@ -27,7 +27,7 @@ use crate::{Finding, Status};
 pub struct Translation<'a> {
     /// The text of the model.
     pub source: &'a SourceFile,
-    /// The system, fitted to the integer width.
+    /// The system, with its initial values wrapped to the integer width.
     pub system: &'a System,
     /// The semantics.
     pub rules: Rules,
@@ -65,7 +65,8 @@ impl Translation<'_> {
         program(self.system, &self.source.text, self.rules, goal, self.max_steps, budget).map_err(no_program)
     }
 
-    /// A program as the writers and back ends take it. The schedule is already encoded in its variables.
+    /// Converts `program` to the form that the code generators and back ends expect. The schedule is already
+    /// encoded in its variables.
     pub fn sequential<'p>(&'p self, program: &'p AgentProgram) -> Program<'p> {
         let AgentProgram { structure, query, .. } = program;
         Program { model: &self.source.name, structure, query, schedule: Schedule::Any }
@@ -84,7 +85,7 @@ impl Translation<'_> {
         match initial_values(self.system, &self.rules, 1, budget) {
             Ok(values) if values.is_empty() => return Err(NoStart::NoInitialState),
             Err(NoSpace::Fault(fault)) => return Err(NoStart::Assumption(fault)),
-            // There is one, or the budget is exhausted, which the verifier notices too.
+            // Either an initial state exists, or the budget is exhausted and the verifier will report that.
             Ok(_) | Err(_) => {}
         }
         let fault = self.run(verifier, Goal::Fault, budget, |run| Ok(self.fault(run, budget)?));
@@ -123,7 +124,7 @@ impl Translation<'_> {
         Finding { status: Ok(Status::Unknown(within_bound(max_steps))), ..finding }
     }
 
-    /// Confirms a runtime error. The program does not distinguish their kinds.
+    /// Confirms a runtime error. The program does not report the kind of error, so each kind is tried.
     fn fault(&self, claimed: AgentRun, budget: &Budget) -> Result<FaultyRun, Bug> {
         let label = claimed.fault.ok_or_else(|| Bug::new("it does not end in a runtime error"))?;
         let replay =

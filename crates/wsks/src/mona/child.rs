@@ -20,7 +20,7 @@ pub(crate) const EXIT_NODES: i32 = 91;
 /// The interval between checks of the budget.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// The maximum number of bytes kept of the child's output other than messages.
+/// The maximum number of bytes to keep from child output that is not a protocol message.
 const KEPT: usize = 2000;
 
 /// A running child; dropping it ends it.
@@ -53,7 +53,7 @@ pub(crate) fn query<T>(
     let line = serde_json::to_string(request).map_err(|error| MonaFailure::NoChild(error.to_string()))?;
     let child = Command::new(&worker.program)
         .arg(WORKER_ARGUMENT)
-        // One arena, so that the address space used is the memory used.
+        // With a single malloc arena, the size of the address space reflects actual memory use.
         .env("MALLOC_ARENA_MAX", "1")
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

@@ -27,7 +27,8 @@ impl Move {
     }
 }
 
-/// A net transition of each node of a rule whose variables have these types. Ascending by variable.
+/// The moves of a net transition, sorted by variable. The transition exists at every node of the rule where
+/// the variables have these types.
 pub(super) struct Step(pub(super) Vec<Move>);
 
 impl Step {
@@ -70,7 +71,7 @@ pub(super) fn internal(
     transitions.map(move |(id, ends)| Step(vec![Move::new(variable, component, id, ends)]))
 }
 
-/// Interactions of a rule, in every combination of types and transitions.
+/// The steps of these interactions of `rule`, one for each combination of types and transitions.
 pub(super) fn of_interactions<'a>(
     query: &Query<'_>,
     rule: &Rule,
@@ -103,8 +104,9 @@ pub(super) fn of_interactions<'a>(
 }
 
 /// Checks that the proof assumes no more fairness for any net transition than is granted. Comparing the
-/// declarations item by item would be unsound: naming a transition removes the default `*` from its partners,
-/// and a transition that is no longer named gets the default.
+/// declarations item by item would be unsound: once a local transition is named in a declaration, the default
+/// `*` no longer applies to the net transitions that contain it. Conversely, omitting a declaration restores
+/// the default.
 pub(super) fn check_fairness(query: &Query<'_>, granted: &Fairness) -> Result<(), Rejection> {
     let system = query.system;
     for rule in query.rules.iter().map(|id| &system.rules[*id]) {

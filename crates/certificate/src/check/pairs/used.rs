@@ -1,8 +1,8 @@
-//! Recognizes the markings that contain a used view, for the closure check.
+//! Recognizes the markings that contain one of the views that the proof uses, for the closure check.
 //!
-//! A `bound` view is [`Excluded`] in its rule. An [`Extension`] handles the other views: the note of a
-//! marking lists the pieces that each of its atoms contains ([`Seen`]). At the end of the rule, these pieces
-//! are concatenated in the order of the atoms.
+//! A `bound` view is [`Excluded`] in its rule. An [`Extension`] handles the other views: a *piece* is a
+//! contiguous part of a view, and the note of a marking lists the pieces that occur in each atom of the rule
+//! ([`Seen`]). At the end of the rule, these pieces are concatenated in the order of the atoms.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,8 @@ use crate::check::rejection::{Rejection, Section};
 use crate::data::{Proof, pairs::Piece};
 use paramcheck_model::rule::{Atom, PredicateId};
 
-/// Positions of atoms, each with the number of a piece that it has. A whole subtree is the atom 0.
+/// Pairs of an atom's position and the number of a piece that occurs in that atom. The pieces of a complete
+/// subtree all have position 0.
 type Seen = BTreeSet<(usize, u32)>;
 
 /// The used views.
@@ -53,7 +54,8 @@ impl Used {
         excluded
     }
 
-    /// Reads the pieces that `proof` lists, and adds the extension that follows them if some view has pieces.
+    /// Reads the pieces that `proof` lists, and adds the extension that tracks them, unless all used views
+    /// are `bound`.
     ///
     /// # Errors
     /// A piece that belongs to no used view.

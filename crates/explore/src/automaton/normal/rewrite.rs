@@ -61,7 +61,7 @@ impl Arena {
             }
             // φ U (χ U ψ) = χ U ψ if φ ≤ χ (SB)
             (_, Node::Until(hold, _)) if self.implies(left, hold) => right,
-            // F (χ U ψ) = F ψ: both are reached at once.
+            // F (χ U ψ) = F ψ: χ U ψ holds wherever ψ does, and it implies F ψ.
             (Node::True, Node::Until(_, goal)) => self.until(always(), goal),
             _ => self.intern(Node::Until(left, right)),
         }

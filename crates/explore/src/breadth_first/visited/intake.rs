@@ -64,7 +64,7 @@ impl<'a, S: State> Intake<'a, S> {
     fn has_room(&mut self) -> bool {
         if self.rejected.is_none() {
             let states = self.shard.states.len();
-            // This covers the states up to the next reallocation.
+            // One check suffices for all insertions up to the next reallocation.
             let more = grown_states(states) - states;
             if states > self.most {
                 self.rejected = Some(Rejected::States);

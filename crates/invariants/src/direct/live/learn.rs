@@ -1,4 +1,5 @@
-//! The refinement loop for limits: computes a fixpoint, and refutes the remaining limits in their instances.
+//! The refinement loop for liveness. The *limit* of a run consists of the states and transitions that occur
+//! infinitely often. The loop computes a fixpoint, then refutes each remaining limit in a concrete instance.
 
 use itertools::Itertools;
 
@@ -125,7 +126,7 @@ impl Failure {
         Ok(Some(is_new))
     }
 
-    /// Like `learn_ranking`, for a set that refutes the limit's marking.
+    /// Like `learn_ranking`, but learns an invariant that excludes the limit's marking.
     fn learn_set(&self, query: &Query<'_>, sets: &mut Sets<'_>) -> Result<Option<bool>, Stop> {
         let (Failure { derivation, net, limit }, system, budget) = (self, query.engine.system, query.budget);
         if derivation.is_refuted(system, sets, budget)? {

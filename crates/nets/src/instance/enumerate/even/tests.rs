@@ -35,7 +35,7 @@ const ROOTED_TERNARY: &str = "
     Main() <- new x . <p(x)> (N(x), T(), T(), T());
     T() <- new x . <p(x)> (N(x), T(), T(), T()) | new x . <p(x)> N(x);";
 const ROOTED_LEAVES: &str = "Main() <- (T(), T()); T() <- (T(), T()) | new x . <p(x)> N(x);";
-/// Idle rounds, and rows of passing rules.
+/// Cycles and chains of rules that only call another predicate and create no component.
 const ROUNDS: &str = "
     A() <- B() | new x . <p(x)> (N(x), B());
     B() <- C() | A();
@@ -45,7 +45,7 @@ const THREE: &str = "
     S() <- (L(), L(), D()) | L();
     L() <- new x . <p(x)> (N(x), L()) | new x . <p(x)> N(x);
     D() <- (L(), D(), L()) | new x, y . <p(x) p(y)> (N(x), N(y));";
-/// Two predicates that need each other, one of which branches, with parts of their own.
+/// Two mutually recursive predicates, one of which branches. Both have lists as parts.
 const MUTUAL: &str = "
     A() <- (B(), L(), B()) | new x . <p(x)> (N(x), B());
     B() <- (L(), A()) | new x . <p(x)> N(x);
@@ -59,7 +59,8 @@ struct Naive<'a> {
     least: BTreeMap<(usize, usize), Key>,
 }
 
-/// The extent, that of the parts, the sum of squares, the nodes of the stretch.
+/// The criteria to minimize, as defined in the parent module: the tree's extent, the greatest extent of its
+/// parts, the sum of squares, and the number of nodes in its first stretch.
 type Key = (usize, usize, usize, usize);
 
 impl<'a> Naive<'a> {
@@ -91,8 +92,8 @@ impl<'a> Naive<'a> {
         })
     }
 
-    /// The height of the stretch at `node`, the extent of its parts, squares and nodes; `None` with an uneven
-    /// part.
+    /// Returns the height of the stretch at `node`, the greatest extent of its parts, its sum of squares and
+    /// its number of nodes. Returns `None` if some part is not as even as possible.
     fn stretch(&mut self, tree: &RewritingTree, node: usize) -> Option<Key> {
         let own = self.component[self.head(tree, node)];
         let (mut height, mut parts, mut squares, mut nodes) = (0, 0, 0, 1);
@@ -182,7 +183,7 @@ fn trees_are_balanced_and_leaves_spread() {
 #[test]
 fn siblings_differ_in_size_as_little_as_possible() {
     let mut compared = 0;
-    // With each grammar, the difference between consecutive sizes of its subtrees.
+    // Each grammar is paired with the difference between consecutive sizes of its subtrees.
     for (rules, step) in [(FULL, 2), (RAYMOND, 1), (ROOTED, 2), (ROOTED_TERNARY, 3), (ROOTED_LEAVES, 1)] {
         let system = system(rules);
         for size in (1..=70).chain([499]) {
