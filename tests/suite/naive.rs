@@ -31,7 +31,7 @@ type Known = (Net, Vec<(InvariantKind, u32)>);
 
 /// All instances of some sizes with their invariants, found by trying all subsets of their places.
 struct Instances {
-    /// Per size from 1.
+    /// The instances of each size, starting at size 1.
     sizes: Vec<Vec<Known>>,
 }
 

@@ -89,7 +89,7 @@ fn chart(trace: &Trace) -> String {
     paramcheck_picture::chart(trace, &ChartStyle::default()).unwrap()
 }
 
-/// A rewriting system, both in its own types and behind the interface.
+/// A rewriting system, both as its concrete types and through the language-independent interface.
 struct Family {
     system: System,
     model: Box<dyn Model>,

@@ -23,10 +23,10 @@ pub mod trace;
 /// Whether an error is reached. The value for several instances is the maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
-    /// In no reachable marking.
+    /// No reachable marking satisfies the condition.
     Unreached,
     /// Unknown: a limit ended the exploration, or the error could not be decided in some marking.
     Undecided,
-    /// In some reachable marking.
+    /// Some reachable marking satisfies the condition.
     Reached,
 }

@@ -58,7 +58,7 @@ pub struct Property<'a> {
     formula: Ltl,
     pub(super) meanings: Vec<Meaning>,
     kinds: Vec<AtomKind>,
-    /// For each command, compiled on demand.
+    /// The data for each command as a producer, compiled on demand.
     of_producers: IndexVec<CommandId, OnceLock<OfProducer>>,
     /// For each command, the atom of its label if that is true after its step.
     executed: IndexVec<CommandId, Option<Atom>>,

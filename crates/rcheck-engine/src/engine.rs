@@ -112,7 +112,7 @@ impl<'a> Engine<'a> {
         self.machine.layout.pack_values(&values)
     }
 
-    /// Converts a state to that of the reference semantics.
+    /// Converts a packed state to a state of the reference semantics.
     pub fn unpack(&self, words: &[u64]) -> State {
         let Machine { layout, units, .. } = &self.machine;
         let value = |field| layout.value(words, field);

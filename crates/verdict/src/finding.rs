@@ -23,7 +23,7 @@ pub struct Finding<V> {
     pub by_symmetry: bool,
     /// Whether each process of the cluster decided the property alone.
     pub is_alone: bool,
-    /// The time taken, or zero if it is that of the whole search.
+    /// The time taken, or zero if the property took as long as the whole search.
     pub elapsed: Duration,
     /// Observations that help to interpret the verdict, one sentence each.
     pub remarks: Vec<String>,

@@ -47,8 +47,8 @@ fn is_fair(net: &Net, trace: &Trace, begin: usize, fairness: Fairness) -> bool {
     })
 }
 
-/// The truth of `property` on a run of `net`. The run is replayed on the reference semantics, and judged by the
-/// definition of formulas.
+/// Returns whether `property` holds on a run of `net`. The run is replayed on the reference semantics, and
+/// the formula is evaluated directly from its definition.
 pub fn judge(
     system: &System,
     net: &Net,

@@ -1,9 +1,9 @@
 //! Verdicts on LAbS systems, with rechecked evidence.
 //!
-//! The search on packed states only makes claims. A counterexample counts after it has been replayed on the reference
-//! semantics ([`replay_all`]) and judged there. A proof by exhaustive search is repeated on the reference semantics if
-//! the state space is small. A proof by value analysis is checked to be inductive. If a runtime error is reachable,
-//! no property is reported as proved.
+//! The search on packed states is not trusted. A counterexample is accepted only after a replay on the
+//! reference semantics ([`replay_all`]) confirms the violation. A proof by exhaustive search is repeated on
+//! the reference semantics if the state space is small. A proof by value analysis is checked to be inductive.
+//! If a runtime error is reachable, no property is reported as proved.
 
 use std::borrow::Cow;
 use std::time::{Duration, Instant};

@@ -41,8 +41,8 @@ pub const MAX_RECHECKED_STATES: usize = 500;
 /// The maximum work of rechecking one proof, in checks of the budget: some tenths of a second.
 const MAX_RECHECKING_WORK: u64 = 1 << 13;
 
-/// The result for one [`Goal`]. Its states are those of the largest search of the same call, up to symmetry. Its
-/// warning is that the published engine gives another verdict, or may.
+/// The result for one [`Goal`]. The state count comes from the largest search of the same call, up to
+/// symmetry. A warning means that the published engine gives, or may give, a different verdict.
 pub type Outcome = Finding<Violation>;
 
 /// A run that violates a property, or leads to a deadlock or a runtime error.

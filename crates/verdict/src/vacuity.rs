@@ -213,7 +213,7 @@ struct Prover<'a> {
 }
 
 impl Prover<'_> {
-    /// Per state, whether it is proved that no component of any instance enters it.
+    /// Returns, for each state, whether it is proved that no component of any instance enters the state.
     fn never_entered(&self, states: &[LocalState]) -> Result<Vec<bool>, Bug> {
         // Usually all or none can be proved, and one query is cheaper than several.
         if states.is_empty() || self.is_proved(states)? {

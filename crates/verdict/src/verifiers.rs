@@ -1,7 +1,7 @@
 //! Other verifiers as engines, for all languages.
 //!
 //! A language translates its model and one property to a sequential [`Program`]. A [`Verifier`] runs the jobs
-//! that its back end requests on the caller's [`Host`]. A counterexample counts only after it has been
+//! that its back end requests on the caller's [`Host`]. A counterexample is accepted only after it has been
 //! replayed on the program's triples and confirmed by the language's reference semantics. A proof is taken on
 //! trust.
 

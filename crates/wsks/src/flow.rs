@@ -36,7 +36,7 @@ pub struct Case {
 pub struct FiringMove {
     /// The variable of the rule that the component is bound to.
     pub variable: VariableId,
-    /// By the component's type, at most one case each and at least one in all.
+    /// The cases, at most one for each type of the component. The list is never empty.
     pub cases: Vec<Case>,
 }
 

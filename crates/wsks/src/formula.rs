@@ -149,7 +149,7 @@ impl Formula {
 #[derive(Clone, Debug)]
 pub struct Store {
     formulas: IndexSet<Formula, FxBuildHasher>,
-    /// Per formula its free variables, ascending.
+    /// For each formula, its free variables in ascending order.
     free: IndexVec<FormulaId, Rc<[Variable]>>,
     free_lists: FxHashSet<Rc<[Variable]>>,
     terms: IndexSet<Term, FxBuildHasher>,

@@ -71,9 +71,9 @@ pub struct Means {
 /// The value of a variable in a [`Witness`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Value {
-    /// Of a first-order variable: a node.
+    /// The value of a first-order variable: a node.
     Node(u32),
-    /// Of a second-order variable: nodes, ascending.
+    /// The value of a second-order variable: a set of nodes, in ascending order.
     Set(Vec<u32>),
 }
 
@@ -100,7 +100,7 @@ impl Witness {
         address
     }
 
-    /// Per node, named by the children taken from the root, the sets that it is in.
+    /// Maps each node to the sets that contain it. A node is identified by its path from the root.
     pub fn sets(&self) -> BTreeMap<Vec<u8>, Vec<SetVariable>> {
         let mut sets = BTreeMap::<Vec<u8>, Vec<SetVariable>>::new();
         for (variable, value) in &self.values {

@@ -68,7 +68,7 @@ pub fn mathematics(store: &Store, formula: FormulaId, definitions: &[Definition]
 }
 
 /// A program for MONA that decides whether the formula is satisfiable: `ws1s` where `kappa` is 1, `ws2s`
-/// where it is 2. `describe` may say what a free variable stands for.
+/// where it is 2. `describe` may return a description of a free variable.
 ///
 /// # Errors
 /// Another degree, or a successor beyond it.
@@ -153,7 +153,7 @@ struct Printer<'a> {
     /// Name and comment of each definition.
     defined: FxHashMap<FormulaId, (String, String)>,
     globals: FxHashSet<Variable>,
-    /// Per part its length on one line.
+    /// For each subformula, its length when printed on one line.
     widths: FxHashMap<FormulaId, usize>,
     /// Whether long lists of arguments are left out.
     is_brief: bool,

@@ -205,7 +205,7 @@ pub(super) fn instances<'a>(
     })
 }
 
-/// Per position of a component in its rule the largest number of states it can have there.
+/// Returns, for each position in a rule, the largest number of states of a component at that position.
 fn widths(system: &System, rules: &[RuleId]) -> Vec<usize> {
     let mut widths: Vec<usize> = Vec::new();
     for (_, j, atom) in instances(system, rules) {

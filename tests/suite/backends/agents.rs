@@ -1,4 +1,4 @@
-//! Compares external verifiers with our engine on LAbS. A counterexample counts only if the reference
+//! Compares external verifiers with our engine on LAbS. A counterexample is accepted only if the reference
 //! semantics replays it.
 
 use std::time::Duration;

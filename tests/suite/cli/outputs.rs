@@ -11,7 +11,7 @@ use pretty_assertions::assert_eq;
 use super::{RING, Run, command, file, finish, folder};
 use crate::suite::support::scale;
 
-/// Every command and option that writes: the call (`OUT` is the output), its inputs, and an extension that fits.
+/// Every command and option that writes: the call (`OUT` is the output), its inputs, and a valid extension.
 /// After ` <<< ` comes a command for `step`.
 const WRITERS: [(&str, &[&str], &str); 26] = [
     ("ring.rs --error exclusion --certificate OUT", &["ring.rs"], "json"),

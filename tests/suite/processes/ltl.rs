@@ -65,7 +65,7 @@ fn always_and_eventually_are_cases_of_temporal_logic() {
     assert!(violated > 500 && held > 500, "{violated} violated, {held} hold");
 }
 
-/// Per scheduler, whether a formula holds in a system.
+/// Returns, for each scheduler, whether the formula holds in the system.
 fn holds(text: &str, formula: &str, language: Language) -> [bool; 4] {
     let text = format!("{text} check it = ltl {formula};");
     let loaded = load(&text, language);

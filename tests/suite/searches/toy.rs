@@ -12,7 +12,7 @@ const LOCATIONS: usize = 3;
 const WAITING: usize = 1;
 const CRITICAL: usize = 2;
 
-/// Atom 0 says that the first process is critical, and atom 1 that it is waiting.
+/// Atom 0 holds if the first process is in its critical section, and atom 1 if it is waiting.
 pub(super) struct Lock {
     processes: usize,
     layout: Layout,

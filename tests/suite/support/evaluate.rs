@@ -184,7 +184,7 @@ struct Evaluation<'a> {
     nodes: FxHashMap<NodeVariable, usize>,
     /// The index in `memberships` of each set variable.
     sets: FxHashMap<SetVariable, usize>,
-    /// Per set in scope, per node: whether it is a member, if known.
+    /// For each set in scope and each node, whether the node is a member, if that is known.
     memberships: Vec<Vec<Option<bool>>>,
     steps: u64,
     depth: usize,

@@ -107,7 +107,7 @@ impl<'e, 'a> Flow<'e, 'a> {
         widths.into_iter().map(|states| (0..states).map(|_| store.new_set(next())).collect()).collect()
     }
 
-    /// Per component of node x: some place of it is in both tuples.
+    /// Returns one formula per component of node x: some place of the component is in both tuples.
     fn common(&mut self, one: &Places, two: &Places) -> Vec<FormulaId> {
         let store = &mut self.encoder.store;
         let mut result = Vec::new();

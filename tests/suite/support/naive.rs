@@ -261,10 +261,10 @@ type NodeKey = (RuleId, Vec<Place>, Vec<StateId>, Vec<usize>);
 /// The sets of subtrees, each list of sets numbered once, and how they were computed.
 #[derive(Default)]
 struct Sets {
-    /// Each ascending and without repetitions.
+    /// The sets, each as a sorted list without duplicates.
     lists: Vec<Rc<Vec<Theta>>>,
     numbers: HashMap<Rc<Vec<Theta>>, usize>,
-    /// By rule, types of the variables, and sets of the children.
+    /// The key consists of the rule, the types of its variables, and the sets of the children.
     open: HashMap<(RuleId, Vec<TypeId>, Vec<usize>), Vec<Open>>,
     closed: HashMap<NodeKey, usize>,
     /// The number of sets examined.

@@ -29,9 +29,9 @@ use crate::suite::support::{self, random, random::Random};
 struct Instance<'a> {
     system: &'a System,
     tree: &'a RewritingTree,
-    /// In document order.
+    /// The components, in document order.
     components: Vec<Component>,
-    /// Per node and variable.
+    /// For each node, the component bound to each variable.
     names: Vec<Vec<usize>>,
 }
 

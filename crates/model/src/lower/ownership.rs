@@ -3,7 +3,7 @@
 //! A parameter is *owned* if some rule creates its component, either with an instance atom or by passing it
 //! to an owned parameter (a least fixpoint). Every rule of the predicate must then have exactly one such atom
 //! for it. Otherwise the parameter is *borrowed*, and no rule has such an atom. A variable bound by `new`
-//! needs exactly one.
+//! needs exactly one such atom.
 //!
 //! A parameter that is not owned is *doubtful* if an error reported elsewhere may be the reason. This is the
 //! case if the parameter is passed to an unknown atom, if a rule has an atom with invalid arguments (from

@@ -108,7 +108,7 @@ pub struct Trees<'a> {
     frames: Vec<Frame>,
     /// The predicate atoms still to be expanded, as linked lists with shared tails.
     pending: Vec<Pending>,
-    /// The frames in chains of passing rules, ascending, by predicate and arguments.
+    /// The frames in chains of passing rules, in ascending order, keyed by predicate and arguments.
     met: FxHashMap<(PredicateId, Vec<usize>), Vec<usize>>,
     /// The predicates that some `within` names.
     bounds: FxHashSet<PredicateId>,

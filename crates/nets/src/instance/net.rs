@@ -59,7 +59,7 @@ pub type Marking = IndexVec<ComponentId, StateId>;
 pub struct Move {
     /// The component.
     pub component: ComponentId,
-    /// The transition of its type that it takes.
+    /// The local transition that the component takes.
     pub transition: TransitionId,
     /// The state left.
     pub from: StateId,
@@ -134,7 +134,7 @@ pub struct Net {
     starting: Lists<NetPlaceId>,
     /// For each component, the transitions that move it.
     moving: Lists<ComponentId>,
-    /// For each node of, the tree the number of components before its own.
+    /// For each node of the tree, the number of components that precede the node's own components.
     first_of_node: Vec<usize>,
     tree: RewritingTree,
 }

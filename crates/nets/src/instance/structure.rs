@@ -125,7 +125,7 @@ impl Signature {
 #[derive(Debug)]
 struct Relations {
     positions: IndexVec<ComponentId, Position>,
-    /// Per predicate of a `within` and node, the nearest node with a rule of it.
+    /// For each predicate of a `within` and each node, the nearest node with a rule of that predicate.
     nearest: BTreeMap<PredicateId, Vec<Option<usize>>>,
     /// The pairs of each `meets`.
     ties: FxHashSet<(Relation, ComponentId, ComponentId)>,
@@ -229,7 +229,7 @@ impl Relations {
     }
 }
 
-/// For each node, its nearest proper ancestor that `counts`.
+/// For each node, its nearest proper ancestor that satisfies `counts`.
 fn ancestors(net: &Net, counts: impl Fn(usize) -> bool) -> Vec<Option<usize>> {
     let mut nearest = vec![None; net.tree().nodes.len()];
     for (position, node) in net.tree().nodes.iter().enumerate() {

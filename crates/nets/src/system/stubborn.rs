@@ -12,10 +12,10 @@
 //! - For a disabled transition, add every transition that enters one missing state, choosing the state with
 //!   the fewest.
 //!
-//! A quantified interaction belongs to a set with all its choices or not at all. It adds every transition
-//! that takes a member out of its current state, so that its choices do not change, and every transition that
-//! reads a state that it may leave; a guard only reads. If one member blocks it, the transitions that move
-//! this member suffice.
+//! A stubborn set contains all choices of a quantified interaction or none. The interaction adds every
+//! transition that takes a member out of its current state, so that the choices do not change. It also adds
+//! the readers of every state that it may leave; a guard only reads. If one member blocks the interaction,
+//! the transitions that move this member suffice.
 //!
 //! Only dead markings are preserved, and not their distances. The set depends only on the marking.
 
@@ -28,7 +28,7 @@ use paramcheck_model::component::StateId;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 
-/// A net, prepared for the search of stubborn sets.
+/// A net, prepared for computing stubborn sets.
 #[derive(Clone, Debug)]
 pub(super) struct Stubborn<'a> {
     net: &'a Net,

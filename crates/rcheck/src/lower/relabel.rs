@@ -1,5 +1,5 @@
-//! Checks that each agent relabels (defines) every property variable that other instances use to address that
-//! agent.
+//! Checks that each agent relabels (defines) every property variable through which other instances address
+//! the agent.
 
 use rustc_hash::FxHashSet;
 

@@ -84,7 +84,7 @@ fn limits_end_exploration_where_they_come() {
     let few = sweep(&system, &errors, &Plan { max_states: 10, ..plan(9) }, &Budget::unlimited());
     assert_eq!((few.end, complete_sizes(&few), few.sizes.len()), (End::StateLimit, 3, 4));
     assert!(!few.sizes[3].is_complete);
-    // An incompletely explored size counts only for the errors that it reached.
+    // An incompletely explored size affects only the results of the errors that were reached in it.
     assert_eq!((few.seen(LOST).holds_up_to, few.seen(TWO).holds_up_to), (3, 2));
     let budget = Budget::unlimited();
     budget.switch.stop(Stop::Time);

@@ -297,7 +297,7 @@ impl Search<'_> {
             let (run, ending) = unroll_lasso(system, rules, run, step, budget);
             return Violation { run, ending, searched };
         }
-        // A run is said to be stuck only if the violation depends on it.
+        // A run is reported as stuck only if the violation depends on its being stuck.
         let open = Violation { run, ending: Ending::Open, searched };
         if searched.is_some()
             || confirm(system, rules, property, &open, self.options.max_steps, budget, budget).is_ok()

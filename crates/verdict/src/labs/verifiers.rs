@@ -1,7 +1,7 @@
 //! LAbS systems as programs for other verifiers.
 //!
 //! A counterexample is accepted only after a replay with the reference semantics has confirmed the violation.
-//! A proof counts only if the verifier has also excluded runtime errors.
+//! A proof is accepted only if the verifier has also excluded runtime errors.
 
 use paramcheck_emulation::program::Program;
 use paramcheck_interface::{Bug, Failure, Reason, Unknown};

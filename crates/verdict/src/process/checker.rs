@@ -1,4 +1,4 @@
-//! The built-in engine for processes: a search of the triples with rechecks, or of the reference semantics.
+//! The built-in engine for processes. It searches the triples, with rechecks, or the reference semantics.
 
 use std::time::{Duration, Instant};
 

@@ -69,7 +69,7 @@ pub(super) enum Steps {
 /// The check that a set of states is an inductive invariant in which no condition of `never` holds.
 #[derive(Clone, Copy)]
 pub(super) struct Recheck<'a> {
-    /// With a job, the set is the union of the states of all its processes, and all get the same result.
+    /// The cluster job, if any. Its processes check the union of their states, and all get the same result.
     pub job: Option<Job<'a>>,
     pub system: &'a PackedTriples<'a>,
     pub never: &'a [&'a Condition],

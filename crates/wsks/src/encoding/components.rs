@@ -17,7 +17,7 @@ use paramcheck_model::error::wsks::{ComponentFormula, Order, Part, PartId, Quant
 use paramcheck_model::rule::RuleId;
 use paramcheck_text::index::Idx;
 
-/// Per variable in scope the position of its component in its rule; `None` for sets.
+/// For each variable in scope, the position of its component in its rule, or `None` for a set variable.
 pub(super) type Positions = Vec<Option<usize>>;
 
 /// The variables of a formula, in the version that is being encoded.

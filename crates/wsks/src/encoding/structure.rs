@@ -21,7 +21,7 @@ use paramcheck_text::index::IndexVec;
 /// A formula in the course of being encoded.
 struct Translation<'f> {
     formula: &'f StructuralFormula,
-    /// Per subformula its free component variables, as bits.
+    /// For each subformula, its free component variables as a bit set.
     free: IndexVec<SubformulaId, u64>,
     /// Encoded subformulas, by the positions of these.
     known: FxHashMap<(SubformulaId, Positions), FormulaId>,

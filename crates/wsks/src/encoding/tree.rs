@@ -210,7 +210,7 @@ impl Encoder<'_> {
         result
     }
 
-    /// Per component of node x: it is, in the marking X, in a place of `set`.
+    /// Returns one formula per component of node x: in the marking X, the component is in a place of `set`.
     pub(crate) fn marked_in(&mut self, set: &Places) -> Vec<FormulaId> {
         let marking = self.tracks.marking.clone();
         let mut result = Vec::new();

@@ -81,9 +81,9 @@ fn end<A: Automaton>(
 struct Builder<'a, A> {
     mona: &'a Mona,
     plan: &'a Plan,
-    /// Per step its automaton, while it is needed.
+    /// The automaton of each step, kept for as long as it is needed.
     made: Vec<Option<A>>,
-    /// Per step how often its automaton is still to be used.
+    /// For each step, the number of remaining uses of its automaton.
     uses: Vec<u32>,
 }
 

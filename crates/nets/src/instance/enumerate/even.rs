@@ -136,9 +136,9 @@ struct Shapes {
     calls: Calls,
     /// The index of each predicate's component in [`Calls::components`].
     component: IndexVec<PredicateId, SccId>,
-    /// Per component whether some rule has several predicate atoms of the component.
+    /// For each component, whether some rule has several predicate atoms in that component.
     branches: IndexVec<SccId, bool>,
-    /// By predicate and size, with parts that are most even.
+    /// The front of each predicate and size, for trees whose parts are as even as possible.
     fronts: IndexVec<PredicateId, Vec<Front>>,
     /// The best shape of each front.
     best: IndexVec<PredicateId, Vec<Option<Shape>>>,

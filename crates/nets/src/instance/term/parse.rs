@@ -341,7 +341,7 @@ fn problem(message: impl Into<String>, span: Span, label: impl Into<String>) -> 
     Diagnostic::new(&NO_SUCH_TREE, message, span, label)
 }
 
-/// With `help`, unless that is empty.
+/// Adds `help` to the diagnostic, unless `help` is empty.
 fn with_help(found: Diagnostic, help: String) -> Diagnostic {
     if help.is_empty() { found } else { found.help(help) }
 }

@@ -64,7 +64,7 @@ impl Rejection {
     }
 }
 
-/// Checks that `lasso` is a run of `net`, an instance of `system`, that `fairness` allows and that violates `live`.
+/// Checks that `lasso` is a run of `net` (an instance of `system`), respects `fairness`, and violates `live`.
 /// For `possible`, up to `max_states` markings are explored from its end.
 ///
 /// # Errors

@@ -127,7 +127,7 @@ fn stays(
 
 /// The concurrency relation: pairs of places that may be marked together.
 struct Concurrency {
-    /// For each place, a set of places.
+    /// For each place, the places that may be marked together with it.
     rows: IndexVec<NetPlaceId, FixedBitSet>,
 }
 

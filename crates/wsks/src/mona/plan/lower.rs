@@ -44,7 +44,7 @@ pub struct Lowered {
 /// A place in the order of tracks.
 type Rank = u32;
 
-/// An automaton of the plan, its i-th track being that of the i-th rank (ascending).
+/// An automaton of the plan. Its i-th track belongs to the i-th of `ranks`, which are in ascending order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Literal {
     step: u32,
