@@ -35,9 +35,9 @@ const END: MessageHeader =
 /// The message that a process sends when it leaves.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Farewell {
-    /// The number of rounds that it has finished. The others can finish these rounds too.
+    /// The number of rounds that the sender has finished. The others can finish these rounds too.
     pub(crate) rounds: u64,
-    /// The reason why it leaves.
+    /// The reason why the sender leaves.
     pub(crate) reason: String,
     /// The reason as a [`Stop::code`], or 0 if the process has finished its work.
     pub(crate) stop: u8,

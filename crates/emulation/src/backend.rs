@@ -5,7 +5,7 @@
 //! the [`CheckResult`]. The caller (the binary, or a test with canned outputs) manages processes, limits and
 //! files. Equal outputs give the same next job, so back ends keep no state.
 //!
-//! A [`Counterexample`] counts only after [`replay`](super::replay::replay) confirms it. A proof cannot be
+//! A [`Counterexample`] is accepted only if [`replay`](super::replay::replay) confirms it. A proof cannot be
 //! rechecked, and is reported as the back end's claim.
 //!
 //! Source: the TOSEM paper, Section 3.2 (programs for off-the-shelf verifiers) and Section 4.3 (comparing

@@ -79,7 +79,7 @@ impl Structure {
 #[derive(Debug)]
 pub struct Evolution<'a> {
     structure: &'a Structure,
-    /// For each location of each counter, the steps whose first entry condition is offered there; ascending.
+    /// For each location of each counter, the steps whose first entry condition is offered there, sorted.
     steps: IndexVec<CounterId, Vec<Vec<TripleId>>>,
     /// The steps without entry condition.
     free: Vec<TripleId>,

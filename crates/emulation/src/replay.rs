@@ -82,7 +82,7 @@ pub enum Mismatch {
 /// Replays a run, and checks that it violates the program's property under its schedule.
 ///
 /// # Errors
-/// The run is not a counterexample. With several initial states, the reason is that of the replay that got
+/// The run is not a counterexample. With several initial states, the error comes from the replay that got
 /// furthest.
 pub fn replay(
     program: &Program<'_>,

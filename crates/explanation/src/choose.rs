@@ -2,7 +2,7 @@
 //!
 //! The input is a grammar and a list of instances with their error markings. For each instance, this module
 //! finds families that exclude its error markings. It then picks greedily the families that exclude the most
-//! markings over all instances, so a family that applies to every tree is preferred to one that fits only a
+//! markings over all instances, so it prefers a family that applies to every tree to one that covers only a
 //! few. Finally, redundant families are dropped.
 //!
 //! A marking can also be excluded by a *reason* other than a family: it enables a dead transition, or it

@@ -35,7 +35,7 @@ mod parts;
 mod quantified_interaction;
 mod symmetric_group;
 
-/// The weight of each state of a component type in a set. States outside the set have weight 0.
+/// The weight of each state of a component type in an invariant. States outside the invariant have weight 0.
 pub(crate) type Weights = Vec<i64>;
 
 /// The projection of a set onto one variable: the type and the weights of its component.

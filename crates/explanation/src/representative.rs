@@ -56,7 +56,7 @@ pub(crate) fn have_error(
     Ok(false)
 }
 
-/// Moves the first representative instance with an error marking to the front. Returns whether there is one.
+/// Moves the first representative instance with an error marking to the front. Returns whether it exists.
 ///
 /// # Errors
 /// The budget is exhausted.

@@ -23,7 +23,7 @@ pub(crate) const CHOSEN: u32 = u32::MAX - 1;
 /// A strongly connected set of pairs.
 pub(crate) struct Component {
     pub members: Vec<RowId>,
-    /// Of the edges that were followed between the members.
+    /// The summary of the edges that were followed between the members.
     pub summary: Summary,
     /// Whether a member is an exit, or has an edge to a pair that is [`DONE`].
     pub has_exit: bool,

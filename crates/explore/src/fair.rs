@@ -17,7 +17,7 @@ use crate::product::Product;
 use crate::result::{Limits, Order, Report, Run};
 use crate::units::{Account, Summary, Units};
 
-/// The number of pairs near the initial ones among which a shorter lasso is sought, once there is one.
+/// Once a lasso is found, this many pairs near the initial pairs are searched for a shorter lasso.
 const NEARBY: usize = 1 << 10;
 
 /// Searches for a fair run that the monitor accepts. A run that ends in a dead state is fair.

@@ -274,7 +274,7 @@ impl<'a> Graph<'a> {
     }
 }
 
-/// Looks for a counterexample with `search`, once or in rounds, as `limits` say.
+/// Looks for a counterexample with `search`, once or in rounds, depending on `limits`.
 pub(crate) fn decide(
     product: &Product<'_>,
     limits: &Limits<'_>,

@@ -13,7 +13,7 @@
 //! | a state from which a goal is unreachable | [`closed_set`](closed::closed_set) |
 //! | a counterexample to an LTL formula | [`ltl`](ltl::ltl), which chooses among the above |
 //! | a seeded random run | [`random_run`](random::random_run) |
-//! | the run behind one that was found up to symmetry | [`lift`](lift::lift) |
+//! | a concrete run for a run of the quotient under symmetry | [`lift`](lift::lift) |
 //!
 //! The searches see a language through trait objects, so they are compiled here and not once per language. Their
 //! results are not trusted: the crate `verdict` replays runs, and the crate `reference` rechecks proofs.

@@ -94,7 +94,7 @@ pub(crate) struct Label<'a> {
     pub summary: Summary,
     /// The further units that it enables, each once.
     pub enabled: &'a [FairUnit],
-    /// The further units that it takes.
+    /// The further units that the step takes.
     pub taken: &'a [FairUnit],
 }
 

@@ -37,7 +37,7 @@ pub enum InvariantKind {
 impl InvariantKind {
     /// A trap: at least one.
     pub const TRAP: Self = Self::AtLeast(1);
-    /// A mutex: exactly one.
+    /// A mutex: exactly one place is marked.
     pub const MUTEX: Self = Self::Exactly(1);
     /// An initially unmarked siphon: no place is ever marked.
     pub const SIPHON: Self = Self::AtMost(0);

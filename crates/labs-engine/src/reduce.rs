@@ -72,7 +72,7 @@ impl Reduction {
         }
     }
 
-    /// An idle message, if there is one.
+    /// Returns an idle message, if there is one.
     pub(crate) fn idle(&self, machine: &Machine<'_>, fields: &[i64]) -> Option<Pending> {
         self.messages.as_ref().and_then(|messages| messages.idle(machine, fields))
     }

@@ -99,7 +99,7 @@ struct Closure<'a> {
     query: &'a Query<'a>,
     resolved: &'a Resolved,
     store: Store<'a>,
-    /// Per predicate its configurations, as rows.
+    /// The configurations of each predicate, as rows.
     configurations: IndexVec<PredicateId, Rows>,
     /// The positions of the listed configurations, indexed by the fields that must match exactly to cover a
     /// marking.

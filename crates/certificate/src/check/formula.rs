@@ -5,7 +5,7 @@
 //!
 //! In a subtree it only matters whether the error can still become true. [`Formula::can_hold`] decides this
 //! from monotonicity: `live`, `unfinished` and patterns only change from false to true, and counts only grow.
-//! It judges each literal separately, so it may return true spuriously, but it never wrongly returns false.
+//! It evaluates each literal separately, so it may return true spuriously, but never wrongly returns false.
 
 use std::sync::Arc;
 
@@ -302,7 +302,7 @@ impl Formula {
         above.map(|(value, sum)| format!("the count {value} should have been saturated at {}", sum.cap))
     }
 
-    /// Whether the marking of a whole instance with this error state is an error. `structure` says which
+    /// Whether the marking of a whole instance with this error state is an error. `structure` reports which
     /// structural formulas hold.
     pub(super) fn holds(&self, state: &ErrorState, structure: impl Fn(usize) -> bool) -> bool {
         self.evaluate(|atom, wanted| match atom {

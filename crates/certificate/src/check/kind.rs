@@ -86,12 +86,12 @@ impl Kind {
         matches!(self, Kind::Linear(_))
     }
 
-    /// Whether `count` can stand for a number of initially marked places.
+    /// Whether `count` is a valid count of initially marked places.
     pub(super) fn is_initial(self, count: i64) -> bool {
         (0..=self.cap().unwrap_or(0)).contains(&count)
     }
 
-    /// Whether `count` can stand for a number of marked places, or for a change.
+    /// Whether `count` is a valid count of marked places, or a valid change.
     pub(super) fn is_marked(self, count: i64) -> bool {
         match self {
             Kind::AtLeast(c) => (0..=c).contains(&count),

@@ -85,7 +85,7 @@ pub(super) enum Item {
     Pattern {
         /// Its bit in error states.
         bit: usize,
-        /// Per variable the places that match.
+        /// For each variable, the places that match.
         matches: Vec<Vec<Place>>,
     },
 }

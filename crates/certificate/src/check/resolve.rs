@@ -59,7 +59,7 @@ pub(super) struct Claim {
 pub(super) struct Configuration {
     /// The predicate.
     pub(super) predicate: PredicateId,
-    /// Per parameter the place.
+    /// The place of each parameter.
     pub(super) places: Tuple<Place>,
     /// The error state, without the fields of extensions.
     pub(super) error: ErrorState,

@@ -64,7 +64,7 @@ pub(super) fn extend(
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Term {
     Decided(bool),
-    /// By its number in [`Automaton::nodes`].
+    /// An undecided term, identified by its index in [`Automaton::nodes`].
     Open(u32),
 }
 
@@ -179,10 +179,10 @@ impl Extension<Marking> for Terms {
 /// The terms of one formula, and the results of all operations so far.
 struct Automaton {
     formula: Arc<StructuralFormula>,
-    /// Per subformula the variables that are free in it, as bits.
+    /// The free variables of each subformula, as a bit set.
     free: IndexVec<SubformulaId, u64>,
     nodes: Interner<Node>,
-    /// Per node whether it holds at the root.
+    /// For each node, whether it holds at the root.
     at_root: Vec<bool>,
     listed: FxHashMap<read::Listed, Term>,
     leaves: FxHashMap<(SubformulaId, Option<Component>, u64), Term>,

@@ -109,7 +109,7 @@ pub enum Precision {
 pub struct Together {
     /// The rule's label.
     pub rule: String,
-    /// In the order of the rule's variables, each at most once.
+    /// The places, in the order of the rule's variables. Each variable occurs at most once.
     pub places: Vec<BoundPlace>,
 }
 

@@ -58,7 +58,7 @@ impl Operator {
         }
     }
 
-    /// Computes the result, if there is one.
+    /// Computes the result, or returns `None` if it is undefined.
     #[inline]
     pub(super) fn apply(self, left: i64, right: i64) -> Option<i64> {
         match self {

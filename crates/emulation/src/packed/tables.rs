@@ -19,7 +19,7 @@ const MAX_LOCATIONS: usize = 1 << 6;
 /// The number of cubes that are tested at once.
 pub(super) const GROUP: usize = 64;
 
-/// For each offer of each counter, the locations that make it, ascending.
+/// For each offer of each counter, the locations that make it, in ascending order.
 pub(super) struct Holders(FxHashMap<(CounterId, OfferId), Vec<Value>>);
 
 impl Holders {

@@ -7,7 +7,7 @@ use crate::expression::bounds::{ANY, Bounds, is_within};
 use crate::query::Condition;
 use crate::triple::{Structure, Triple};
 
-/// The conjuncts that state that a triple's guard holds and that its assignments are defined and in range.
+/// The conjuncts of a triple's condition: its guard holds, and its assignments are defined and in range.
 ///
 /// `range_checks` is called for each value that may be out of range, with its text and its bounds.
 pub(super) fn data_guard(

@@ -2,7 +2,7 @@
 //! of all the others.
 //!
 //! With quantified interactions the tree rarely matters, and a description by rule and node is hard to
-//! follow. So a set that excludes one marking is generalized to a [`SymmetricGroup`]. If that is an invariant
+//! follow. So an invariant that excludes one marking is generalized to a [`SymmetricGroup`]. If this holds
 //! for every instance and every choice of components ([`holds`]), it becomes a family of the grammar.
 
 mod holds;
@@ -105,7 +105,7 @@ impl Grammar {
             .collect()
     }
 
-    /// Finds a set that excludes `marking`, and returns its generalizations, the most general first.
+    /// Finds an invariant that excludes `marking`, and returns its generalizations, the most general first.
     fn symmetric_groups_against(
         &self,
         system: &System,

@@ -229,7 +229,7 @@ fn merge_variants(system: &System, mut variants: Vec<Wide>, canonical: &impl Fn(
     }
 }
 
-/// Returns a variant that is exactly the union of two, if there is one.
+/// Returns a variant that is exactly the union of `first` and `other`, if such a variant exists.
 fn both(system: &System, first: &Wide, other: &Wide, canonical: &impl Fn(Any) -> Any) -> Option<Wide> {
     if (&first.0.rule, &first.0.places) != (&other.0.rule, &other.0.places) {
         return None;

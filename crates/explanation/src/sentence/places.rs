@@ -16,7 +16,7 @@ use crate::pattern::{Pattern, Places, Variant, Weighted};
 /// The label of a rule, and a variable for which the rule creates a component.
 type Origin<'a> = (&'a str, &'a str);
 
-/// A component type, and its states in a set.
+/// A component type, and those of its states that belong to an invariant.
 type Counted<'a> = (&'a str, &'a [Weighted]);
 
 /// The length of the node definitions of a pattern, in bytes.

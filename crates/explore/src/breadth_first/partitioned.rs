@@ -266,7 +266,7 @@ impl<T: TransitionSystem> Search<'_, T> {
                 own.max().map_or_else(Vec::new, |(state, action)| [state.words(), &[action.into()]].concat());
             let all = self.job.part((before, target.words())).gather(Ok(own), self.budget)?;
             let greatest = all.iter().max().and_then(|words| words.split_last());
-            // There is one, unless the system has stopped giving successors.
+            // A maximum exists unless the system has stopped generating successors.
             let (action, words) = greatest.ok_or_else(|| self.budget.check().err().unwrap_or(Stop::Work))?;
             steps.push((Some(*action as u32), std::mem::replace(&mut target, T::State::from_words(words))));
         }

@@ -45,11 +45,11 @@ const MIN_LARGE_SEARCH: usize = 1 << 6;
 /// The expected number of future states.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Forecast {
-    /// In the next level.
+    /// The expected number of states in the next level.
     pub(super) next: usize,
-    /// In the next two.
+    /// The expected number of states in the next two levels.
     pub(super) soon: usize,
-    /// In total, capped at a small multiple of the current number.
+    /// The expected total, capped at a small multiple of the current number.
     pub(super) all: usize,
 }
 

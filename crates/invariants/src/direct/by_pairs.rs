@@ -154,7 +154,7 @@ impl<'a> Selection<'a> {
         Selection { engine, views, used: BTreeSet::new(), watched: FxHashSet::default() }
     }
 
-    /// Returns the positions of the unused views that occur in a marking and that the recognizer can detect.
+    /// Returns the positions of the unused views in `marking` that the recognizer can detect.
     fn had_by(&self, tree: &RewritingTree, marking: &TreeMarking) -> Vec<usize> {
         let layout = Layout::new(self.engine.system, tree);
         let is_in = |owner: Owner, state| marking[owner.node][owner.atom] == state;

@@ -368,13 +368,13 @@ struct Waiting<'a> {
     weights: IndexVec<VariableId, f64>,
     /// For each variable, the number of waiting parts that contain it.
     in_parts: IndexVec<VariableId, usize>,
-    /// Per variable whether it was bound.
+    /// For each variable, whether it was bound.
     is_bound: IndexVec<VariableId, bool>,
     /// For each variable, the interactions and patterns that contain it, and the number of these that have
     /// unbound variables.
     conditions_of: IndexVec<VariableId, Vec<ConditionId>>,
     open_of: IndexVec<VariableId, usize>,
-    /// Per interaction and pattern its variables, and how many of these are not bound.
+    /// The variables of each interaction and pattern, and how many of them are unbound.
     variables_of: Vec<Vec<VariableId>>,
     unbound: Vec<usize>,
     /// The conditions whose variables are all bound.

@@ -1,4 +1,4 @@
-//! Levels: a finite abstraction of the number of marked places in a set.
+//! Levels: a finite abstraction of the number of marked places in an invariant.
 //!
 //! For counting kinds, the level is the saturated number of marked places. Relative kinds compare a marking
 //! with the initial one, so their level is the change in weight: a residue or, for linear sums, a lower bound

@@ -42,7 +42,7 @@ pub(super) struct Memory {
 /// An instance that is searched for invariants.
 pub(super) struct Instance {
     pub(super) net: Net,
-    /// Per kind the number of searches so far, and all its sets.
+    /// For each kind, the number of searches so far and the catalog of all invariants of that kind.
     searched: RefCell<FxHashMap<InvariantKind, (usize, Option<Catalog>)>>,
 }
 

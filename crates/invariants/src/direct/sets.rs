@@ -48,7 +48,7 @@ pub(crate) struct Part {
 }
 
 impl Part {
-    /// The part of one component of `net` in a set that has a weight for each place.
+    /// The part of one component of `net` in the invariant `set`, which has a weight for each place.
     pub(crate) fn of(net: &Net, set: &[i8], id: ComponentId) -> Self {
         let component = &net.components()[id];
         let weights = (0..component.state_count).map(|state| set[net.place(id, StateId::new(state)).index()]);
@@ -131,7 +131,7 @@ fn set_level(bits: &mut [u64], first: usize, kind: InvariantKind, level: usize) 
 pub(crate) struct SymbolSets {
     /// The states, in the order learned.
     pub(crate) states: Vec<SetState>,
-    /// Per state, the position of its first element: element = state with a count.
+    /// Per state, the position of its first element. An *element* is a state paired with a count.
     pub(crate) first_element: Vec<usize>,
     /// Per element, the position of its state.
     state_of: Vec<u32>,
@@ -190,7 +190,7 @@ pub(crate) struct ProductionSets {
     pub(crate) by_left: Vec<SmallVec<[Target; 2]>>,
     /// Combinations whose result may be learned later, keyed by the result without its summary.
     waiting: FxHashMap<SetState, Vec<Pending>>,
-    /// Per side and state its factors.
+    /// The factors of each state, keyed by side and state.
     lifted: FxHashMap<(usize, usize), SummaryId>,
 }
 
@@ -203,9 +203,9 @@ pub(crate) struct Sets<'a> {
     pub(crate) summaries: Option<Summaries<'a>>,
     /// The parts in use.
     pub(crate) parts: Parts,
-    /// Per symbol.
+    /// The automaton states of each symbol.
     pub(crate) symbols: IndexVec<SymbolId, SymbolSets>,
-    /// Per production.
+    /// The automaton transitions of each production.
     pub(crate) productions: IndexVec<ProductionId, ProductionSets>,
 }
 
@@ -488,7 +488,7 @@ impl<'a> Sets<'a> {
         work
     }
 
-    /// Whether the elements of a complete instance include a set that refutes its marking.
+    /// Whether the elements of a complete instance include an invariant that excludes its marking.
     pub(crate) fn refutes(&self, bits: &[u64]) -> bool {
         let root = &self.symbols[self.grammar.root];
         root.elements_in(bits).any(|(set, level)| {

@@ -55,7 +55,7 @@ pub(crate) struct Structure<'a> {
     system: &'a System,
     places: &'a Places,
     automata: Vec<Terms>,
-    /// Per production the steps that add its left and its right part; none for a prefix.
+    /// For each production, the steps that add its left and right parts. A prefix has no step.
     steps: IndexVec<ProductionId, [Option<Step>; 2]>,
     rows: Numbered<Vec<Partial>>,
     /// The reason why terms are missing, if some are.

@@ -76,7 +76,7 @@ pub(super) struct Bystander {
 /// A relation between two components, other than their order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Tie {
-    /// Both have the same nearest node of this predicate. The left component comes first.
+    /// Both components have the same nearest node of this predicate. The left component comes first.
     Within(PredicateId),
     /// They are bound to these variables of one node, in ascending order.
     Bound(RuleId, [VariableId; 2]),
@@ -95,9 +95,9 @@ pub(super) struct Event {
 /// An excerpt without its bystanders.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Core {
-    /// In document order.
+    /// The members, in document order.
     pub members: Vec<Member>,
-    /// Ascending.
+    /// Sorted in ascending order.
     pub ties: Vec<(Tie, [MemberRef; 2])>,
     pub event: Option<Event>,
     extras: usize,

@@ -89,7 +89,7 @@ struct Scene {
     members: usize,
     /// For each component, the views that it forms with earlier members.
     windows: Vec<Vec<Window>>,
-    /// Per step and component.
+    /// The menu of each component in each step.
     steps: Vec<Vec<Menu>>,
     /// The clock when it was last applied.
     played: u64,

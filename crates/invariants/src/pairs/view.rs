@@ -106,7 +106,7 @@ pub struct Layout<'a> {
     tree: &'a RewritingTree,
     /// The components in document order, each with the variable whose `new` it comes from.
     line: Vec<(Owner, Class, Binder)>,
-    /// Per node and variable.
+    /// The binder of each variable at each node.
     binders: Vec<Vec<Binder>>,
     parents: Vec<Option<usize>>,
 }

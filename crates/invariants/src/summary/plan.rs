@@ -47,7 +47,7 @@ pub(super) struct Factor {
 #[derive(Clone, Debug)]
 pub(super) struct Product {
     pub purpose: Purpose,
-    /// Per atom, then per parameter.
+    /// One factor for each atom, followed by one for each parameter.
     pub factors: Vec<Factor>,
     /// The `some` terms whose regions end here.
     pub ends: u16,

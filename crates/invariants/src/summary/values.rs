@@ -14,7 +14,7 @@ use paramcheck_certificate::data::UNBOUNDED;
 /// The quantity that is summed over the participants of a choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Measure {
-    /// The tokens that they consume from and produce in a set of this kind.
+    /// The tokens that the participants consume from and produce in an invariant of this kind.
     Set(InvariantKind),
     /// Whether there is any participant, given that each must be ready in a marking.
     Ready,

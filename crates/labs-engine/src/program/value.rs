@@ -25,7 +25,7 @@ const MAX_CHOICE: u64 = 1 << 12;
 /// A symbolic value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Value {
-    /// The number, where there is one.
+    /// The numeric value, which is meaningful only if the value is defined.
     pub(super) number: Expression,
     /// A lower bound of the number.
     pub(super) low: i64,

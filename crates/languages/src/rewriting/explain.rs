@@ -210,7 +210,7 @@ fn with_list(head: &str, items: impl IntoIterator<Item = impl AsRef<str>>) -> St
     if list.is_empty() { head.to_owned() } else { format!("{}:{list}", head.trim_end_matches(':')) }
 }
 
-/// The paragraphs of a liveness proof. `size` is that of the example instance, unless it was too large to
+/// The paragraphs of a liveness proof. `size` is the size of the example instance, unless it was too large to
 /// examine.
 fn liveness_argument(explained: &LivenessExplanation, size: Option<String>) -> Vec<String> {
     let LivenessExplanation { ending, never, rankings, subtrees, argument, is_whole, .. } = explained;

@@ -75,7 +75,7 @@ pub(super) struct Chooser<'a> {
     /// The internal transitions of the participants, to look ahead.
     internal: Vec<Placed>,
     never: Vec<Places>,
-    /// Per slot and each type that it may have, the edges along which a context of the result may take it.
+    /// For each slot and possible type, the edges along which a context of the result may move the component.
     outside: Vec<BTreeMap<TypeId, Edges>>,
     /// The slots of the result, and whether each is closed.
     kept: Vec<(usize, bool)>,

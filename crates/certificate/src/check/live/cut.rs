@@ -96,7 +96,7 @@ impl Junction<'_> {
 /// All rules that occur, cut.
 #[derive(Default)]
 pub(super) struct Grammar<'a> {
-    /// Per symbol and slot.
+    /// The context of each slot of each symbol.
     pub(super) contexts: Vec<Vec<Context>>,
     /// The symbols that the document may name. Its leaves are the bare components.
     pub(super) named: BTreeMap<Symbol, SymbolId>,

@@ -20,7 +20,7 @@ pub(super) fn only(state: StateId) -> States {
     1 << state.index()
 }
 
-/// The states in a set, ascending.
+/// Returns the states in `set`, in ascending order.
 pub(super) fn states_in(set: States) -> impl Iterator<Item = StateId> {
     ones(set).map(StateId::new)
 }

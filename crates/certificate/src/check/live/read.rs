@@ -23,9 +23,9 @@ const MAX_WEIGHT: u64 = 1 << 20;
 
 /// Sets and configurations.
 pub(super) struct Listed {
-    /// Per symbol, the [blank](super::claims::BLANK) ranking first.
+    /// The sets of each symbol. The [blank](super::claims::BLANK) ranking comes first.
     pub(super) sets: Vec<Sets>,
-    /// In the order of the document.
+    /// The configurations, in document order.
     pub(super) configurations: Vec<(SymbolId, Outline, Claims)>,
 }
 

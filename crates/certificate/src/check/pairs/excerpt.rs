@@ -25,9 +25,9 @@ use paramcheck_text::limits::Stop;
 /// A reference to a component in an excerpt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Name {
-    /// By a variable: a parameter or, while a rule is applied, any of the rule.
+    /// A variable: a parameter or, while a rule is applied, any variable of that rule.
     Variable(VariableId),
-    /// By its position in the list, where no variable is bound to it.
+    /// A position in the list, for a component to which no variable is bound.
     Position(usize),
 }
 

@@ -20,10 +20,10 @@ use paramcheck_model::rule::{Atom, PredicateId};
 /// subtree all have position 0.
 type Seen = BTreeSet<(usize, u32)>;
 
-/// The used views.
+/// The views that the proof uses.
 #[derive(Debug, Default)]
 pub(in crate::check) struct Used {
-    /// By position in the document; `None` for one that is not used.
+    /// The views, indexed by their position in the document. An unused view is `None`.
     views: Vec<Option<View>>,
     pieces: Interner<View>,
     /// The pieces that are whole views.

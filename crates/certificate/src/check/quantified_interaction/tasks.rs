@@ -26,7 +26,7 @@ pub(super) struct Offer {
 }
 
 impl Offer {
-    /// With every transition on the port.
+    /// Creates an offer of every transition on `port`.
     pub(super) fn whole(system: &System, bit: u32, port: PortId) -> Offer {
         let types = system.types.enumerate();
         let moves =
@@ -45,7 +45,7 @@ impl Offer {
 pub(super) struct Variant {
     of: Option<Choices>,
     rule: RuleId,
-    /// Of the named participants, then of the quantified ones.
+    /// The offers of the named participants, followed by those of the quantified participants.
     offers: Vec<Offer>,
     named: Vec<VariableId>,
     regions: Vec<Region>,
@@ -156,7 +156,7 @@ fn next_bit(offers: &[Offer]) -> u32 {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Key {
     pub of: Option<Choices>,
-    /// At least one term. In a pending key, each term says how its region extends beyond the subtree.
+    /// At least one term. In a pending key, each term records how its region extends beyond the subtree.
     pub terms: Vec<(Offer, Option<Beyond>)>,
     /// The borrowed parameters that a pending quantified interaction names.
     pub named: Vec<usize>,
@@ -172,7 +172,7 @@ impl Key {
 #[derive(Debug, Default)]
 pub(super) struct Task {
     pub of: Option<Choices>,
-    /// Per atom the key of its predicate that is a factor.
+    /// For each atom, the key of its predicate that is a factor.
     pub below: Vec<Option<usize>>,
     /// The variables whose components are factors.
     pub offers: BTreeMap<VariableId, Vec<Offer>>,
@@ -189,7 +189,7 @@ pub(super) struct QuantifiedInteractions<'a> {
     pub(super) system: &'a System,
     pub(super) keys: IndexVec<PredicateId, Vec<Key>>,
     pub(super) tasks: IndexVec<RuleId, Vec<Task>>,
-    /// Per key its terms as documents write them.
+    /// The terms of each key, in the notation of certificates.
     pub(super) names: IndexVec<PredicateId, Vec<Vec<String>>>,
     /// The keys that have no tasks yet.
     new: Vec<(PredicateId, usize)>,

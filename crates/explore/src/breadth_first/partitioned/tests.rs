@@ -200,7 +200,7 @@ impl Checkpoints for Process<'_> {
     }
 }
 
-/// The search of the small graph by three processes from `stores`, and how many rounds it took.
+/// Searches the small graph with three processes from `stores`. Returns the report and the number of rounds.
 fn resumed(stores: &[Store; 3], options: Options) -> (Report<[u64; 1]>, usize) {
     let all = simulate(3, 2, |cluster| {
         let process = Process::new(cluster, stores);

@@ -23,7 +23,7 @@ pub(super) struct Open {
     is_shared: bool,
     /// Whether the component is created in the context, which then has its internal transitions.
     pub(super) is_borrowed: bool,
-    /// Per type the edges of these ports.
+    /// For each type, the edges of these ports.
     pub(super) by_ports: IndexVec<TypeId, Edges>,
 }
 
@@ -33,7 +33,7 @@ impl Open {
     }
 }
 
-/// Per symbol and slot.
+/// The context of each slot of each symbol.
 pub(super) type Contexts = IndexVec<SymbolId, Vec<Open>>;
 
 pub(super) fn contexts(

@@ -65,7 +65,7 @@ pub(super) struct Fixpoint<'f, 'q> {
     combinations: IndexVec<ProductionId, Vec<Combination>>,
     joined_elements: FxHashMap<(ProductionId, [u32; 2]), u32>,
     joined_trends: FxHashMap<(ProductionId, [u32; 3]), Option<u32>>,
-    /// Per symbol and kin, those that are not dropped.
+    /// For each symbol and kin, the configurations that have not been dropped.
     antichains: FxHashMap<(SymbolId, u32), Vec<u32>>,
     /// The left and the right parts that have been joined with each other.
     met: FxHashMap<(ProductionId, Guesses), [Vec<u32>; 2]>,

@@ -45,7 +45,7 @@ pub(super) struct Slot {
     pub(super) visited: States,
     /// The states that it eventually avoids.
     pub(super) avoided: States,
-    /// The edges that it takes infinitely often.
+    /// The edges that the component takes infinitely often.
     pub(super) touched: Edges,
     /// For possibility properties: the states that it can reach from the marking while the other components
     /// in the interface keep their states.

@@ -48,7 +48,7 @@ pub(super) struct Ranks {
 pub(super) struct Combination {
     parts: [usize; 2],
     result: usize,
-    /// Per step of the junction.
+    /// The trend of each step of the junction.
     trends: Vec<Trend>,
 }
 

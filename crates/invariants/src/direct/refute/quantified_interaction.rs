@@ -38,7 +38,7 @@ impl Options {
     }
 }
 
-/// Per value a literal that is true if some choice has it.
+/// For each value, a literal that is true if some choice has it.
 type Achievable = BTreeMap<Value, Lit>;
 
 /// Adds the clauses for `quantified_interactions`. The literals `lacks(place, weight)` are all false if and
