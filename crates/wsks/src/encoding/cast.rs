@@ -49,7 +49,7 @@ struct Site {
 /// A region as formulas.
 #[derive(Default)]
 struct Extent {
-    /// Per rule and j: the j-th component of x, which has that rule, is in the region.
+    /// For each rule and j, the formula "the j-th component of x is in the region", where x has that rule.
     covers: BTreeMap<(RuleId, usize), FormulaId>,
     /// Up and Down, as far as they are needed.
     sets: Vec<SetVariable>,
