@@ -1,5 +1,5 @@
-//! Invariants that ignore the structure of the tree: some states of any two components, say, and some states
-//! of all the others.
+//! Invariants that ignore the structure of the tree: for example, some states of any two components and some
+//! states of all the others.
 //!
 //! With quantified interactions the tree rarely matters, and a description by rule and node is hard to
 //! follow. So an invariant that excludes one marking is generalized to a [`SymmetricGroup`]. If this holds

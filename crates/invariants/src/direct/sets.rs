@@ -83,7 +83,7 @@ pub(crate) struct SetState {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Parts {
     list: Numbered<Part>,
-    /// Per part the ports of its transitions, with the weights before and after; ascending, each once.
+    /// For each part, the ports of its transitions with the weights before and after. Sorted, no duplicates.
     by_port: Vec<Vec<(PortId, i8, i8)>>,
 }
 

@@ -207,7 +207,7 @@ fn join(
     })
 }
 
-/// Takes the facts of two parts together, the claims of the first, and those of the second if there is one.
+/// A callback that receives the joint outline of two parts and the claims of each. The second is optional.
 type Pairing<'a> = dyn FnMut(Outline, &[u32], &[Option<u32>]) -> Result<(), Rejection> + 'a;
 
 /// Visits each combination of the parts' facts that agrees on the shared components.
