@@ -215,6 +215,8 @@ pub fn explanation(explanation: &Explanation, style: &Style) -> String {
         let shown = lines.by_ref().take(limit(MAX_LINES)).join("\n");
         match lines.count() {
             0 => paragraph(&shown, style),
+            // The notice would take as much room as the line that it replaces.
+            1 => paragraph(text, style),
             count => paragraph(&format!("{shown}\n({})", omitted(count, "line")), style),
         }
     };

@@ -104,6 +104,23 @@ fn an_invariant_of_a_tree_is_one_formula_over_named_nodes() {
 }
 
 #[test]
+fn an_invariant_that_depends_on_the_rule_at_the_root_names_that_rule() {
+    // Rule S.1 builds rings with one token, and rule S.2 builds a long ring with two.
+    let chain: Vec<String> =
+        (1..13).map(|at| format!("D{at}(x, z) <- new y . <pass(x, y)> (N(x), D{}(y, z));", at + 1)).collect();
+    let rules = "component N { states idle, busy; init idle; idle -in-> busy; busy -out-> idle; }
+        link pass(x, y) = <out(x) in(y)>;
+        S() <- new a, b . <pass(b, a)> (C(a, b));
+        S() <- new a, b, c . <pass(b, c) + pass(c, a)> (N[busy](c), D1(a, b));
+        C(x, z) <- <pass(x, z)> (N(x), N[busy](z));
+        C(x, z) <- new y . <pass(x, y)> (N(x), C(y, z));
+        D13(x, z) <- <pass(x, z)> (N(x), N[busy](z));
+        error three = #busy >= 3;";
+    let (text, _) = why(&format!("{rules}\n{}", chain.join("\n")), &["three"]);
+    assert!(text.contains("- A: the child of the root (if the root has rule S.1); and"), "{text}");
+}
+
+#[test]
 fn lemmas_of_a_symmetric_system_mention_no_order() {
     let (text, lines) = why(TWO_PHASE, &["split"]);
     assert!(text.contains("while some RM is in `committed`, no other RM is in `aborted`"), "{text}");

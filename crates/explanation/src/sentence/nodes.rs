@@ -25,9 +25,9 @@ pub(super) struct Nodes<'a> {
 enum Reached {
     /// The root itself.
     Root,
-    /// A child of the root, which has no places. The fields are the positions and number of children, as for
-    /// `Below`.
-    BelowRoot(Vec<usize>, usize),
+    /// A child of the root, which has no places. The fields are the positions, the number of children and
+    /// the root's rules, as for `Below`.
+    BelowRoot(Vec<usize>, usize, Vec<String>),
     /// A child of a named node. The fields are the parent's role, the positions of the child (empty for any
     /// one), the number of children, and the parent's rules (empty for any).
     Below(usize, Vec<usize>, usize, Vec<String>),
@@ -139,6 +139,24 @@ impl<'a> Nodes<'a> {
         one_of(found.collect())
     }
 
+    /// The positions of `role` among the children of the root. Each lists the root's rules, unless it applies
+    /// to every rule that has children.
+    fn below_root(&self, role: usize) -> Vec<Reached> {
+        let mut rules: BTreeMap<(usize, usize), BTreeSet<String>> = BTreeMap::new();
+        for variant in self.passes(0) {
+            for at in variant.below.iter().positions(|child| *child == Some(role)) {
+                rules.entry((at, variant.below.len())).or_default().insert(with_starts(variant));
+            }
+        }
+        let all = rules_of(self.system, &self.pattern.roles[0].predicate);
+        let found = rules.into_iter().map(|((at, count), rules)| {
+            let is_all =
+                all.iter().all(|rule| rule.predicate_atoms().count() == 0 || rules.contains(&rule.label));
+            Reached::BelowRoot(vec![at], count, if is_all { Vec::new() } else { Vec::from_iter(rules) })
+        });
+        found.collect()
+    }
+
     /// The positions of `role` relative to the root and earlier letters, and its positions relative to
     /// itself.
     fn reached(&self, role: usize) -> (BTreeSet<Reached>, BTreeSet<Reached>) {
@@ -153,15 +171,7 @@ impl<'a> Nodes<'a> {
                 None => {
                     forward.insert(Reached::Root);
                 }
-                Some(_) if is_short => {
-                    for variant in self.passes(0) {
-                        let positions =
-                            variant.below.iter().enumerate().filter(|(_, child)| **child == Some(role));
-                        forward.extend(
-                            positions.map(|(at, _)| Reached::BelowRoot(vec![at], variant.below.len())),
-                        );
-                    }
-                }
+                Some(_) if is_short => forward.extend(self.below_root(role)),
                 Some(_) => {
                     forward.insert(Reached::Down(None, self.only_by(0)));
                 }
@@ -278,14 +288,12 @@ impl<'a> Nodes<'a> {
     fn phrase(&self, reached: &Reached) -> String {
         match reached {
             Reached::Root => "the root".to_owned(),
-            Reached::BelowRoot(positions, count) => format!("{} of the root", which(positions, *count)),
+            Reached::BelowRoot(positions, count, rules) => {
+                format!("{} of the root{}", which(positions, *count), condition("the root", rules))
+            }
             Reached::Below(from, positions, count, rules) => {
                 let name = self.letter(*from);
-                let condition = match rules.is_empty() {
-                    true => String::new(),
-                    false => format!(" (if {name} has rule {})", rules.join(" or ")),
-                };
-                format!("{} of {name}{condition}", which(positions, *count))
+                format!("{} of {name}{}", which(positions, *count), condition(&name, rules))
             }
             Reached::Down(at, only) => {
                 let at = at.as_ref().map(|at| format!(" at or below {}", self.phrase(at)));
@@ -299,10 +307,13 @@ impl<'a> Nodes<'a> {
     fn below_it(&self, reached: &Reached) -> String {
         match reached {
             Reached::Root | Reached::BelowRoot(..) => "the root".to_owned(),
-            Reached::Below(_, positions, count, _) => format!("{} of such a node", which(positions, *count)),
-            Reached::Down(at, _) => {
+            Reached::Below(_, positions, count, rules) => {
+                format!("{} of such a node{}", which(positions, *count), condition("that node", rules))
+            }
+            Reached::Down(at, only) => {
                 let at = at.as_ref().map(|at| format!(" at or below {}", self.below_it(at)));
-                format!("any node{}", at.unwrap_or_default())
+                let only = only.as_ref().map(|only| format!(" (on a path through {only})"));
+                format!("any node{}{}", at.unwrap_or_default(), only.unwrap_or_default())
             }
         }
     }
@@ -339,16 +350,24 @@ impl<'a> Nodes<'a> {
         };
         let near = self.order.iter().flat_map(|role| self.reached(*role).0);
         let near: Vec<_> = near.filter(|position| matches!(position, Reached::BelowRoot(..))).collect();
-        let is_one_of = matches!(&near[..], [Reached::BelowRoot(positions, 2..)] if positions.is_empty());
+        let is_one_of = matches!(&near[..], [Reached::BelowRoot(positions, 2.., _)] if positions.is_empty());
         far.len() > 1 || is_all_below || near.len() > 1 || is_one_of || self.order.iter().any(chooses)
+    }
+}
+
+/// The condition that `node` has one of `rules`. It is empty if no rules are listed.
+fn condition(node: &str, rules: &[String]) -> String {
+    match rules.is_empty() {
+        true => String::new(),
+        false => format!(" (if {node} has rule {})", rules.join(" or ")),
     }
 }
 
 /// Replaces a complete list of alternative child positions by "one of the children".
 fn one_of(reached: BTreeSet<Reached>) -> BTreeSet<Reached> {
     let any = |position: &Reached| match position {
-        Reached::BelowRoot(positions, count) if positions.len() == 1 => {
-            Some(Reached::BelowRoot(Vec::new(), *count))
+        Reached::BelowRoot(positions, count, rules) if positions.len() == 1 => {
+            Some(Reached::BelowRoot(Vec::new(), *count, rules.clone()))
         }
         Reached::Below(from, positions, count, rules) if positions.len() == 1 => {
             Some(Reached::Below(*from, Vec::new(), *count, rules.clone()))
@@ -356,7 +375,7 @@ fn one_of(reached: BTreeSet<Reached>) -> BTreeSet<Reached> {
         _ => None,
     };
     let merged = reached.iter().map(|position| match (any(position), position) {
-        (Some(any_of), Reached::BelowRoot(_, count) | Reached::Below(_, _, count, _)) => {
+        (Some(any_of), Reached::BelowRoot(_, count, _) | Reached::Below(_, _, count, _)) => {
             let like = reached.iter().filter(|other| any(other).as_ref() == Some(&any_of)).count();
             if *count > 1 && like == *count { any_of } else { position.clone() }
         }

@@ -67,8 +67,12 @@ pub(super) fn to_result(
             let trace = recorder.lasso(property, &violated.lasso)?;
             let mut result = new(instance::extent(system, tree), &granted, trace.into());
             result.remarks.push(instance::starvation(live, net, &violated.lasso));
-            result.remarks.extend(recorder.unfair_cause(live, &violated.lasso));
-            result.remarks.extend(violated.more.as_ref().map(|more| more_fairness(system, more)));
+            let cause = recorder.unfair_cause(live, &violated.lasso);
+            // `--fairness` does not affect `unfair` steps, so "fairness does not help" would mislead.
+            let more = violated.more.as_ref();
+            let more = more.filter(|more| cause.is_none() || !matches!(more, MoreFairness::DoesNotHelp(_)));
+            result.remarks.extend(cause);
+            result.remarks.extend(more.map(|more| more_fairness(system, more)));
             result
         }
         Status::Unknown(unresolved) => {
