@@ -23,7 +23,7 @@ use paramcheck_emulation::triple::counter_name;
 
 /// The legend that is printed above the triples.
 const KEY: &str = "\
-a list is the set of ids on offer, before one is chosen; entry condition k requires that k is offered; 0: ended, -: stuck,
+a list is the set of ids on offer, before one is chosen; entry condition k requires that k is offered; 0: terminated, -: stuck,
 w: waits until its operands are at 0 (the join is not a step)
 ";
 

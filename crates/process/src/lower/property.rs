@@ -189,7 +189,7 @@ impl Resolution<'_> {
         let more = if ids.len() > MAX_NAMED { ", …" } else { "" };
         match ids.is_empty() {
             true => "the system has no visible actions, only `tau`".to_owned(),
-            false => format!("the actions of the system are {}{more}", itertools::join(named, ", ")),
+            false => format!("the system has these actions: {}{more}", itertools::join(named, ", ")),
         }
     }
 }

@@ -230,5 +230,5 @@ fn missing(input: Input<'_>, span: Span, message: String) -> Diagnostic {
     if code.id != codes::MISSING_SEMICOLON.id {
         return diagnostic;
     }
-    diagnostic.help("every definition, `system` and `check` ends with `;`")
+    diagnostic.help("definitions, `system` and `check` must end with `;`")
 }

@@ -51,7 +51,7 @@ fn connective(input: Input<'_>) -> ParseResult<'_, Next<'static, Formula>> {
             let help = "write `!φ | ψ` for `φ -> ψ`, or use an LTL property such as `ltl G (φ -> F ψ)`";
             return reject(format!("{} is allowed only in LTL properties", input.found()), help);
         }
-        "=" => return reject("formulas have no `=`".to_owned(), "`φ => ψ` is written `!φ | ψ`"),
+        "=" => return reject("`=` is not allowed in a formula".to_owned(), "`φ => ψ` is written `!φ | ψ`"),
         _ => return Ok((input, Next::End)),
     };
     if input.word() != right {
