@@ -12,7 +12,7 @@ export const TIMEOUT_MS = 1000 * Number(process.env.PARAMCHECK_PATIENCE ?? 120);
 
 export const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true }).first();
 export const slider = (page: Page, name: string) => page.getByRole("slider", { name });
-export const editor = (page: Page) => page.getByRole("textbox", { name: "Model" });
+export const editor = (page: Page) => page.getByRole("textbox", { name: "Model", exact: true });
 export const see = (page: Page, selector: string, hasText?: string | RegExp) =>
   page.locator(selector, { hasText }).first().waitFor();
 export const count = (page: Page, selector: string) => page.locator(selector).count();
