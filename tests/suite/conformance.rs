@@ -67,7 +67,7 @@ fn compare_result(name: &str, result: &CheckResult, Expectation { outcome, notes
     if is_liveness && outcome.or.is_none() {
         let fairness = outcome.fairness.map(Fairness::name).or(notes["granted"].as_str());
         assert_eq!(result.scope.settings.fairness.map(Fairness::name), fairness, "{name}");
-        let sizes = result.details.iter().find(|detail| detail.key == "violated");
+        let sizes = result.details.iter().find(|detail| detail.key == "needs-fairness");
         assert_eq!(sizes.map_or(&Value::Null, |detail| &detail.value), &notes["violated-at"], "{name}");
     }
 }
