@@ -1,6 +1,6 @@
 //! Verdicts on liveness properties of rewriting systems, for all sizes.
 //!
-//! The levels of [`fairness`] are tried in order, weakest first. At each level, a short [search](search) of
+//! The levels of [`fairness`] are tried in order, weakest first. At each level, a short [`search`] of
 //! the smallest instances comes first. Then the direct engine runs, and the instance of each limit that it
 //! cannot refute is searched. A proof is the verdict once the checker accepts it under that level. A lasso is
 //! checked against the reference semantics, and is the verdict only at the last level.
