@@ -785,6 +785,8 @@ export type Scope = ({
 }) & ({
   kind: "all-sizes";
 } | {
+  /** The sizes in words, by component type where possible, as in `up to 3 Phil and 3 Fork`. */
+  components: string;
   kind: "sizes";
   /** The largest size. */
   max_size: number;

@@ -161,9 +161,7 @@ pub fn scope(scope: &Scope) -> String {
     let parameters = settings.parameters.iter().map(|(name, value)| format!("{name}={value}")).join(" ");
     let extent = match &scope.extent {
         Extent::AllSizes => Some("for all sizes".to_owned()),
-        Extent::Sizes { min_size, max_size } if min_size == max_size => Some(format!("for size {max_size}")),
-        Extent::Sizes { min_size: 0 | 1, max_size } => Some(format!("for sizes up to {max_size}")),
-        Extent::Sizes { min_size, max_size } => Some(format!("for sizes {min_size} to {max_size}")),
+        Extent::Sizes { components, .. } => Some(format!("for all instances with {components}")),
         Extent::Instance { components, .. } => Some(format!("with {components}")),
         Extent::System => parameters.is_empty().then(|| "in this system".to_owned()),
     };

@@ -185,6 +185,8 @@ pub enum Extent {
         min_size: usize,
         /// The largest size.
         max_size: usize,
+        /// The sizes in words, by component type where possible, as in `up to 3 Phil and 3 Fork`.
+        components: String,
     },
     /// One instance of a parameterized model. Every violation in a parameterized model has this extent.
     Instance {

@@ -21,7 +21,7 @@ pub fn length(trace: &Trace) -> String {
         End::Loop { from } => {
             format!("on a lasso: prefix of {}, cycle of {}", plural(from, "step"), steps.saturating_sub(from))
         }
-        _ if steps == 0 => "initially".to_owned(),
+        _ if steps == 0 => "in an initial state".to_owned(),
         _ => format!("in {}", plural(steps, "step")),
     }
 }

@@ -246,10 +246,9 @@ impl<'a> Nodes<'a> {
 
     fn where_is(&self, role: usize) -> String {
         let (forward, own) = self.reached(role);
-        let by = match forward.first() {
-            Some(Reached::Down(None, _)) => Some(self.rules(role)),
-            _ => self.by(role),
-        };
+        // "Any node" ranges over several predicates, so its rules are always listed.
+        let is_far = forward.iter().chain(&own).any(|position| matches!(position, Reached::Down(..)));
+        let by = if is_far { Some(self.rules(role)) } else { self.by(role) };
         // If the position is unrestricted, the rules go into the phrase "any node".
         let is_any = matches!(Vec::from_iter(&forward)[..], [Reached::Down(..)]);
         let places = forward.iter().map(|position| self.phrase(position)).join(" or ");

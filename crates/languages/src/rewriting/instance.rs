@@ -17,8 +17,8 @@ use std::borrow::Cow;
 
 use paramcheck_driver::Walk;
 use paramcheck_interface::{
-    About, Checker, Defined, Extent, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace,
-    Summary, WithSimulator,
+    About, Checker, Defined, Failure, Kind, Model, Options, Property, Scope, Selection, StateSpace, Summary,
+    WithSimulator,
 };
 use paramcheck_model::property::Property as LtlProperty;
 use paramcheck_model::system::System;
@@ -32,7 +32,7 @@ use paramcheck_verdict::verifiers::engine_names;
 
 use super::loaded::{Core, Goal};
 use super::pictures::{self, Scene};
-use super::sizes::{of_net, of_total, up_to};
+use super::sizes::{self, of_net, of_total, up_to};
 use select::Selected;
 use semantics::Reference;
 
@@ -89,10 +89,9 @@ impl InstanceModel {
     fn scope(&self) -> Scope {
         match &self.selected {
             Selected::One(instance) => instance.scope(&self.core),
-            Selected::Sizes(sizes) => Scope::new(
-                Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end() },
-                &self.core.settings,
-            ),
+            Selected::Sizes(sizes) => {
+                Scope::new(sizes::extent(&self.core.system, sizes.clone()), &self.core.settings)
+            }
         }
     }
 

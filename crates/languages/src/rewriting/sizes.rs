@@ -4,9 +4,11 @@
 //! components of each type. If it does not, as with independent numbers of readers and writers, the total is printed.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use itertools::Itertools;
 use paramcheck_driver::text::plural;
+use paramcheck_interface::Extent;
 use paramcheck_model::rule::Rule;
 use paramcheck_model::system::System;
 use paramcheck_model::tree::RewritingTree;
@@ -52,6 +54,17 @@ pub(super) fn up_to(system: &System, total: usize) -> String {
     let used =
         created_by(system, system.rules.iter().filter(|rule| system.predicates[rule.head].is_reachable));
     format!("up to {}", phrase(system, &counts, |position| used[position] > 0))
+}
+
+/// The extent of a result about all instances whose number of components is in `sizes`.
+pub(super) fn extent(system: &System, sizes: RangeInclusive<usize>) -> Extent {
+    let (min_size, max_size) = sizes.into_inner();
+    let components = match min_size {
+        _ if min_size == max_size => of_total(system, max_size),
+        0 | 1 => up_to(system, max_size),
+        _ => format!("{min_size} to {max_size} components"),
+    };
+    Extent::Sizes { min_size, max_size, components }
 }
 
 /// The counts that bound exactly the instances with at most `total` components, if there are such counts.

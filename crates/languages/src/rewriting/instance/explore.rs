@@ -7,7 +7,7 @@ use itertools::Itertools;
 use paramcheck_explore::breadth_first::End;
 use paramcheck_explore::cluster::Job;
 use paramcheck_explore::result::Limits;
-use paramcheck_interface::{Choice, Detail, Extent, Options, Reason, Scope, StateSpace, Unknown};
+use paramcheck_interface::{Choice, Detail, Options, Reason, Scope, StateSpace, Unknown};
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::unfold::NotUnfolded;
@@ -16,6 +16,7 @@ use paramcheck_text::limits::{Budget, Phase};
 
 use super::select::not_enumerated;
 use super::{Instance, InstanceModel};
+use crate::rewriting::sizes;
 
 /// The values of `--reduction`.
 pub(in crate::rewriting) const REDUCTIONS: &[Choice] = &[
@@ -41,7 +42,7 @@ pub(super) fn explore(
             Ok(None) => return,
             Err(limit) => {
                 withdraw(options, &limit, budget);
-                let extent = Extent::Sizes { min_size: instances.size, max_size: instances.size };
+                let extent = sizes::extent(system, instances.size..=instances.size);
                 return each(StateSpace {
                     scope: Scope::new(extent, &core.settings),
                     states: "0".to_owned(),
