@@ -1,7 +1,8 @@
 //! Lowers a syntax tree to a [`System`]: resolves names to ids, expands abbreviations, and checks all the
 //! invariants of the model's types.
 //!
-//! Each pass has its own submodule:
+//! First, `constants` evaluates the constants, `shape` expands a shape into rules, and `plain` reduces invariants
+//! and definitions to error conditions. Then each pass has its own submodule:
 //!
 //! 1. `component` lowers component types, and `link` expands links.
 //! 2. `rule` turns rules into *drafts*, which may still be invalid, and `root` finds the root predicate.
@@ -21,11 +22,16 @@
 //! Except for the final warnings, all passes take near-linear time in the size of the text and the result. No
 //! pass recurses over user input, except over error formulas, whose depth is bounded.
 
+use std::collections::BTreeMap;
+
 use crate::syntax::{ast, parser};
 use crate::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
+use paramcheck_text::source::Span;
 
 mod component;
+mod constants;
 mod draft;
 mod duplicate;
 mod error;
@@ -37,12 +43,14 @@ mod live;
 mod names;
 mod never;
 mod ownership;
+mod plain;
 mod productive;
 mod property;
 mod quantified_interaction;
 mod resolve;
 mod root;
 mod rule;
+mod shape;
 mod structure;
 mod types;
 mod unused;
@@ -51,9 +59,12 @@ mod wsks;
 #[cfg(test)]
 mod tests;
 
-pub use error::lower_error;
+pub use constants::Constants;
+pub use error::{lower_error, lower_formula};
 pub use live::lower_live;
+pub use plain::{is_protocol, plain_error};
 pub use property::lower_property;
+pub use shape::expand_shape;
 
 /// The result of lowering a syntax tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,6 +77,47 @@ pub struct Lowered {
 
 /// Lowers a syntax tree. This function is total: every tree yields either a system or at least one error.
 pub fn lower(model: &ast::Model) -> Lowered {
+    match Constants::of(model, &BTreeMap::new()) {
+        Ok(constants) => lower_with(model, &constants),
+        Err(diagnostics) => Lowered { system: None, diagnostics },
+    }
+}
+
+/// Like [`lower`], with given values for the model's constants. A protocol ([`is_protocol`]) is rejected.
+pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
+    let failed = |error| Lowered { system: None, diagnostics: vec![error] };
+    if is_protocol(model, constants) {
+        let error = Diagnostic::new(
+            &UNSUPPORTED,
+            "models with variables are not supported here",
+            Span::default(),
+            "",
+        );
+        return failed(error.help("check the model with `paramcheck FILE`"));
+    }
+    let mut model = match expand_shape(model) {
+        Ok(model) => model,
+        Err(error) => return failed(error),
+    };
+    let mut definitions = Vec::new();
+    for item in &mut model.items {
+        let Some(error) = plain::as_error(item, constants) else { continue };
+        definitions.extend(matches!(item, ast::Item::Definition(_)).then(|| error.name.text.clone()));
+        *item = ast::Item::Error(error);
+    }
+    let mut lowered = lower_expanded(&model);
+    if let Some(system) = &mut lowered.system {
+        let (named, errors): (_, Vec<_>) =
+            system.errors.iter().cloned().partition(|error| definitions.contains(&error.name));
+        (system.definitions, system.errors) = (named, errors.into_iter().collect());
+    }
+    lowered
+}
+
+/// Lowers the components, links, rules, plain error conditions and liveness properties of a model, and ignores
+/// all data. Its shape must have been expanded by [`expand_shape`].
+pub fn lower_expanded(model: &ast::Model) -> Lowered {
+    let has_shape = model.items.iter().any(|item| matches!(item, ast::Item::Shape(_)));
     let mut report = names::Report::default();
     let mut budget = link::Budget::new();
     let components = component::lower_components(model, &mut report);
@@ -77,6 +129,9 @@ pub fn lower(model: &ast::Model) -> Lowered {
     let derivable = &productive::analyze(&draft, &mut report);
     let owners = &ownership::infer(&draft, derivable, &mut report);
     let types = &types::infer(&draft, derivable, owners, &mut report);
+    if has_shape {
+        types::drop_interactions_without_ports(&mut draft, types);
+    }
     let conditions = &types::check(&draft, types, &mut report);
     quantified_interaction::check(&draft, &mut report);
     let errors = error::lower_errors(model, &draft, &mut report);
@@ -88,6 +143,9 @@ pub fn lower(model: &ast::Model) -> Lowered {
     if let Some(system) = &system {
         structure::check(system, &mut report);
         unused::warn(&draft, &links, derivable, types, &mut report);
+        if !has_shape {
+            unused::unused_parameters(&draft, derivable, &mut report);
+        }
         quantified_interaction::warn(&draft, derivable, &mut report);
         live::warn(model, system, &mut report);
         fairness::warn(model, &mut report);
@@ -95,6 +153,8 @@ pub fn lower(model: &ast::Model) -> Lowered {
     }
     let mut diagnostics = report.into_diagnostics();
     diagnostics.sort_by_key(Diagnostic::span);
+    // The rules of a shape share their spans, so they can repeat a diagnostic.
+    diagnostics.dedup();
     Lowered { system, diagnostics }
 }
 

@@ -25,6 +25,8 @@ pub struct System {
     pub pattern_groups: IndexVec<PatternGroupId, String>,
     /// The error conditions in source order: `error` items, `critical`, and pattern groups.
     pub errors: IndexVec<ErrorId, NamedError>,
+    /// The conditions that `def` names. Properties can refer to them, but they are not checked.
+    pub definitions: Vec<NamedError>,
     /// The liveness properties in source order. Their names differ from those of the error conditions.
     pub lives: Vec<NamedLiveness>,
     /// The fairness assumptions from the `fair` and `unfair` declarations.

@@ -85,6 +85,7 @@ impl<'a> Indexer<'a> {
                 self.builder.announce(TYPE, "", &component.name);
                 for item in &component.items {
                     match item {
+                        ComponentItem::Variables(_) => {} // EDITOR
                         ComponentItem::States(states) => {
                             states
                                 .iter()
@@ -143,6 +144,14 @@ impl<'a> Indexer<'a> {
     fn item(&mut self, item: &'a Item) {
         let scope = self.builder.enter();
         match item {
+            Item::Shape(_)
+            | Item::Constant(_)
+            | Item::Definition(_)
+            | Item::Type(_)
+            | Item::Variables(_)
+            | Item::Action(_)
+            | Item::Initial(_)
+            | Item::Safety(_) => {} // EDITOR
             Item::Component(component) => self.component(component),
             Item::Rule(rule) => self.rule(rule),
             Item::Link(link) => {
@@ -198,6 +207,7 @@ impl<'a> Indexer<'a> {
         self.builder.declare(TYPE, "", &component.name, component.span);
         for item in &component.items {
             let (from, port, to, span) = match item {
+                ComponentItem::Variables(_) => continue, // EDITOR
                 ComponentItem::States(states) => {
                     for state in states {
                         self.builder.declare(STATE, parent, state, state.span);

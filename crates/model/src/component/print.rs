@@ -25,6 +25,7 @@ pub fn print_component(system: &System, component: TypeId) -> String {
     }
     items.extend(definition.transitions.iter().map(|transition| {
         ComponentItem::Transition(Transition {
+            behavior: Default::default(),
             from: StateSet::Names(vec![state(transition.from)]),
             port: transition.port.map(|port| ident(&system.ports[port])),
             to: state(transition.to),

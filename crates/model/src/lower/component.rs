@@ -131,7 +131,7 @@ impl<'a> Components<'a> {
         let mut transitions = FxHashMap::default();
         for item in &declaration.items {
             match item {
-                ComponentItem::States(_) => {}
+                ComponentItem::States(_) | ComponentItem::Variables(_) => {}
                 ComponentItem::Init(set) => {
                     let states = self.resolve_set(id, set, report);
                     if self.is_first("init", &mut initial, set, name, report) {

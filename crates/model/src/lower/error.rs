@@ -49,14 +49,31 @@ pub fn lower_error(
 ) -> Result<(NamedError, Vec<Diagnostic>), Vec<Diagnostic>> {
     let mut report = Report::default();
     check_external_name(system, &definition.name, &mut report);
+    let (formula, warnings) = lower_reporting(system, &definition.body, report)?;
+    Ok((NamedError { name: definition.name.text.clone(), formula }, warnings))
+}
+
+/// Like [`lower_error`], for a formula without a name.
+///
+/// # Errors
+/// The formula is invalid.
+pub fn lower_formula(
+    system: &System,
+    formula: &ErrorExpression,
+) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
+    lower_reporting(system, formula, Report::default())
+}
+
+fn lower_reporting(
+    system: &System,
+    formula: &ErrorExpression,
+    mut report: Report,
+) -> Result<(ErrorFormula, Vec<Diagnostic>), Vec<Diagnostic>> {
     let components = Components::of_system(system);
-    let formula = Lowerer::of_system(system, &components).formula(&definition.body, &mut report);
+    let formula = Lowerer::of_system(system, &components).formula(formula, &mut report);
     super::structure::check(system, &mut report);
     match formula {
-        Some(formula) if !report.has_errors() => {
-            let error = NamedError { name: definition.name.text.clone(), formula };
-            Ok((error, report.into_diagnostics()))
-        }
+        Some(formula) if !report.has_errors() => Ok((formula, report.into_diagnostics())),
         _ => Err(report.into_diagnostics()),
     }
 }
@@ -286,6 +303,7 @@ impl<'c, 'n, 'a> Lowerer<'c, 'n, 'a> {
         let known = system
             .errors
             .iter()
+            .chain(&system.definitions)
             .map(|error| (error.name.as_str(), Some(Measured::of(error.formula.clone()))));
         Lowerer { components, known: known.collect() }
     }

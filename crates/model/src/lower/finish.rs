@@ -83,6 +83,7 @@ pub(super) fn finish(
         root,
         pattern_groups: draft.groups.groups.iter().map(|(name, _)| (*name).to_owned()).collect(),
         errors: named.into_iter().collect(),
+        definitions: Vec::new(),
         lives,
         fairness,
         reordered_duplicate,

@@ -177,6 +177,20 @@ fn flow_graph(
     (edges, sources)
 }
 
+/// Removes the interactions in which a participant lacks its port. A shape applies its links to all its parts,
+/// so this is not a mistake there.
+pub(super) fn drop_interactions_without_ports(draft: &mut Draft, types: &Types) {
+    for id in draft.rules.indices() {
+        let has_port = |part: &Participant| {
+            types
+                .places(id, part.variable)
+                .keys()
+                .any(|&component| draft.components.offers(component, part.port))
+        };
+        draft.rules[id].interactions.retain(|interaction| interaction.participants.iter().all(has_port));
+    }
+}
+
 /// The states that match a condition.
 pub(super) type Matches = Vec<(TypeId, StateId)>;
 

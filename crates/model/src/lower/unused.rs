@@ -28,7 +28,6 @@ pub(super) fn warn(draft: &Draft, links: &Links, derivable: &Derivable, types: &
     types_never_final(draft, derivable, report);
     ports_never_used(draft, derivable, types, report);
     links_never_used(draft, links, report);
-    unused_parameters(draft, derivable, report);
 }
 
 fn unreachable_predicates(draft: &Draft, derivable: &Derivable, report: &mut Report) {
@@ -179,7 +178,7 @@ fn links_never_used(draft: &Draft, links: &Links, report: &mut Report) {
 
 /// Warns about unused parameters. A parameter is used if it occurs in an instance atom, an interaction or a
 /// pattern, or is passed to a parameter that is used.
-fn unused_parameters(draft: &Draft, derivable: &Derivable, report: &mut Report) {
+pub(super) fn unused_parameters(draft: &Draft, derivable: &Derivable, report: &mut Report) {
     let mut passed: IndexVec<PredicateId, Vec<Vec<(PredicateId, usize)>>> =
         draft.predicates.iter().map(|predicate| vec![Vec::new(); predicate.arity]).collect();
     let mut starts = Vec::new();

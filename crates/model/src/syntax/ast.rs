@@ -6,6 +6,7 @@ pub use paramcheck_text::comparison::Comparison;
 pub(crate) use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
+pub mod data;
 pub mod live;
 pub mod property;
 pub(crate) mod quantified_interaction;
@@ -41,6 +42,22 @@ pub enum Item {
     Fairness(live::FairnessDeclaration),
     /// `system P;`
     System(SystemDeclaration),
+    /// `system ring Node[busy], many Node by next;`
+    Shape(data::Shape),
+    /// `const N = 3;`
+    Constant(data::Definition),
+    /// `def idle(p: Proc) = …;`
+    Definition(data::Definition),
+    /// `type Data;`
+    Type(data::TypeDefinition),
+    /// `var owner: Proc? = none;`
+    Variables(data::Variables),
+    /// `action take(p: Proc) when … { … }`
+    Action(data::Action),
+    /// `init …;`
+    Initial(data::Initial),
+    /// `invariant NAME = …;`, or `error NAME = …;` with a general expression.
+    Safety(data::Safety),
 }
 
 /// `component Node { states …; init …; final …; a -p-> b; }`
@@ -67,6 +84,8 @@ pub enum ComponentItem {
     Transition(Transition),
     /// `guard free: idle, done;`
     Guard(Guard),
+    /// `var locked: bool = false;`
+    Variables(data::Variables),
 }
 
 /// A set of states: either a list of names, or all states.
@@ -95,6 +114,8 @@ pub struct Guard {
     pub port: Ident,
     /// The states.
     pub states: StateSet,
+    /// The condition after `when`.
+    pub condition: Option<data::Expression>,
     /// The span of the statement.
     pub span: Span,
 }
@@ -108,6 +129,8 @@ pub struct Transition {
     pub port: Option<Ident>,
     /// The target state.
     pub to: Ident,
+    /// The parameters after `with`, the guard and the block.
+    pub behavior: data::Behavior,
     /// The span of the statement.
     pub span: Span,
 }
@@ -190,6 +213,8 @@ pub struct Atom {
     pub name: Ident,
     /// The initial states in brackets, if any.
     pub initial: Option<StateSet>,
+    /// The initial values in brackets, as in `Node[root = true](x)`.
+    pub values: Vec<data::InitialValue>,
     /// The variables.
     pub arguments: Vec<Ident>,
     /// The span of the atom.

@@ -7,7 +7,8 @@
 //! Each construct has its own submodule: `item` (components, links, rule heads and other items), `body` (rule
 //! bodies), `error` (error formulas), `wsks` (formulas over components), `structure` (relations and
 //! arrangements), `quantified_interaction` (`all`, `some`, `guard`), `live` (`live`, `fair`, `unfair`) and
-//! `property` (LTL). `input` contains the shared helpers.
+//! `property` (LTL). `data` parses variables, actions and shapes, and
+//! `expression` their expressions. `input` contains the shared helpers.
 //!
 //! Small, unambiguous mistakes, such as `=` for `<-` or a missing `)`, are reported and then parsed as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is therefore a
@@ -15,6 +16,7 @@
 
 use nom::Parser;
 
+use crate::syntax::ast::data::{Safety, SafetyKind};
 use crate::syntax::ast::live::LivenessDefinition;
 use crate::syntax::ast::property::PropertyDefinition;
 use crate::syntax::ast::{ErrorDefinition, Model};
@@ -24,7 +26,9 @@ use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::{self, Comment};
 
 mod body;
+mod data;
 mod error;
+mod expression;
 mod input;
 mod item;
 mod live;
@@ -37,6 +41,15 @@ mod wsks;
 mod tests;
 
 use input::{Input, ParseResult, SyntaxError};
+
+/// The grammar that is tried first for the `error` items of a text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Conditions {
+    /// Boolean combinations of counts and formulas over components.
+    Counts,
+    /// General expressions.
+    Expressions,
+}
 
 /// The result of [`parse`].
 #[derive(Clone, Debug)]
@@ -52,7 +65,10 @@ pub struct Parsed {
 
 /// Parses a model. This never fails: errors are returned in [`Parsed::diagnostics`].
 pub fn parse(text: &str) -> Parsed {
-    let mut read = reading::read(Rewriting, text, |input| reading::items(input, item::item, next_item));
+    let mut read = reading::read(Rewriting, text, |input| {
+        let grammar = if data::declares_names(input) { Conditions::Expressions } else { Conditions::Counts };
+        reading::items(input, |input| item::item(input, grammar), next_item)
+    });
     if read.diagnostics.iter().any(Diagnostic::is_error)
         && let Some(other) = foreign::recognized(text)
     {
@@ -66,6 +82,18 @@ pub fn parse(text: &str) -> Parsed {
 /// there are diagnostics.
 pub fn parse_error_definition(text: &str) -> (Option<ErrorDefinition>, Vec<Diagnostic>) {
     reading::single(Rewriting, text, error::single_definition)
+}
+
+/// Parses an invariant or an error condition that is given separately from a model, and may be any expression.
+/// The keyword and the trailing `;` are optional, and `kind` takes precedence over the keyword.
+pub fn parse_safety(text: &str, kind: SafetyKind) -> (Option<Safety>, Vec<Diagnostic>) {
+    reading::single(Rewriting, text, |input| data::single_safety(kind, input))
+}
+
+/// Whether an error condition that is given separately has a quantifier or an arrow, so that it needs
+/// [`parse_safety`].
+pub fn exceeds_counts(text: &str) -> bool {
+    reading::read(Rewriting, text, |input| data::exceeds_counts(input.advance())).value
 }
 
 /// Parses a liveness property that is given separately from a model, such as `NAME = waits ~> holds`. The

@@ -35,8 +35,13 @@ pub fn statement(item: &ComponentItem) -> String {
     construct.pieces().fold(construct.head.clone(), |text, piece| text + " " + &piece.text)
 }
 
+/// Prints an expression on one line.
+pub fn one_line(_expression: &crate::syntax::ast::data::Expression) -> String {
+    String::new() // PRINTER
+}
+
 /// Prints an error formula on one line.
-pub(crate) fn expression(expression: &ErrorExpression) -> String {
+pub fn expression(expression: &ErrorExpression) -> String {
     pieces::expression_text(expression)
 }
 
@@ -81,6 +86,7 @@ fn group(item: &Item) -> u8 {
         Item::Error(_) | Item::Critical(_) => 3,
         Item::System(_) => 4,
         Item::Liveness(_) | Item::Fairness(_) => 5,
+        _ => 6, // PRINTER
     }
 }
 
@@ -94,6 +100,7 @@ fn item(item: &Item, source: Source<'_>) -> Doc {
         Item::Liveness(live) => (live.span, pieces::live(live)),
         Item::Fairness(fairness) => (fairness.span, pieces::fairness(fairness)),
         Item::System(system) => (system.span, pieces::system(system)),
+        _ => return Doc::Hard, // PRINTER
     };
     self::construct(span.start, &construct, source)
 }
@@ -105,6 +112,7 @@ fn component(component: &Component, source: Source<'_>) -> Doc {
         let start = match statement {
             ComponentItem::Transition(transition) => transition.span.start,
             ComponentItem::Guard(guard) => guard.span.start,
+            ComponentItem::Variables(variables) => variables.span.start,
             // The tree does not record the span of the keyword.
             ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Final(_) => {
                 let first = pieces.pieces().next().map_or(component.span.start, |piece| piece.at);

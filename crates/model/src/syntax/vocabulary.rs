@@ -31,7 +31,7 @@ impl Vocabulary for Rewriting {
         unclosed_bracket: &codes::UNCLOSED_BRACKET,
         too_many: &codes::TOO_MANY,
     };
-    const FOREIGN: &'static [(&'static str, &'static str)] = &[("::=", ARROW), (":=", ARROW), (":-", ARROW)];
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[("::=", ARROW), (":-", ARROW)];
     const HAS_PRIMES: bool = true;
 
     fn hint(unreadable: &str) -> Option<&'static str> {
@@ -53,7 +53,7 @@ impl Vocabulary for Rewriting {
             '∀' => "write `all1` or `all2` inside `wsks { … }`, or use a count such as `#busy == 0`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
             '\u{2018}' | '\u{2019}' | '\u{2032}' => "write the prime as `'`",
-            '%' | '/' | '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
+            '/' | '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
             _ => return None,
         })
     }
@@ -100,6 +100,8 @@ define_spellings! {
         FatArrow = "=>",
         AtLeast = ">=",
         AtMost = "<=",
+        Assign = ":=",
+        DoubleDot = "..",
         Semicolon = ";",
         Colon = ":",
         Comma = ",",
@@ -121,6 +123,8 @@ define_spellings! {
         Tilde = "~",
         Equal = "=",
         Hash = "#",
+        Percent = "%",
+        Optional = "?",
         /// Used only in terms that denote rewriting trees.
         Caret = "^",
         MiddleDot = "·" | "\u{387}" | "\u{22c5}",

@@ -123,7 +123,7 @@ impl Signature {
 
 /// The relations of a signature in one instance.
 #[derive(Debug)]
-struct Relations {
+pub struct Relations {
     positions: IndexVec<ComponentId, Position>,
     /// For each predicate of a `within` and each node, the nearest node with a rule of that predicate.
     nearest: BTreeMap<PredicateId, Vec<Option<usize>>>,
@@ -152,7 +152,8 @@ impl Relations {
         Relations::new(system, net, &signature)
     }
 
-    fn new(system: &System, net: &Net, signature: &Signature) -> Relations {
+    /// Interprets `signature` in `net`, an instance of `system`.
+    pub fn new(system: &System, net: &Net, signature: &Signature) -> Relations {
         let nodes = &net.tree().nodes;
         let bindings = Bindings::new(system, net.tree());
         let head = |node: usize| system.rules[nodes[node].rule].head;
@@ -181,7 +182,7 @@ impl Relations {
     }
 
     /// Whether x R y, where R is of the signature.
-    fn holds(&self, x: ComponentId, relation: Relation, y: ComponentId) -> bool {
+    pub fn holds(&self, x: ComponentId, relation: Relation, y: ComponentId) -> bool {
         let (one, other) = (&self.positions[x], &self.positions[y]);
         match relation {
             Relation::Left => one.rank < other.rank,

@@ -95,6 +95,7 @@ pub(crate) fn system(
         .collect();
     System {
         reordered_duplicate: None,
+        definitions: Vec::new(),
         lives: Vec::new(),
         fairness: paramcheck_model::live::Fairness::default(),
         types: types.into_iter().collect(),

@@ -88,6 +88,7 @@ pub mod syntax {
         MALFORMED_RELATION = Error "E0132" "malformed relation between components";
         MALFORMED_LIVE = Error "E0133" "malformed liveness property";
         MALFORMED_FAIRNESS = Error "E0134" "malformed `fair` or `unfair`";
+        WRONG_EQUALS = Error "E0135" "`=` instead of `:=` or `==`";
     }
 }
 
@@ -139,6 +140,8 @@ pub mod model {
             FAIRNESS_TWICE = Error "E0240" "conflicting fairness declarations";
             NO_INTERNAL_TRANSITION = Error "E0241" "unknown internal transition";
             NEVER_SERVED = Error "E0242" "component type appears only on the left of `~>`";
+            BAD_SHAPE = Error "E0243" "invalid shape";
+            NOT_CONSTANT = Error "E0244" "value is not a constant";
         }
     }
 
@@ -382,6 +385,37 @@ pub mod rcheck {
     }
 }
 
+/// Rewriting systems with variables (`E11..`, `W11..`), and Cubicle files (`E12..`).
+pub mod protocol {
+    use crate::diagnostic::{Code, CodeInfo, Severity};
+
+    kinds! { ALL:
+        UNKNOWN_NAME = Error "E1101" "unknown variable, value or type";
+        HIDDEN_NAME = Error "E1102" "name hides another name";
+        WRONG_TYPE = Error "E1103" "mismatched types in an expression";
+        BAD_INITIAL_VALUE = Error "E1104" "missing or invalid initial value";
+        NOT_OPTIONAL = Error "E1105" "`none` for a variable without `?`";
+        NEVER_IN_RANGE = Error "E1106" "value is never in its range";
+        READ_AFTER_WRITE = Error "E1107" "variable is read after it is assigned";
+        SHARED_BY_ROUNDS = Error "E1108" "every round of a loop assigns the same variable";
+        NOT_ASSIGNABLE = Error "E1109" "invalid target of an assignment";
+        NO_SUCH_OPERATION = Error "E1110" "type does not have this operation";
+        INFINITE_TYPE = Error "E1111" "quantifier, loop or index over an infinite type";
+        PORT_NOT_LOCAL = Error "E1112" "transition with a port uses data of other components";
+        LINK_NEVER_HOLDS = Error "E1113" "link does not occur in any rule";
+        RECURSIVE = Error "E1114" "recursive `def` or `type`";
+        NO_INITIAL_STATE = Error "E1115" "no initial state satisfies `init`";
+        MISPLACED = Error "E1116" "operand is not allowed here";
+        CUBICLE_SYNTAX = Error "E1201" "invalid Cubicle file";
+        CUBICLE_UNSUPPORTED = Error "E1202" "unsupported Cubicle construct";
+        SWALLOWED = Warning "W1101" "quantifier extends further than it appears to";
+        NEVER_READ = Warning "W1102" "variable is never read";
+        NEVER_ASSIGNED = Warning "W1103" "variable is never assigned";
+        NEVER_FIRED = Warning "W1104" "action never fires";
+        NAMED_INVARIANT = Warning "W1105" "name of an invariant denotes its violation";
+    }
+}
+
 /// Returns all codes in the order of this table, in which the errors of each language precede its warnings.
 pub fn all() -> impl Iterator<Item = Code> {
     let model = model::errors::ALL.iter().chain(model::warnings::ALL);
@@ -389,7 +423,7 @@ pub fn all() -> impl Iterator<Item = Code> {
     let labs = labs::syntax::ALL.iter().chain(labs::meaning::ALL);
     let rcheck = rcheck::syntax::ALL.iter().chain(rcheck::meaning::ALL);
     let one_size = process.chain(labs).chain(rcheck);
-    input::ALL.iter().chain(syntax::ALL).chain(model).chain(one_size).copied()
+    input::ALL.iter().chain(syntax::ALL).chain(model).chain(one_size).chain(protocol::ALL).copied()
 }
 
 /// Returns the code with this id, ignoring case.

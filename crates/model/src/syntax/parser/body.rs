@@ -4,8 +4,8 @@ use nom::Parser;
 use nom::combinator::cut;
 
 use super::input::{Input, ParseResult, arguments, keyword, name, names, symbol};
-use super::item::{begins_item, qualified, state_set};
-use super::{quantified_interaction, while_at};
+use super::item::{begins_item, qualified};
+use super::{data, quantified_interaction, while_at};
 use crate::syntax::ast::{Atom, Body, Forbid, Interaction, PortAtom};
 use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 use paramcheck_text::diagnostic::Diagnostic;
@@ -242,7 +242,7 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
     Ok((input, Interaction { atoms, quantified, span: input.span_from(start) }))
 }
 
-fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
+pub(super) fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     let start = input.peek().span;
     let (input, (qualifier, name)) = qualified("a port with its variable, such as `out(x)`").parse(input)?;
     let (input, arguments) = cut(arguments("a variable")).parse(input)?;
@@ -320,13 +320,16 @@ fn bare_atoms(input: Input<'_>) -> ParseResult<'_, Vec<Atom>> {
 fn atom(input: Input<'_>) -> ParseResult<'_, Atom> {
     let start = input.peek().span;
     let (input, name) = name("a component type or predicate").parse(input)?;
-    let (input, initial) = if input.at(Symbol::LeftBracket) {
-        let (rest, set) = cut(state_set).parse(input.advance())?;
-        let (rest, ()) = rest.close(input.peek().span, Symbol::RightBracket)?;
-        (rest, Some(set))
-    } else {
-        (input, None)
-    };
+    let (input, start_of) = data::start(input)?;
     let (input, arguments) = cut(arguments("a variable")).parse(input)?;
-    Ok((input, Atom { name, initial, arguments, span: input.span_from(start) }))
+    Ok((
+        input,
+        Atom {
+            name,
+            initial: start_of.states,
+            values: start_of.values,
+            arguments,
+            span: input.span_from(start),
+        },
+    ))
 }

@@ -171,7 +171,7 @@ const AT_SOME_TIME: [&str; 9] =
     ["eventually", "finally", "sometimes", "inevitably", "F", "AF", "EF", "EG", "next"];
 
 /// Whether the next word is the name of a temporal operator and is followed by an operand.
-fn is_temporal(input: Input<'_>) -> bool {
+pub(super) fn is_temporal(input: Input<'_>) -> bool {
     let is_operand = matches!(
         input.peek_at(1).kind,
         TokenKind::Name | TokenKind::Symbol(Symbol::Hash | Symbol::LeftParen | Symbol::Not | Symbol::Tilde)
@@ -186,7 +186,7 @@ fn is_temporal_symbol(input: Input<'_>) -> bool {
 }
 
 /// Builds the diagnostic for a temporal operator in an error condition.
-fn temporal(input: Input<'_>) -> Diagnostic {
+pub(super) fn temporal(input: Input<'_>) -> Diagnostic {
     let token = input.peek();
     let is_symbol = token.kind != TokenKind::Name;
     let span = if is_symbol { token.span.to(input.peek_at(1).span) } else { token.span };

@@ -119,6 +119,7 @@ fn is_name_after_missing_comma(input: Input<'_>) -> bool {
     let token = input.peek();
     token.kind == TokenKind::Name
         && !token.starts_line
+        && (input.word() != "when" || matches!(input.advance().word(), "," | ";"))
         && !matches!(
             input.peek_at(1).kind,
             TokenKind::Symbol(

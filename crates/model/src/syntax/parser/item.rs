@@ -8,8 +8,9 @@ use super::error::definition;
 use super::input::{
     Input, ParseResult, SyntaxError, arguments, keyword, list, name, names, semicolon, symbol,
 };
-use super::live;
 use super::quantified_interaction::{begins_guard, guard};
+use super::{Conditions, data, live};
+use crate::syntax::ast::data::SafetyKind;
 use crate::syntax::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };
@@ -22,19 +23,35 @@ use paramcheck_text::source::Span;
 
 /// Parses one item. Returns `None` if it consumed input that is not an item, such as a stray `;` or `}`, or a
 /// component without a name.
-pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
+pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Option<Item>> {
     match input.kind() {
         TokenKind::Keyword(Keyword::Component) => component(input),
         TokenKind::Keyword(Keyword::Link) => link.map(|link| Some(Item::Link(link))).parse(input),
+        TokenKind::Keyword(Keyword::Error)
+            if grammar == Conditions::Expressions
+                || data::exceeds_counts(input.advance().advance().advance()) =>
+        {
+            let (input, safety) = data::safety(SafetyKind::Error, input.peek().span, input.advance())?;
+            Ok((semicolon(input)?.0, Some(Item::Safety(safety))))
+        }
         TokenKind::Keyword(Keyword::Error) => definition.map(|error| Some(Item::Error(error))).parse(input),
         TokenKind::Keyword(Keyword::Critical) => {
             critical.map(|critical| Some(Item::Critical(critical))).parse(input)
+        }
+        TokenKind::Keyword(Keyword::System) if data::begins_shape(input) => {
+            data::shape.map(|shape| Some(Item::Shape(shape))).parse(input)
+        }
+        TokenKind::Keyword(Keyword::Init)
+            if grammar == Conditions::Expressions || data::exceeds_counts(input) =>
+        {
+            data::initial.map(|initial| Some(Item::Initial(initial))).parse(input)
         }
         TokenKind::Keyword(Keyword::System) => system.map(|system| Some(Item::System(system))).parse(input),
         TokenKind::Name if is_component_with_other_word(input) => {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
         }
+        TokenKind::Name if data::is_declaration(input) => data::declaration.map(Some).parse(input),
         TokenKind::Name if live::is_item(input) => live::item.map(Some).parse(input),
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
@@ -51,7 +68,7 @@ pub(crate) fn item(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
                 )
                 .help("move it into a component: `component Node { states idle; init idle; }`"),
         ),
-        TokenKind::Symbol(Symbol::Hash) => comment(input),
+        TokenKind::Symbol(Symbol::Hash | Symbol::Percent) => comment(input),
         TokenKind::Symbol(Symbol::Dash) if input.advance().at(Symbol::Dash) => comment(input),
         _ => input.expected("a rule, `component`, `link`, `error`, `critical`, `live`, `fair` or `system`"),
     }
@@ -76,7 +93,7 @@ pub(crate) fn begins_item(input: Input<'_>) -> bool {
             matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Symbol(Symbol::Hash))
         }
         TokenKind::Keyword(keyword) => keyword.starts_item(),
-        TokenKind::Name => is_rule_head(input) || live::begins_item(input),
+        TokenKind::Name => is_rule_head(input) || live::begins_item(input) || data::begins_declaration(input),
         _ => false,
     }
 }
@@ -96,7 +113,9 @@ fn is_rule_head(input: Input<'_>) -> bool {
 
 /// Whether `word Name {` comes next. Only a component starts like this.
 fn is_component_with_other_word(input: Input<'_>) -> bool {
-    input.peek_at(1).kind == TokenKind::Name && input.is_ahead(2, Symbol::LeftBrace)
+    input.peek_at(1).kind == TokenKind::Name
+        && input.is_ahead(2, Symbol::LeftBrace)
+        && !input.at_word("action")
 }
 
 fn component(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
@@ -192,14 +211,18 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
         TokenKind::Keyword(Keyword::States) => listed(input, names("a state").map(ComponentItem::States))?,
         TokenKind::Keyword(Keyword::Init) => listed(input, state_set.map(ComponentItem::Init))?,
         TokenKind::Keyword(Keyword::Final) => listed(input, state_set.map(ComponentItem::Final))?,
+        TokenKind::Name if data::begins_variables(input) => {
+            data::variables.map(ComponentItem::Variables).parse(input)?
+        }
         TokenKind::Name if begins_guard(input) => guard.map(ComponentItem::Guard).parse(input)?,
         TokenKind::Name | TokenKind::Symbol(Symbol::Star) => {
             transition.map(ComponentItem::Transition).parse(input)?
         }
         _ => return input.expected("`states`, `init`, `final`, a transition or `}`"),
     };
-    let (input, ()) = semicolon(input)?;
-    Ok((input, item))
+    let has_block =
+        matches!(&item, ComponentItem::Transition(transition) if transition.behavior.block.is_some());
+    Ok((if has_block { input } else { semicolon(input)?.0 }, item))
 }
 
 /// Uses `list` to parse the states after `states`, `init` or `final`. A symbol before the list and brackets
@@ -277,19 +300,9 @@ fn transition(input: Input<'_>) -> ParseResult<'_, Transition> {
         let message = format!("unexpected {} after a transition", input.found());
         return input.fail(malformed(message, input.peek().span, "the transition ends before this"));
     }
-    if matches!(input.word(), "when" | "if") && !input.peek().starts_line {
-        let diagnostic = input.diagnose(
-            &codes::MALFORMED_TRANSITION,
-            "a transition cannot have a condition",
-            "expected `;`",
-        );
-        return input.fail(diagnostic.help(
-            "encode the condition in the source state, or synchronize with a \
-             `guard` of another component",
-        ));
-    }
+    let (input, behavior) = data::behavior(input)?;
     let span = input.span_from(statement.peek().span);
-    Ok((input, Transition { from, port, to, span }))
+    Ok((input, Transition { from, port, to, behavior, span }))
 }
 
 /// Parses `->` or `-port->`, recovering from unambiguous typos. `statement` is the input at the start of the
@@ -446,6 +459,7 @@ fn rule_arrow(input: Input<'_>) -> ParseResult<'_, ()> {
         }
         TokenKind::Symbol(
             Symbol::Equal
+            | Symbol::Assign
             | Symbol::DoubleEqual
             | Symbol::RightArrow
             | Symbol::AtMost
@@ -469,7 +483,7 @@ pub(crate) fn equals<'a>(what: &'static str) -> impl Parser<Input<'a>, Output = 
     move |input: Input<'a>| match input.kind() {
         TokenKind::Symbol(Symbol::Equal) | TokenKind::Junk => Ok((input.advance(), ())),
         TokenKind::Symbol(
-            Symbol::LeftArrow | Symbol::RightArrow | Symbol::DoubleEqual | Symbol::FatArrow,
+            Symbol::LeftArrow | Symbol::RightArrow | Symbol::Assign | Symbol::DoubleEqual | Symbol::FatArrow,
         ) => {
             input.report(input.diagnose(
                 &codes::UNEXPECTED,
@@ -486,6 +500,10 @@ fn link(input: Input<'_>) -> ParseResult<'_, Link> {
     let (input, start) = keyword(Keyword::Link).parse(input)?;
     let (input, name) = cut(name("a name for the link")).parse(input)?;
     let (input, parameters) = cut(arguments("a parameter")).parse(input)?;
+    if input.at(Symbol::Semicolon) {
+        let (interactions, forbids, span) = (Vec::new(), Vec::new(), input.span_from(start));
+        return Ok((input.advance(), Link { name, parameters, interactions, forbids, span }));
+    }
     let (input, ()) = cut(equals("a link")).parse(input)?;
     let (input, interactions) =
         if input.at_keyword(Keyword::Forbid) { (input, Vec::new()) } else { cut(group).parse(input)? };

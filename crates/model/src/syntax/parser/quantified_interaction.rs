@@ -108,5 +108,6 @@ pub(super) fn guard(input: Input<'_>) -> ParseResult<'_, Guard> {
         );
     }
     let (input, states) = cut(state_set).parse(input.advance())?;
-    Ok((input, Guard { port, states, span: input.span_from(start) }))
+    let (input, condition) = super::data::guard(input)?;
+    Ok((input, Guard { port, states, condition, span: input.span_from(start) }))
 }

@@ -65,6 +65,7 @@ impl Construct {
 pub(crate) fn statement(item: &ComponentItem) -> Construct {
     match item {
         ComponentItem::States(names) => Construct::filled("states", name_pieces(names)),
+        ComponentItem::Variables(_) => Construct::filled("var", Vec::new()), // PRINTER
         ComponentItem::Init(set) => Construct::filled("init", set_pieces(set)),
         ComponentItem::Final(set) => Construct::filled("final", set_pieces(set)),
         ComponentItem::Transition(transition) => Construct::filled(transition_text(transition), Vec::new()),

@@ -1,0 +1,396 @@
+//! The syntax tree of variables, expressions, actions and shapes.
+//!
+//! Words such as `true`, `none`, `self`, `any`, `bool` and `deadlock` are plain names here, because a model may
+//! declare them. The span of an item excludes its `;`.
+
+use paramcheck_text::comparison::Comparison;
+use paramcheck_text::reading::Ident;
+use paramcheck_text::source::Span;
+
+use super::structure::Relation;
+use super::{CountTerm, ErrorExpression, PortAtom, StateSet};
+
+/// An expression. The parser bounds its depth.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Expression {
+    /// The operator and its operands.
+    pub kind: Kind,
+    /// The span of the whole expression.
+    pub span: Span,
+}
+
+/// The forms of an [`Expression`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// A nonnegative number.
+    Number(i64),
+    /// `x`
+    Name(Ident),
+    /// `p.x`
+    Field(Box<Expression>, Ident),
+    /// `seen[i, j]`
+    Index(Box<Expression>, Vec<Expression>),
+    /// `ahead(i, j)`: a definition or a link.
+    Call(Ident, Vec<Expression>),
+    /// `next+(x, y)`: the transitive closure of a link.
+    Closure(Ident, Vec<Expression>),
+    /// `#busy`
+    Count(CountTerm),
+    /// A `wsks` formula or an arrangement.
+    Formula(Box<ErrorExpression>),
+    /// `(e)`. The tree keeps parentheses, so a printer never has to add any.
+    Parenthesized(Box<Expression>),
+    /// `!e`
+    Not(Box<Expression>),
+    /// `-e`
+    Negative(Box<Expression>),
+    /// `a & b & …`, with at least two operands.
+    And(Vec<Expression>),
+    /// `a | b | …`, with at least two operands.
+    Or(Vec<Expression>),
+    /// Any other infix operator.
+    Binary(Operator, Box<[Expression; 2]>),
+    /// `e in {a, b}`
+    In(Box<Expression>, Vec<Expression>),
+    /// `if c then a else b`
+    If(Box<[Expression; 3]>),
+    /// `forall i, j in Proc: e`
+    Quantified(Quantifier, Box<Binder>, Box<Expression>),
+}
+
+/// An infix operator with two operands.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Operator {
+    /// `=>`
+    Implies,
+    /// `<=>`
+    Iff,
+    /// `==`, `<` and so on.
+    Compare(Comparison),
+    /// `left of`, `right of`, `above`, `below` or `within P`; never `meets`.
+    Related(Relation),
+    /// `+`, `-`, `*` or `%`.
+    Arithmetic(Arithmetic),
+}
+
+/// An arithmetic operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Arithmetic {
+    /// `+`
+    Add,
+    /// `-`
+    Subtract,
+    /// `*`
+    Multiply,
+    /// `%`. The divisor is positive, and the result is never negative.
+    Modulo,
+}
+
+impl Arithmetic {
+    /// Applies the operator. Returns `None` on overflow, or if a divisor is not positive.
+    pub fn apply(self, left: i64, right: i64) -> Option<i64> {
+        match self {
+            Arithmetic::Add => left.checked_add(right),
+            Arithmetic::Subtract => left.checked_sub(right),
+            Arithmetic::Multiply => left.checked_mul(right),
+            Arithmetic::Modulo => (right > 0).then(|| left.rem_euclid(right)),
+        }
+    }
+}
+
+/// A quantifier of an expression.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Quantifier {
+    /// `forall`
+    Forall,
+    /// `exists`
+    Exists,
+}
+
+/// `i, j in other Proc`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Binder {
+    /// The bound names. There is at least one.
+    pub names: Vec<Ident>,
+    /// Whether the type is preceded by `other`.
+    pub is_other: bool,
+    /// The type.
+    pub domain: Type,
+}
+
+/// A type, as written.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Type {
+    /// `bool`, a component type or a declared type.
+    Named(Ident),
+    /// `0..N`
+    Range(Box<[Expression; 2]>),
+    /// `{a, b}`, with at least one value.
+    Enumeration(Vec<Ident>),
+}
+
+impl Type {
+    /// Returns the span of the name, the bounds or the values.
+    pub fn span(&self) -> Span {
+        match self {
+            Type::Named(name) => name.span,
+            Type::Range(bounds) => bounds[0].span.to(bounds[1].span),
+            Type::Enumeration(values) => Span::covering(values.iter().map(|value| value.span)),
+        }
+    }
+}
+
+/// `i, j: Proc`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Parameters {
+    /// The names. There is at least one.
+    pub names: Vec<Ident>,
+    /// Their type.
+    pub domain: Type,
+}
+
+/// `const NAME = e` or `def NAME(parameters) = e`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Definition {
+    /// The name.
+    pub name: Ident,
+    /// The parameters. A constant has none.
+    pub parameters: Vec<Parameters>,
+    /// The expression.
+    pub body: Expression,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// `type Data`, `type Id ordered` or `type Bit = 0..1`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TypeDefinition {
+    /// The name.
+    pub name: Ident,
+    /// The part after the name.
+    pub body: TypeBody,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// The kinds of declared types.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum TypeBody {
+    /// Infinitely many values, which can only be copied and compared for equality.
+    Opaque,
+    /// Infinitely many values in a dense total order.
+    Ordered,
+    /// Another name for a type.
+    Alias(Type),
+}
+
+/// `var a, seen[Proc]: bool = false`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Variables {
+    /// The variables. There is at least one.
+    pub declared: Vec<Declared>,
+    /// The type of each variable, or of its elements.
+    pub domain: Type,
+    /// Whether the type is followed by `?`.
+    pub is_optional: bool,
+    /// The initial value. Lowering rejects a declaration without one.
+    pub initial: Option<Expression>,
+    /// The span of the declaration.
+    pub span: Span,
+}
+
+/// One variable of a declaration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Declared {
+    /// The name.
+    pub name: Ident,
+    /// The index types of an array; empty for a scalar.
+    pub indices: Vec<Type>,
+}
+
+/// `root = true`, in the brackets of an atom or a part.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InitialValue {
+    /// The variable.
+    pub name: Ident,
+    /// The value.
+    pub value: Expression,
+}
+
+/// The parameters, guard and block of an action or a transition.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Behavior {
+    /// The parameters.
+    pub parameters: Vec<Parameters>,
+    /// The condition after `when`.
+    pub guard: Option<Expression>,
+    /// The block, or `None` if a `;` takes its place.
+    pub block: Option<Block>,
+}
+
+/// `action move(c, d: Cell) <put(c) get(d)> when … { … }`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Action {
+    /// The name.
+    pub name: Ident,
+    /// The ports, each without a qualifier and with one argument.
+    pub ports: Vec<PortAtom>,
+    /// The parameters, guard and block.
+    pub behavior: Behavior,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// `{ … }`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Block {
+    /// The statements.
+    pub statements: Vec<Statement>,
+    /// The span, including the braces.
+    pub span: Span,
+}
+
+/// A statement of a block.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Statement {
+    /// The statement.
+    pub kind: StatementKind,
+    /// The span, excluding any `;`.
+    pub span: Span,
+}
+
+/// The forms of a [`Statement`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StatementKind {
+    /// `target := value`
+    Assign(Box<[Expression; 2]>),
+    /// `let x = e`
+    Let(Ident, Expression),
+    /// `if a { … } else if b { … } else { … }`: at least one condition with its block, and the last block.
+    If(Vec<(Expression, Block)>, Option<Block>),
+    /// `for j in Proc { … }`
+    For(Binder, Block),
+}
+
+/// `init e`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Initial {
+    /// The condition on initial states.
+    pub condition: Expression,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// `invariant NAME = e` or `error NAME = e`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Safety {
+    /// The keyword.
+    pub kind: SafetyKind,
+    /// The name of the property.
+    pub name: Ident,
+    /// The condition.
+    pub body: Expression,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// The two ways to state a safety property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SafetyKind {
+    /// No reachable state satisfies the condition.
+    Error,
+    /// Every reachable state satisfies the condition.
+    Invariant,
+}
+
+/// `system ring Node[busy], many Node by next`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Shape {
+    /// The word after `system`.
+    pub topology: Topology,
+    /// The parts, from left to right. There is at least one.
+    pub parts: Vec<Part>,
+    /// The links after `by`.
+    pub links: Vec<Ident>,
+    /// The span of the item.
+    pub span: Span,
+}
+
+/// The way in which a shape connects its components.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Topology {
+    /// No word: the components are not connected by links.
+    Clique,
+    /// From each component to the next.
+    Line,
+    /// Like a line, and from the last component to the first.
+    Ring,
+    /// From the first component to each other one.
+    Star,
+    /// From each parent to each of its children.
+    Tree,
+}
+
+impl Topology {
+    /// The topologies that have a keyword.
+    pub const NAMED: [Topology; 4] = [Topology::Line, Topology::Ring, Topology::Star, Topology::Tree];
+
+    /// Returns the keyword, which is empty for a clique.
+    pub fn word(self) -> &'static str {
+        match self {
+            Topology::Clique => "",
+            Topology::Line => "line",
+            Topology::Ring => "ring",
+            Topology::Star => "star",
+            Topology::Tree => "tree",
+        }
+    }
+}
+
+/// `many Node[busy, root = true]`
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Part {
+    /// Whether the part has one or more components, rather than exactly one.
+    pub is_many: bool,
+    /// The component type.
+    pub name: Ident,
+    /// The initial states in brackets, if any.
+    pub initial: Option<StateSet>,
+    /// The initial values in brackets.
+    pub values: Vec<InitialValue>,
+    /// The span of the part.
+    pub span: Span,
+}
+
+impl Expression {
+    /// Returns the direct subexpressions, excluding the bounds of a quantifier's range.
+    pub fn operands(&self) -> Vec<&Expression> {
+        match &self.kind {
+            Kind::Number(_) | Kind::Name(_) | Kind::Count(_) | Kind::Formula(_) => Vec::new(),
+            Kind::Field(inner, _)
+            | Kind::Parenthesized(inner)
+            | Kind::Not(inner)
+            | Kind::Negative(inner)
+            | Kind::Quantified(_, _, inner) => vec![inner],
+            Kind::Index(first, rest) | Kind::In(first, rest) => [&**first].into_iter().chain(rest).collect(),
+            Kind::Call(_, all) | Kind::Closure(_, all) | Kind::And(all) | Kind::Or(all) => {
+                all.iter().collect()
+            }
+            Kind::Binary(_, operands) => operands.iter().collect(),
+            Kind::If(operands) => operands.iter().collect(),
+        }
+    }
+
+    /// Returns the names that occur as operands, from left to right.
+    pub fn names(&self) -> Vec<&Ident> {
+        match &self.kind {
+            Kind::Name(name) => vec![name],
+            _ => self.operands().into_iter().flat_map(Expression::names).collect(),
+        }
+    }
+
+    /// Whether the expression is the name `word`.
+    pub fn is_word(&self, word: &str) -> bool {
+        matches!(&self.kind, Kind::Name(name) if name.text == word)
+    }
+}

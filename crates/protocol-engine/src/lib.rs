@@ -1,0 +1,1 @@
+//! Instances of protocols as guarded commands on packed states.

@@ -1,0 +1,8 @@
+//! Protocols.
+
+pub mod model;
+mod lower {
+    pub(crate) const MARKER: char = '.';
+    #[derive(Clone, Debug)]
+    pub(crate) struct Names;
+}
