@@ -77,7 +77,7 @@ pub fn lex<V: Vocabulary>(language: V, text: &str) -> Lexed<V> {
     let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut starts_line = true;
     // Whether an unmatched `*/` may still follow. This avoids scanning the rest of the text repeatedly.
-    let mut may_nest = true;
+    let mut may_nest = V::COMMENTS != Comments::Parentheses;
     let mut quotes = Groups::default();
     while !rest.is_empty() {
         let start = text.len() - rest.len();
@@ -178,7 +178,7 @@ fn piece<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
             Piece::Token(V::Keyword::find(text).map_or(TokenKind::Name, TokenKind::Keyword))
         })
         .parse(input),
-        Some('/' | '#') => alt((comment::<V>, sign)).parse(input),
+        Some('/' | '#' | '(') => alt((comment::<V>, sign)).parse(input),
         _ => sign(input),
     }
 }
@@ -206,7 +206,25 @@ fn comment<V: Vocabulary>(input: &str) -> IResult<&str, Piece<V>> {
             map(block_comment, |is_closed| Piece::ForeignComment { is_closed }),
         ))
         .parse(input),
+        Comments::Parentheses => {
+            map(parenthesized_comment, |is_closed| Piece::Comment { is_line: false, is_closed }).parse(input)
+        }
     }
+}
+
+/// Lexes a comment from `(*` to the matching `*)` or the end of the text. Returns whether it is closed.
+fn parenthesized_comment(input: &str) -> IResult<&str, bool> {
+    let (mut rest, _) = tag("(*")(input)?;
+    let mut open = 1_usize;
+    while open > 0 {
+        (rest, open) = match (rest.strip_prefix("(*"), rest.strip_prefix("*)"), rest.chars().next()) {
+            (Some(after), ..) => (after, open + 1),
+            (_, Some(after), _) => (after, open - 1),
+            (_, _, Some(c)) => (&rest[c.len_utf8()..], open),
+            (_, _, None) => break,
+        };
+    }
+    Ok((rest, open == 0))
 }
 
 /// Lexes a comment from `mark` to the end of the line.
@@ -343,7 +361,7 @@ fn unterminated_comment<V: Vocabulary>(span: Span) -> Diagnostic {
         opening,
         "the comment starts here and extends to the end of the file",
     )
-    .help("end it with `*/`")
+    .help(if V::COMMENTS == Comments::Parentheses { "end it with `*)`" } else { "end it with `*/`" })
 }
 
 fn nested_comment<V: Vocabulary>(nested: &Nested) -> Diagnostic {

@@ -38,6 +38,8 @@ pub enum Comments {
     Slashes,
     /// `#` to the end of the line. Comments with slashes are reported and skipped.
     Hash,
+    /// `(*` to the matching `*)`. These comments nest.
+    Parentheses,
 }
 
 /// The codes of the diagnostics that every language has.
