@@ -190,7 +190,7 @@ impl Net {
     }
 
     /// The tree from which the net was unfolded. Structural formulas refer to it.
-    pub(crate) fn tree(&self) -> &RewritingTree {
+    pub fn tree(&self) -> &RewritingTree {
         &self.tree
     }
 
