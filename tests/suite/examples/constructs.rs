@@ -140,6 +140,7 @@ pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
                 found.note(true, paramcheck_model::live::print::declaration(fair.strength))
             }
             Item::System(_) => found.note(true, "system P"),
+            _ => {}
         }
     }
     found.note(critical >= 1, "critical");
@@ -192,7 +193,7 @@ impl Found {
                 }
             }
             match item {
-                ComponentItem::States(_) => {}
+                ComponentItem::States(_) | ComponentItem::Variables(_) => {}
                 ComponentItem::Guard(guard) => {
                     self.note(true, "guard");
                     ports.insert(guard.port.text.as_str());

@@ -58,10 +58,17 @@ fn component() -> impl Strategy<Value = Component> {
         (name(), state_set()).prop_map(|(port, states)| ComponentItem::Guard(Guard {
             port,
             states,
+            condition: None,
             span: NOWHERE
         })),
         (state_set(), option::of(name()), name()).prop_map(|(from, port, to)| {
-            ComponentItem::Transition(Transition { from, port, to, span: NOWHERE })
+            ComponentItem::Transition(Transition {
+                from,
+                port,
+                to,
+                behavior: Default::default(),
+                span: NOWHERE,
+            })
         }),
     ];
     (name(), vec(statement, 0..6)).prop_map(|(name, items)| Component { name, items, span: NOWHERE })
@@ -103,8 +110,14 @@ fn forbids() -> impl Strategy<Value = Vec<Forbid>> {
 }
 
 fn body() -> impl Strategy<Value = Body> {
-    let atom = (name(), option::weighted(0.3, state_set()), names(0))
-        .prop_map(|(name, initial, arguments)| Atom { name, initial, arguments, span: NOWHERE });
+    let atom =
+        (name(), option::weighted(0.3, state_set()), names(0)).prop_map(|(name, initial, arguments)| Atom {
+            name,
+            initial,
+            values: Vec::new(),
+            arguments,
+            span: NOWHERE,
+        });
     (names(0), interactions(0), forbids(), vec(atom, 1..5)).prop_map(
         |(fresh, interactions, forbids, atoms)| Body { fresh, interactions, forbids, atoms, span: NOWHERE },
     )

@@ -60,6 +60,30 @@ pub enum Item {
     Safety(data::Safety),
 }
 
+impl Item {
+    /// Returns the span of the item.
+    pub fn span(&self) -> Span {
+        match self {
+            Item::Component(Component { span, .. })
+            | Item::Rule(Rule { span, .. })
+            | Item::Link(Link { span, .. })
+            | Item::Error(ErrorDefinition { span, .. })
+            | Item::Critical(Critical { span, .. })
+            | Item::Liveness(live::LivenessDefinition { span, .. })
+            | Item::Fairness(live::FairnessDeclaration { span, .. })
+            | Item::System(SystemDeclaration { span, .. })
+            | Item::Shape(data::Shape { span, .. })
+            | Item::Constant(data::Definition { span, .. })
+            | Item::Definition(data::Definition { span, .. })
+            | Item::Type(data::TypeDefinition { span, .. })
+            | Item::Variables(data::Variables { span, .. })
+            | Item::Action(data::Action { span, .. })
+            | Item::Initial(data::Initial { span, .. })
+            | Item::Safety(data::Safety { span, .. }) => *span,
+        }
+    }
+}
+
 /// `component Node { states …; init …; final …; a -p-> b; }`
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Component {

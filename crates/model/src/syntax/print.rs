@@ -9,19 +9,26 @@
 //! in a [`Doc`]. A comment is printed before the first piece that follows it in the source, so comments are
 //! never lost, duplicated or reordered. Whether a construct is broken depends only on its width and on the
 //! comments before its last piece, so the decision is the same when the output is formatted again.
+//! Expressions and blocks are nested, so `data` builds their documents directly.
 
+use itertools::Itertools;
+
+use crate::syntax::ast::data::{Expression, Variables};
 use crate::syntax::ast::live::LivenessDefinition;
-use crate::syntax::ast::{Component, ComponentItem, ErrorExpression, Item, Model};
+use crate::syntax::ast::{Component, ComponentItem, ErrorExpression, Guard, Item, Model, Transition};
 use crate::syntax::parser::parse;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::document::{Doc, INDENT, Layout, Source};
 use paramcheck_text::line::keep_endings;
+use paramcheck_text::source::Span;
 
+mod data;
 mod pieces;
 
 #[cfg(test)]
 mod tests;
 
+use data::Printer;
 use pieces::{Construct, Piece, Segment, Style};
 
 /// Returns the canonical text of a tree.
@@ -29,20 +36,23 @@ pub fn print(model: &Model) -> String {
     write(model, Source::default())
 }
 
-/// Returns the canonical text of a component's statement, on one line and without the `;`.
+/// Returns the canonical text of a component's statement, on one line and without a final `;`.
 pub fn statement(item: &ComponentItem) -> String {
-    let construct = pieces::statement(item);
-    construct.pieces().fold(construct.head.clone(), |text, piece| text + " " + &piece.text)
+    flattened(&component_item(item, Source::default())).trim_end_matches(';').to_owned()
 }
 
 /// Prints an expression on one line.
-pub fn one_line(_expression: &crate::syntax::ast::data::Expression) -> String {
-    String::new() // PRINTER
+pub fn one_line(expression: &Expression) -> String {
+    flattened(&Printer::new(Source::default(), 0).expression(expression, 0))
+}
+
+fn flattened(doc: &Doc) -> String {
+    Layout::text(doc, Source::default()).split_whitespace().join(" ")
 }
 
 /// Prints an error formula on one line.
 pub fn expression(expression: &ErrorExpression) -> String {
-    pieces::expression_text(expression)
+    pieces::formula(expression).iter().map(|piece| &piece.text).join(" ")
 }
 
 /// Prints the part of a liveness property after the `=`, on one line.
@@ -68,62 +78,104 @@ fn write(model: &Model, source: Source<'_>) -> String {
     let mut parts = Vec::new();
     let mut previous = None;
     for item in &model.items {
-        if previous.replace(group(item)) != Some(group(item)) || matches!(item, Item::Component(_)) {
+        let doc = self::item(item, source);
+        let stands_alone = match item {
+            Item::Component(_) => true,
+            Item::Action(_) => Layout::text(&doc, Source::default()).lines().count() > 1,
+            _ => false,
+        };
+        let section = (!stands_alone).then(|| section(item));
+        if stands_alone || previous != section {
             parts.push(Doc::BlankLine);
         }
-        parts.push(self::item(item, source));
+        previous = section;
+        parts.push(doc);
     }
     parts.push(Doc::Comments { before: usize::MAX, keeps_blank_lines: true });
     Layout::text(&Doc::group(parts).broken(), source)
 }
 
-/// Returns the group of an item. Adjacent items of different groups are separated by a blank line.
-fn group(item: &Item) -> u8 {
+/// Returns the section of an item. Adjacent items of different sections are separated by a blank line.
+fn section(item: &Item) -> u8 {
     match item {
         Item::Component(_) => 0,
-        Item::Link(_) => 1,
+        Item::Link(_) | Item::Shape(_) => 1,
         Item::Rule(_) => 2,
-        Item::Error(_) | Item::Critical(_) => 3,
+        Item::Error(_) | Item::Critical(_) | Item::Safety(_) => 3,
         Item::System(_) => 4,
         Item::Liveness(_) | Item::Fairness(_) => 5,
-        _ => 6, // PRINTER
+        Item::Constant(_) | Item::Type(_) => 6,
+        Item::Variables(_) | Item::Initial(_) => 7,
+        Item::Definition(_) => 8,
+        Item::Action(_) => 9,
     }
 }
 
 fn item(item: &Item, source: Source<'_>) -> Doc {
-    let (span, construct) = match item {
-        Item::Component(inner) => return on_new_line(inner.span.start, component(inner, source), source),
-        Item::Rule(rule) => (rule.span, pieces::rule(rule)),
-        Item::Link(link) => (link.span, pieces::link(link)),
-        Item::Error(error) => (error.span, pieces::error(error)),
-        Item::Critical(critical) => (critical.span, pieces::critical(critical)),
-        Item::Liveness(live) => (live.span, pieces::live(live)),
-        Item::Fairness(fairness) => (fairness.span, pieces::fairness(fairness)),
-        Item::System(system) => (system.span, pieces::system(system)),
-        _ => return Doc::Hard, // PRINTER
+    let start = item.span().start;
+    let mut printer = Printer::new(source, start);
+    let arranged = |pieces| construct(start, &pieces, source);
+    let doc = match item {
+        Item::Component(inner) => component(inner, source),
+        Item::Rule(rule) => arranged(pieces::rule(rule)),
+        Item::Link(link) => arranged(pieces::link(link)),
+        Item::Error(error) => arranged(pieces::error(error)),
+        Item::Critical(critical) => arranged(pieces::critical(critical)),
+        Item::Liveness(live) => arranged(pieces::live(live)),
+        Item::Fairness(fairness) => arranged(pieces::fairness(fairness)),
+        Item::System(system) => arranged(pieces::system(system)),
+        Item::Shape(shape) => arranged(pieces::shape(shape)),
+        Item::Constant(constant) => printer.definition("const", constant),
+        Item::Definition(definition) => printer.definition("def", definition),
+        Item::Type(definition) => printer.type_definition(definition),
+        Item::Variables(variables) => printer.variables(variables),
+        Item::Action(action) => printer.action(action),
+        Item::Initial(initial) => printer.initial(&initial.condition),
+        Item::Safety(safety) => {
+            let head = format!("{} {} =", safety.kind.word(), safety.name.text);
+            printer.defined(Doc::plain(head), &safety.body)
+        }
     };
-    self::construct(span.start, &construct, source)
+    on_new_line(start, doc, source)
 }
 
 fn component(component: &Component, source: Source<'_>) -> Doc {
-    let mut inside = Vec::new();
-    for statement in &component.items {
-        let pieces = pieces::statement(statement);
-        let start = match statement {
-            ComponentItem::Transition(transition) => transition.span.start,
-            ComponentItem::Guard(guard) => guard.span.start,
-            ComponentItem::Variables(variables) => variables.span.start,
-            // The tree does not record the span of the keyword.
-            ComponentItem::States(_) | ComponentItem::Init(_) | ComponentItem::Final(_) => {
-                let first = pieces.pieces().next().map_or(component.span.start, |piece| piece.at);
-                source.word_before(&pieces.head, first).unwrap_or(first)
-            }
-        };
-        inside.push(construct(start, &pieces, source));
-    }
+    let mut inside = component.items.iter().map(|item| component_item(item, source)).collect_vec();
     inside.push(Doc::Comments { before: component.span.end.saturating_sub(1), keeps_blank_lines: true });
     let head = Doc::plain(format!("component {} {{", component.name.text));
     Doc::group(vec![head, Doc::Indented(inside), Doc::Hard, Doc::plain("}")]).broken()
+}
+
+fn component_item(item: &ComponentItem, source: Source<'_>) -> Doc {
+    let listed = |pieces: Construct| {
+        // The tree does not record the span of the keyword.
+        let first = pieces.pieces().next().map_or(0, |piece| piece.at);
+        let start = source.word_before(&pieces.head, first).unwrap_or(first);
+        (start, construct(start, &pieces, source))
+    };
+    let printer = |span: &Span| Printer::new(source, span.start);
+    let (start, doc) = match item {
+        ComponentItem::States(names) => listed(Construct::filled("states", pieces::name_pieces(names))),
+        ComponentItem::Init(set) => listed(Construct::filled("init", pieces::set_pieces(set))),
+        ComponentItem::Final(set) => listed(Construct::filled("final", pieces::set_pieces(set))),
+        ComponentItem::Variables(inner @ Variables { span, .. }) => {
+            (span.start, printer(span).variables(inner))
+        }
+        ComponentItem::Transition(inner @ Transition { behavior, span, .. }) => {
+            (span.start, printer(span).transition(pieces::transition_text(inner), behavior))
+        }
+        ComponentItem::Guard(Guard { port, states, condition, span }) => {
+            let pieces = Construct::filled(format!("guard {}:", port.text), pieces::set_pieces(states));
+            let doc = match condition {
+                None => construct(span.start, &pieces, source),
+                Some(_) => {
+                    printer(span).guarded(vec![Doc::plain(pieces.one_line())], condition.as_ref(), None)
+                }
+            };
+            (span.start, doc)
+        }
+    };
+    on_new_line(start, doc, source)
 }
 
 /// Lays out the comments before offset `start`, and then `doc` on a new line.
@@ -145,7 +197,7 @@ fn construct(start: usize, construct: &Construct, source: Source<'_>) -> Doc {
     }
     parts.push(Doc::plain(";"));
     let has_comments = construct.pieces().next_back().is_some_and(|last| source.has_comment(start, last.at));
-    on_new_line(start, Doc::group(parts).broken_if(has_comments), source)
+    Doc::group(parts).broken_if(has_comments)
 }
 
 /// Lays out the body of a rule or link, preceded by `|` if it `is_alternative`. Each segment starts a new

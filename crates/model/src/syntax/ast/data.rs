@@ -73,6 +73,19 @@ pub enum Operator {
     Arithmetic(Arithmetic),
 }
 
+impl Operator {
+    /// Returns the canonical spelling.
+    pub fn spelling(&self) -> String {
+        match self {
+            Operator::Implies => "=>".to_owned(),
+            Operator::Iff => "<=>".to_owned(),
+            Operator::Compare(comparison) => comparison.symbol().to_owned(),
+            Operator::Related(relation) => relation.in_arrangement(),
+            Operator::Arithmetic(operator) => operator.symbol().to_owned(),
+        }
+    }
+}
+
 /// An arithmetic operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Arithmetic {
@@ -87,6 +100,16 @@ pub enum Arithmetic {
 }
 
 impl Arithmetic {
+    /// Returns the operator's symbol.
+    pub fn symbol(self) -> &'static str {
+        match self {
+            Arithmetic::Add => "+",
+            Arithmetic::Subtract => "-",
+            Arithmetic::Multiply => "*",
+            Arithmetic::Modulo => "%",
+        }
+    }
+
     /// Applies the operator. Returns `None` on overflow, or if a divisor is not positive.
     pub fn apply(self, left: i64, right: i64) -> Option<i64> {
         match self {
@@ -105,6 +128,13 @@ pub enum Quantifier {
     Forall,
     /// `exists`
     Exists,
+}
+
+impl Quantifier {
+    /// Returns the keyword.
+    pub fn word(self) -> &'static str {
+        if self == Quantifier::Forall { "forall" } else { "exists" }
+    }
 }
 
 /// `i, j in other Proc`
@@ -301,6 +331,13 @@ pub enum SafetyKind {
     Error,
     /// Every reachable state satisfies the condition.
     Invariant,
+}
+
+impl SafetyKind {
+    /// Returns the keyword.
+    pub fn word(self) -> &'static str {
+        if self == SafetyKind::Error { "error" } else { "invariant" }
+    }
 }
 
 /// `system ring Node[busy], many Node by next`

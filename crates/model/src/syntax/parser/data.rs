@@ -375,7 +375,12 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
 /// Whether the `system` item that starts here has a shape, rather than the name of a predicate.
 pub(super) fn begins_shape(input: Input<'_>) -> bool {
     let after = input.advance().advance();
-    let is_word = after.kind() == TokenKind::Name && !after.peek().starts_line && !begins_item(after);
+    let first = input.advance().word();
+    let is_continued = !after.peek().starts_line
+        || after.at_word("by")
+        || first == "many"
+        || Topology::NAMED.iter().any(|topology| topology.word() == first);
+    let is_word = after.kind() == TokenKind::Name && is_continued && !begins_item(after);
     input.peek_at(1).kind == TokenKind::Name
         && (is_word || after.at(Symbol::Comma) || after.at(Symbol::LeftBracket))
 }

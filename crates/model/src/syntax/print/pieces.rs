@@ -4,10 +4,11 @@
 
 use itertools::Itertools;
 
+use crate::syntax::ast::data::{InitialValue, Shape};
 use crate::syntax::ast::live::{FairnessDeclaration, LivenessDefinition, States, declaration};
 use crate::syntax::ast::{
-    Atom, Body, ComponentItem, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid,
-    Interaction, Link, PortAtom, Rule, StateSet, SystemDeclaration, Transition,
+    Body, Count, CountTerm, Critical, ErrorDefinition, ErrorExpression, Forbid, Interaction, Link, PortAtom,
+    Rule, StateSet, SystemDeclaration, Transition,
 };
 use paramcheck_text::reading::Ident;
 
@@ -50,28 +51,20 @@ pub(crate) struct Construct {
 }
 
 impl Construct {
-    fn filled(head: impl Into<String>, pieces: Segment) -> Self {
+    /// Creates a construct whose pieces follow the head.
+    pub(super) fn filled(head: impl Into<String>, pieces: Segment) -> Self {
         let bodies = if pieces.is_empty() { Vec::new() } else { vec![vec![pieces]] };
         Construct { head: head.into(), style: Style::Filled, bodies }
+    }
+
+    /// Returns the head and the pieces on one line.
+    pub(super) fn one_line(&self) -> String {
+        self.pieces().fold(self.head.clone(), |text, piece| text + " " + &piece.text)
     }
 
     /// Returns all pieces in order.
     pub(crate) fn pieces(&self) -> impl DoubleEndedIterator<Item = &Piece> {
         self.bodies.iter().flatten().flatten()
-    }
-}
-
-/// Splits a statement of a component into pieces.
-pub(crate) fn statement(item: &ComponentItem) -> Construct {
-    match item {
-        ComponentItem::States(names) => Construct::filled("states", name_pieces(names)),
-        ComponentItem::Variables(_) => Construct::filled("var", Vec::new()), // PRINTER
-        ComponentItem::Init(set) => Construct::filled("init", set_pieces(set)),
-        ComponentItem::Final(set) => Construct::filled("final", set_pieces(set)),
-        ComponentItem::Transition(transition) => Construct::filled(transition_text(transition), Vec::new()),
-        ComponentItem::Guard(guard) => {
-            Construct::filled(format!("guard {}:", guard.port.text), set_pieces(&guard.states))
-        }
     }
 }
 
@@ -92,27 +85,28 @@ pub(crate) fn rule(rule: &Rule) -> Construct {
 
 /// Splits a link into pieces.
 pub(crate) fn link(link: &Link) -> Construct {
-    let head = format!("link {}({}) =", link.name.text, names(&link.parameters));
+    let head = format!("link {}({})", link.name.text, names(&link.parameters));
+    if link.interactions.is_empty() && link.forbids.is_empty() {
+        return Construct::filled(head, Vec::new());
+    }
     let mut segments = Vec::new();
-    if !link.interactions.is_empty() || link.forbids.is_empty() {
+    if !link.interactions.is_empty() {
         segments.push(group("", link.span.end, &link.interactions));
     }
     segments.extend(link.forbids.iter().map(forbid));
-    Construct { head, style: Style::Block, bodies: vec![segments] }
+    Construct { head: head + " =", style: Style::Block, bodies: vec![segments] }
 }
 
 /// Splits an error definition into pieces.
 pub(crate) fn error(definition: &ErrorDefinition) -> Construct {
-    let mut pieces = Vec::new();
-    Formula { pieces: &mut pieces, prefix: String::new() }.add(&definition.body);
-    Construct::filled(format!("error {} =", definition.name.text), pieces)
+    Construct::filled(format!("error {} =", definition.name.text), formula(&definition.body))
 }
 
-/// Prints an error formula on one line.
-pub(crate) fn expression_text(expression: &ErrorExpression) -> String {
+/// Splits an error formula into pieces.
+pub(super) fn formula(expression: &ErrorExpression) -> Segment {
     let mut pieces = Vec::new();
     Formula { pieces: &mut pieces, prefix: String::new() }.add(expression);
-    pieces.iter().map(|piece| &piece.text).join(" ")
+    pieces
 }
 
 /// Splits a `critical` item into pieces.
@@ -146,15 +140,28 @@ pub(crate) fn system(item: &SystemDeclaration) -> Construct {
     Construct::filled(format!("system {}", item.predicate.text), Vec::new())
 }
 
+/// Splits a shape into pieces.
+pub(super) fn shape(shape: &Shape) -> Construct {
+    let parts = shape.parts.iter().flat_map(|part| {
+        let name = format!("{}{}", if part.is_many { "many " } else { "" }, part.name.text);
+        with_start(Piece::new(part.span.start, name), &part.initial, &part.values)
+    });
+    let mut pieces = with_commas(parts.collect());
+    pieces.extend(enclosed("by ", name_pieces(&shape.links), ""));
+    Construct::filled(format!("system {}", shape.topology.word()).trim_end(), pieces)
+}
+
 fn names(names: &[Ident]) -> String {
     names.iter().map(|name| name.text.as_str()).join(", ")
 }
 
-fn name_pieces(names: &[Ident]) -> Segment {
+/// Splits a list of names into pieces.
+pub(super) fn name_pieces(names: &[Ident]) -> Segment {
     with_commas(names.iter().map(|name| Piece::new(name.span.start, name.text.as_str())).collect())
 }
 
-fn set_pieces(set: &StateSet) -> Segment {
+/// Splits a set of states into pieces.
+pub(super) fn set_pieces(set: &StateSet) -> Segment {
     match set {
         StateSet::All(span) => vec![Piece::new(span.start, "*")],
         StateSet::Names(names) => name_pieces(names),
@@ -177,7 +184,8 @@ fn set_text(set: &StateSet) -> String {
     }
 }
 
-fn transition_text(transition: &Transition) -> String {
+/// Prints a transition up to its target state.
+pub(super) fn transition_text(transition: &Transition) -> String {
     let (from, to) = (set_text(&transition.from), &transition.to.text);
     match &transition.port {
         Some(port) => format!("{from} -{}-> {to}", port.text),
@@ -194,14 +202,12 @@ fn body(body: &Body) -> Vec<Segment> {
         segments.push(group("", body.span.start, &body.interactions));
     }
     segments.extend(body.forbids.iter().map(forbid));
-    let mut atoms = with_commas(body.atoms.iter().map(|a| Piece::new(a.span.start, atom(a))).collect());
-    if let Some(first) = atoms.first_mut() {
-        first.text.insert(0, '(');
-    }
-    if let Some(last) = atoms.last_mut() {
-        last.text.push(')');
-        segments.push(atoms);
-    }
+    let atoms = body.atoms.iter().flat_map(|atom| {
+        let created = with_start(Piece::new(atom.span.start, &atom.name.text), &atom.initial, &atom.values);
+        enclosed("", created, &format!("({})", names(&atom.arguments)))
+    });
+    segments.push(enclosed("(", with_commas(atoms.collect()), ")"));
+    segments.retain(|segment| !segment.is_empty());
     segments
 }
 
@@ -246,15 +252,37 @@ fn port_atom(atom: &PortAtom) -> String {
     }
 }
 
-fn atom(atom: &Atom) -> String {
-    let initial = match &atom.initial {
-        None => String::new(),
-        Some(set) => format!("[{}]", set_text(set)),
-    };
-    format!("{}{initial}({})", atom.name.text, names(&atom.arguments))
+/// Returns the piece of a port in an action.
+pub(super) fn port(atom: &PortAtom) -> Piece {
+    Piece::new(atom.span.start, port_atom(atom))
 }
 
-fn counted(term: &CountTerm) -> String {
+/// Splits `name[states, x = value]` into pieces that are to be separated by commas.
+fn with_start(mut name: Piece, states: &Option<StateSet>, values: &[InitialValue]) -> Segment {
+    let mut values = values.iter().map(|InitialValue { name, value }| {
+        Piece::new(name.span.start, format!("{} = {}", name.text, super::one_line(value)))
+    });
+    let Some(first) = states.as_ref().map(set_text).or_else(|| Some(values.next()?.text)) else {
+        return vec![name];
+    };
+    name.text += &format!("[{first}");
+    enclosed("", [name].into_iter().chain(values), "]")
+}
+
+/// Adds `open` to the first piece and `close` to the last.
+pub(super) fn enclosed(open: &str, pieces: impl IntoIterator<Item = Piece>, close: &str) -> Segment {
+    let mut pieces = pieces.into_iter().collect_vec();
+    if let Some(first) = pieces.first_mut() {
+        first.text.insert_str(0, open);
+    }
+    if let Some(last) = pieces.last_mut() {
+        last.text.push_str(close);
+    }
+    pieces
+}
+
+/// Returns the state that a count refers to, without the `#`.
+pub(super) fn counted(term: &CountTerm) -> String {
     match &term.component {
         Some(component) => format!("{}.{}", component.text, term.state.text),
         None => term.state.text.clone(),

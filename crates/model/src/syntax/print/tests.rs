@@ -31,7 +31,7 @@ fn spelling_becomes_canonical() {
         "A(x) <- new y, z . <p(x) q(y) + r(z)> forbid m <> (B[*](x));\r\n",
     );
     formats_to("critical a,N.b , ;error e=!(#a+#N.b>=2);", "critical a, N.b;\nerror e = !#a + #N.b >= 2;\n");
-    formats_to("link f ( x ) = < > ;link g()=forbid<a(x)>;", "link f(x) = <>;\nlink g() = forbid <a(x)>;\n");
+    formats_to("link f ( x ) = < > ;link g()=forbid<a(x)>;", "link f(x);\nlink g() = forbid <a(x)>;\n");
 }
 
 #[test]

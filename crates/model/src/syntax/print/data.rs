@@ -1,0 +1,369 @@
+//! Lays out declarations, actions, blocks and expressions.
+//!
+//! Documents are built in source order. The argument `tail` is the width of the text that follows a document
+//! before the next possible line break.
+
+use itertools::Itertools;
+use paramcheck_text::document::{Doc, Source};
+use paramcheck_text::reading::Ident;
+
+use super::pieces;
+use crate::syntax::ast::data::{
+    Action, Behavior, Binder, Block, Definition, Expression, Kind, Operator, Parameters, Statement,
+    StatementKind, Type, TypeBody, TypeDefinition, Variables,
+};
+
+/// The maximum number of statements in a block that stays on one line.
+const MAX_INLINE_STATEMENTS: usize = 3;
+
+/// The number of columns that are reserved for a range after a list of names.
+const RANGE_WIDTH: usize = "0..N - 1".len();
+
+/// A builder for the document of one item, or of one statement of a component.
+pub(super) struct Printer<'a> {
+    source: Source<'a>,
+    /// The source offset of the last possible line break. Earlier comments have been placed.
+    placed: usize,
+}
+
+fn text(text: impl Into<String>) -> Doc {
+    Doc::plain(text)
+}
+
+fn indented(doc: Doc) -> Doc {
+    Doc::Indented(vec![doc])
+}
+
+impl<'a> Printer<'a> {
+    /// Creates a builder for the construct that starts at offset `start`.
+    pub(super) fn new(source: Source<'a>, start: usize) -> Self {
+        Printer { source, placed: start }
+    }
+
+    /// Places the comments before offset `at`. They force a line break, which otherwise is left to `space`.
+    fn gap(&mut self, at: usize, space: Doc, keeps_blank_lines: bool) -> Doc {
+        let has_comment = self.source.has_comment(std::mem::replace(&mut self.placed, at), at);
+        let comments = Doc::Comments { before: at, keeps_blank_lines };
+        Doc::Nested(0, vec![comments, space, if has_comment { Doc::Hard } else { text("") }])
+    }
+
+    /// A line break before offset `at`, if the enclosing group is broken.
+    fn line(&mut self, at: usize) -> Doc {
+        self.gap(at, Doc::Line, false)
+    }
+
+    /// Lays out `content` on the current line if it fits, and otherwise on a new one.
+    fn filled(&mut self, at: usize, tail: usize, content: impl FnOnce(&mut Self) -> Doc) -> Doc {
+        Doc::group_with_margin(vec![self.line(at), content(self)], tail)
+    }
+
+    /// Fills lines with comma-separated elements. `start` returns the offset of an element.
+    fn list<T>(
+        &mut self,
+        elements: &[T],
+        tail: usize,
+        start: fn(&T) -> usize,
+        element: fn(&mut Self, &T, usize) -> Doc,
+    ) -> Doc {
+        let mut parts = Vec::new();
+        for (position, next) in elements.iter().enumerate() {
+            let tail = if position + 1 == elements.len() { tail } else { ",".len() };
+            let content = |this: &mut Self| element(this, next, tail);
+            match position {
+                0 => parts.push(content(self)),
+                _ => parts.extend([text(","), self.filled(start(next), tail, content)]),
+            }
+        }
+        Doc::group(parts)
+    }
+
+    fn names(&mut self, names: &[Ident], tail: usize) -> Doc {
+        self.list(names, tail, |name| name.span.start, |_, name, _| text(&name.text))
+    }
+
+    /// Lays out `open`, the expressions and the one-character bracket `close`.
+    fn bracketed(&mut self, open: String, all: &[Expression], close: &str, tail: usize) -> Doc {
+        let inside = self.list(all, tail + 1, |element| element.span.start, Self::expression);
+        Doc::group(vec![text(open), inside, text(close)])
+    }
+
+    fn domain(&mut self, domain: &Type, tail: usize) -> Doc {
+        Doc::group(match domain {
+            Type::Named(name) => vec![text(&name.text)],
+            Type::Range(bounds) => {
+                vec![self.expression(&bounds[0], 0), text(".."), self.expression(&bounds[1], tail)]
+            }
+            Type::Enumeration(values) => vec![text("{"), self.names(values, tail + 1), text("}")],
+        })
+    }
+
+    /// Lays out names, then `separator`, then their type.
+    fn typed(&mut self, names: &[Ident], separator: &str, domain: &Type, tail: usize) -> Doc {
+        let names = self.names(names, separator.len() + unbreakable_width(domain) + tail);
+        Doc::group(vec![names, text(separator), self.domain(domain, tail)])
+    }
+
+    fn parameters(&mut self, parameters: &[Parameters], tail: usize) -> Doc {
+        let start = |group: &Parameters| group.names.first().map_or(0, |name| name.span.start);
+        let group =
+            |this: &mut Self, group: &Parameters, tail| this.typed(&group.names, ": ", &group.domain, tail);
+        indented(self.list(parameters, tail, start, group))
+    }
+
+    /// Lays out `keyword i, j in Proc`.
+    fn binder(&mut self, keyword: &str, binder: &Binder, tail: usize) -> Doc {
+        let separator = if binder.is_other { " in other " } else { " in " };
+        let names = self.typed(&binder.names, separator, &binder.domain, tail);
+        Doc::group(vec![text(keyword), Doc::Blank, indented(names)])
+    }
+
+    /// Lays out `prefix` and an expression whose further lines are indented.
+    fn operand(&mut self, prefix: &str, operand: &Expression, tail: usize) -> Doc {
+        Doc::group(vec![text(prefix), indented(self.expression(operand, tail))])
+    }
+
+    /// Lays out an expression. The lines that its outermost operator starts are not indented.
+    pub(super) fn expression(&mut self, expression: &Expression, tail: usize) -> Doc {
+        let parts = match &expression.kind {
+            Kind::Number(number) => vec![text(number.to_string())],
+            Kind::Name(name) => vec![text(&name.text)],
+            Kind::Count(term) => vec![text(format!("#{}", pieces::counted(term)))],
+            Kind::Field(owner, name) => {
+                let field = format!(".{}", name.text);
+                vec![self.expression(owner, tail + field.len()), text(field)]
+            }
+            Kind::Index(array, all) => {
+                vec![self.expression(array, 0), self.bracketed("[".to_owned(), all, "]", tail)]
+            }
+            Kind::Call(name, all) => vec![self.bracketed(format!("{}(", name.text), all, ")", tail)],
+            Kind::Closure(name, all) => vec![self.bracketed(format!("{}+(", name.text), all, ")", tail)],
+            Kind::In(value, all) => {
+                vec![self.expression(value, 0), self.bracketed(" in {".to_owned(), all, "}", tail)]
+            }
+            Kind::Formula(formula) => {
+                let mut pieces = pieces::formula(formula).into_iter();
+                let first = pieces.next().map(|piece| text(piece.text));
+                let others = pieces.map(|piece| self.filled(piece.at, tail, |_| text(piece.text)));
+                first.into_iter().chain(others).collect()
+            }
+            Kind::Parenthesized(inner) => vec![text("("), self.expression(inner, tail + 1), text(")")],
+            Kind::Not(inner) => vec![text("!"), self.expression(inner, tail)],
+            Kind::Negative(inner) => vec![text("-"), self.expression(inner, tail)],
+            Kind::And(all) => self.junction("& ", all, tail),
+            Kind::Or(all) => self.junction("| ", all, tail),
+            Kind::Binary(operator, operands) => self.binary(operator, operands, tail),
+            Kind::If(_) => self.conditional(expression, tail),
+            Kind::Quantified(quantifier, binder, body) => {
+                vec![self.binder(quantifier.word(), binder, 1), text(":"), self.body(body, tail)]
+            }
+        };
+        Doc::group_with_margin(parts, tail)
+    }
+
+    /// Lays out the operands of `&` or `|`. If they need several lines, simple operands fill the lines, and
+    /// each compound operand has its own.
+    fn junction(&mut self, sign: &str, all: &[Expression], tail: usize) -> Vec<Doc> {
+        let mut parts = all.first().map(|first| self.operand("", first, 0)).into_iter().collect_vec();
+        for (position, (previous, next)) in all.iter().tuple_windows().enumerate() {
+            let tail = if position + 2 == all.len() { tail } else { 0 };
+            let step = vec![self.line(next.span.start), self.operand(sign, next, tail)];
+            match is_compound(previous) || is_compound(next) {
+                true => parts.extend(step),
+                false => parts.push(Doc::group_with_margin(step, tail)),
+            }
+        }
+        parts
+    }
+
+    fn binary(&mut self, operator: &Operator, [left, right]: &[Expression; 2], tail: usize) -> Vec<Doc> {
+        let (sign, at) = (format!("{} ", operator.spelling()), right.span.start);
+        if matches!(operator, Operator::Implies | Operator::Iff) {
+            return vec![self.operand("", left, 0), self.line(at), self.operand(&sign, right, tail)];
+        }
+        vec![self.expression(left, 0), self.filled(at, tail, |this| this.operand(&sign, right, tail))]
+    }
+
+    /// Lays out `if … then … else if …`. If it needs several lines, each `else` starts one.
+    fn conditional(&mut self, mut rest: &Expression, tail: usize) -> Vec<Doc> {
+        let mut parts = Vec::new();
+        while let Kind::If(operands) = &rest.kind {
+            let [condition, then, otherwise] = &**operands;
+            let condition = self.operand("if ", condition, 0);
+            let then = Doc::Indented(vec![self.line(then.span.start), self.operand("then ", then, 0)]);
+            parts.extend([Doc::group(vec![condition, then]), self.line(otherwise.span.start), text("else ")]);
+            rest = otherwise;
+        }
+        parts.push(self.operand("", rest, tail));
+        parts
+    }
+
+    /// Lays out the expression after `=`, `:=` or `:`. Its leading quantifiers stay on the current line.
+    fn body(&mut self, mut rest: &Expression, tail: usize) -> Doc {
+        let mut parts = Vec::new();
+        while let Kind::Quantified(quantifier, binder, body) = &rest.kind {
+            parts.push(self.filled(rest.span.start, 1, |this| this.binder(quantifier.word(), binder, 1)));
+            parts.push(text(":"));
+            rest = body;
+        }
+        parts.push(self.filled(rest.span.start, tail, |this| this.expression(rest, tail)));
+        Doc::group(parts)
+    }
+
+    /// Lays out `head value;`.
+    pub(super) fn defined(&mut self, head: Doc, value: &Expression) -> Doc {
+        Doc::group(vec![head, indented(self.body(value, 1)), text(";")])
+    }
+
+    /// Lays out an `init` item.
+    pub(super) fn initial(&mut self, condition: &Expression) -> Doc {
+        Doc::group(vec![self.operand("init ", condition, 1), text(";")])
+    }
+
+    /// Lays out a `const` or a `def`.
+    pub(super) fn definition(&mut self, keyword: &str, definition: &Definition) -> Doc {
+        let mut head = vec![text(format!("{keyword} {}", definition.name.text))];
+        if !definition.parameters.is_empty() {
+            head.extend([text("("), self.parameters(&definition.parameters, ") =".len()), text(")")]);
+        }
+        head.push(text(" ="));
+        self.defined(Doc::group(head), &definition.body)
+    }
+
+    /// Lays out a `type` item.
+    pub(super) fn type_definition(&mut self, definition: &TypeDefinition) -> Doc {
+        let body = match &definition.body {
+            TypeBody::Opaque => Vec::new(),
+            TypeBody::Ordered => vec![text(" ordered")],
+            TypeBody::Alias(domain) => vec![text(" = "), self.domain(domain, 1)],
+        };
+        Doc::group(vec![text(format!("type {}", definition.name.text)), Doc::Indented(body), text(";")])
+    }
+
+    /// Lays out a `var` declaration.
+    pub(super) fn variables(&mut self, variables: &Variables) -> Doc {
+        let end = format!(
+            "{}{}",
+            if variables.is_optional { "?" } else { "" },
+            if variables.initial.is_some() { " =" } else { ";" }
+        );
+        let declared = self.list(
+            &variables.declared,
+            ": ".len() + unbreakable_width(&variables.domain) + end.len(),
+            |declared| declared.name.span.start,
+            |this, declared, tail| {
+                let indices =
+                    this.list(&declared.indices, tail + 1, |index| index.span().start, Self::domain);
+                let [open, close] = if declared.indices.is_empty() { ["", ""] } else { ["[", "]"] };
+                Doc::group(vec![text(&declared.name.text), text(open), indices, text(close)])
+            },
+        );
+        let domain = self.domain(&variables.domain, end.len());
+        let head = Doc::Indented(vec![text("var "), declared, text(": "), domain, text(end)]);
+        match &variables.initial {
+            Some(value) => self.defined(head, value),
+            None => head,
+        }
+    }
+
+    /// Lays out an action.
+    pub(super) fn action(&mut self, action: &Action) -> Doc {
+        let parameters = self.parameters(&action.behavior.parameters, ");".len());
+        let mut head = vec![text(format!("action {}(", action.name.text)), parameters, text(")")];
+        let ports = pieces::enclosed("<", action.ports.iter().map(pieces::port), ">");
+        head.extend(ports.into_iter().map(|port| indented(self.filled(port.at, 1, |_| text(port.text)))));
+        self.guarded(head, action.behavior.guard.as_ref(), action.behavior.block.as_ref())
+    }
+
+    /// Lays out a transition, where `arrow` is the text up to the target state.
+    pub(super) fn transition(&mut self, arrow: String, behavior: &Behavior) -> Doc {
+        let mut head = vec![text(arrow)];
+        if !behavior.parameters.is_empty() {
+            head.extend([text(" with "), self.parameters(&behavior.parameters, 1)]);
+        }
+        self.guarded(head, behavior.guard.as_ref(), behavior.block.as_ref())
+    }
+
+    /// Lays out `head`, the guard, and the block or a `;`.
+    pub(super) fn guarded(
+        &mut self,
+        mut head: Vec<Doc>,
+        guard: Option<&Expression>,
+        block: Option<&Block>,
+    ) -> Doc {
+        if let Some(guard) = guard {
+            let tail = usize::from(block.is_none());
+            head.push(Doc::Indented(vec![self.line(guard.span.start), self.operand("when ", guard, tail)]));
+        }
+        Doc::group(match block {
+            Some(block) => self.block(head, block),
+            None => vec![Doc::group_with_margin(head, 1), text(";")],
+        })
+    }
+
+    /// Lays out `head` and a block, which is broken with the enclosing group. After a head of several lines,
+    /// `{` has its own line.
+    fn block(&mut self, mut head: Vec<Doc>, block: &Block) -> Vec<Doc> {
+        head.push(self.line(block.span.start));
+        let is_simple = |statement: &Statement| {
+            matches!(statement.kind, StatementKind::Assign(_) | StatementKind::Let(..))
+        };
+        let is_short =
+            block.statements.len() <= MAX_INLINE_STATEMENTS && block.statements.iter().all(is_simple);
+        let mut inside = Vec::new();
+        for statement in &block.statements {
+            let is_apart = !inside.is_empty() && self.source.breaks_before(statement.span.start) > 1;
+            let space = if is_apart { Doc::BlankLine } else { Doc::Line };
+            inside.extend([self.gap(statement.span.start, space, true), self.statement(statement)]);
+        }
+        let last_space = if inside.is_empty() { Doc::Soft } else { Doc::Line };
+        inside.push(self.gap(block.span.end.saturating_sub(1), text(""), true));
+        let close = Doc::group(vec![text("}")]).broken_if(!is_short);
+        vec![Doc::group_with_margin(head, 1), text("{"), Doc::Indented(inside), last_space, close]
+    }
+
+    fn statement(&mut self, statement: &Statement) -> Doc {
+        match &statement.kind {
+            StatementKind::Assign(sides) => {
+                let head = vec![self.operand("", &sides[0], " :=".len()), text(" :=")];
+                self.defined(Doc::group(head), &sides[1])
+            }
+            StatementKind::Let(name, value) => self.defined(text(format!("let {} =", name.text)), value),
+            StatementKind::For(binder, block) => {
+                let head = vec![self.binder("for", binder, 0)];
+                Doc::group(self.block(head, block))
+            }
+            StatementKind::If(branches, otherwise) => {
+                let branches = branches.iter().map(|(condition, block)| (Some(condition), block));
+                let mut parts = Vec::new();
+                for (condition, block) in branches.chain(otherwise.iter().map(|block| (None, block))) {
+                    if !parts.is_empty() {
+                        let at = condition.map_or(block.span, |condition| condition.span).start;
+                        parts.extend([self.gap(at, Doc::Blank, false), text("else"), Doc::Blank]);
+                    }
+                    let head = condition.map(|condition| self.operand("if ", condition, 0));
+                    parts.extend(self.block(head.into_iter().collect(), block));
+                }
+                Doc::group(parts)
+            }
+        }
+    }
+}
+
+/// Whether an operand of `&` or `|` is itself built from conditions.
+fn is_compound(operand: &Expression) -> bool {
+    match &operand.kind {
+        Kind::Parenthesized(inner) | Kind::Not(inner) => is_compound(inner),
+        Kind::And(_) | Kind::Or(_) | Kind::If(_) | Kind::Quantified(..) => true,
+        Kind::Binary(operator, _) => matches!(operator, Operator::Implies | Operator::Iff),
+        _ => false,
+    }
+}
+
+/// Returns the width of a type up to its first possible line break.
+fn unbreakable_width(domain: &Type) -> usize {
+    match domain {
+        Type::Named(name) => name.text.len(),
+        Type::Range(_) => RANGE_WIDTH,
+        Type::Enumeration(values) => values.first().map_or(0, |first| first.text.len() + "{,".len()),
+    }
+}
