@@ -1,1 +1,8 @@
-//! Instances of protocols as guarded commands on packed states.
+//! Instances of protocols, prepared for the searches of the crate `explore`.
+//!
+//! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands over the
+//! expressions of the crate `emulation`, with one variable per slot. [`system`] runs these commands on packed states.
+//! Nothing here is trusted: the crate `verdict` replays every counterexample on the reference semantics.
+
+pub mod ground;
+pub mod system;

@@ -10,6 +10,7 @@ mod names;
 use std::cell::Cell;
 
 use itertools::Itertools;
+use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Stop};
 use paramcheck_text::source::Span;
@@ -73,6 +74,15 @@ pub struct Step {
     pub moves: Vec<(Participant, PortTransitionId)>,
     /// The next state, or the fault that prevents the step from firing.
     pub target: Result<State, Fault>,
+}
+
+impl Step {
+    /// Returns the arguments that are components.
+    pub fn components(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
+        let Origin::Action(action) = self.origin else { return Vec::new() };
+        let pairs = instance.protocol.actions[action].parameters.iter().zip(&self.arguments);
+        pairs.filter_map(|(parameter, value)| parameter.ty.component().and(component(*value))).collect()
+    }
 }
 
 /// The interpreter of an instance.

@@ -45,6 +45,7 @@ pub mod labs;
 pub mod live;
 mod potential_counterexamples;
 pub mod process;
+pub mod protocol;
 pub mod rcheck;
 mod recheck;
 mod reconcile;
