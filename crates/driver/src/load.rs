@@ -49,19 +49,9 @@ pub fn load(
     settings: &Settings,
     budget: &Budget,
 ) -> Loaded {
-    let Err(Failure::Input(mut diagnostic)) = validate_settings(languages, language.info(), settings) else {
+    let Err(Failure::Input(diagnostic)) = validate_settings(languages, language.info(), settings) else {
         return language.load(source, settings, budget);
     };
-    if !settings.parameters.is_empty()
-        && !language.info().has_parameters
-        && language
-            .load(source, &Settings::default(), budget)
-            .model
-            .is_some_and(|model| model.family().is_some())
-    {
-        diagnostic =
-            diagnostic.help("the model covers all sizes; select sizes with `--size 3` or `--size 2..5`");
-    }
     Loaded { diagnostics: vec![diagnostic], ..Loaded::default() }
 }
 

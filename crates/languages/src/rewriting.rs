@@ -11,6 +11,7 @@ mod liveness;
 mod loaded;
 mod model;
 mod pictures;
+mod protocol;
 mod safety;
 mod sizes;
 mod words;
@@ -18,8 +19,10 @@ mod words;
 use std::sync::Arc;
 
 use paramcheck_interface::editor::{Completion, Index};
-use paramcheck_interface::{CheckResult, Choice, Info, Language, Loaded, Model, Settings};
-use paramcheck_model::syntax::print;
+use paramcheck_interface::{CheckResult, Choice, Inclusion, Info, Language, Loaded, Model, Settings};
+use paramcheck_model::lower::{Constants, is_protocol};
+use paramcheck_model::syntax::ast::{self, Item};
+use paramcheck_model::syntax::{parse, print};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::SourceFile;
@@ -29,6 +32,7 @@ use paramcheck_verdict::verifiers;
 
 use loaded::{Core, Goal};
 use model::AllSizes;
+use protocol::ProtocolModel;
 
 /// The language of rewriting systems.
 pub(crate) struct Rewriting;
@@ -66,6 +70,7 @@ static INFO: Info = Info {
     name: "rewriting",
     title: "rewriting systems",
     extensions: &paramcheck_model::EXTENSIONS,
+    has_parameters: true,
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: instance::REDUCTIONS,
     invariants: paramcheck_verdict::INVARIANTS,
@@ -95,15 +100,55 @@ static INFO: Info = Info {
     ..Info::EMPTY
 };
 
+/// The differences between the languages whose texts become the syntax tree of a rewriting system.
+#[derive(Clone, Copy, Debug)]
+struct Dialect {
+    /// The name of the language in traces.
+    language: &'static str,
+    /// The policy for checking the built-in property `deadlock` of a protocol.
+    deadlock: Inclusion,
+    /// The same for `fault`.
+    fault: Inclusion,
+}
+
+/// Lowers a syntax tree whose spans refer to `source`.
+fn load_syntax(
+    source: Arc<SourceFile>,
+    syntax: &ast::Model,
+    settings: &Settings,
+    dialect: Dialect,
+) -> Loaded {
+    let name = |item: &Item| {
+        if let Item::Constant(constant) = item { Some(constant.name.text.clone()) } else { None }
+    };
+    let (model, diagnostics) = match Constants::of(syntax, &settings.parameters) {
+        Ok(constants) if is_protocol(syntax, &constants) => {
+            let (model, diagnostics) = ProtocolModel::load(source, syntax, constants, settings, dialect);
+            (model.map(|model| Box::new(model) as Box<dyn Model>), diagnostics)
+        }
+        Ok(constants) => {
+            let (core, diagnostics) = Core::load(source, syntax, constants, settings);
+            (core.map(|core| Box::new(AllSizes::new(core)) as Box<dyn Model>), diagnostics)
+        }
+        Err(diagnostics) => (None, diagnostics),
+    };
+    Loaded { model, diagnostics, parameters: syntax.items.iter().filter_map(name).collect() }
+}
+
 impl Language for Rewriting {
     fn info(&self) -> &'static Info {
         &INFO
     }
 
     fn load(&self, source: Arc<SourceFile>, settings: &Settings, _budget: &Budget) -> Loaded {
-        let (core, diagnostics) = Core::load(source, settings);
-        let model = core.map(|core| Box::new(AllSizes::new(core)) as Box<dyn Model>);
-        Loaded { model, diagnostics, parameters: Vec::new() }
+        let parsed = parse(&source.text);
+        // Stop here, or the declarations that a syntax error hides would be reported as undefined.
+        if parsed.diagnostics.iter().any(Diagnostic::is_error) {
+            return Loaded { diagnostics: parsed.diagnostics, ..Loaded::default() };
+        }
+        let dialect =
+            Dialect { language: INFO.name, deadlock: Inclusion::Default, fault: Inclusion::Default };
+        load_syntax(source, &parsed.model, settings, dialect)
     }
 
     fn format(&self, source: &SourceFile, _settings: &Settings) -> Result<String, Vec<Diagnostic>> {

@@ -48,7 +48,7 @@ pub struct Observation {
 }
 
 /// The result of exploration for one property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Seen {
     /// Every instance with up to this number of components has the property.
     pub holds_up_to: usize,

@@ -32,18 +32,17 @@ use paramcheck_verdict::verifiers::engine_names;
 
 use super::loaded::{Core, Goal};
 use super::pictures::{self, Scene};
-use super::sizes::{self, of_net, of_total, up_to};
-use select::Selected;
+use super::sizes::of_net;
 use semantics::Reference;
 
-pub(super) use crosscheck::crosscheck;
+pub(super) use crosscheck::{CROSSCHECK_STATES, crosscheck, describe};
 pub(super) use emit::FORMATS;
-pub(super) use explore::REDUCTIONS;
+pub(super) use explore::{REDUCTIONS, search_limits, unexplored, withdraw};
 pub(super) use grow::grow;
 pub(super) use list::list;
 pub(super) use marking::Target;
 pub(super) use record::{Recorder, extent, starvation};
-pub(super) use select::{Instance, sizes};
+pub(super) use select::{Instance, MAX_SIZE, Selected, sizes};
 
 /// The model of one instance, or of all instances in a range of sizes.
 struct InstanceModel {
@@ -87,12 +86,7 @@ impl InstanceModel {
     }
 
     fn scope(&self) -> Scope {
-        match &self.selected {
-            Selected::One(instance) => instance.scope(&self.core),
-            Selected::Sizes(sizes) => {
-                Scope::new(sizes::extent(&self.core.system, sizes.clone()), &self.core.settings)
-            }
-        }
+        self.selected.scope(&self.core)
     }
 
     /// Defines `name = Phil#1=eat, …`, an error condition that holds in exactly one state.
@@ -130,14 +124,7 @@ impl InstanceModel {
 
 impl Model for InstanceModel {
     fn summary(&self) -> Summary {
-        let system = &self.core.system;
-        let selected = match &self.selected {
-            Selected::One(instance) => of_net(system, &instance.net),
-            Selected::Sizes(range) if range.start() == range.end() => of_total(system, *range.end()),
-            Selected::Sizes(range) if *range.start() <= 1 => up_to(system, *range.end()),
-            Selected::Sizes(range) => select::describe_sizes(range),
-        };
-        Summary { title: format!("{}, {selected}", system.name()), scope: self.scope(), details: Vec::new() }
+        Summary { title: self.selected.title(&self.core.system), scope: self.scope(), details: Vec::new() }
     }
 
     fn properties(&self) -> &[Property] {
@@ -155,10 +142,7 @@ impl Model for InstanceModel {
     }
 
     fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
-        if options.invariants.is_some() {
-            let message = "--invariants applies to proofs for all sizes, but instances are selected";
-            return Err(Failure::invalid(message, "omit either --invariants or the selection"));
-        }
+        reject_invariants(options)?;
         crate::concrete::checker(self, engine, options)
     }
 
@@ -192,6 +176,14 @@ impl Model for InstanceModel {
         };
         pictures::draw(picture, system, Some(Scene { system, tree, net, marking }), error, about, budget)
     }
+}
+
+/// Fails if `--invariants` is given, although instances are selected.
+pub(super) fn reject_invariants(options: &Options<'_>) -> Result<(), Failure> {
+    let message = "--invariants applies to proofs for all sizes, but instances are selected";
+    options
+        .invariants
+        .map_or(Ok(()), |_| Err(Failure::invalid(message, "omit either --invariants or the selection")))
 }
 
 /// The diagnostic for the first component that an LTL property names but the instance lacks. Its label points

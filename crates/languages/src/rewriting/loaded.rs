@@ -7,12 +7,14 @@ use paramcheck_interface::{Bug, Defined, Inclusion, Kind, Property, PropertyId, 
 use paramcheck_model::error::NamedError;
 use paramcheck_model::error::print::print_formula;
 use paramcheck_model::live::{Fairness, NamedLiveness};
-use paramcheck_model::lower::{self, Lowered};
+use paramcheck_model::lower::{self, Constants, Lowered};
 use paramcheck_model::property::Property as LtlProperty;
-use paramcheck_model::syntax::ast::{Item, Model};
-use paramcheck_model::syntax::parser;
+use paramcheck_model::syntax::ast::data::{Safety, SafetyKind};
+use paramcheck_model::syntax::ast::{ErrorDefinition, Item, Model};
+use paramcheck_model::syntax::{parser, print};
 use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::diagnostic::codes::model::errors::DUPLICATE_DEFINITION;
 use paramcheck_text::index::Idx;
 use paramcheck_text::source::{SourceFile, Span};
@@ -25,6 +27,7 @@ use super::instance::Target;
 pub(super) struct Core {
     pub source: Arc<SourceFile>,
     pub system: Arc<System>,
+    pub constants: Constants,
     pub settings: Settings,
     /// In order: `deadlock`, the error conditions, the liveness properties, and the properties defined after
     /// loading.
@@ -48,33 +51,53 @@ pub(super) enum Goal {
 type Lowering = Result<(Goal, Vec<Diagnostic>), Vec<Diagnostic>>;
 
 impl Core {
-    /// Parses and lowers a model. Returns no model if there are errors.
-    pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> (Option<Core>, Vec<Diagnostic>) {
-        let parsed = parser::parse(&source.text);
-        let mut diagnostics = parsed.diagnostics;
-        // Stop here, or the declarations that a syntax error hides would be reported as undefined.
-        if diagnostics.iter().any(Diagnostic::is_error) {
-            return (None, diagnostics);
-        }
-        let Lowered { system, diagnostics: more } = lower::lower(&parsed.model);
-        diagnostics.extend(more);
+    /// Lowers a model without variables. Returns no model if there are errors.
+    pub(super) fn load(
+        source: Arc<SourceFile>,
+        syntax: &Model,
+        constants: Constants,
+        settings: &Settings,
+    ) -> (Option<Core>, Vec<Diagnostic>) {
+        let Lowered { system, diagnostics } = lower::lower_with(syntax, &constants);
         let Some(system) = system.map(Arc::new) else { return (None, diagnostics) };
-        let (properties, goals) = (Vec::new(), Vec::new());
-        let mut core = Core { source, system: system.clone(), settings: settings.clone(), properties, goals };
+        let mut core = Core::without_properties(source, system.clone(), constants, settings);
         let errors = std::iter::once(System::deadlock()).chain(system.errors.iter().cloned());
         for goal in errors.map(Goal::Error).chain(system.lives.iter().cloned().map(Goal::Liveness)) {
             core.add(goal);
         }
-        core.locate(&parsed.model);
+        core.locate(syntax);
         (Some(core), diagnostics)
     }
 
-    /// Sets the source position of each declared property.
+    pub(super) fn without_properties(
+        source: Arc<SourceFile>,
+        system: Arc<System>,
+        constants: Constants,
+        settings: &Settings,
+    ) -> Core {
+        Core {
+            source,
+            system,
+            constants,
+            settings: settings.clone(),
+            properties: Vec::new(),
+            goals: Vec::new(),
+        }
+    }
+
+    /// Sets the source position of each declared property, and the kind and text of each invariant.
     fn locate(&mut self, model: &Model) {
-        let mut spans = rustc_hash::FxHashMap::default();
+        let (mut spans, mut invariants) =
+            (rustc_hash::FxHashMap::default(), rustc_hash::FxHashMap::default());
         for item in &model.items {
             let (name, span) = match item {
                 Item::Error(error) => (error.name.text.as_str(), error.span),
+                Item::Safety(safety) => {
+                    invariants.extend(
+                        (safety.kind == SafetyKind::Invariant).then_some((&safety.name.text, safety)),
+                    );
+                    (safety.name.text.as_str(), safety.span)
+                }
                 Item::Liveness(live) => (live.name.text.as_str(), live.span),
                 Item::Critical(critical) => ("critical", critical.span),
                 _ => continue,
@@ -83,6 +106,9 @@ impl Core {
         }
         for property in &mut self.properties {
             property.span = spans.get(property.name.as_str()).copied();
+            if let Some(invariant) = invariants.get(&property.name) {
+                as_invariant(property, invariant);
+            }
         }
     }
 
@@ -123,19 +149,14 @@ impl Core {
             Err(diagnostics) => return Defined { property: None, diagnostics },
         };
         let id = self.add(goal);
-        let added = &self.properties[id.index()];
-        let Some(earlier) = self.find(&added.name).filter(|&earlier| earlier != id) else {
+        if declared_kind(&text.text).or(kind) == Some(Kind::Invariant)
+            && let (Some(invariant), _) = parser::parse_safety(&text.text, SafetyKind::Invariant)
+        {
+            as_invariant(&mut self.properties[id.index()], &invariant);
+        }
+        let Some(defined) = redefinition(&self.properties[..id.index()], &self.properties[id.index()], text)
+        else {
             return Defined { property: Some(id), diagnostics };
-        };
-        let known = &self.properties[earlier.index()];
-        let defined = if (known.kind, &known.formula) == (added.kind, &added.formula) {
-            Defined { property: Some(earlier), diagnostics: Vec::new() }
-        } else {
-            let start = text.text.find(&added.name).unwrap_or(0);
-            let (message, span) =
-                (format!("`{}` is defined twice", added.name), Span::new(start, start + added.name.len()));
-            let duplicate = Diagnostic::new(&DUPLICATE_DEFINITION, message, span, "second definition");
-            Defined { property: None, diagnostics: vec![duplicate.help("give each property its own name")] }
         };
         self.properties.pop();
         self.goals.pop();
@@ -145,15 +166,9 @@ impl Core {
     /// Lowers a declaration. Without a keyword or a `kind`, uses the first kind whose syntax matches. If none
     /// matches, reports the errors of the parser that got furthest.
     fn lower(&self, text: &str, kind: Option<Kind>) -> Lowering {
-        let mut words = text.split_whitespace();
-        let keyword = words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')));
-        let (text, kind) = match keyword {
-            Some("error") => (text.to_owned(), Some(Kind::Error)),
-            Some("live") => (text.to_owned(), Some(Kind::Liveness)),
-            // Models have no LTL declarations, so the parser does not know the keyword.
-            Some("ltl") => (text.replacen("ltl", "   ", 1), Some(Kind::Ltl)),
-            _ => (text.to_owned(), kind),
-        };
+        let (declared, kind) = (declared_kind(text), declared_kind(text).or(kind));
+        // Models have no LTL declarations, so the parser does not know the keyword.
+        let text = if declared == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
         // Try liveness first, because `terminates` also parses as the name of an error condition.
         let kinds = kind.map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
         let mut failures = Vec::new();
@@ -173,18 +188,65 @@ impl Core {
     fn lower_as(&self, text: &str, kind: Kind) -> Result<Lowering, Vec<Diagnostic>> {
         let system = &self.system;
         Ok(match kind {
-            Kind::Error | Kind::Invariant => {
-                lower::lower_error(system, &well_formed(parser::parse_error_definition(text))?)
-                    .map(|(error, warnings)| (Goal::Error(error), warnings))
-            }
+            Kind::Error | Kind::Invariant => lower::lower_error(system, &self.parse_error(text, kind)?)
+                .map(|(error, warnings)| (Goal::Error(error), warnings)),
             Kind::Liveness => lower::lower_live(system, &well_formed(parser::parse_live_definition(text))?)
                 .map(|(live, warnings)| (Goal::Liveness(live), warnings)),
             Kind::Ltl => lower::lower_property(system, &well_formed(parser::parse_property(text))?)
                 .map(|(ltl, warnings)| (Goal::Ltl(ltl), warnings)),
         })
     }
+
+    /// Parses an invariant or an error condition, and reduces it to a plain error condition.
+    fn parse_error(&self, text: &str, kind: Kind) -> Result<ErrorDefinition, Vec<Diagnostic>> {
+        if kind == Kind::Error && self.constants == Constants::default() && !parser::exceeds_counts(text) {
+            return well_formed(parser::parse_error_definition(text));
+        }
+        let kind = if kind == Kind::Error { SafetyKind::Error } else { SafetyKind::Invariant };
+        let safety = well_formed(parser::parse_safety(text, kind))?;
+        lower::plain_error(&safety, &self.constants).ok_or_else(|| {
+            let message = "in a model without variables, this condition must be declared in the file";
+            vec![
+                Diagnostic::new(&UNSUPPORTED, message, safety.body.span, "")
+                    .help("add it to the model, or use counts such as `#busy >= 2`"),
+            ]
+        })
+    }
 }
 
-fn well_formed<T>((parsed, diagnostics): (Option<T>, Vec<Diagnostic>)) -> Result<T, Vec<Diagnostic>> {
+/// Presents the negation of an error condition as the `invariant` that the user wrote.
+fn as_invariant(property: &mut Property, invariant: &Safety) {
+    (property.kind, property.formula) = (Kind::Invariant, print::one_line(&invariant.body));
+}
+
+/// The kind of property that the keyword at the start of a declaration gives, if it has one.
+pub(super) fn declared_kind(text: &str) -> Option<Kind> {
+    let mut words = text.split_whitespace();
+    match words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')))? {
+        "error" => Some(Kind::Error),
+        "invariant" => Some(Kind::Invariant),
+        "live" => Some(Kind::Liveness),
+        "ltl" => Some(Kind::Ltl),
+        _ => None,
+    }
+}
+
+/// The result of defining `added` from `text`, if one of the `known` properties has its name.
+pub(super) fn redefinition(known: &[Property], added: &Property, text: &SourceFile) -> Option<Defined> {
+    let earlier = known.iter().position(|property| property.name == added.name)?;
+    if (known[earlier].kind, &known[earlier].formula) == (added.kind, &added.formula) {
+        return Some(Defined { property: Some(PropertyId::new(earlier)), diagnostics: Vec::new() });
+    }
+    let start = text.text.find(&added.name).unwrap_or(0);
+    let (message, span) =
+        (format!("`{}` is defined twice", added.name), Span::new(start, start + added.name.len()));
+    let duplicate = Diagnostic::new(&DUPLICATE_DEFINITION, message, span, "second definition");
+    Some(Defined { property: None, diagnostics: vec![duplicate.help("give each property its own name")] })
+}
+
+/// The parsed construct, or its syntax errors.
+pub(super) fn well_formed<T>(
+    (parsed, diagnostics): (Option<T>, Vec<Diagnostic>),
+) -> Result<T, Vec<Diagnostic>> {
     parsed.filter(|_| diagnostics.is_empty()).ok_or(diagnostics)
 }

@@ -42,10 +42,7 @@ impl AllSizes {
 impl Model for AllSizes {
     fn summary(&self) -> Summary {
         let system = &self.core.system;
-        let title = match unbounded_types(system).as_slice() {
-            [] => system.name().to_owned(),
-            types => format!("{}, any number of {}", system.name(), words::listed(types)),
-        };
+        let title = title(system);
         let details = vec![Detail::verbose("system", Statistics::of(system).to_string())];
         Summary { title, scope: Scope::new(Extent::AllSizes, &self.core.settings), details }
     }
@@ -150,6 +147,14 @@ impl Family for AllSizes {
         budget: &Budget,
     ) -> Crosscheck {
         instance::crosscheck(&self.core, results, max_size, options, budget)
+    }
+}
+
+/// The name of a system, with the component types that can occur any number of times.
+pub(super) fn title(system: &System) -> String {
+    match unbounded_types(system).as_slice() {
+        [] => system.name().to_owned(),
+        types => format!("{}, any number of {}", system.name(), words::listed(types)),
     }
 }
 

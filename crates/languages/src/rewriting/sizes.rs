@@ -58,13 +58,17 @@ pub(super) fn up_to(system: &System, total: usize) -> String {
 
 /// The extent of a result about all instances whose number of components is in `sizes`.
 pub(super) fn extent(system: &System, sizes: RangeInclusive<usize>) -> Extent {
-    let (min_size, max_size) = sizes.into_inner();
-    let components = match min_size {
+    Extent::Sizes { min_size: *sizes.start(), max_size: *sizes.end(), components: of_range(system, &sizes) }
+}
+
+/// The sizes of the instances whose number of components is in `sizes`.
+pub(super) fn of_range(system: &System, sizes: &RangeInclusive<usize>) -> String {
+    let (min_size, max_size) = (*sizes.start(), *sizes.end());
+    match min_size {
         _ if min_size == max_size => of_total(system, max_size),
         0 | 1 => up_to(system, max_size),
         _ => format!("{min_size} to {max_size} components"),
-    };
-    Extent::Sizes { min_size, max_size, components }
+    }
 }
 
 /// The counts that bound exactly the instances with at most `total` components, if there are such counts.

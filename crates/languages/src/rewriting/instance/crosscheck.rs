@@ -16,7 +16,7 @@ use crate::rewriting::loaded::Core;
 use crate::rewriting::{Evidence, sizes};
 
 /// The default limit on the total number of states of all instances.
-const DEFAULT_MAX_STATES: usize = 1_000_000;
+pub(in crate::rewriting) const CROSSCHECK_STATES: usize = 1_000_000;
 
 /// Implements [`paramcheck_interface::Family::crosscheck`].
 pub(in crate::rewriting) fn crosscheck(
@@ -27,7 +27,7 @@ pub(in crate::rewriting) fn crosscheck(
     budget: &Budget,
 ) -> Crosscheck {
     let system = &core.system;
-    let max_states = options.max_states.unwrap_or(DEFAULT_MAX_STATES);
+    let max_states = options.max_states.unwrap_or(CROSSCHECK_STATES);
     let plan = Plan { max_size, max_states, threads: options.threads };
     let errors = results.iter().filter_map(|result| match Evidence::of(result)? {
         Evidence::Safety(verdict) => Some(verdict.error.clone()),
@@ -90,7 +90,7 @@ pub(in crate::rewriting) fn crosscheck(
 }
 
 /// Describes a result that is consistent with exploration.
-fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
+pub(in crate::rewriting) fn describe(system: &System, result: &CheckResult, seen: Seen) -> String {
     let (verdict, violation) = match (&result.scope.extent, result.trace()) {
         (Extent::Instance { size, components, .. }, Some(trace)) => {
             (format!("violated with {components}"), Some((*size, trace.steps.len())))

@@ -1,7 +1,7 @@
 //! The state spaces of instances, and conversions between the options and results of the explorer and of the
 //! interface.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use itertools::Itertools;
 use paramcheck_explore::breadth_first::End;
@@ -44,14 +44,8 @@ pub(super) fn explore(
                 withdraw(options, &limit, budget);
                 let extent = sizes::extent(system, instances.size..=instances.size);
                 return each(StateSpace {
-                    scope: Scope::new(extent, &core.settings),
-                    states: "0".to_owned(),
-                    transitions: None,
-                    deadlocks: None,
-                    depth: None,
-                    incomplete: Some(limit),
-                    details: Vec::new(),
                     elapsed: start.elapsed(),
+                    ..unexplored(Scope::new(extent, &core.settings), limit)
                 });
             }
         };
@@ -71,6 +65,20 @@ pub(super) fn explore(
         if found.end != End::Exhausted {
             return;
         }
+    }
+}
+
+/// The state space of an instance whose search could not start because of `limit`.
+pub(in crate::rewriting) fn unexplored(scope: Scope, limit: Unknown) -> StateSpace {
+    StateSpace {
+        scope,
+        states: "0".to_owned(),
+        transitions: None,
+        deadlocks: None,
+        depth: None,
+        incomplete: Some(limit),
+        details: Vec::new(),
+        elapsed: Duration::ZERO,
     }
 }
 
@@ -99,7 +107,7 @@ fn details(net: &Net, found: &NetExploration) -> Vec<Detail> {
 }
 
 /// The limits of a search in one instance.
-pub(super) fn search_limits<'a>(
+pub(in crate::rewriting) fn search_limits<'a>(
     options: &Options<'a>,
     instance: &Instance,
     budget: &'a Budget,
@@ -121,7 +129,7 @@ pub(super) fn reduction(options: &Options<'_>) -> Reduction {
 }
 
 /// Notifies the other processes of the cluster that this process will not join their next search.
-pub(super) fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
+pub(in crate::rewriting) fn withdraw(options: &Options<'_>, limit: &Unknown, budget: &Budget) {
     if let (Some(cluster), Some(stop)) = (options.cluster, limit.reason.stop()) {
         Job::of(cluster).withdraw(stop, budget);
     }

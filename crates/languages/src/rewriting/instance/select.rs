@@ -21,9 +21,10 @@ use paramcheck_text::limits::Budget;
 
 use super::{Recorder, extent};
 use crate::rewriting::loaded::Core;
+use crate::rewriting::sizes;
 
 /// The largest size that can be selected. A larger instance can be selected by its tree.
-pub(super) const MAX_SIZE: usize = 1_000;
+pub(in crate::rewriting) const MAX_SIZE: usize = 1_000;
 /// The smallest size at which a ring or a tree has a recognizable shape.
 const TYPICAL_SIZE: usize = 5;
 /// The maximum distance between a requested size and a suggested alternative.
@@ -54,7 +55,7 @@ impl Instance {
     }
 
     /// The scope of a result about this instance alone.
-    pub(super) fn scope(&self, core: &Core) -> Scope {
+    pub(in crate::rewriting) fn scope(&self, core: &Core) -> Scope {
         Scope::new(extent(&core.system, &self.tree), &core.settings)
     }
 
@@ -66,13 +67,17 @@ impl Instance {
 
 /// A nonempty set of instances.
 #[derive(Clone, Debug)]
-pub(super) enum Selected {
+pub(in crate::rewriting) enum Selected {
     One(Box<Instance>),
     Sizes(RangeInclusive<usize>),
 }
 
 impl Selected {
-    pub(super) fn new(system: &System, selection: &Selection, budget: &Budget) -> Result<Selected, Failure> {
+    pub(in crate::rewriting) fn new(
+        system: &System,
+        selection: &Selection,
+        budget: &Budget,
+    ) -> Result<Selected, Failure> {
         let tree = match selection {
             Selection::Sizes(sizes) => {
                 // If a limit is reached here, the search reports it later for each property.
@@ -88,8 +93,41 @@ impl Selected {
         Ok(Selected::One(Box::new(Instance::unfold(system, tree, budget).map_err(not_unfolded)?)))
     }
 
+    /// The smallest and the largest selected size.
+    pub(in crate::rewriting) fn sizes(&self) -> RangeInclusive<usize> {
+        match self {
+            Selected::One(instance) => instance.tree.size()..=instance.tree.size(),
+            Selected::Sizes(sizes) => sizes.clone(),
+        }
+    }
+
+    /// The scope of a result about these instances.
+    pub(in crate::rewriting) fn scope(&self, core: &Core) -> Scope {
+        match self {
+            Selected::One(instance) => instance.scope(core),
+            Selected::Sizes(range) => Scope::new(sizes::extent(&core.system, range.clone()), &core.settings),
+        }
+    }
+
+    /// The numbers of components, as in `up to 3 Phil and 3 Fork`.
+    pub(in crate::rewriting) fn components(&self, system: &System) -> String {
+        match self {
+            Selected::One(instance) => sizes::of_net(system, &instance.net),
+            Selected::Sizes(range) => sizes::of_range(system, range),
+        }
+    }
+
+    /// The name of the system, with the numbers of components.
+    pub(in crate::rewriting) fn title(&self, system: &System) -> String {
+        format!("{}, {}", system.name(), self.components(system))
+    }
+
     /// The most balanced instance of the largest selected size.
-    pub(super) fn one(&self, system: &System, budget: &Budget) -> Result<Cow<'_, Instance>, Failure> {
+    pub(in crate::rewriting) fn one(
+        &self,
+        system: &System,
+        budget: &Budget,
+    ) -> Result<Cow<'_, Instance>, Failure> {
         match self {
             Selected::One(instance) => Ok(Cow::Borrowed(instance)),
             Selected::Sizes(sizes) => {
@@ -101,7 +139,11 @@ impl Selected {
 
     /// All selected instances, in order of size. Includes trees that differ only for properties with this
     /// `signature`.
-    pub(super) fn all<'a>(&'a self, system: &'a System, signature: Signature) -> Enumeration<'a> {
+    pub(in crate::rewriting) fn all<'a>(
+        &'a self,
+        system: &'a System,
+        signature: Signature,
+    ) -> Enumeration<'a> {
         let (single, sizes) = match self {
             Selected::One(instance) => (Some(&**instance), None),
             Selected::Sizes(sizes) => (None, Some(sizes.clone())),
@@ -111,7 +153,7 @@ impl Selected {
 }
 
 /// The instances of a [`Selected`], unfolded one at a time.
-pub(super) struct Enumeration<'a> {
+pub(in crate::rewriting) struct Enumeration<'a> {
     system: &'a System,
     signature: Signature,
     single: Option<&'a Instance>,
@@ -123,7 +165,10 @@ pub(super) struct Enumeration<'a> {
 }
 
 impl<'a> Enumeration<'a> {
-    pub(super) fn next(&mut self, budget: &Budget) -> Result<Option<Cow<'a, Instance>>, Unknown> {
+    pub(in crate::rewriting) fn next(
+        &mut self,
+        budget: &Budget,
+    ) -> Result<Option<Cow<'a, Instance>>, Unknown> {
         self.advance(budget).map_err(not_enumerated)
     }
 

@@ -1,0 +1,332 @@
+//! Protocols, that is, rewriting systems with variables: the model for all sizes, and the models of instances.
+//!
+//! Instances are selected and enumerated on the protocol's architecture, by the code for plain rewriting systems.
+
+mod check;
+mod crosscheck;
+mod emit;
+mod explore;
+mod pictures;
+mod semantics;
+
+use std::sync::Arc;
+
+use paramcheck_driver::Walk;
+use paramcheck_interface::{
+    About, Bug, Certified, CheckResult, Checker, Crosscheck, Defined, Detail, Explanation, Extent, Failure,
+    Family, Grown, Growth, Inclusion, Instances, Kind, Model, Options, Property, PropertyId, Scope,
+    Selection, Settings, StateSpace, Summary, WithSimulator,
+};
+use paramcheck_model::live::NamedLiveness;
+use paramcheck_model::lower::{Constants, lower_live};
+use paramcheck_model::statistics::Statistics;
+use paramcheck_model::syntax::ast::{self, Item};
+use paramcheck_model::syntax::parser;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::structure::Signature;
+use paramcheck_protocol::instance::{Instance, NotBuilt, signature};
+use paramcheck_protocol::lower::{FAULT, lower, lower_safety};
+use paramcheck_protocol::model::{Expr, ExprKind, Protocol, Safety, SafetyKind};
+use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
+use paramcheck_text::index::Idx;
+use paramcheck_text::limits::Budget;
+use paramcheck_text::source::{SourceFile, Span};
+use paramcheck_verdict::protocol::Violation;
+use paramcheck_verdict::verifiers::EXPLICIT;
+
+use super::checker::DIRECT;
+use super::instance::{self, Selected};
+use super::loaded::{Core, declared_kind, redefinition, well_formed};
+use super::{Dialect, model};
+use semantics::Reference;
+
+/// A protocol with its properties, for all sizes or for some instances.
+#[derive(Clone)]
+pub(super) struct ProtocolModel {
+    /// The text, the settings and the architecture. It has no properties.
+    core: Core,
+    protocol: Arc<Protocol>,
+    dialect: Dialect,
+    properties: Vec<Property>,
+    /// The meaning of each property.
+    goals: Vec<Goal>,
+    /// The selected instances; `None` for all sizes.
+    selected: Option<Selected>,
+}
+
+/// The meaning of a property.
+#[derive(Clone, Debug)]
+enum Goal {
+    Safety(Violation),
+    Liveness(NamedLiveness),
+}
+
+impl ProtocolModel {
+    /// Lowers a protocol. Returns no model if there are errors.
+    pub(super) fn load(
+        source: Arc<SourceFile>,
+        syntax: &ast::Model,
+        constants: Constants,
+        settings: &Settings,
+        dialect: Dialect,
+    ) -> (Option<Self>, Vec<Diagnostic>) {
+        let lowered = lower(syntax, &constants);
+        let Some(protocol) = lowered.protocol.map(Arc::new) else { return (None, lowered.diagnostics) };
+        let core = Core::without_properties(source, protocol.architecture.clone(), constants, settings);
+        let mut model = ProtocolModel {
+            core,
+            protocol: protocol.clone(),
+            dialect,
+            properties: Vec::new(),
+            goals: Vec::new(),
+            selected: None,
+        };
+        let deadlock = Violation::Condition(Expr::condition(ExprKind::Deadlock, Span::default()));
+        model.add(
+            Property::new("deadlock", Kind::Error, "deadlock", dialect.deadlock),
+            Goal::Safety(deadlock),
+        );
+        let has_variables = protocol.variables.indices().any(|variable| !protocol.is_state(variable));
+        let inclusion = if has_variables { dialect.fault } else { Inclusion::IfViolated };
+        model.add(Property::new(FAULT, Kind::Error, FAULT, inclusion), Goal::Safety(Violation::Fault));
+        for safety in &protocol.properties {
+            let (property, goal) = safety_property(safety.clone());
+            model.add(property, goal);
+        }
+        let spans = syntax
+            .items
+            .iter()
+            .filter_map(|item| if let Item::Liveness(live) = item { Some(live.span) } else { None });
+        for (live, span) in protocol.architecture.lives.iter().zip(spans) {
+            let (property, goal) = liveness_property(live.clone());
+            model.add(Property { span: Some(span), ..property }, goal);
+        }
+        (Some(model), lowered.diagnostics)
+    }
+
+    fn add(&mut self, property: Property, goal: Goal) -> PropertyId {
+        self.properties.push(property);
+        self.goals.push(goal);
+        PropertyId::new(self.goals.len() - 1)
+    }
+
+    /// The property `id` and its meaning.
+    fn get(&self, id: PropertyId) -> Result<(&Property, &Goal), Bug> {
+        let entry = self.properties.get(id.index()).zip(self.goals.get(id.index()));
+        entry.ok_or_else(|| Bug::new(format!("the model has no property number {}", id.index())))
+    }
+
+    /// Lowers a property that is given separately from the model.
+    fn lower(
+        &self,
+        text: &str,
+        kind: Option<Kind>,
+    ) -> Result<(Property, Goal, Vec<Diagnostic>), Vec<Diagnostic>> {
+        let live = well_formed(parser::parse_live_definition(text));
+        let ((property, goal), warnings) =
+            match declared_kind(text).or(kind).or(live.is_ok().then_some(Kind::Liveness)) {
+                Some(Kind::Liveness | Kind::Ltl) => {
+                    let (live, warnings) = lower_live(&self.core.system, &live?)?;
+                    (liveness_property(live), warnings)
+                }
+                kind => {
+                    let kind =
+                        if kind == Some(Kind::Invariant) { SafetyKind::Invariant } else { SafetyKind::Error };
+                    let written = well_formed(parser::parse_safety(text, kind))?;
+                    let (safety, warnings) =
+                        lower_safety(&self.protocol, &written).map_err(|error| vec![error])?;
+                    (safety_property(safety), warnings)
+                }
+            };
+        Ok((property, goal, warnings))
+    }
+
+    /// The relations of the rewriting tree that the steps and the properties test.
+    fn signature(&self) -> Signature {
+        let conditions = self.goals.iter().filter_map(|goal| match goal {
+            Goal::Safety(Violation::Condition(error)) => Some(error),
+            _ => None,
+        });
+        signature(&self.protocol, conditions)
+    }
+
+    /// Lays out the instance whose architecture is `net`.
+    fn instance<'a>(&'a self, net: &'a Net, budget: &Budget) -> Result<Instance<'a>, NotBuilt> {
+        Instance::new(&self.protocol, net, &self.signature(), budget)
+    }
+
+    /// The selected instances, or else a typical one.
+    fn selection(&self, budget: &Budget) -> Result<Selected, Failure> {
+        self.selected
+            .clone()
+            .map_or_else(|| Selected::new(&self.core.system, &Selection::Typical, budget), Ok)
+    }
+
+    /// Calls `with` on the most balanced selected instance of the largest size.
+    fn with_instance<T>(
+        &self,
+        budget: &Budget,
+        with: impl FnOnce(&Instance<'_>) -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let selected = self.selection(budget)?;
+        let one = selected.one(&self.core.system, budget)?;
+        with(&self.instance(&one.net, budget).map_err(not_built)?)
+    }
+
+    fn scope(&self) -> Scope {
+        self.selected.as_ref().map_or_else(
+            || Scope::new(Extent::AllSizes, &self.core.settings),
+            |selected| selected.scope(&self.core),
+        )
+    }
+}
+
+fn safety_property(safety: Safety) -> (Property, Goal) {
+    let kind = if safety.kind == SafetyKind::Invariant { Kind::Invariant } else { Kind::Error };
+    let property =
+        Property { span: safety.span, ..Property::new(safety.name, kind, safety.text, Inclusion::Default) };
+    (property, Goal::Safety(Violation::Condition(safety.error)))
+}
+
+fn liveness_property(live: NamedLiveness) -> (Property, Goal) {
+    (Property::new(&live.name, Kind::Liveness, &live.text, Inclusion::Default), Goal::Liveness(live))
+}
+
+fn not_built(reason: NotBuilt) -> Failure {
+    match reason {
+        NotBuilt::Stopped(stop) => stop.into(),
+        NotBuilt::TooLarge(_) => {
+            Failure::input(&NO_INSTANCE, reason.to_string(), "select a smaller instance")
+        }
+    }
+}
+
+impl Model for ProtocolModel {
+    fn summary(&self) -> Summary {
+        let system = &self.core.system;
+        let title =
+            self.selected.as_ref().map_or_else(|| model::title(system), |selected| selected.title(system));
+        let Statistics { rules, .. } = Statistics::of(system);
+        let text = format!(
+            "{rules} rules, {} variables, {} actions",
+            self.protocol.variables.len(),
+            self.protocol.actions.len()
+        );
+        Summary { title, scope: self.scope(), details: vec![Detail::verbose("system", text)] }
+    }
+
+    fn properties(&self) -> &[Property] {
+        &self.properties
+    }
+
+    fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
+        match self.lower(&text.text, kind) {
+            Ok((property, goal, diagnostics)) => redefinition(&self.properties, &property, text)
+                .unwrap_or_else(|| Defined { property: Some(self.add(property, goal)), diagnostics }),
+            Err(diagnostics) => Defined { property: None, diagnostics },
+        }
+    }
+
+    fn engines(&self) -> Vec<&'static str> {
+        vec![if self.selected.is_some() { EXPLICIT } else { DIRECT }] // PRODUCT: mona; EXPORT: other verifiers
+    }
+
+    fn checker<'a>(&'a self, _engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+        if self.selected.is_some() {
+            instance::reject_invariants(options)?;
+        }
+        Ok(Box::new(check::Sweep { model: self, options: *options }))
+    }
+
+    fn explore(
+        &self,
+        options: &Options<'_>,
+        budget: &Budget,
+        each: &mut dyn FnMut(StateSpace),
+    ) -> Result<(), Failure> {
+        explore::explore(self, &self.selection(budget)?, options, budget, each)
+    }
+
+    fn simulate(&self, budget: &Budget, with: WithSimulator<'_>) -> Result<(), Failure> {
+        self.with_instance(budget, |instance| {
+            with(&mut Walk::new(Reference::new(self, Interpreter::new(instance, budget)), budget)?);
+            Ok(())
+        })
+    }
+
+    fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        emit::emit(self, format, about, budget)
+    }
+
+    fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
+        pictures::draw(self, picture, about, budget)
+    }
+
+    fn family(&self) -> Option<&dyn Family> {
+        self.selected.is_none().then_some(self)
+    }
+}
+
+impl Family for ProtocolModel {
+    fn select(
+        &self,
+        selection: &Selection,
+        marking: Option<&str>,
+        budget: &Budget,
+    ) -> Result<Box<dyn Model>, Failure> {
+        if marking.is_some() {
+            let help = "describe the state with an error condition, as in `--error 'e = exists p in Proc: p.locked'`";
+            return Err(Failure::unsupported("--marking does not apply to a model with variables", help));
+        }
+        Ok(Box::new(ProtocolModel {
+            selected: Some(Selected::new(&self.core.system, selection, budget)?),
+            ..self.clone()
+        }))
+    }
+
+    fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
+        instance::sizes(&self.core.system, max_size, budget)
+    }
+
+    fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
+        instance::list(&self.core, selection, limit, budget) // PICTURES: describe links and actions, not markers
+    }
+
+    fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
+        instance::grow(&self.core, partial, budget) // PICTURES: the texts of a shape's rules
+    }
+
+    fn certificate(&self, _: &CheckResult) -> Option<String> {
+        None // PRODUCT
+    }
+
+    fn certify(&self, _: &SourceFile, _: &Budget) -> Result<Certified, Failure> {
+        Ok(Certified::Rejected("the model has variables".to_owned())) // PRODUCT
+    }
+
+    fn advise(&self, result: &mut CheckResult, _: &Options<'_>, _: &Budget) {
+        check::advise(self, result);
+    }
+
+    fn explain(
+        &self,
+        result: &CheckResult,
+        _: &Selection,
+        _: bool,
+        _: &Budget,
+    ) -> Result<Explanation, Failure> {
+        Ok(Explanation { remarks: check::explain(result), ..Explanation::default() }) // PRODUCT
+    }
+
+    fn crosscheck(
+        &self,
+        results: &[CheckResult],
+        max_size: usize,
+        options: &Options<'_>,
+        budget: &Budget,
+    ) -> Crosscheck {
+        crosscheck::crosscheck(self, results, max_size, options, budget)
+    }
+}

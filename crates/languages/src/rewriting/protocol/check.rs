@@ -1,0 +1,355 @@
+//! Checks a protocol by searching its instances in order of size.
+//!
+//! One pass serves all properties, and ends when all are decided. For selected instances, the pass is exhaustive. For
+//! all sizes, it has a fixed allowance of states, and then gives the properties that remain open to the other methods.
+
+use itertools::Itertools;
+use paramcheck_driver::text::plural;
+use paramcheck_explore::result::Limits;
+use paramcheck_interface::{
+    Advice, CheckResult, CheckedBy, Checker, Decided, Detail, Extent, Failure, Options, Proof, Property,
+    PropertyId, Reason, Status, Unknown,
+};
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::enumerate::smallest_size;
+use paramcheck_protocol::model::{ActionId, Expr, ExprKind};
+use paramcheck_protocol::semantics::{Interpreter, Origin};
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::protocol::NEVER_FIRED;
+use paramcheck_text::index::IndexVec;
+use paramcheck_text::limits::{Budget, Outcome, Phase};
+use paramcheck_text::source::Span;
+use paramcheck_verdict::Status as Found;
+use paramcheck_verdict::protocol::{Violation, search};
+
+use super::explore::Prepared;
+use super::semantics::Reference;
+use super::{Goal, ProtocolModel};
+use crate::concrete::relevant_scope;
+use crate::rewriting::instance::{Instance, MAX_SIZE, Selected, search_limits, withdraw};
+use crate::rewriting::{sizes, words};
+
+/// The default number of states that the search for counterexamples visits, over all sizes.
+const SWEEP_STATES: usize = 300_000;
+
+/// The number of states that preparing an instance counts as, in addition to one per command and slot.
+const INSTANCE_COST: usize = 100;
+
+/// The number of sizes beyond the smallest that the search for counterexamples covers at most.
+const SWEEP_SIZES: usize = 20;
+
+/// The maximum number of rules for which the largest instance is computed. It takes quadratic time.
+const MAX_RULES: usize = 200;
+
+/// The key of the detail that gives the largest size without a counterexample.
+const EXPLORED_UP_TO: &str = "explored-up-to";
+
+/// The checker of a protocol.
+pub(super) struct Sweep<'a> {
+    pub(super) model: &'a ProtocolModel,
+    pub(super) options: Options<'a>,
+}
+
+/// The progress on one property.
+pub(super) struct Task<'a> {
+    pub(super) property: &'a Property,
+    pub(super) goal: &'a Goal,
+    /// The violation, or the internal error.
+    pub(super) result: Option<Decided>,
+    /// The limit that stopped the search, and the size at which it did.
+    pub(super) limit: Option<(Unknown, usize)>,
+}
+
+impl Task<'_> {
+    fn is_open(&self) -> bool {
+        self.result.is_none() && self.limit.is_none()
+    }
+}
+
+/// The statistics of a pass.
+#[derive(Default)]
+pub(super) struct Totals {
+    pub(super) instances: usize,
+    pub(super) states: usize,
+    /// The limit that kept [`Sweep::count`] from counting all states.
+    pub(super) incomplete: Option<Unknown>,
+    /// The states, and the cost of preparing the instances.
+    cost: usize,
+    has_initial_state: bool,
+    has_fault: bool,
+    /// For each action, whether it has been enabled.
+    was_enabled: IndexVec<ActionId, bool>,
+}
+
+impl Checker for Sweep<'_> {
+    fn decide(&mut self, properties: &[PropertyId], budget: &Budget) -> Result<Vec<Decided>, Failure> {
+        let (model, system) = (self.model, &*self.model.core.system);
+        let smallest = usize::try_from(smallest_size(system)).unwrap_or(MAX_SIZE).min(MAX_SIZE);
+        let largest = largest_size(system).filter(|size| *size <= MAX_SIZE);
+        let is_exhaustive = model.selected.is_some() || largest.is_some();
+        let sizes = smallest..=largest.unwrap_or((smallest + SWEEP_SIZES).min(MAX_SIZE));
+        let selected = model.selected.clone().unwrap_or(Selected::Sizes(sizes));
+        let allowance = (!is_exhaustive).then(|| self.options.max_states.unwrap_or(SWEEP_STATES));
+
+        let mut tasks: Vec<_> = properties.iter().map(|&id| self.task(id)).try_collect()?;
+        let totals = self.pass(&selected, allowance, &mut tasks, budget)?;
+        let is_typed = |task: &Task<'_>| {
+            matches!(task.goal, Goal::Safety(Violation::Fault)) && !model.protocol.can_fault()
+        };
+        let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
+        let components =
+            covered.map_or_else(|| selected.components(system), |size| sizes::up_to(system, size));
+        if !totals.has_initial_state && covered.is_none_or(|size| allowance.is_some() && size >= smallest) {
+            return Err(model.no_initial_state(&components));
+        }
+        // A search that ends at its last counterexample may not have tried every action.
+        let is_searched = |task: &Task<'_>| task.result.is_none() && (is_exhaustive || !is_typed(task));
+        let mut warnings = match tasks.iter().any(is_searched) && model.selected.is_none() {
+            true => self.never_enabled(&totals, covered.is_none_or(|size| size > smallest)),
+            false => Vec::new(),
+        };
+        let conclude = |task: Task<'_>| {
+            if let Some(result) = task.result {
+                return result;
+            }
+            let mut result = match &task.limit {
+                None if is_exhaustive => self.result(task.property, exhaustive(&totals).into()),
+                _ if is_typed(&task) && totals.has_initial_state => {
+                    self.result(task.property, Proof::new("by the types", CheckedBy::None).into())
+                }
+                _ => self.unknown(&task, &selected, allowance.is_some()), // PRODUCT: try to prove it for all sizes first
+            };
+            if let Status::Proved { .. } = result.status {
+                budget.progress.record(&task.property.name, Outcome::Proved);
+                result.remarks.extend(
+                    totals
+                        .has_fault
+                        .then(|| "runs end at a runtime error; see the property `fault`".to_owned()),
+                );
+            }
+            result.warnings.append(&mut warnings);
+            Ok(result)
+        };
+        Ok(tasks.into_iter().map(conclude).collect())
+    }
+}
+
+impl<'a> Sweep<'a> {
+    pub(super) fn task(&self, id: PropertyId) -> Result<Task<'a>, Failure> {
+        let (property, goal) = self.model.get(id)?;
+        Ok(Task { property, goal, result: None, limit: None })
+    }
+
+    /// Searches the `selected` instances until every task is decided. `allowance` limits the states of all instances
+    /// together.
+    pub(super) fn pass(
+        &self,
+        selected: &Selected,
+        allowance: Option<usize>,
+        tasks: &mut [Task<'_>],
+        budget: &Budget,
+    ) -> Result<Totals, Failure> {
+        let model = self.model;
+        let mut totals = Totals {
+            was_enabled: model.protocol.actions.iter().map(|_| false).collect(),
+            ..Totals::default()
+        };
+        let mut instances = selected.all(&model.core.system, model.signature());
+        // If the types exclude faults, it suffices for that property to have seen an initial state.
+        let is_idle = |task: &Task<'_>, totals: &Totals| {
+            let is_fault = matches!(task.goal, Goal::Safety(Violation::Fault));
+            is_fault && totals.has_initial_state && allowance.is_some() && !model.protocol.can_fault()
+        };
+        while tasks.iter().any(|task| task.is_open() && !is_idle(task, &totals)) {
+            let left = allowance.map(|allowance| allowance.saturating_sub(totals.cost));
+            let limit = match instances.next(budget) {
+                Ok(None) => break,
+                Ok(Some(_)) if left == Some(0) => Err(Unknown::state_limit(totals.cost)),
+                Ok(Some(unfolded)) => {
+                    let limits = search_limits(&self.options, &unfolded, budget);
+                    let limits = Limits { max_states: left.unwrap_or(limits.max_states), ..limits };
+                    model
+                        .prepare(&unfolded, &limits)?
+                        .map(|prepared| self.visit(&unfolded, &prepared, tasks, &limits, &mut totals))
+                }
+                Err(limit) => Err(limit),
+            };
+            if let Err(limit) = limit {
+                withdraw(&self.options, &limit, budget);
+                tasks
+                    .iter_mut()
+                    .filter(|task| task.is_open())
+                    .for_each(|task| task.limit = Some((limit.clone(), instances.size)));
+            }
+        }
+        Ok(totals)
+    }
+
+    /// Like [`Sweep::pass`], but also counts all reachable states, of which there may be `allowance`.
+    pub(super) fn count(
+        &self,
+        selected: &Selected,
+        allowance: usize,
+        tasks: &mut [Task<'_>],
+        budget: &Budget,
+    ) -> Result<Totals, Failure> {
+        // A condition that never holds keeps the search going.
+        let never =
+            Goal::Safety(Violation::Condition(Expr::condition(ExprKind::Constant(0), Span::default())));
+        let counter = Task { property: &self.model.properties[0], goal: &never, result: None, limit: None };
+        let mut all = tasks
+            .iter()
+            .map(|task| Task { result: None, limit: None, ..*task })
+            .chain([counter])
+            .collect_vec();
+        let totals = self.pass(selected, Some(allowance), &mut all, budget)?;
+        let incomplete = all.pop().and_then(|counter| counter.limit).map(|(limit, _)| limit);
+        for (task, done) in tasks.iter_mut().zip(all) {
+            (task.result, task.limit) = (done.result, done.limit);
+        }
+        Ok(Totals { incomplete, ..totals })
+    }
+
+    /// Checks the open tasks in one instance.
+    fn visit(
+        &self,
+        unfolded: &Instance,
+        prepared: &Prepared<'_>,
+        tasks: &mut [Task<'_>],
+        limits: &Limits<'_>,
+        totals: &mut Totals,
+    ) {
+        let (Prepared { instance, system }, size) = (prepared, unfolded.tree.size());
+        limits.budget.progress.enter(Phase::Exploring);
+        let mut open = Vec::new();
+        for task in tasks.iter_mut().filter(|task| task.is_open()) {
+            match task.goal {
+                Goal::Safety(violation) => open.push((violation, task)),
+                Goal::Liveness(_) => task.limit = Some((Unknown::new(Reason::Unsupported, "TEMPORAL"), size)),
+            }
+        }
+        let searched =
+            search(instance, system, &open.iter().map(|(violation, _)| *violation).collect_vec(), limits);
+        for ((violation, task), found) in open.into_iter().zip(searched.found) {
+            match found {
+                Ok(Found::Proved(())) => {}
+                Ok(Found::Unknown(limit)) => task.limit = Some((limit, size)),
+                Ok(Found::Violated(run)) => {
+                    limits.budget.progress.record(&task.property.name, Outcome::Violated);
+                    let mut reference =
+                        Reference::new(self.model, Interpreter::new(instance, &limits.budget.for_evidence()));
+                    let scope = relevant_scope(unfolded.scope(&self.model.core), task.property);
+                    task.result = Some(reference.violated(task.property, violation, run, scope));
+                }
+                Err(bug) => task.result = Some(Err(bug)),
+            }
+        }
+        totals.instances += 1;
+        totals.states += searched.states;
+        totals.cost += searched.states + system.commands.len() + instance.slots.len() + INSTANCE_COST;
+        totals.has_initial_state |= system.has_initial_state();
+        totals.has_fault |= searched.faulty > 0;
+        for command in system.enabled_so_far() {
+            if let Some(Origin::Action(action)) = command.origin {
+                totals.was_enabled[action] = true;
+            }
+        }
+    }
+
+    fn result(&self, property: &Property, status: Status) -> CheckResult {
+        CheckResult::new(property.clone(), relevant_scope(self.model.scope(), property), status)
+    }
+
+    /// The result for a property that has no counterexample in the instances that were searched completely.
+    fn unknown(&self, task: &Task<'_>, selected: &Selected, is_bounded: bool) -> CheckResult {
+        let (first, last) = selected.sizes().into_inner();
+        let (mut unknown, covered) = match &task.limit {
+            Some((limit, size)) => (limit.clone(), size - 1),
+            None => (Unknown::state_limit(0), last),
+        };
+        if is_bounded && unknown.reason == Reason::StateLimit {
+            unknown = Unknown::new(Reason::Inconclusive, "not proved");
+        }
+        let covered = Some(covered).filter(|size| *size >= first);
+        unknown.text.extend(
+            covered.map(|size| {
+                format!("; no counterexample with {}", sizes::up_to(&self.model.core.system, size))
+            }),
+        );
+        let mut result = self.result(task.property, unknown.into());
+        result.details.extend(
+            covered.map(|size| Detail::verbose(EXPLORED_UP_TO, format!("size {size}")).with_value(size)),
+        );
+        result
+    }
+
+    /// Warns about the actions that were never enabled, if the search `is_representative`.
+    fn never_enabled(&self, totals: &Totals, is_representative: bool) -> Vec<Diagnostic> {
+        let idle =
+            totals.was_enabled.enumerate().filter(|(_, was_enabled)| is_representative && !**was_enabled);
+        let warn = |(id, _): (ActionId, _)| {
+            let action = &self.model.protocol.actions[id];
+            let message = format!(
+                "`{}` never fires in the {}",
+                action.name,
+                plural(totals.instances, "explored instance")
+            );
+            Diagnostic::new(&NEVER_FIRED, message, action.span, "")
+                .help("check its guard: the properties may hold vacuously")
+        };
+        idle.map(warn).collect()
+    }
+}
+
+fn exhaustive(totals: &Totals) -> Proof {
+    let instances = (totals.instances > 1).then(|| plural(totals.instances, "instance"));
+    Proof::new(instances.into_iter().chain([plural(totals.states, "state")]).join(", "), CheckedBy::None)
+}
+
+/// The size of the largest instance, if no rule is recursive.
+fn largest_size(system: &System) -> Option<usize> {
+    let mut sizes: IndexVec<_, Option<usize>> = system.predicates.iter().map(|_| None).collect();
+    // Each round settles the predicates whose rules use only settled ones.
+    for _ in system.predicates.indices().take_while(|_| system.rules.len() <= MAX_RULES) {
+        for (id, predicate) in system.predicates.enumerate() {
+            let size = |rule: &paramcheck_model::rule::Rule| {
+                rule.predicate_atoms().try_fold(rule.instance_atoms().count(), |sum, call| {
+                    sum.checked_add(sizes[call.predicate]?)
+                })
+            };
+            sizes[id] = predicate
+                .rules
+                .iter()
+                .try_fold(0, |largest, &rule| Some(largest.max(size(&system.rules[rule])?)));
+        }
+    }
+    sizes[system.root]
+}
+
+/// Suggests a larger instance for a property that is unknown for all sizes.
+pub(super) fn advise(model: &ProtocolModel, result: &mut CheckResult) {
+    let explored = result
+        .details
+        .iter()
+        .find(|detail| detail.key == EXPLORED_UP_TO)
+        .and_then(|detail| detail.value.as_u64());
+    if let (Some(size), Extent::AllSizes) = (explored, &result.scope.extent) {
+        let size = size as usize + 1;
+        let text = format!("check all instances with {}", sizes::up_to(&model.core.system, size));
+        let command = ["check", "--size", &format!("1..{size}"), "--property", &result.property.name];
+        result.advice.push(Advice { text, command: command.map(str::to_owned).to_vec() });
+    }
+}
+
+/// Explains a result that has no certificate.
+pub(super) fn explain(result: &CheckResult) -> Vec<String> {
+    let Status::Proved { proof } = &result.status else { return Vec::new() };
+    let reasons = match proof.method.as_str() {
+        "by the types" => vec![
+            "no step reads through an optional reference",
+            "every assigned value and every index is in its type",
+        ],
+        _ => vec!["the model has finitely many instances", "all their reachable states were visited"],
+    };
+    vec![words::listed(&reasons)]
+}
