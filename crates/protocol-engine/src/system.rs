@@ -167,6 +167,42 @@ impl ProtocolSystem {
         }
     }
 
+    /// Calls `each` on every enabled step, with its target or with `None` for a fault.
+    #[inline]
+    pub fn expand(
+        &self,
+        from: &Packed,
+        scratch: &mut Scratch,
+        each: &mut impl FnMut(Action, Option<Packed>) -> ControlFlow<()>,
+    ) -> Expanded {
+        self.enter(from, scratch);
+        let mut expanded = Expanded::default();
+        for group in 0..self.cubes.groups() {
+            let mut candidates = self.cubes.holding_in(group, from);
+            while candidates != 0 {
+                let number = group * 64 + candidates.trailing_zeros() as usize;
+                candidates &= candidates - 1;
+                let (compiled, before) = (&self.compiled[number], expanded.enabled);
+                let flow = self.outcomes(&self.commands[number], compiled, from, scratch, &mut |target| {
+                    expanded.enabled += 1;
+                    if target.is_none() {
+                        expanded.halt =
+                            expanded.halt.or(Some(Halt::Fault(Some(number as Action), FaultId(0))));
+                    }
+                    each(number as Action, target)
+                });
+                // Reading first keeps the threads from contending for the flag.
+                if expanded.enabled > before && !compiled.was_enabled.load(Ordering::Relaxed) {
+                    compiled.was_enabled.store(true, Ordering::Relaxed);
+                }
+                if let ControlFlow::Break(halt) = flow {
+                    return Expanded { halt: halt.or(expanded.halt), ..expanded };
+                }
+            }
+        }
+        expanded
+    }
+
     /// Whether the instance has an initial state.
     pub fn has_initial_state(&self) -> bool {
         !self.initial.is_empty()
@@ -224,35 +260,9 @@ impl TransitionSystem for ProtocolSystem {
         scratch: &mut Scratch,
         each: &mut impl FnMut(Action, Packed) -> ControlFlow<()>,
     ) -> Expanded {
-        self.enter(from, scratch);
-        let mut expanded = Expanded::default();
-        for group in 0..self.cubes.groups() {
-            let mut candidates = self.cubes.holding_in(group, from);
-            while candidates != 0 {
-                let number = group * 64 + candidates.trailing_zeros() as usize;
-                candidates &= candidates - 1;
-                let (compiled, before) = (&self.compiled[number], expanded.enabled);
-                let flow = self.outcomes(&self.commands[number], compiled, from, scratch, &mut |target| {
-                    expanded.enabled += 1;
-                    match target {
-                        Some(target) => return each(number as Action, target),
-                        None => {
-                            expanded.halt =
-                                expanded.halt.or(Some(Halt::Fault(Some(number as Action), FaultId(0))))
-                        }
-                    }
-                    ControlFlow::Continue(())
-                });
-                // Reading first keeps the threads from contending for the flag.
-                if expanded.enabled > before && !compiled.was_enabled.load(Ordering::Relaxed) {
-                    compiled.was_enabled.store(true, Ordering::Relaxed);
-                }
-                if let ControlFlow::Break(halt) = flow {
-                    return Expanded { halt: halt.or(expanded.halt), ..expanded };
-                }
-            }
-        }
-        expanded
+        self.expand(from, scratch, &mut |action, target| {
+            target.map_or(ControlFlow::Continue(()), |target| each(action, target))
+        })
     }
 
     fn hints(&self) -> Hints {

@@ -11,3 +11,4 @@ pub mod instance;
 pub mod lower;
 pub mod model;
 pub mod semantics;
+pub mod temporal;

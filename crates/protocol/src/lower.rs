@@ -3,6 +3,7 @@
 //! 1. `architecture` removes all data from the tree, and the crate `model` lowers the rest.
 //! 2. `declarations` builds the symbol tables, the types and the variables.
 //! 3. `steps` lowers initial values, actions, transitions and properties, using `statement` and `expression`.
+//!    `temporal` then lowers the fairness declarations.
 //! 4. `warnings` looks for variables without effect and for misplaced quantifiers.
 //!
 //! Each item reports only its first error. A pass runs only if the earlier ones have reported none.
@@ -13,6 +14,7 @@ mod expression;
 mod operators;
 mod statement;
 mod steps;
+mod temporal;
 mod warnings;
 
 use std::collections::BTreeMap;
@@ -27,6 +29,7 @@ use rustc_hash::FxHashMap;
 
 use crate::model::{LinkId, Protocol, Safety, SymbolId, Type, VariableId};
 use expression::Scope;
+pub use temporal::lower_ltl;
 
 /// The character that distinguishes the names of marker ports. No name in a model can contain it.
 pub(crate) const MARKER: char = '.';
@@ -117,6 +120,7 @@ fn passes(model: &ast::Model, constants: &Constants, report: &mut Vec<Diagnostic
     let mut protocol = declarations::declare(&model, system, constants, report);
     is_valid(report).then(|| steps::check_definitions(&model, &protocol, report))?;
     is_valid(report).then(|| steps::lower(&model, &mut protocol, report))?;
+    protocol.fairness = is_valid(report).then(|| temporal::fairness(&model, &protocol, report))?;
     is_valid(report).then(|| warnings::warn(&protocol, report))?;
     Some(protocol)
 }

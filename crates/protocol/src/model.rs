@@ -9,6 +9,7 @@ mod types;
 use std::sync::Arc;
 
 use paramcheck_model::component::{PortId, StateId, TypeId};
+use paramcheck_model::live::Fairness;
 use paramcheck_model::system::System;
 use paramcheck_text::define_index;
 use paramcheck_text::index::IndexVec;
@@ -62,6 +63,9 @@ pub struct Protocol {
     pub initial: Vec<Expr>,
     /// The declared safety properties, in source order.
     pub properties: Vec<Safety>,
+    /// The fairness declarations, with the keys of [`Protocol::action_key`] and [`Protocol::port_key`]. The liveness
+    /// properties are those of the architecture.
+    pub fairness: Fairness,
     /// The symbol tables, for properties that are defined later.
     pub(crate) names: crate::lower::Names,
 }

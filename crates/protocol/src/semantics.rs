@@ -17,6 +17,7 @@ use paramcheck_text::source::Span;
 
 use crate::instance::{Instance, InteractionId, Participant, SlotId, State, component, reference};
 use crate::model::{ActionId, Body, Expr, Initial, NONE, PortTransitionId, SortId, Type};
+use crate::temporal::Label;
 use evaluate::{Evaluator, Write};
 
 /// The distance between the first values of a sort. The values between them are fractions.
@@ -77,6 +78,12 @@ pub struct Step {
 }
 
 impl Step {
+    /// Returns the identity of the step.
+    pub fn label(&self, instance: &Instance<'_>) -> Label {
+        let participants = self.moves.iter().map(|(participant, _)| *participant).collect();
+        Label { origin: self.origin, arguments: self.components(instance), participants }
+    }
+
     /// Returns the arguments that are components.
     pub fn components(&self, instance: &Instance<'_>) -> Vec<ComponentId> {
         let Origin::Action(action) = self.origin else { return Vec::new() };
@@ -129,6 +136,15 @@ impl<'a> Interpreter<'a> {
         let rank =
             |slot, value| orders[self.instance.slot_type(slot).sort()?].iter().position(|own| *own == value);
         state.enumerate().map(|(slot, &value)| rank(slot, value).map_or(value, |rank| rank as i64)).collect()
+    }
+
+    /// Returns an equivalent state whose opaque and ordered values are the first multiples of [`UNIT`].
+    pub fn spread(&self, state: &State) -> State {
+        let is_sorted = |slot, rank| self.instance.slot_type(slot).sort().is_some() && rank != NONE;
+        self.canonical(state)
+            .enumerate()
+            .map(|(slot, &rank)| if is_sorted(slot, rank) { (rank + 1) * UNIT } else { rank })
+            .collect()
     }
 
     /// Returns the values that a choice of type `ty` tries.

@@ -4,6 +4,8 @@
 //! the steps their arguments and keeps the identity of opaque and ordered values. A run that the reference semantics
 //! cannot follow, or that does not end in a violation, is an internal error. Proofs are not rechecked.
 
+pub mod temporal;
+
 use itertools::Itertools;
 use paramcheck_explore::breadth_first::breadth_first;
 use paramcheck_explore::result::{Incomplete, Limits, Run};

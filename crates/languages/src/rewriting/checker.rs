@@ -25,6 +25,11 @@ const EVIDENCE_TIME: Duration = Duration::from_millis(500);
 #[derive(Default)]
 pub(super) struct Results(Mutex<FxHashMap<PropertyId, [Option<Arc<Verdict>>; 2]>>);
 
+/// The result for all sizes of a property that refers to particular components.
+pub(super) fn only_on_instances() -> Unknown {
+    Unknown::new(Reason::Unsupported, "this property can be checked only on instances; add --size")
+}
+
 impl Results {
     /// Stores a result, and compares it with the other engine's result.
     fn add(&self, id: PropertyId, engine: &EngineChoice, verdict: &Arc<Verdict>) -> Result<(), Bug> {
@@ -87,10 +92,7 @@ impl<'a> AllSizesChecker<'a> {
                 (result, Evidence::Liveness(verdict))
             }
             Goal::Ltl(_) | Goal::Marking(_) => {
-                let unknown = Unknown::new(
-                    Reason::Unsupported,
-                    "this property can be checked only on instances; add --size",
-                );
+                let unknown = only_on_instances();
                 return Ok(CheckResult::new(
                     property.clone(),
                     Scope::new(Extent::AllSizes, &core.settings),

@@ -144,10 +144,11 @@ impl Core {
 
     /// Implements [`paramcheck_interface::Model::define`]. Repeating a definition returns the same property.
     pub(super) fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
-        let (goal, diagnostics) = match self.lower(&text.text, kind) {
-            Ok(lowered) => lowered,
-            Err(diagnostics) => return Defined { property: None, diagnostics },
-        };
+        let (goal, diagnostics) =
+            match lower_any_kind(&text.text, kind, |text, kind| self.lower_as(text, kind)) {
+                Ok(lowered) => lowered,
+                Err(diagnostics) => return Defined { property: None, diagnostics },
+            };
         let id = self.add(goal);
         if declared_kind(&text.text).or(kind) == Some(Kind::Invariant)
             && let (Some(invariant), _) = parser::parse_safety(&text.text, SafetyKind::Invariant)
@@ -161,27 +162,6 @@ impl Core {
         self.properties.pop();
         self.goals.pop();
         defined
-    }
-
-    /// Lowers a declaration. Without a keyword or a `kind`, uses the first kind whose syntax matches. If none
-    /// matches, reports the errors of the parser that got furthest.
-    fn lower(&self, text: &str, kind: Option<Kind>) -> Lowering {
-        let (declared, kind) = (declared_kind(text), declared_kind(text).or(kind));
-        // Models have no LTL declarations, so the parser does not know the keyword.
-        let text = if declared == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
-        // Try liveness first, because `terminates` also parses as the name of an error condition.
-        let kinds = kind.map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
-        let mut failures = Vec::new();
-        for kind in kinds {
-            match self.lower_as(&text, kind) {
-                Ok(lowering) => return lowering,
-                Err(errors) => failures.push((kind, errors)),
-            }
-        }
-        let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
-        let furthest =
-            failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
-        Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
     }
 
     /// Lowers a declaration of the given kind. The outer error holds its syntax errors.
@@ -219,8 +199,32 @@ fn as_invariant(property: &mut Property, invariant: &Safety) {
     (property.kind, property.formula) = (Kind::Invariant, print::one_line(&invariant.body));
 }
 
+/// Lowers a declaration by `lower_as`, whose outer error holds the syntax errors. Without a keyword or a `kind`, uses
+/// the first kind whose syntax matches. If none matches, reports the errors of the parser that got furthest.
+pub(super) fn lower_any_kind<T>(
+    text: &str,
+    kind: Option<Kind>,
+    lower_as: impl Fn(&str, Kind) -> Result<Result<T, Vec<Diagnostic>>, Vec<Diagnostic>>,
+) -> Result<T, Vec<Diagnostic>> {
+    let (declared, kind) = (declared_kind(text), declared_kind(text).or(kind));
+    // Models have no LTL declarations, so the parser does not know the keyword.
+    let text = if declared == Some(Kind::Ltl) { text.replacen("ltl", "   ", 1) } else { text.to_owned() };
+    // Try liveness first, because `terminates` also parses as the name of an error condition.
+    let kinds = kind.map_or(vec![Kind::Liveness, Kind::Error, Kind::Ltl], |kind| vec![kind]);
+    let mut failures = Vec::new();
+    for kind in kinds {
+        match lower_as(&text, kind) {
+            Ok(lowering) => return lowering,
+            Err(errors) => failures.push((kind, errors)),
+        }
+    }
+    let position = |errors: &[Diagnostic]| Some(errors.first()?.labels.first()?.span.start);
+    let furthest = failures.into_iter().max_by_key(|(kind, errors)| (position(errors), *kind == Kind::Error));
+    Err(furthest.map(|(_, errors)| errors).unwrap_or_default())
+}
+
 /// The kind of property that the keyword at the start of a declaration gives, if it has one.
-pub(super) fn declared_kind(text: &str) -> Option<Kind> {
+fn declared_kind(text: &str) -> Option<Kind> {
     let mut words = text.split_whitespace();
     match words.next().filter(|_| words.next().is_some_and(|name| !name.starts_with('=')))? {
         "error" => Some(Kind::Error),

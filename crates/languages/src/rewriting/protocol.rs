@@ -8,6 +8,7 @@ mod emit;
 mod explore;
 mod pictures;
 mod semantics;
+mod temporal;
 
 use std::sync::Arc;
 
@@ -25,9 +26,10 @@ use paramcheck_model::syntax::parser;
 use paramcheck_nets::instance::net::Net;
 use paramcheck_nets::instance::structure::Signature;
 use paramcheck_protocol::instance::{Instance, NotBuilt, signature};
-use paramcheck_protocol::lower::{FAULT, lower, lower_safety};
+use paramcheck_protocol::lower::{FAULT, lower, lower_ltl, lower_safety};
 use paramcheck_protocol::model::{Expr, ExprKind, Protocol, Safety, SafetyKind};
 use paramcheck_protocol::semantics::Interpreter;
+use paramcheck_protocol::temporal::Ltl;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::NO_INSTANCE;
 use paramcheck_text::index::Idx;
@@ -38,9 +40,10 @@ use paramcheck_verdict::verifiers::EXPLICIT;
 
 use super::checker::DIRECT;
 use super::instance::{self, Selected};
-use super::loaded::{Core, declared_kind, redefinition, well_formed};
+use super::loaded::{Core, lower_any_kind, redefinition, well_formed};
 use super::{Dialect, model};
 use semantics::Reference;
+use temporal::Temporal;
 
 /// A protocol with its properties, for all sizes or for some instances.
 #[derive(Clone)]
@@ -60,8 +63,11 @@ pub(super) struct ProtocolModel {
 #[derive(Clone, Debug)]
 enum Goal {
     Safety(Violation),
-    Liveness(NamedLiveness),
+    Temporal(Temporal),
 }
+
+/// A property with its meaning and its warnings, or the errors in it.
+type Lowering = Result<((Property, Goal), Vec<Diagnostic>), Vec<Diagnostic>>;
 
 impl ProtocolModel {
     /// Lowers a protocol. Returns no model if there are errors.
@@ -118,36 +124,35 @@ impl ProtocolModel {
         entry.ok_or_else(|| Bug::new(format!("the model has no property number {}", id.index())))
     }
 
-    /// Lowers a property that is given separately from the model.
-    fn lower(
-        &self,
-        text: &str,
-        kind: Option<Kind>,
-    ) -> Result<(Property, Goal, Vec<Diagnostic>), Vec<Diagnostic>> {
-        let live = well_formed(parser::parse_live_definition(text));
-        let ((property, goal), warnings) =
-            match declared_kind(text).or(kind).or(live.is_ok().then_some(Kind::Liveness)) {
-                Some(Kind::Liveness | Kind::Ltl) => {
-                    let (live, warnings) = lower_live(&self.core.system, &live?)?;
-                    (liveness_property(live), warnings)
-                }
-                kind => {
-                    let kind =
-                        if kind == Some(Kind::Invariant) { SafetyKind::Invariant } else { SafetyKind::Error };
-                    let written = well_formed(parser::parse_safety(text, kind))?;
-                    let (safety, warnings) =
-                        lower_safety(&self.protocol, &written).map_err(|error| vec![error])?;
-                    (safety_property(safety), warnings)
-                }
-            };
-        Ok((property, goal, warnings))
+    /// Lowers a property that is given separately from the model. The outer error holds its syntax errors.
+    fn lower_as(&self, text: &str, kind: Kind) -> Result<Lowering, Vec<Diagnostic>> {
+        let safety = |kind| {
+            let lowered = lower_safety(&self.protocol, &well_formed(parser::parse_safety(text, kind))?);
+            Ok(lowered
+                .map(|(safety, warnings)| (safety_property(safety), warnings))
+                .map_err(|error| vec![error]))
+        };
+        match kind {
+            Kind::Error => safety(SafetyKind::Error),
+            Kind::Invariant => safety(SafetyKind::Invariant),
+            Kind::Liveness => {
+                let lowered =
+                    lower_live(&self.core.system, &well_formed(parser::parse_live_definition(text))?);
+                Ok(lowered.map(|(live, warnings)| (liveness_property(live), warnings)))
+            }
+            Kind::Ltl => {
+                let lowered = lower_ltl(&self.protocol, &well_formed(parser::parse_property(text))?);
+                Ok(lowered.map(|ltl| (ltl_property(ltl), Vec::new())).map_err(|error| vec![error]))
+            }
+        }
     }
 
     /// The relations of the rewriting tree that the steps and the properties test.
     fn signature(&self) -> Signature {
-        let conditions = self.goals.iter().filter_map(|goal| match goal {
-            Goal::Safety(Violation::Condition(error)) => Some(error),
-            _ => None,
+        let conditions = self.goals.iter().flat_map(|goal| match goal {
+            Goal::Safety(Violation::Condition(error)) => vec![error],
+            Goal::Temporal(Temporal::Ltl(ltl)) => ltl.conditions(),
+            Goal::Safety(Violation::Fault) | Goal::Temporal(Temporal::Liveness(_)) => Vec::new(),
         });
         signature(&self.protocol, conditions)
     }
@@ -191,7 +196,14 @@ fn safety_property(safety: Safety) -> (Property, Goal) {
 }
 
 fn liveness_property(live: NamedLiveness) -> (Property, Goal) {
-    (Property::new(&live.name, Kind::Liveness, &live.text, Inclusion::Default), Goal::Liveness(live))
+    (
+        Property::new(&live.name, Kind::Liveness, &live.text, Inclusion::Default),
+        Goal::Temporal(Temporal::Liveness(live)),
+    )
+}
+
+fn ltl_property(ltl: Ltl) -> (Property, Goal) {
+    (Property::new(&ltl.name, Kind::Ltl, &ltl.text, Inclusion::Default), Goal::Temporal(Temporal::Ltl(ltl)))
 }
 
 fn not_built(reason: NotBuilt) -> Failure {
@@ -222,8 +234,8 @@ impl Model for ProtocolModel {
     }
 
     fn define(&mut self, text: &SourceFile, kind: Option<Kind>) -> Defined {
-        match self.lower(&text.text, kind) {
-            Ok((property, goal, diagnostics)) => redefinition(&self.properties, &property, text)
+        match lower_any_kind(&text.text, kind, |text, kind| self.lower_as(text, kind)) {
+            Ok(((property, goal), diagnostics)) => redefinition(&self.properties, &property, text)
                 .unwrap_or_else(|| Defined { property: Some(self.add(property, goal)), diagnostics }),
             Err(diagnostics) => Defined { property: None, diagnostics },
         }

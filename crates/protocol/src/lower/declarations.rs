@@ -44,6 +44,7 @@ pub(super) fn declare(
         port_transitions: IndexVec::new(),
         initial: Vec::new(),
         properties: Vec::new(),
+        fairness: Default::default(),
         names: Names { constants: constants.clone(), ..Names::default() },
     };
     let mut declarer = Declarer { protocol: &mut protocol, report };

@@ -128,30 +128,35 @@ fn is_same(left: &Expr, right: &Expr) -> bool {
     }
 }
 
-/// Checks that different rounds of the loop over `local` assign different places. So all assignments to one
-/// variable must have `local` at a common position, as their owner or as an index.
+/// Checks that different rounds of the loop over `local` assign different places.
 fn check_rounds(local: &Local, body: &[Statement]) -> Lowering<()> {
-    let mut assigned: Vec<&Place> = Vec::new();
+    // A place is known by its variable and by the local names among its owner and its indices.
+    let mut assigned: Vec<(_, Vec<Option<LocalId>>)> = Vec::new();
+    let mut shared = None;
     Statement::visit(body, &mut |statement| {
-        if let Statement::Assign { place, .. } = statement {
-            assigned.push(place);
-        }
-    });
-    assigned.sort_by_key(|place| place.variable);
-    for same in assigned.chunk_by(|left, right| left.variable == right.variable) {
-        let mut positions = u32::MAX;
-        for place in same {
-            positions &= place
-                .operands()
-                .enumerate()
-                .map(|(at, operand)| u32::from(operand.is_local(local.id)) << at)
-                .sum::<u32>();
-            if positions == 0 {
-                return Err(shared_by_rounds(local, place.span));
+        let Statement::Assign { place, .. } = statement else { return };
+        let name = |operand: &Expr| if let ExprKind::Local(id) = operand.kind { Some(id) } else { None };
+        let own = (place.variable, place.operands().map(name).collect());
+        if !assigned.contains(&own) {
+            assigned.push(own.clone());
+            let mut same = assigned.iter().filter(|(variable, _)| *variable == place.variable);
+            if !same.all(|(_, other)| meet_in_one_round(local.id, &own.1, other)) {
+                shared = shared.or(Some(place.span));
             }
         }
-    }
-    Ok(())
+    });
+    shared.map_or(Ok(()), |span| Err(shared_by_rounds(local, span)))
+}
+
+/// Whether two places are equal only for the same value of `round`. This is so if both have `round` at one position,
+/// or if both match it with the same name that is declared outside the loop, as in `x[j]` and `j.x[self]`.
+fn meet_in_one_round(round: LocalId, left: &[Option<LocalId>], right: &[Option<LocalId>]) -> bool {
+    let matched = |own: &[Option<LocalId>], other: &[Option<LocalId>]| {
+        let pairs = own.iter().zip(other).filter(|(own, _)| **own == Some(round));
+        pairs.filter_map(|(_, other)| *other).collect::<Vec<_>>()
+    };
+    let others = matched(right, left);
+    matched(left, right).iter().any(|name| *name <= round && others.contains(name))
 }
 
 fn shared_by_rounds(local: &Local, span: Span) -> Diagnostic {

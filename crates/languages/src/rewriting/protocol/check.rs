@@ -24,8 +24,10 @@ use paramcheck_verdict::protocol::{Violation, search};
 
 use super::explore::Prepared;
 use super::semantics::Reference;
+use super::temporal::Temporal;
 use super::{Goal, ProtocolModel};
 use crate::concrete::relevant_scope;
+use crate::rewriting::checker::only_on_instances;
 use crate::rewriting::instance::{Instance, MAX_SIZE, Selected, search_limits, withdraw};
 use crate::rewriting::{sizes, words};
 
@@ -74,9 +76,9 @@ pub(super) struct Totals {
     /// The limit that kept [`Sweep::count`] from counting all states.
     pub(super) incomplete: Option<Unknown>,
     /// The states, and the cost of preparing the instances.
-    cost: usize,
+    pub(super) cost: usize,
     has_initial_state: bool,
-    has_fault: bool,
+    pub(super) has_fault: bool,
     /// For each action, whether it has been enabled.
     was_enabled: IndexVec<ActionId, bool>,
 }
@@ -113,9 +115,9 @@ impl Checker for Sweep<'_> {
                 return result;
             }
             let mut result = match &task.limit {
-                None if is_exhaustive => self.result(task.property, exhaustive(&totals).into()),
+                None if is_exhaustive => self.result(&task, exhaustive(&totals).into()),
                 _ if is_typed(&task) && totals.has_initial_state => {
-                    self.result(task.property, Proof::new("by the types", CheckedBy::None).into())
+                    self.result(&task, Proof::new("by the types", CheckedBy::None).into())
                 }
                 _ => self.unknown(&task, &selected, allowance.is_some()), // PRODUCT: try to prove it for all sizes first
             };
@@ -168,9 +170,10 @@ impl<'a> Sweep<'a> {
                 Ok(Some(unfolded)) => {
                     let limits = search_limits(&self.options, &unfolded, budget);
                     let limits = Limits { max_states: left.unwrap_or(limits.max_states), ..limits };
-                    model
-                        .prepare(&unfolded, &limits)?
-                        .map(|prepared| self.visit(&unfolded, &prepared, tasks, &limits, &mut totals))
+                    match model.prepare(&unfolded, &limits)? {
+                        Ok(prepared) => Ok(self.visit(&unfolded, &prepared, tasks, &limits, &mut totals)?),
+                        Err(limit) => Err(limit),
+                    }
                 }
                 Err(limit) => Err(limit),
             };
@@ -218,14 +221,20 @@ impl<'a> Sweep<'a> {
         tasks: &mut [Task<'_>],
         limits: &Limits<'_>,
         totals: &mut Totals,
-    ) {
+    ) -> Result<(), Failure> {
         let (Prepared { instance, system }, size) = (prepared, unfolded.tree.size());
         limits.budget.progress.enter(Phase::Exploring);
         let mut open = Vec::new();
         for task in tasks.iter_mut().filter(|task| task.is_open()) {
             match task.goal {
                 Goal::Safety(violation) => open.push((violation, task)),
-                Goal::Liveness(_) => task.limit = Some((Unknown::new(Reason::Unsupported, "TEMPORAL"), size)),
+                Goal::Temporal(Temporal::Ltl(_)) if self.model.selected.is_none() => {
+                    task.limit = Some((only_on_instances(), size));
+                }
+                Goal::Temporal(temporal) => {
+                    let scope = unfolded.scope(&self.model.core);
+                    self.model.check_temporal(task, temporal, prepared, scope, limits, totals)?;
+                }
             }
         }
         let searched =
@@ -254,10 +263,15 @@ impl<'a> Sweep<'a> {
                 totals.was_enabled[action] = true;
             }
         }
+        Ok(())
     }
 
-    fn result(&self, property: &Property, status: Status) -> CheckResult {
-        CheckResult::new(property.clone(), relevant_scope(self.model.scope(), property), status)
+    fn result(&self, task: &Task<'_>, status: Status) -> CheckResult {
+        let mut scope = relevant_scope(self.model.scope(), task.property);
+        if let Goal::Temporal(temporal) = task.goal {
+            scope.settings.fairness = self.model.stated_fairness(temporal);
+        }
+        CheckResult::new(task.property.clone(), scope, status)
     }
 
     /// The result for a property that has no counterexample in the instances that were searched completely.
@@ -276,7 +290,7 @@ impl<'a> Sweep<'a> {
                 format!("; no counterexample with {}", sizes::up_to(&self.model.core.system, size))
             }),
         );
-        let mut result = self.result(task.property, unknown.into());
+        let mut result = self.result(task, unknown.into());
         result.details.extend(
             covered.map(|size| Detail::verbose(EXPLORED_UP_TO, format!("size {size}")).with_value(size)),
         );

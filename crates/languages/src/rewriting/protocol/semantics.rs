@@ -19,8 +19,10 @@ use paramcheck_protocol::semantics::{self, Fault, Interpreter, Origin, Step, UNS
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::excerpt;
+use paramcheck_verdict::protocol::temporal::{Lasso, judge};
 use paramcheck_verdict::protocol::{Counterexample, Violation, violates};
 
+use super::temporal::Temporal;
 use super::{Goal, ProtocolModel};
 use crate::concrete::fault_position;
 use crate::rewriting::pictures;
@@ -77,7 +79,7 @@ impl<'a> Reference<'a> {
         }
     }
 
-    fn name(&self, component: ComponentId) -> String {
+    pub(super) fn name(&self, component: ComponentId) -> String {
         self.instance.net.components()[component].name.clone()
     }
 
@@ -91,6 +93,39 @@ impl<'a> Reference<'a> {
         format!("{}: `{place}`, but {}", self.instance.step_name(state, step), fault.problem)
     }
 
+    /// The end of a counterexample whose last state is `last`.
+    pub(super) fn end(&self, last: &State) -> End {
+        // The recheck has evaluated this state within the same limit. If time is up now, only the annotation is lost.
+        match self.steps(last) {
+            Ok(steps) if steps.is_empty() && self.interpreter.is_final(last) => End::Terminated,
+            Ok(steps) if steps.is_empty() => End::Deadlock,
+            _ => End::Open,
+        }
+    }
+
+    /// Evaluates a temporal property on a run, which violates it if it violates one of its obligations.
+    fn judge_temporal(&self, temporal: &Temporal, run: &Run<Concrete, Step>) -> Result<Truth, Halt> {
+        let obligations = self
+            .model
+            .obligations(self.instance, temporal)
+            .map_err(|failure| Halt::Rejected(failure.to_string()))?;
+        let lasso = Lasso {
+            run: Counterexample { initial: run.initial.values.clone(), steps: run.steps.clone() },
+            loop_from: if let End::Loop { from } = run.end { Some(from) } else { None },
+        };
+        let (assumption, mut truth) = (
+            self.model.assumption(temporal),
+            Truth::NotViolated("the property applies to no component".to_owned()),
+        );
+        for obligation in &obligations {
+            truth = judge(&self.interpreter, &lasso, obligation, &assumption)?;
+            if matches!(truth, Truth::Violated) {
+                break;
+            }
+        }
+        Ok(truth)
+    }
+
     /// Converts a counterexample that has been rechecked to the result for `property`.
     pub(super) fn violated(
         &mut self,
@@ -100,16 +135,11 @@ impl<'a> Reference<'a> {
         scope: Scope,
     ) -> Decided {
         let (last, mut remarks) = (run.last().clone(), Vec::new());
-        // The recheck has evaluated this state within the same limit. If time is up now, only the annotations are lost.
-        let steps = self.steps(&last).ok();
-        let mut end = match &steps {
-            Some(steps) if steps.is_empty() && self.interpreter.is_final(&last) => End::Terminated,
-            Some(steps) if steps.is_empty() => End::Deadlock,
-            _ => End::Open,
-        };
+        let mut end = self.end(&last);
         let mut witnesses = Vec::new();
         match violation {
             Violation::Fault => {
+                let steps = self.steps(&last).ok();
                 if let Some((step, fault)) =
                     steps.iter().flatten().find_map(|step| Some((step, step.target.as_ref().err()?)))
                 {
@@ -300,7 +330,7 @@ impl Semantics for Reference<'_> {
     fn violates(&mut self, property: PropertyId, state: &Concrete) -> Result<bool, Halt> {
         match self.goal(property)? {
             Goal::Safety(violation) => Ok(violates(&self.interpreter, violation, &state.values)?),
-            Goal::Liveness(_) => Ok(false),
+            Goal::Temporal(_) => Ok(false),
         }
     }
 
@@ -310,8 +340,9 @@ impl Semantics for Reference<'_> {
         run: &Run<Concrete, Step>,
         budget: &Budget,
     ) -> Result<Truth, Halt> {
-        let Goal::Safety(violation) = self.goal(property)? else {
-            return Ok(Truth::Undecided("TEMPORAL".to_owned()));
+        let violation = match self.goal(property)? {
+            Goal::Safety(violation) => violation,
+            Goal::Temporal(temporal) => return self.judge_temporal(temporal, run),
         };
         let targets = run.steps.iter().filter_map(|step| step.target.as_ref().ok());
         for state in [&run.initial.values].into_iter().chain(targets).rev() {
