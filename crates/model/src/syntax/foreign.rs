@@ -27,8 +27,7 @@ struct Language {
 const LANGUAGES: [Language; 9] = [
     Language {
         what: "Cubicle",
-        help: "check it with `cubicle FILE`, or port it to a rewriting system \
-            (docs/guides/from-cubicle.md)",
+        help: "to check a Cubicle file, use the extension `.cub` or pass `--language cubicle`",
         has: |line, _| {
             begins(line, "array transition unsafe number_procs") && !line.starts_with("unsafe {")
                 || ["type ", "var ", "const ", "init ("].iter().any(|begin| line.starts_with(begin))

@@ -33,7 +33,7 @@ use pieces::{Construct, Piece, Segment, Style};
 
 /// Returns the canonical text of a tree.
 pub fn print(model: &Model) -> String {
-    write(model, Source::default())
+    with_comments(model, Source::default())
 }
 
 /// Returns the canonical text of a component's statement, on one line and without a final `;`.
@@ -71,10 +71,11 @@ pub fn format(text: &str) -> Result<String, Vec<Diagnostic>> {
     if parsed.diagnostics.iter().any(Diagnostic::is_error) {
         return Err(parsed.diagnostics);
     }
-    Ok(keep_endings(text, &write(&parsed.model, Source { text, comments: &parsed.comments })))
+    Ok(keep_endings(text, &with_comments(&parsed.model, Source { text, comments: &parsed.comments })))
 }
 
-fn write(model: &Model, source: Source<'_>) -> String {
+/// Returns the canonical text of a tree, with the comments of the `source` that its spans refer to.
+pub fn with_comments(model: &Model, source: Source<'_>) -> String {
     let mut parts = Vec::new();
     let mut previous = None;
     for item in &model.items {
