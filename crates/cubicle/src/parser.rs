@@ -183,7 +183,7 @@ fn value(input: Input<'_>) -> ParseResult<'_, Value> {
         let (rest, value) = term(token(rest, "`:`")?)?;
         arms.push(Arm { condition, value });
         if arms.len() > MAX_DEPTH {
-            return rest.fail(too_large("a `case` with so many arms", case));
+            return rest.fail(too_large(&format!("a `case` with more than {MAX_DEPTH} arms"), case));
         } else if !rest.at(Symbol::Bar) {
             return Ok((rest, Value::Case(arms, None)));
         }

@@ -10,7 +10,7 @@ macro_rules! template {
         paramcheck_interface::Template {
             name: $name,
             help: $help,
-            text: include_str!(concat!("../../../templates/", $file)),
+            text: include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../templates/", $file)),
             parameters: &[],
         }
     };
@@ -42,5 +42,11 @@ const fn option(name: &'static str, values: &'static [&'static str], help: &'sta
 }
 
 /// All languages. The first is the default for files with an unknown extension.
-pub static ALL: &[&dyn Language] =
-    &[&rewriting::Rewriting, &process::CCS, &process::CHOREOGRAPHY, &labs::Labs, &rcheck::Rcheck];
+pub static ALL: &[&dyn Language] = &[
+    &rewriting::Rewriting,
+    &process::CCS,
+    &process::CHOREOGRAPHY,
+    &labs::Labs,
+    &rcheck::Rcheck,
+    &rewriting::Cubicle,
+];

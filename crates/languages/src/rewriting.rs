@@ -3,6 +3,7 @@
 mod advice;
 mod certificate;
 mod checker;
+mod cubicle;
 mod editor;
 mod explain;
 mod formula;
@@ -30,6 +31,7 @@ use paramcheck_verdict::Verdict;
 use paramcheck_verdict::live::LivenessVerdict;
 use paramcheck_verdict::verifiers;
 
+pub(crate) use cubicle::Cubicle;
 use loaded::{Core, Goal};
 use model::AllSizes;
 use protocol::ProtocolModel;
@@ -109,6 +111,8 @@ struct Dialect {
     deadlock: Inclusion,
     /// The same for `fault`.
     fault: Inclusion,
+    /// Whether the text was written for another tool, so that unused actions are no sign of a mistake.
+    is_imported: bool,
 }
 
 /// Lowers a syntax tree whose spans refer to `source`.
@@ -146,8 +150,12 @@ impl Language for Rewriting {
         if parsed.diagnostics.iter().any(Diagnostic::is_error) {
             return Loaded { diagnostics: parsed.diagnostics, ..Loaded::default() };
         }
-        let dialect =
-            Dialect { language: INFO.name, deadlock: Inclusion::Default, fault: Inclusion::Default };
+        let dialect = Dialect {
+            language: INFO.name,
+            deadlock: Inclusion::Default,
+            fault: Inclusion::Default,
+            is_imported: false,
+        };
         load_syntax(source, &parsed.model, settings, dialect)
     }
 

@@ -345,7 +345,7 @@ impl<'a> Translator<'a> {
         let translated = if number == 1 { unreserved(&name.text) } else { format!("{}'{number}", name.text) };
         self.definitions += 1;
         if self.definitions > MAX_DEFINITIONS {
-            return Err(too_large("a file with so many predicates", name.span));
+            return Err(too_large(&format!("more than {MAX_DEFINITIONS} predicates"), name.span));
         }
         let mut scope = Scope { is_definition: true, ..Scope::default() };
         let mut names = self.bind_all(&mut scope, parameters, sorts.iter().copied())?;

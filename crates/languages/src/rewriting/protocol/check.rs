@@ -311,7 +311,11 @@ impl<'a> Sweep<'a> {
             Diagnostic::new(&NEVER_FIRED, message, action.span, "")
                 .help("check its guard: the properties may hold vacuously")
         };
-        idle.map(warn).collect()
+        // An imported model gets a single warning, and only if it cannot take any step.
+        let is_stuck = !totals.was_enabled.iter().any(|was_enabled| *was_enabled);
+        idle.map(warn)
+            .take(if self.model.dialect.is_imported { usize::from(is_stuck) } else { usize::MAX })
+            .collect()
     }
 }
 
