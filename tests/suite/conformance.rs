@@ -116,7 +116,7 @@ macro_rules! groups {
 }
 
 groups! {
-    example_tutorials: "examples", ["", "/modeling", "/unknown"];
+    example_tutorials: "examples", ["", "/modeling", "/unknown", "/variables"];
     example_topologies: "examples/", ["chains", "hierarchies", "philosophers", "rings", "stars", "trees"];
     example_protocols: "examples/", ["classic", "structure"];
     example_processes: "examples/", ["ccs", "chor"];

@@ -85,6 +85,7 @@ static INFO: Info = Info {
         template!("ring", "ring.rws", "A token ring"),
         template!("chain", "chain.rws", "A chain along which a wave travels back and forth"),
         template!("star", "star.rws", "One server and any number of clients"),
+        template!("clique", "clique.rws", "Processes that share variables"),
         template!("tree", "tree.rws", "A binary tree whose root sends requests down"),
         template!("ring-of-stars", "ring-of-stars.rws", "A ring of hubs with members"),
         template!("pipeline", "pipeline.rws", "Stages with buffers between them"),
