@@ -9,7 +9,7 @@ use itertools::Itertools;
 use quick_xml::escape::escape;
 use rustc_hash::FxHashMap;
 
-use super::table::{Row, condition, offered, row, section_of};
+use super::table::{Row, condition, joint_title, offered, row, section_of};
 use super::triple::{CounterId, LocationId, OfferId, Structure, TripleId};
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::{Idx, IndexVec};
@@ -103,7 +103,8 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
     }
     let mut heading = "A box is a triple: the required offers, the action, and the new offers.\n\
                        An edge leads to a triple that may be enabled by this one.\n"
-        .to_owned();
+        .to_owned()
+        + &structure.notes;
     if is_thinned {
         heading.push_str("There are too many edges, so those of joint steps are omitted.\n");
     }
@@ -114,15 +115,20 @@ pub fn dot(structure: &Structure, name: &str, budget: &Budget) -> Result<String,
         // The last cluster shows all counters.
         let counters = counters.remove(&number).unwrap_or_else(|| (0..structure.counters.len()).collect());
         let agent = structure.agents.get(number);
-        let title = agent.map_or("together".to_owned(), |agent| title(&agent.name, &counters));
+        let title = agent.map_or(joint_title(structure).to_owned(), |agent| title(&agent.name, &counters));
         drawing.begin_cluster(number, &title, counters);
         for &id in triples {
             pace()?;
             let triple = &structure.triples[id];
-            let mut targets = triple.exit.iter().map(|&(id, at)| &structure.counters[id].locations[at].name);
-            let row = Row { note: format!("then {}", targets.join(", ")), ..row(structure, triple) };
-            let style =
-                Style { has_guard: false, is_silent: triple.label().is_none(), is_dead: !is_reached[id] };
+            let targets = triple.exit.iter().map(|&(id, at)| &structure.counters[id].locations[at].name);
+            let mut row = row(structure, triple);
+            row.note =
+                format!("then {}", targets.chain([&row.note]).filter(|part| !part.is_empty()).join(", "));
+            let style = Style {
+                has_guard: !row.guard.is_empty(),
+                is_silent: triple.label().is_none(),
+                is_dead: !is_reached[id],
+            };
             drawing.triple(&format!("t{}", id.index()), &row, style);
         }
         drawing.graph.end_cluster();

@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use paramcheck_reference::graph::{Cut, Graph};
 use paramcheck_reference::lts::Transition;
-use paramcheck_reference::{Incomplete, Lts};
+use paramcheck_reference::{Incomplete, LabelId, Lts};
 use paramcheck_text::index::{Idx, IndexVec};
 use paramcheck_text::limits::{Budget, Phase};
 use rustc_hash::FxHashSet;
@@ -62,12 +62,12 @@ impl Structure {
             && self.holds(&triple.guard, state)
     }
 
-    /// Whether every agent has terminated.
+    /// Whether every agent has terminated, and [`Structure::termination`] holds.
     pub fn is_terminated(&self, state: &State) -> bool {
         self.agents.iter().all(|agent| {
             self.location(agent.counter, state.location(agent.counter))
                 .is_some_and(|location| location.is_final)
-        })
+        }) && self.termination.iter().all(|condition| self.holds(condition, state))
     }
 
     fn location(&self, counter: CounterId, location: LocationId) -> Option<&Location> {
@@ -186,14 +186,21 @@ impl<'a> Evolution<'a> {
         self.visit(state, usize::MAX, scratch, each)
     }
 
-    /// Explores at most `max_states` states breadth first from the first initial state. Returns the labeled
-    /// transition system and the steps that occur in it.
+    /// Explores at most `max_states` states breadth first. Returns the labeled transition system and the steps
+    /// that occur in it. Several initial states are the `tau` successors of an additional root.
     pub fn lts(&self, max_states: usize, budget: &Budget) -> (Lts, FxHashSet<TripleId>) {
         budget.progress.enter(Phase::Exploring);
         let (mut pace, mut expanded) = (budget.pace(), 0);
-        let (graph, cut) = Graph::explore_partly(self.each_initial().take(1), max_states, |state, each| {
+        let root = self.each_initial().dedup().exactly_one().ok();
+        let (graph, cut) = Graph::explore_partly([root], max_states, |state, each| {
             expanded += 1;
             budget.progress.set(expanded);
+            let Some(state) = state else {
+                return self.each_initial().try_for_each(|initial| {
+                    each(None, Some(initial));
+                    Ok(pace()?)
+                });
+            };
             let mut outcomes = (None, 0);
             let flow = self.each_successor(state, |id, next| {
                 // The outcomes of one step all differ, and may be too many to list.
@@ -201,7 +208,7 @@ impl<'a> Evolution<'a> {
                 if outcomes.1 > max_states {
                     return ControlFlow::Break(Incomplete::States(max_states));
                 }
-                each(id, next);
+                each(Some(id), Some(next));
                 pace().map_or_else(|stop| ControlFlow::Break(stop.into()), ControlFlow::Continue)
             });
             flow.break_value().map_or(Ok(()), Err)
@@ -213,14 +220,14 @@ impl<'a> Evolution<'a> {
         );
         let mut taken = FxHashSet::default();
         for (number, (state, steps)) in graph.states.iter().zip(graph.transitions).enumerate() {
-            lts.add_state(structure.is_terminated(state));
+            lts.add_state(state.as_ref().is_some_and(|state| structure.is_terminated(state)));
             let transitions = steps.into_iter().filter_map(|(id, target)| {
-                taken.insert(id);
-                let triple = &structure.triples[id];
+                taken.extend(id);
+                let triple = id.map(|id| &structure.triples[id]);
                 Some(Transition {
-                    label: triple.label()?,
+                    label: triple.map_or(Some(LabelId::new(0)), Triple::label)?,
                     target: target as u32,
-                    agents: lts.agent_set(&triple.agents),
+                    agents: lts.agent_set(triple.map_or(&[], |triple| &triple.agents)),
                 })
             });
             let transitions = transitions.collect();

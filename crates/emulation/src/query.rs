@@ -21,7 +21,7 @@ pub enum Condition {
     Can(Vec<LabelId>),
     /// No step is enabled.
     Stuck,
-    /// Every agent has terminated: its counter is at a final location.
+    /// Every agent has terminated: its counter is at a final location. [`Structure::termination`] holds too.
     Terminated,
     /// A counter is at one of these locations (ascending).
     At(CounterId, Vec<LocationId>),
@@ -56,7 +56,7 @@ impl Condition {
     }
 
     /// Calls `each` on every atom. It does not recurse, because conditions may be deep.
-    pub(crate) fn each_atom(&self, mut each: impl FnMut(&Condition)) {
+    pub(crate) fn each_atom<'c>(&'c self, mut each: impl FnMut(&'c Condition)) {
         let mut open = vec![self];
         while let Some(condition) = open.pop() {
             match condition {

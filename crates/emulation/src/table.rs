@@ -8,7 +8,9 @@ use std::fmt::Write as _;
 
 use itertools::Itertools;
 
+use super::expression::{Assignment, Reference};
 use super::triple::{Action, Cases, CounterId, Location, LocationId, OfferId, Structure, Triple};
+use super::writers::notation::{Notation, Syntax};
 use paramcheck_text::columns::width;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::{Budget, Stop};
@@ -49,7 +51,7 @@ pub struct Section {
 /// The budget is exhausted.
 pub fn table(structure: &Structure, budget: &Budget) -> Result<String, Stop> {
     let mut pace = budget.pace();
-    let titles = structure.agents.iter().map(|agent| agent.name.as_str()).chain(["together"]);
+    let titles = structure.agents.iter().map(|agent| agent.name.as_str()).chain([joint_title(structure)]);
     let mut sections =
         titles.map(|title| Section { title: title.to_owned(), rows: Vec::new() }).collect_vec();
     for triple in &structure.triples {
@@ -64,7 +66,13 @@ pub fn table(structure: &Structure, budget: &Budget) -> Result<String, Stop> {
             .map(|(at, own)| [offered(structure, id, at), own.name.clone()])
             .collect()
     });
-    Ok(counted(structure) + &write(&names, &sections) + &locations(described, budget)?)
+    let locations = if names.is_empty() { String::new() } else { locations(described, budget)? };
+    Ok(counted(structure) + &structure.notes + &write(&names, &sections) + &locations)
+}
+
+/// The title of the triples that do not belong to a single agent.
+pub(crate) fn joint_title(structure: &Structure) -> &'static str {
+    if structure.agents.is_empty() { "steps" } else { "together" }
 }
 
 /// The section or cluster of a triple: that of its only agent, or else the one after those of all agents.
@@ -134,7 +142,33 @@ pub(crate) fn row(structure: &Structure, triple: &Triple) -> Row {
     let cases = triple.cases.iter().map(|cases| (cases.counter.index(), by_cases(structure, cases)));
     let action =
         if triple.label().is_some() { "" } else { "λ " }.to_owned() + &structure.action_words(triple);
-    Row { entry, guard: String::new(), action, exit: exit.merge(cases).collect(), note: String::new() }
+    let guard = if triple.guard.is_true() { String::new() } else { structure.condition(&triple.guard) };
+    let assignment = |Assignment { variable, value }: &Assignment| {
+        format!("{} := {}", structure.variables[*variable].name, structure.number(value))
+    };
+    let note = triple.assignments.iter().map(assignment).join(", ");
+    Row { entry, guard, action, exit: exit.merge(cases).collect(), note }
+}
+
+/// Expressions with the structure's own names.
+impl Notation for Structure {
+    fn syntax(&self) -> &Syntax {
+        &Syntax::INFIX
+    }
+
+    fn reference(&self, reference: &Reference) -> String {
+        match reference {
+            Reference::Variable(id) => self.variables[*id].name.clone(),
+            Reference::Element(array, index) => {
+                format!("{}[{}]", self.arrays[*array].name, self.number(index))
+            }
+            Reference::At(counter, at) => {
+                let names = at.iter().map(|at| &self.counters[*counter].locations[*at].name);
+                format!("(pc{} in {{{}}})", counter.index(), names.format(", "))
+            }
+            Reference::Defined(id) | Reference::Truth(id) => self.definitions[*id].name.clone(),
+        }
+    }
 }
 
 /// Prints the moves of a counter by location name, as in `hand→heads|tails`.

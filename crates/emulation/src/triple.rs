@@ -83,6 +83,10 @@ pub struct Structure {
     pub assumption: Option<Expression>,
     /// Invariants that every step maintains. They restrict the values of variables within their bounds.
     pub invariants: Vec<Expression>,
+    /// A condition on the variables that termination requires, in addition to final locations.
+    pub termination: Option<Expression>,
+    /// Lines for the header of a generated text, which explain the values of the variables.
+    pub notes: String,
     /// A description of the scheduling assumption, if the triples themselves enforce it.
     pub order: Option<String>,
     /// All triples.

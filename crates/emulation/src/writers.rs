@@ -17,7 +17,7 @@ use paramcheck_text::names::Names;
 use super::expression::bounds::{BOOLEAN, Bounds, hull};
 use super::expression::{Variable, VariableId};
 use super::program::Program;
-use super::query::{Condition, Demand};
+use super::query::{Condition, Demand, Query};
 use super::table::plural;
 use super::triple::{Action, CounterId, LocationId, Structure, Triple, TripleId};
 
@@ -45,8 +45,8 @@ pub enum NotWritable {
     /// Spin's fairness applies only to processes.
     #[error("Spin does not support fairness between agents within one process")]
     OneProcess,
-    /// A sum may be too large.
-    #[error("a sum in the property may overflow 64 bits")]
+    /// A number in a condition may be too large.
+    #[error("a number in a condition may overflow 64 bits")]
     Sum,
     /// The encoding as a termination problem cannot express fairness.
     #[error("a termination check cannot express fairness; use the lasso encoding instead")]
@@ -65,12 +65,24 @@ impl From<Stop> for NotWritable {
     }
 }
 
-/// Bounds on all numbers that the variables, definitions and triples of a structure hold or compute.
+/// Bounds on all numbers that a structure and its `queries` hold or compute.
 ///
 /// # Errors
 /// An expression may overflow 64 bits.
-fn extent(structure: &Structure) -> Result<Bounds, NotWritable> {
+fn extent<'q>(
+    structure: &Structure,
+    queries: impl IntoIterator<Item = &'q Query>,
+) -> Result<Bounds, NotWritable> {
+    let mut conditions = Vec::from_iter(structure.assumption.iter().chain(&structure.termination));
+    for query in queries {
+        query.demand.condition().each_atom(|atom| {
+            conditions.extend(if let Condition::Holds(expression) = atom { Some(expression) } else { None });
+        });
+    }
     let mut all = structure.variables.iter().map(Variable::bounds).fold(BOOLEAN, hull);
+    for condition in conditions {
+        all = hull(all, structure.estimate(condition).ok_or(NotWritable::Sum)?.extent);
+    }
     let mut add = |id, expression| {
         all = hull(all, structure.estimate(expression).ok_or(NotWritable::Overflow(id))?.extent);
         Ok::<(), NotWritable>(())
@@ -290,13 +302,14 @@ impl Program<'_> {
             }
         };
         format!(
-            "model:     {}\nprogram:   {}, {}, {}, {}\nproperty:  {query}\nschedule:  {}\n",
+            "model:     {}\nprogram:   {}, {}, {}, {}\nproperty:  {query}\nschedule:  {}\n{}",
             self.model,
             plural(structure.agents.len(), "agent"),
             plural(structure.counters.len(), "program counter"),
             plural(structure.variables.len(), "variable"),
             plural(structure.triples.len(), "triple"),
             structure.order.as_deref().unwrap_or(self.schedule.words()),
+            structure.notes,
         )
     }
 

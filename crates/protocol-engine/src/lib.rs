@@ -3,8 +3,10 @@
 //! [`ground`] expands the parameters, quantifiers and references of an instance into guarded commands over the
 //! expressions of the crate `emulation`, with one variable per slot. [`system`] runs these commands on packed states.
 //! [`runs`] adds the atoms and the fairness of temporal properties.
+//! [`triples`] encodes them for other verifiers.
 //! Nothing here is trusted: the crate `verdict` replays every counterexample on the reference semantics.
 
 pub mod ground;
 pub mod runs;
 pub mod system;
+pub mod triples;

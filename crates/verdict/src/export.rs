@@ -2,11 +2,13 @@
 
 use std::fmt::Display;
 
+use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::query::{Condition, Demand, Query};
 use paramcheck_emulation::triple::NotEncoded;
 use paramcheck_emulation::writers::c::{self, Liveness, Shape, Target, Verifier};
 use paramcheck_emulation::writers::{NotWritable, chc, promela, smv};
+use paramcheck_emulation::{Structure, dot, table};
 use paramcheck_interface::{About, Bug, Failure, Inclusion, Needs, Output, Property, PropertyId};
 use paramcheck_process::semantics::bisimulation::quotient;
 use paramcheck_process::semantics::lts::Lts;
@@ -15,6 +17,9 @@ use paramcheck_text::diagnostic::codes::input::NOT_WRITABLE;
 use paramcheck_text::diagnostic::codes::process::calls::TOO_LARGE;
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
+
+/// The default state limit for an exported transition system.
+const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// A format of a single system.
 pub const fn format(name: &'static str, extensions: &'static [&'static str], help: &'static str) -> Output {
@@ -135,6 +140,39 @@ fn c_target(engine: Option<&str>) -> Result<Target, Failure> {
             return Err(Failure::invalid(format!("`{other}` is not a verifier of C programs"), help));
         }
     }))
+}
+
+/// Rejects the selection of properties for a format that is not a program.
+///
+/// # Errors
+/// The format contains no properties, but some are selected.
+pub fn reject_properties(format: &str, about: &About<'_>) -> Result<(), Failure> {
+    if about.properties.is_empty() || is_program(format) {
+        return Ok(());
+    }
+    Err(Failure::invalid(format!("`--as {format}` contains no properties"), "omit --property and --error"))
+}
+
+/// Writes the triples of `model` as [`TRIPLES`] or [`TRIPLES_DOT`], or their state space if [`is_lts`] holds.
+///
+/// # Errors
+/// A limit is reached.
+pub fn structure(
+    format: &str,
+    model: &str,
+    structure: &Structure,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    if is_lts(format) {
+        let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
+        return lts(format, &Evolution::new(structure).lts(max_states, budget).0, budget);
+    }
+    Ok(if format == TRIPLES.name {
+        table::table(structure, budget)?
+    } else {
+        dot::dot(structure, model, budget)?
+    })
 }
 
 /// Writes a transition system in a format for which [`is_lts`] holds.

@@ -194,7 +194,7 @@ impl<'a> Writer<'a> {
         let mut needs = Needs::of([program.query.demand.condition()]);
         needs.stuck |= matches!(mode, Mode::Termination | Mode::Lasso);
         needs.terminated |= mode == Mode::Standalone;
-        let width = Width::of(extent(structure)?);
+        let width = Width::of(extent(structure, [program.query])?);
         let mut offers = Offers::new(structure);
         offers.name(|counter, offer| names.take(&format!("offers_{}_{}", offer.0, counters[counter])));
         Ok(Writer {

@@ -132,7 +132,7 @@ impl<'a> Writer<'a> {
         if matches!(program.query.demand, Demand::Recoverable { .. }) {
             return Err(NotWritable::Branching);
         }
-        extent(structure)?;
+        extent(structure, [program.query])?;
         let finite = |name: &str, count: usize| Cell::finite(name, count, encoding);
         let mut places: Vec<Cell> = structure
             .counters
@@ -259,7 +259,8 @@ impl<'a> Writer<'a> {
         for (id, triple) in structure.triples.enumerate() {
             let agents = structure.agent_words(triple);
             let value = self.choice.equation(id.index());
-            let _ = writeln!(text, "{value}: {}, by {agents}", structure.action_words(triple));
+            let by = if structure.agents.is_empty() { "" } else { ", by " };
+            let _ = writeln!(text, "{value}: {}{by}{agents}", structure.action_words(triple));
         }
         comment::lines("; ", &text)
     }

@@ -73,7 +73,7 @@ impl<'a> Plan<'a> {
         heading: String,
         legend: Option<&'a Legend>,
     ) -> Result<Self, NotWritable> {
-        if !is_within(extent(structure)?, (-MAX_NUMBER, MAX_NUMBER)) {
+        if !is_within(extent(structure, queries)?, (-MAX_NUMBER, MAX_NUMBER)) {
             return Err(NotWritable::Narrow);
         }
         // Arrays are initialized in the same phase as nondeterministic values.

@@ -160,7 +160,8 @@ impl<'a> Terms<'a> {
         let structure = self.structure();
         let each =
             structure.agents.iter().map(|agent| self.at(agent.counter, structure.finals(agent.counter)));
-        self.syntax().all(&each.collect::<Vec<_>>())
+        let data = structure.termination.iter().map(|condition| self.condition(condition));
+        self.syntax().all(&each.chain(data).collect::<Vec<_>>())
     }
 
     /// Returns the condition that the variable `turn` names a participant of a triple.

@@ -36,7 +36,7 @@ use super::sizes::of_net;
 use semantics::Reference;
 
 pub(super) use crosscheck::{CROSSCHECK_STATES, crosscheck, describe};
-pub(super) use emit::FORMATS;
+pub(super) use emit::{FORMATS, not_safety};
 pub(super) use explore::{REDUCTIONS, search_limits, unexplored, withdraw};
 pub(super) use grow::grow;
 pub(super) use list::list;

@@ -6,7 +6,9 @@ mod check;
 mod crosscheck;
 mod emit;
 mod explore;
+mod foreign;
 mod pictures;
+mod programs;
 mod semantics;
 mod temporal;
 
@@ -36,7 +38,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 use paramcheck_verdict::protocol::Violation;
-use paramcheck_verdict::verifiers::EXPLICIT;
+use paramcheck_verdict::verifiers::{EXPLICIT, engine_names};
 
 use super::checker::DIRECT;
 use super::instance::{self, Selected};
@@ -242,12 +244,18 @@ impl Model for ProtocolModel {
     }
 
     fn engines(&self) -> Vec<&'static str> {
-        vec![if self.selected.is_some() { EXPLICIT } else { DIRECT }] // PRODUCT: mona; EXPORT: other verifiers
+        if self.selected.is_some() {
+            return engine_names();
+        }
+        vec![DIRECT] // PRODUCT: mona
     }
 
-    fn checker<'a>(&'a self, _engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
+    fn checker<'a>(&'a self, engine: &str, options: &Options<'a>) -> Result<Box<dyn Checker + 'a>, Failure> {
         if self.selected.is_some() {
             instance::reject_invariants(options)?;
+            if engine != EXPLICIT {
+                return crate::concrete::checker(self, engine, options);
+            }
         }
         Ok(Box::new(check::Sweep { model: self, options: *options }))
     }

@@ -65,25 +65,34 @@ impl Instance<'_> {
     /// Returns the name of a step from `state`: `accept(Cache#2)`, `Thread#1 idle -> swap with j = Thread#2` or
     /// `take(Pool#1) start(Worker#1) all hush`.
     pub fn step_name(&self, state: &State, step: &Step) -> String {
+        self.origin_name(Some(state), step.origin, &step.arguments)
+    }
+
+    /// Like [`Instance::step_name`]. Without a state, a transition is named with all its source states.
+    pub fn origin_name(&self, state: Option<&State>, origin: Origin, arguments: &[i64]) -> String {
         let system = &self.protocol.architecture;
-        match step.origin {
+        match origin {
             Origin::Action(id) => {
                 let action = &self.protocol.actions[id];
                 let values = action
                     .parameters
                     .iter()
-                    .zip(&step.arguments)
+                    .zip(arguments)
                     .map(|(own, value)| self.value_name(&own.ty, *value));
                 let values = values.collect_vec();
-                let own = step
-                    .arguments
+                let own = arguments
                     .first()
                     .and_then(|own| self.state_slot(component(*own).filter(|_| action.arrow.is_some())?));
                 let (Some(arrow), Some(own)) = (&action.arrow, own) else {
                     return format!("{}({})", action.name, values.join(", "));
                 };
-                let from = self.protocol.symbol(state[own]);
-                let to = arrow.to.map_or(from, |to| &system.types[arrow.owner].states[to].name);
+                let arrow = state.map_or(action.name.clone(), |state| {
+                    let from = self.protocol.symbol(state[own]);
+                    format!(
+                        "{from} -> {}",
+                        arrow.to.map_or(from, |to| &system.types[arrow.owner].states[to].name)
+                    )
+                });
                 let others = action
                     .parameters
                     .iter()
@@ -91,7 +100,7 @@ impl Instance<'_> {
                     .skip(1)
                     .map(|(own, value)| format!("{} = {value}", own.name));
                 let with = if values.len() > 1 { " with " } else { "" };
-                format!("{} {from} -> {to}{with}{}", values[0], others.format(", "))
+                format!("{} {arrow}{with}{}", values[0], others.format(", "))
             }
             Origin::Interaction(id) => {
                 let interaction = &self.interactions[id];

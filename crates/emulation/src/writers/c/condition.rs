@@ -29,7 +29,8 @@ impl Writer<'_> {
                 .agents
                 .iter()
                 .map(|agent| self.is_at(agent.counter, structure.finals(agent.counter)).apart());
-            let parts: Vec<String> = parts.collect();
+            let data = structure.termination.iter().map(|condition| self.condition(condition));
+            let parts: Vec<String> = parts.chain(data).collect();
             let parts = if parts.is_empty() { "1".to_owned() } else { parts.join("\n        && ") };
             function(text, "int", "terminated", &format!("    return {parts};\n"));
         }

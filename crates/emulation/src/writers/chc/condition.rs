@@ -35,7 +35,8 @@ impl Writer<'_> {
             Condition::Terminated => {
                 let agents = structure.agents.iter();
                 let ended = agents.map(|agent| self.is_at(agent.counter, structure.finals(agent.counter)));
-                all_of(&ended.collect::<Vec<_>>())
+                let data = structure.termination.iter().map(|condition| self.condition(condition));
+                all_of(&ended.chain(data).collect::<Vec<_>>())
             }
             Condition::At(counter, locations) => self.is_at(*counter, locations.iter().copied()),
             Condition::Holds(expression) => self.condition(expression),

@@ -1,11 +1,9 @@
 //! Export of an instance to the formats of other tools.
 
 use paramcheck_driver::text::plural;
-use paramcheck_emulation::evolution::Evolution;
 use paramcheck_emulation::program::Program;
 use paramcheck_emulation::writers::c::Shape;
-use paramcheck_emulation::{dot, table};
-use paramcheck_interface::{About, Failure, Output};
+use paramcheck_interface::{About, Failure, Output, Property};
 use paramcheck_model::error::NamedError;
 use paramcheck_model::quantified_interaction::print::print_interaction;
 use paramcheck_nets_export::emit::{self, MAX_EXPANDED, NotEmitted};
@@ -22,8 +20,6 @@ use crate::rewriting::loaded::{Core, Goal};
 
 /// The maximum number of transitions of an exported instance. No tool would read a larger one.
 const MAX_WRITTEN: usize = 1_000_000;
-/// The default state limit for an exported transition system.
-const DEFAULT_LTS_STATES: usize = 1_000_000;
 
 /// The output formats of an instance.
 pub(in crate::rewriting) const FORMATS: [Output; 13] = [
@@ -58,12 +54,7 @@ pub(super) fn emit(
     if net.transition_count() > MAX_WRITTEN {
         return Err(too_large(MAX_WRITTEN));
     }
-    if !about.properties.is_empty() && !export::is_program(format) {
-        return Err(Failure::invalid(
-            format!("`--as {format}` contains no properties"),
-            "omit --property and --error",
-        ));
-    }
+    export::reject_properties(format, about)?;
     let errors = &errors(core, about)?;
     let subject = emit::Instance { model, system, tree, net, errors };
     let explain = |reason| not_emitted(&subject, reason);
@@ -86,13 +77,7 @@ pub(super) fn emit(
             let program = Program { model, structure: &structure()?, query: &query, schedule: Schedule::Any };
             export::program(format, &program, Shape::Loop, about.engine, budget)
         }
-        _ if export::is_lts(format) => {
-            let structure = structure()?;
-            let max_states = about.options.max_states.unwrap_or(DEFAULT_LTS_STATES);
-            export::lts(format, &Evolution::new(&structure).lts(max_states, budget).0, budget)
-        }
-        "triples" => Ok(table::table(&structure()?, budget)?),
-        _ => Ok(dot::dot(&structure()?, model, budget)?),
+        _ => export::structure(format, model, &structure()?, about, budget),
     }
 }
 
@@ -104,11 +89,15 @@ fn errors(core: &Core, about: &About<'_>) -> Result<Vec<NamedError>, Failure> {
     }
     let selected = about.properties.iter().map(|&id| {
         let (property, goal) = core.get(id)?;
-        let message = format!("`{}` cannot be exported because it is not an error condition", property.name);
-        error_of(goal)
-            .ok_or_else(|| Failure::input(&NOT_WRITABLE, message, "select an error condition with --error"))
+        error_of(goal).ok_or_else(|| not_safety(property))
     });
     selected.collect()
+}
+
+/// The failure for a selected property that no format can express.
+pub(in crate::rewriting) fn not_safety(property: &Property) -> Failure {
+    let message = format!("`{}` cannot be exported because it is not an error condition", property.name);
+    Failure::input(&NOT_WRITABLE, message, "select an error condition with --error")
 }
 
 fn not_emitted(subject: &emit::Instance<'_>, reason: NotEmitted) -> Failure {

@@ -3,8 +3,16 @@
 use paramcheck_interface::{About, Failure};
 use paramcheck_text::limits::Budget;
 
-use super::ProtocolModel;
+use super::{ProtocolModel, programs};
 
-pub(super) fn emit(_: &ProtocolModel, format: &str, _: &About<'_>, _: &Budget) -> Result<String, Failure> {
-    Err(Failure::unsupported(format!("EXPORT {format}"), "PRODUCT"))
+pub(super) fn emit(
+    model: &ProtocolModel,
+    format: &str,
+    about: &About<'_>,
+    budget: &Budget,
+) -> Result<String, Failure> {
+    if programs::writes(format) {
+        return programs::emit(model, format, about, budget);
+    }
+    Err(Failure::unsupported(format!("PRODUCT {format}"), "PRODUCT"))
 }
