@@ -5,6 +5,7 @@ mod certificate;
 mod checker;
 mod cubicle;
 mod editor;
+mod expanded;
 mod explain;
 mod formula;
 mod instance;
@@ -76,8 +77,8 @@ static INFO: Info = Info {
     engines: &concat::<_, { ENGINES.len() + verifiers::ENGINES.len() }>(&ENGINES, &verifiers::ENGINES),
     reductions: instance::REDUCTIONS,
     invariants: paramcheck_verdict::INVARIANTS,
-    formats: &concat::<_, { formula::FORMATS.len() + instance::FORMATS.len() }>(
-        &formula::FORMATS,
+    formats: &concat::<_, { 1 + formula::FORMATS.len() + instance::FORMATS.len() }>(
+        &concat::<_, { 1 + formula::FORMATS.len() }>(&[expanded::RWS], &formula::FORMATS),
         &instance::FORMATS,
     ),
     pictures: pictures::PICTURES,

@@ -16,7 +16,7 @@ use paramcheck_text::source::SourceFile;
 
 use super::checker::{AllSizesChecker, DIRECT, MONA, Results};
 use super::pictures::{self, PICTURES};
-use super::{Core, advice, certificate, explain, formula, instance, words};
+use super::{Core, advice, certificate, expanded, explain, formula, instance, words};
 
 /// The maximum number of rules for which the title lists the unbounded component types. Finding them takes
 /// quadratic time.
@@ -79,6 +79,8 @@ impl Model for AllSizes {
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
         if formula::FORMATS.iter().any(|output| output.name == format) {
             return formula::emit(&self.core, format, about);
+        } else if format == expanded::RWS.name {
+            return expanded::emit(&self.core, budget);
         }
         self.typical(budget)?.emit(format, about, budget)
     }

@@ -4,6 +4,7 @@ use paramcheck_interface::{About, Failure};
 use paramcheck_text::limits::Budget;
 
 use super::{ProtocolModel, programs};
+use crate::rewriting::expanded;
 
 pub(super) fn emit(
     model: &ProtocolModel,
@@ -13,6 +14,8 @@ pub(super) fn emit(
 ) -> Result<String, Failure> {
     if programs::writes(format) {
         return programs::emit(model, format, about, budget);
+    } else if format == expanded::RWS.name {
+        return expanded::emit(&model.core, budget);
     }
     Err(Failure::unsupported(format!("PRODUCT {format}"), "PRODUCT"))
 }
