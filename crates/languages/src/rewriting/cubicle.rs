@@ -3,36 +3,23 @@
 use std::sync::Arc;
 
 use paramcheck_cubicle::{EXTENSION, import};
-use paramcheck_interface::{
-    Bug, Choice, Failure, Inclusion, Info, Language, Loaded, Needs, Output, Settings,
-};
+use paramcheck_interface::{Bug, Choice, Failure, Inclusion, Info, Language, Loaded, Settings};
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::diagnostic::codes::input::UNSUPPORTED;
 use paramcheck_text::diagnostic::codes::protocol::{NEVER_ASSIGNED, NEVER_READ};
 use paramcheck_text::limits::Budget;
 use paramcheck_text::source::{SourceFile, Span};
 
-use super::{Dialect, concat, load_syntax};
+use super::{Dialect, load_syntax};
 
 /// The input language of Cubicle.
 pub(crate) struct Cubicle;
-
-/// The format of the translated model.
-pub(super) const TRANSLATION: Output = Output {
-    extensions: &["rws"],
-    ..Output::new(
-        "rws",
-        Needs::Nothing,
-        "The Cubicle file as a rewriting system, with its names and comments",
-    )
-};
 
 static INFO: Info = Info {
     name: "cubicle",
     title: "Cubicle",
     extensions: &[EXTENSION],
     has_parameters: false,
-    formats: &concat::<_, { 1 + super::INFO.formats.len() }>(&[TRANSLATION], super::INFO.formats),
     templates: &[template!("cubicle", "cubicle.cub", "A lock, in the language of Cubicle")],
     examples: &[Choice { name: "german.cub", help: "Check a Cubicle file" }],
     ..super::INFO

@@ -15,7 +15,11 @@ use super::loaded::Core;
 /// The format.
 pub(super) const RWS: Output = Output {
     extensions: &["rws"],
-    ..Output::new("rws", Needs::Nothing, "The model, with its shape expanded into rules")
+    ..Output::new(
+        "rws",
+        Needs::Nothing,
+        "The model with its shape expanded into rules; for a Cubicle file, its translation",
+    )
 };
 
 /// The comment that precedes rules which do not load as they are.

@@ -43,7 +43,7 @@ use paramcheck_verdict::verifiers::{EXPLICIT, engine_names};
 use super::checker::DIRECT;
 use super::instance::{self, Selected};
 use super::loaded::{Core, lower_any_kind, redefinition, well_formed};
-use super::{Dialect, cubicle, model};
+use super::{Dialect, model};
 use semantics::Reference;
 use temporal::Temporal;
 
@@ -277,9 +277,6 @@ impl Model for ProtocolModel {
     }
 
     fn emit(&self, format: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
-        if format == cubicle::TRANSLATION.name {
-            return cubicle::translation(&self.core.source);
-        }
         emit::emit(self, format, about, budget)
     }
 

@@ -4,7 +4,7 @@ use paramcheck_interface::{About, Failure};
 use paramcheck_text::limits::Budget;
 
 use super::{ProtocolModel, programs};
-use crate::rewriting::expanded;
+use crate::rewriting::{cubicle, expanded};
 
 pub(super) fn emit(
     model: &ProtocolModel,
@@ -15,7 +15,10 @@ pub(super) fn emit(
     if programs::writes(format) {
         return programs::emit(model, format, about, budget);
     } else if format == expanded::RWS.name {
-        return expanded::emit(&model.core, budget);
+        return match model.dialect.is_imported {
+            true => cubicle::translation(&model.core.source),
+            false => expanded::emit(&model.core, budget),
+        };
     }
     Err(Failure::unsupported(format!("PRODUCT {format}"), "PRODUCT"))
 }
