@@ -1,7 +1,7 @@
 -- Language server setup for Neovim 0.11 or later. Copy these lines into init.lua, or load them with `dofile`.
 vim.lsp.config("paramcheck", {
   cmd = { "paramcheck", "lsp" },
-  filetypes = { "rws", "ccs", "chor", "labs", "rcheck" },
+  filetypes = { "rws", "ccs", "chor", "labs", "rcheck", "cubicle" },
   root_markers = { ".git" },
 })
 vim.lsp.enable("paramcheck")
@@ -33,7 +33,7 @@ end
 
 -- Refreshes the verdicts above the properties while you type.
 vim.api.nvim_create_autocmd({ "BufEnter", "InsertLeave", "TextChanged" }, {
-  pattern = { "*.rws", "*.ccs", "*.chor", "*.labs", "*.rcp" },
+  pattern = { "*.rws", "*.ccs", "*.chor", "*.labs", "*.rcp", "*.cub" },
   callback = function(event)
     vim.lsp.codelens.refresh({ bufnr = event.buf })
   end,

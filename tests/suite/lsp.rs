@@ -1,6 +1,7 @@
 //! Tests of the language server, with a client that talks to the built program over pipes.
 
 pub(super) mod client;
+mod data;
 mod edits;
 mod features;
 mod hostile;

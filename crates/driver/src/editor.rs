@@ -2,6 +2,7 @@
 
 mod cursor;
 
+use itertools::Itertools;
 use paramcheck_interface::editor::{Declaration, Index, Occurrence, Symbol, SymbolKind};
 use paramcheck_text::reading::{Ident, Vocabulary, lex};
 use paramcheck_text::source::Span;
@@ -145,6 +146,21 @@ impl<'a> IndexBuilder<'a> {
         let notes = &mut self.index.symbols[symbol].notes;
         if notes.last() != Some(&note) {
             notes.push(note);
+        }
+    }
+
+    /// Treats the selected symbols that have the same name as one entity: each occurrence of one of them becomes
+    /// an occurrence of all.
+    pub fn unite(&mut self, is_selected: impl Fn(&Symbol) -> bool) {
+        let Index { symbols, occurrences, .. } = &mut self.index;
+        let selected = symbols.iter().positions(&is_selected);
+        let groups = selected.into_group_map_by(|&symbol| symbols[symbol].name.as_str());
+        let (shared, others): (Vec<_>, _) =
+            occurrences.iter().partition(|occurrence| is_selected(&symbols[occurrence.symbol]));
+        *occurrences = others;
+        for occurrence in shared.into_iter().unique_by(|occurrence: &Occurrence| occurrence.span.start) {
+            let group = groups[symbols[occurrence.symbol].name.as_str()].iter().take(MAX_PARENTS + 1);
+            occurrences.extend(group.map(|&symbol| Occurrence { symbol, ..occurrence }));
         }
     }
 

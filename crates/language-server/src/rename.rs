@@ -21,9 +21,11 @@ use crate::document::Document;
 /// the user.
 pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Result<WorkspaceEdit, String> {
     let before = document.analysis();
+    let spans_of = |symbol| before.index.of(symbol).map(|occurrence| occurrence.span).dedup().collect_vec();
     let symbol = match before.index.at(offset) {
         [] => return Err("there is no symbol at this position".to_owned()),
-        [name] => name.symbol,
+        // Symbols that always occur together, such as a state and an enumeration value, are renamed together.
+        names if names.iter().map(|name| spans_of(name.symbol)).all_equal() => names[0].symbol,
         names => {
             let symbols = names.iter().filter_map(|name| before.index.symbols.get(name.symbol));
             let parents = symbols.map(|symbol| format!("`{}`", symbol.parent)).join(" and ");
@@ -32,7 +34,7 @@ pub(crate) fn rename(document: &Document, offset: usize, new_name: &str) -> Resu
             ));
         }
     };
-    let spans = before.index.of(symbol).map(|occurrence| occurrence.span).dedup().collect_vec();
+    let spans = spans_of(symbol);
     if spans.len().saturating_mul(new_name.len()) > MAX_DOCUMENT_BYTES {
         return Err("the new name is too long".to_owned());
     }

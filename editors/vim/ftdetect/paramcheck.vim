@@ -3,6 +3,7 @@ autocmd BufRead,BufNewFile *.rws setfiletype rws
 autocmd BufRead,BufNewFile *.ccs setfiletype ccs
 autocmd BufRead,BufNewFile *.chor setfiletype chor
 autocmd BufRead,BufNewFile *.labs setfiletype labs
+autocmd BufRead,BufNewFile *.cub setfiletype cubicle
 " By default, Vim treats this extension as PilRC.
 autocmd BufRead,BufNewFile *.rcp setlocal filetype=rcheck
 autocmd BufRead *.rs if getline(1) =~# '^//.*\<paramcheck model\>' | set filetype=rws | endif

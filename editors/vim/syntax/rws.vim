@@ -6,7 +6,8 @@ endif
 syntax keyword rwsDeclaration component states init final link error critical system
 syntax keyword rwsControl new forbid ν
 syntax keyword rwsFormula wsks ex1 ex2 all1 all2 in notin sub
-syntax keyword rwsConstant deadlock forbidden true false
+syntax keyword rwsConstant deadlock forbidden true false none self
+syntax keyword rwsType bool
 syntax match rwsNumber /\<\d\+\>/
 syntax match rwsPort /-\zs[A-Za-z_][A-Za-z0-9_']*\ze->/
 syntax match rwsState /#\zs[A-Za-z_][A-Za-z0-9_'.]*/
@@ -18,7 +19,13 @@ syntax match rwsDeclaration /\<guard\ze\s\+[A-Za-z_][A-Za-z0-9_']*\s*:/
 syntax match rwsDeclaration /\<\%(live\|unfair\|fair\s\+\%(weak\|strong\)\)\ze\s\+[A-Za-z_*]/
 syntax match rwsFormula /\<\%(always\|eventually\|possible\)\ze\s\+[A-Za-z_]/
 syntax match rwsFormula /\%(=\s*\)\@<=terminates\ze\s*;/
-syntax match rwsOperator /\~>\|<-\|->\|[<>=]=\|!=\|[#<>|&!+*]/
+syntax match rwsDeclaration /\<\%(const\|type\|var\|def\|action\|invariant\)\ze\s\+[A-Za-z_]/
+syntax match rwsDeclaration /\%(\<type\s\+\k\+\s\+\)\@80<=ordered\>/
+syntax match rwsControl /\<\%(with\|forall\|exists\|for\|let\|other\|many\|by\)\ze\s\+[A-Za-z_]/
+syntax match rwsControl /\<\%(when\|if\|then\|else\)\ze\%(\s\+[A-Za-z0-9_(!#{]\|\s*$\)/
+syntax match rwsControl /\%(\<system\s\+\)\@20<=\%(line\|ring\|star\|tree\)\ze\s\+[A-Za-z_]/
+syntax match rwsConstant /\%(=\s*\)\@20<=any\>/
+syntax match rwsOperator /\~>\|<-\|->\|<\?=>\|[<>=:!]=\|\.\.\|[#<>|&!+*%?]/
 syntax match rwsComment /\/\/.*$/ contains=rwsTodo
 syntax region rwsComment start=/\/\*/ end=/\*\// contains=rwsTodo
 syntax keyword rwsTodo TODO FIXME contained
@@ -27,6 +34,7 @@ highlight default link rwsDeclaration Statement
 highlight default link rwsControl Keyword
 highlight default link rwsFormula Keyword
 highlight default link rwsConstant Constant
+highlight default link rwsType Type
 highlight default link rwsNumber Number
 highlight default link rwsPort Identifier
 highlight default link rwsState Constant

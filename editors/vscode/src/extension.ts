@@ -26,7 +26,7 @@ interface Trace {
 }
 
 const SCHEME = "paramcheck-result";
-const LANGUAGES = ["rws", "ccs", "chor", "labs", "rcheck"];
+const LANGUAGES = ["rws", "ccs", "chor", "labs", "rcheck", "cubicle"];
 
 let client: LanguageClient | undefined;
 

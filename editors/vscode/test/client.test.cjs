@@ -110,7 +110,7 @@ test("it starts the configured server for all languages", async () => {
   assert.equal(server.command, "/opt/paramcheck");
   assert.deepEqual(server.args, ["lsp", "--time-limit", "7"]);
   const languages = new Set(options.documentSelector.map((selector) => selector.language));
-  assert.deepEqual([...languages], ["rws", "ccs", "chor", "labs", "rcheck"]);
+  assert.deepEqual([...languages], ["rws", "ccs", "chor", "labs", "rcheck", "cubicle"]);
   assert.equal(callsTo("start").length, 1);
   assert.equal(context.subscriptions.length, 5);
 });

@@ -34,13 +34,18 @@ export const writing: Extension = [
 
 export const highlighting = (language: string): Extension =>
   StreamLanguage.define({
-    startState: () => ({ isInComment: false }),
+    startState: () => ({ openComments: 0 }),
     token(stream, state) {
       const { kind, end } = token(language, stream.string, stream.pos, state);
       stream.pos = end;
       return kind;
     },
-    languageData: { commentTokens: { line: language === "labs" ? "#" : "//" } },
+    languageData: {
+      commentTokens:
+        language === "cubicle"
+          ? { block: { open: "(*", close: "*)" } }
+          : { line: language === "labs" ? "#" : "//" },
+    },
   });
 
 /** Converts a position to an offset. paramcheck counts characters; CodeMirror counts UTF-16 code units. */

@@ -36,7 +36,12 @@ const RULES: Record<string, Rule[]> = {
     // These are also common identifiers, so they count as keywords only before another word.
     [/(?:fair|weak|strong|always|eventually|possible|guard|all|some)(?=\s+[\p{L}_*#])/uy, "keyword"],
     [/(?:within|left|right|of|next|first|last|above|below|meets|in|sub)(?=\s+[\p{L}_])/uy, "keyword"],
-    [words("deadlock forbidden true false"), "atom"],
+    [/(?:const|type|var|def|action|invariant|with|forall|exists|for|let|other)(?=\s+[\p{L}_])/uy, "keyword"],
+    [/(?:many|by|(?<=system\s+)(?:line|ring|star|tree))(?=\s+[\p{L}_])|ordered(?=\s*;)/uy, "keyword"],
+    [/(?:when|if|then|else)(?=\s+[\p{L}\p{N}_(!#{]|\s*$)/uy, "keyword"],
+    [words("bool"), "typeName"],
+    [words("deadlock forbidden true false none self (?<==\\s*)any"), "atom"],
+    [/:=|\.\./y, "operator"],
     [/-[\p{L}\p{N}_']+->|#[\p{L}\p{N}_'.]+/uy, "labelName"],
     ...COMMON,
   ],
@@ -70,6 +75,17 @@ const RULES: Record<string, Rule[]> = {
     [/@\w+|\w+(?=\s*:\s*[{<])/y, "labelName"],
     ...COMMON,
   ],
+  cubicle: [
+    [
+      words(`type const var array init invariant unsafe transition predicate number_procs
+        requires case forall exists forall_other exists_other let in if then else not`),
+      "keyword",
+    ],
+    [words("proc bool int real"), "typeName"],
+    [words("True False true false"), "atom"],
+    [/:=/y, "operator"],
+    ...COMMON,
+  ],
 };
 
 /** Returns the nonempty token that starts at `at`. `state` tracks block comments across lines. */
@@ -77,12 +93,19 @@ export function token(
   language: string,
   line: string,
   at: number,
-  state: { isInComment: boolean },
+  state: { openComments: number },
 ): { kind: Kind | null; end: number } {
-  if (state.isInComment || (language !== "labs" && line.startsWith("/*", at))) {
-    const close = line.indexOf("*/", state.isInComment ? at : at + 2);
-    state.isInComment = close < 0;
-    return { kind: "comment", end: close < 0 ? line.length : close + 2 };
+  const nests = language === "cubicle";
+  const [open, close] = nests ? ["(*", "*)"] : ["/*", "*/"];
+  if (state.openComments > 0 || (language !== "labs" && line.startsWith(open, at))) {
+    let end = at;
+    do {
+      const opens = line.startsWith(open, end) && (nests || state.openComments === 0);
+      const change = opens ? 1 : line.startsWith(close, end) ? -1 : 0;
+      state.openComments += change;
+      end += change === 0 ? 1 : 2;
+    } while (state.openComments > 0 && end < line.length);
+    return { kind: "comment", end };
   }
   for (const [pattern, kind] of RULES[language] ?? COMMON) {
     pattern.lastIndex = at;

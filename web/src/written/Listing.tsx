@@ -5,7 +5,7 @@ import { fileName } from "../util/words";
 
 /** A read-only listing of a model, with highlighting and line numbers. */
 export function Listing({ model, language }: { model: ModelText; language: string }) {
-  const state = { isInComment: false };
+  const state = { openComments: 0 };
   const lines = model.text
     .trimEnd()
     .split(/\r?\n/)

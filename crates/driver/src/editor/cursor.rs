@@ -84,6 +84,14 @@ impl<'a> Cursor<'a> {
         self.completions.push(Completion { label: name.to_owned(), category: kind.category, detail });
     }
 
+    /// Like [`Cursor::add`], and shows `ty` in the description unless it is empty.
+    pub fn add_typed(&mut self, kind: SymbolKind, parent: &str, name: &str, ty: &str) {
+        self.add(kind, parent, name);
+        if let Some(completion) = self.completions.last_mut().filter(|_| !ty.is_empty()) {
+            completion.detail = format!("{}: {ty}", completion.detail);
+        }
+    }
+
     /// Suggests keywords.
     pub fn keywords(&mut self, words: &[&str]) {
         words.iter().for_each(|word| self.add(SymbolKind::new("keyword", Category::Keyword), "", word));

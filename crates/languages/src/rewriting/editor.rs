@@ -1,15 +1,23 @@
 //! Editor support for rewriting systems: the index of a model's names.
 //!
-//! An unqualified state denotes the states of that name in all component types. Ports are global.
+//! An unqualified state denotes the states of that name in all component types. Ports are global. Expressions
+//! compare values by name, so an enumeration value is the same entity as a state of that name in any component
+//! type whose variable `state` is used.
 
 mod completion;
+mod data;
+mod environment;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use itertools::Itertools;
 use paramcheck_driver::editor::{Cursor, IndexBuilder};
-use paramcheck_interface::editor::{Category, Completion, Index, SymbolKind};
+use paramcheck_interface::editor::{Category, Completion, Index, Symbol, SymbolKind};
 use paramcheck_model::component::TypeId;
-use paramcheck_model::lower::lower;
+use paramcheck_model::lower::{Constants, is_protocol, lower_with};
 use paramcheck_model::rule::Ownership;
+use paramcheck_model::syntax::ast::data::{Safety, SafetyKind, Shape};
 use paramcheck_model::syntax::ast::live::{States, Transitions};
 use paramcheck_model::syntax::ast::structure::{Position, Relation, StructuralAtom};
 use paramcheck_model::syntax::ast::{
@@ -22,7 +30,9 @@ use paramcheck_model::system::System;
 use paramcheck_text::diagnostic::Diagnostic;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::{SourceFile, Span};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use environment::{Entity, Environment, STATE_VARIABLE};
 
 const TYPE: SymbolKind = SymbolKind::new("component type", Category::Class);
 const STATE: SymbolKind = SymbolKind::new("state", Category::EnumMember);
@@ -33,6 +43,20 @@ const LINK: SymbolKind = SymbolKind::new("link", Category::Interface);
 const ERROR: SymbolKind = SymbolKind::new("error condition", Category::Property);
 const LIVENESS: SymbolKind = SymbolKind::new("liveness property", Category::Property);
 const SYSTEM: SymbolKind = SymbolKind::new("system", Category::Module);
+const INVARIANT: SymbolKind = SymbolKind::new("invariant", Category::Property);
+const DATA_TYPE: SymbolKind = SymbolKind::new("type", Category::Enum);
+const VALUE: SymbolKind = SymbolKind::new("enumeration value", Category::EnumMember);
+const CONSTANT: SymbolKind = SymbolKind::new("constant", Category::Constant);
+const DEFINITION: SymbolKind = SymbolKind::new("definition", Category::Function);
+const ACTION: SymbolKind = SymbolKind::new("action", Category::Function);
+const SHARED: SymbolKind = SymbolKind::new("shared variable", Category::Variable);
+const FIELD: SymbolKind = SymbolKind::new("variable", Category::Field);
+const PARAMETER: SymbolKind = SymbolKind::new("parameter", Category::Variable);
+const LOCAL: SymbolKind = SymbolKind::new("bound name", Category::Variable);
+
+/// The maximum number of passes over a model. A chain of aliases or definitions needs one more pass for each
+/// name that is used before its declaration.
+const MAX_PASSES: usize = 12;
 
 /// The maximum number of component types that are listed for one variable.
 const MAX_TYPES: usize = 20;
@@ -42,30 +66,56 @@ const MAX_TYPES: usize = 20;
 pub(super) fn index(source: &SourceFile) -> Index {
     let parsed = parse(&source.text);
     let is_valid = !parsed.diagnostics.iter().any(Diagnostic::is_error);
-    let system = is_valid.then(|| lower(&parsed.model).system).flatten();
-    build(&parsed.model, system.as_ref(), &source.text)
+    let mut indexer = Indexer::of(&parsed.model, &source.text);
+    if is_valid && let Some(system) = architecture(&parsed.model) {
+        indexer.annotate(&system);
+    }
+    indexer.finish()
+}
+
+/// Lowers a model, and returns the system that has its rules.
+fn architecture(model: &Model) -> Option<Arc<System>> {
+    let constants = Constants::of(model, &BTreeMap::new()).ok()?;
+    if is_protocol(model, &constants) {
+        Some(paramcheck_protocol::lower::lower(model, &constants).protocol?.architecture)
+    } else {
+        lower_with(model, &constants).system.map(Arc::new)
+    }
 }
 
 /// Returns the completions at the byte `offset`.
 pub(super) fn complete(source: &SourceFile, offset: usize) -> Vec<Completion> {
-    let index = build(&parse(&source.text).model, None, &source.text);
-    Cursor::complete(Rewriting, &source.text, &index, offset, &completion::suggest)
+    // End an unfinished line, so that the parser does not take the next declaration for its continuation.
+    let mut text = source.text.clone();
+    if text.get(offset..).is_some_and(|rest| rest.trim_start_matches([' ', '\t']).starts_with(['\n', '\r'])) {
+        text.insert(offset, ';');
+    }
+    let model = parse(&text).model;
+    let indexer = Indexer::of(&model, &text);
+    let (environment, index) = (indexer.environment.clone(), indexer.finish());
+    Cursor::complete(Rewriting, &source.text, &index, offset, &|cursor| {
+        completion::suggest(cursor, &environment)
+    })
 }
 
-fn build(model: &Model, system: Option<&System>, text: &str) -> Index {
-    let mut indexer = Indexer::default();
-    model.items.iter().for_each(|item| indexer.announce(item));
-    model.items.iter().for_each(|item| indexer.item(item));
-    if let Some(system) = system {
-        indexer.annotate(system);
+fn kind_of(safety: &Safety) -> SymbolKind {
+    match safety.kind {
+        SafetyKind::Error => ERROR,
+        SafetyKind::Invariant => INVARIANT,
     }
-    indexer.builder.set_system(indexer.system.unwrap_or_default());
-    indexer.builder.finish(Rewriting, text, include_str!("editor/keywords.md"))
 }
 
 #[derive(Default)]
 struct Indexer<'a> {
+    text: &'a str,
     builder: IndexBuilder<'a>,
+    environment: Environment<'a>,
+    /// The component type whose variables need no prefix; empty outside of a component.
+    owner: &'a str,
+    /// The component types that declare states.
+    automata: FxHashSet<&'a str>,
+    /// The types of the symbols that parameters, quantifiers, `for` and `let` bind.
+    local_types: FxHashMap<usize, &'a str>,
     /// The `system` declaration, or else the first rule.
     system: Option<Span>,
     /// The number of rules seen so far for each predicate.
@@ -77,30 +127,76 @@ struct Indexer<'a> {
 }
 
 impl<'a> Indexer<'a> {
+    /// Indexes a model. Items may appear in any order, so the pass is repeated until it finds no further
+    /// declarations or types.
+    fn of(model: &'a Model, text: &'a str) -> Self {
+        let mut indexer = Indexer::default();
+        for _ in 0..MAX_PASSES {
+            indexer = Indexer { text, environment: indexer.environment, ..Indexer::default() };
+            model.items.iter().for_each(|item| indexer.announce(item));
+            let known = indexer.environment.clone();
+            model.items.iter().for_each(|item| indexer.item(item));
+            if indexer.environment == known {
+                break;
+            }
+        }
+        indexer
+    }
+
+    fn finish(mut self) -> Index {
+        let exposed = &self.environment.exposed;
+        if !exposed.is_empty() {
+            let is_exposed = |state: &Symbol| state.parent.is_empty() || exposed.contains(&*state.parent);
+            self.builder.unite(|symbol| symbol.kind == VALUE || symbol.kind == STATE && is_exposed(symbol));
+        }
+        self.builder.set_system(self.system.unwrap_or_default());
+        self.builder.finish(Rewriting, self.text, include_str!("editor/keywords.md"))
+    }
+
     fn announce(&mut self, item: &'a Item) {
         match item {
-            Item::Link(link) => self.builder.announce(LINK, "", &link.name),
-            Item::Rule(rule) => self.builder.announce(PREDICATE, "", &rule.head),
+            Item::Link(link) => {
+                self.builder.announce(LINK, "", &link.name);
+                self.announce_patterns(&link.forbids);
+            }
+            Item::Rule(rule) => {
+                self.builder.announce(PREDICATE, "", &rule.head);
+                rule.bodies.iter().for_each(|body| self.announce_patterns(&body.forbids));
+            }
+            Item::Error(error) => self.builder.announce(ERROR, "", &error.name),
+            Item::Safety(safety) => self.builder.announce(kind_of(safety), "", &safety.name),
+            Item::Type(definition) => self.builder.announce(DATA_TYPE, "", &definition.name),
+            Item::Definition(definition) => self.builder.announce(DEFINITION, "", &definition.name),
+            Item::Action(action) => self.builder.announce(ACTION, "", &action.name),
             Item::Component(component) => {
+                let owner = component.name.text.as_str();
                 self.builder.announce(TYPE, "", &component.name);
+                self.environment.types.insert(owner, Some(owner));
                 for item in &component.items {
                     match item {
-                        ComponentItem::Variables(_) => {} // EDITOR
                         ComponentItem::States(states) => {
-                            states
-                                .iter()
-                                .for_each(|state| self.builder.announce(STATE, &component.name.text, state));
+                            states.iter().for_each(|state| self.builder.announce(STATE, owner, state));
+                            self.automata.insert(owner);
+                            let variable = self.environment.entities.entry((owner, STATE_VARIABLE));
+                            variable.or_insert(Entity::new(FIELD, None));
                         }
                         ComponentItem::Transition(transition) => {
                             transition.port.iter().for_each(|port| self.builder.announce(PORT, "", port));
                         }
                         ComponentItem::Guard(guard) => self.builder.announce(PORT, "", &guard.port),
-                        ComponentItem::Init(_) | ComponentItem::Final(_) => {}
+                        ComponentItem::Init(_) | ComponentItem::Final(_) | ComponentItem::Variables(_) => {}
                     }
                 }
             }
             _ => {}
         }
+    }
+
+    fn announce_patterns(&mut self, forbids: &'a [Forbid]) {
+        forbids
+            .iter()
+            .flat_map(|forbid| &forbid.name)
+            .for_each(|name| self.builder.announce(ERROR, "", name));
     }
 
     /// Adds the inferred types of variables and the ownership of parameters.
@@ -131,6 +227,12 @@ impl<'a> Indexer<'a> {
         }
     }
 
+    /// Records a use of `name` as the first of `kinds` for which it is declared, if there is one.
+    fn first_declared(&mut self, kinds: &[SymbolKind], name: &'a Ident) -> Option<usize> {
+        let kind = kinds.iter().find(|&&kind| self.builder.has(kind, &name.text))?;
+        Some(self.builder.mention(*kind, "", name))
+    }
+
     fn variables(&mut self, names: impl IntoIterator<Item = &'a Ident>) {
         for name in names {
             self.builder.mention_bound(name);
@@ -144,14 +246,22 @@ impl<'a> Indexer<'a> {
     fn item(&mut self, item: &'a Item) {
         let scope = self.builder.enter();
         match item {
-            Item::Shape(_)
-            | Item::Constant(_)
-            | Item::Definition(_)
-            | Item::Type(_)
-            | Item::Variables(_)
-            | Item::Action(_)
-            | Item::Initial(_)
-            | Item::Safety(_) => {} // EDITOR
+            Item::Shape(shape) => self.shape(shape),
+            Item::Constant(constant) => self.definition(CONSTANT, constant),
+            Item::Definition(definition) => self.definition(DEFINITION, definition),
+            Item::Type(definition) => self.type_definition(definition),
+            Item::Variables(variables) => self.declare_variables(variables),
+            Item::Initial(initial) => self.values([&initial.condition]),
+            Item::Action(action) => {
+                self.builder.declare(ACTION, "", &action.name, action.span);
+                self.behavior(&action.behavior);
+                self.global(PORT, action.ports.iter().map(|port| &port.name));
+                self.variables(action.ports.iter().flat_map(|port| &port.arguments));
+            }
+            Item::Safety(safety) => {
+                self.builder.declare(kind_of(safety), "", &safety.name, safety.span);
+                self.values([&safety.body]);
+            }
             Item::Component(component) => self.component(component),
             Item::Rule(rule) => self.rule(rule),
             Item::Link(link) => {
@@ -171,7 +281,9 @@ impl<'a> Indexer<'a> {
             Item::System(system) => {
                 self.system = Some(system.span);
                 self.builder.declare_unnamed(SYSTEM, "system", system.span);
-                self.global(PREDICATE, [&system.predicate]);
+                if self.first_declared(&[PREDICATE, TYPE], &system.predicate).is_none() {
+                    self.global(PREDICATE, [&system.predicate]);
+                }
             }
             Item::Liveness(live) => {
                 self.builder.declare(LIVENESS, "", &live.name, live.span);
@@ -187,12 +299,25 @@ impl<'a> Indexer<'a> {
         self.builder.leave(scope);
     }
 
+    fn shape(&mut self, shape: &'a Shape) {
+        self.system = Some(shape.span);
+        self.builder.declare_unnamed(SYSTEM, "system", shape.span);
+        for part in &shape.parts {
+            self.global(TYPE, [&part.name]);
+            part.initial.iter().for_each(|set| _ = self.states(&part.name.text, set));
+            self.initial_values(&part.name, &part.values);
+        }
+        self.global(LINK, &shape.links);
+    }
+
     fn transitions(&mut self, transitions: &'a Transitions) {
         match transitions {
             Transitions::Others(_) => {}
             Transitions::Port(component, port) => {
                 self.global(TYPE, component);
-                self.global(PORT, [port]);
+                if self.first_declared(&[PORT, ACTION], port).is_none() {
+                    self.global(PORT, [port]);
+                }
             }
             Transitions::AllInternal(component) => self.global(TYPE, [component]),
             Transitions::Internal(component, from, to) => {
@@ -205,9 +330,13 @@ impl<'a> Indexer<'a> {
     fn component(&mut self, component: &'a Component) {
         let parent = component.name.text.as_str();
         self.builder.declare(TYPE, "", &component.name, component.span);
+        self.owner = parent;
         for item in &component.items {
             let (from, port, to, span) = match item {
-                ComponentItem::Variables(_) => continue, // EDITOR
+                ComponentItem::Variables(variables) => {
+                    self.declare_variables(variables);
+                    continue;
+                }
                 ComponentItem::States(states) => {
                     for state in states {
                         self.builder.declare(STATE, parent, state, state.span);
@@ -218,8 +347,14 @@ impl<'a> Indexer<'a> {
                     self.states(parent, set);
                     continue;
                 }
-                ComponentItem::Guard(guard) => (&guard.states, Some(&guard.port), None, guard.span),
+                ComponentItem::Guard(guard) => {
+                    self.values(&guard.condition);
+                    (&guard.states, Some(&guard.port), None, guard.span)
+                }
                 ComponentItem::Transition(edge) => {
+                    let scope = self.builder.enter();
+                    self.behavior(&edge.behavior);
+                    self.builder.leave(scope);
                     (&edge.from, edge.port.as_ref(), Some(&edge.to), edge.span)
                 }
             };
@@ -232,6 +367,7 @@ impl<'a> Indexer<'a> {
             }
             symbols.into_iter().for_each(|symbol| self.builder.quote(symbol, span));
         }
+        self.owner = "";
     }
 
     fn states(&mut self, parent: &'a str, set: &'a StateSet) -> Vec<usize> {
@@ -242,6 +378,10 @@ impl<'a> Indexer<'a> {
     fn rule(&mut self, rule: &'a Rule) {
         self.system.get_or_insert(rule.span);
         self.builder.declare(PREDICATE, "", &rule.head, rule.span);
+        // The variables of the rule are not visible in initial values.
+        for atom in rule.bodies.iter().flat_map(|body| &body.atoms) {
+            self.initial_values(&atom.name, &atom.values);
+        }
         let mut parameters = self.bind(&rule.parameters);
         for body in &rule.bodies {
             let count = self.rule_counts.entry(&rule.head.text).or_default();

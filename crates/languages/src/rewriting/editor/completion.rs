@@ -1,46 +1,62 @@
 //! Completion in rewriting systems.
 
+mod data;
+
 use paramcheck_driver::editor::Cursor;
 
-use super::{ERROR, LINK, PORT, PREDICATE, STATE, TYPE, VARIABLE};
+use super::environment::Environment;
+use super::{ACTION, ERROR, FIELD, LINK, PORT, PREDICATE, STATE, TYPE, VARIABLE};
 
 /// Adds the completions for the cursor position.
-pub(super) fn suggest(cursor: &mut Cursor<'_>) {
-    let item = current_item(cursor);
+pub(super) fn suggest(cursor: &mut Cursor<'_>, environment: &Environment<'_>) {
+    let item = unfinished(cursor, cursor.before());
     match item {
         [] => {
             cursor.keywords(&["component", "link", "error", "critical", "system", "live", "fair", "unfair"]);
+            cursor.keywords(&["const", "type", "var", "def", "action", "init", "invariant"]);
             cursor.symbols(&[PREDICATE]);
         }
-        ["component", name, "{", body @ ..] => component(cursor, name, body),
+        ["component", name, "{", body @ ..] => component(cursor, environment, name, body),
         ["component", ..] => {}
-        ["error", ..] => error(cursor, item),
+        ["error", ..] => condition(cursor, environment, item),
+        ["init", ..] => data::suggest(cursor, environment, "", item),
         ["critical", ..] => state(cursor),
-        ["system", ..] => cursor.symbols(&[PREDICATE]),
-        // `live`, `fair` and `unfair` are not reserved, so they may name a predicate.
-        [_, "(", ..] => rule(cursor, item),
+        ["system", ..] => system(cursor, environment, item),
+        // The other keywords are not reserved, so they may name a predicate.
+        [_, "(", ..] => rule(cursor, environment, item),
+        ["type", _] => cursor.keywords(&["ordered"]),
+        ["invariant" | "def", ..] => condition(cursor, environment, item),
+        ["const" | "type" | "var" | "action", ..] => data::suggest(cursor, environment, "", item),
         ["live", _, "=", formula @ ..] => liveness(cursor, formula),
         ["fair" | "unfair", ..] => fairness(cursor, item),
-        _ => rule(cursor, item),
+        _ => rule(cursor, environment, item),
     }
 }
 
-/// The tokens of the current top-level item, up to the cursor.
-fn current_item<'a>(cursor: &Cursor<'a>) -> &'a [&'a str] {
-    let before = cursor.before();
-    let (mut start, mut depth) = (0, 0_usize);
+/// The tokens of the item or statement that is unfinished at the end of `before`.
+fn unfinished<'a>(cursor: &Cursor<'_>, before: &'a [&'a str]) -> &'a [&'a str] {
+    let (mut start, mut depth, mut is_block) = (0, 0_usize, false);
     for (position, &token) in before.iter().enumerate() {
         match token {
-            "{" => depth += 1,
+            "{" => {
+                if depth == 0 {
+                    is_block = data::opens_block(&before[..position]);
+                }
+                depth += 1;
+            }
             "}" => {
                 depth = depth.saturating_sub(1);
-                if depth == 0 && before[start] == "component" {
+                if depth == 0 && is_block {
                     start = position + 1;
                 }
             }
             ";" if depth == 0 => start = position + 1,
             // These keywords start a new item even if the previous item is unfinished.
             "component" | "link" | "error" | "critical" | "system" if !cursor.is_name(token) => {
+                (start, depth) = (position, 0);
+            }
+            "action" | "def" | "invariant" if matches!(before[position + 1..], [name, "(" | "=", ..] if cursor.is_name(name)) =>
+            {
                 (start, depth) = (position, 0);
             }
             _ => {}
@@ -60,18 +76,28 @@ fn listed<'a>(cursor: &Cursor<'_>, tokens: &[&'a str], starts: &[&str], end: &st
     names.collect()
 }
 
-fn component(cursor: &mut Cursor<'_>, name: &str, body: &[&str]) {
+fn component(cursor: &mut Cursor<'_>, environment: &Environment<'_>, name: &str, body: &[&str]) {
     // An unfinished component type is not in the index.
     let states = |cursor: &mut Cursor<'_>| {
         listed(cursor, body, &["states"], ";").iter().for_each(|state| cursor.add(STATE, name, state));
         cursor.members(STATE, name);
     };
-    match body.rsplit(|&token| token == ";").next().unwrap_or_default() {
+    let statement = unfinished(cursor, body);
+    // The rest of a transition begins after its target state, and that of a guard after its states.
+    let is_data = |pair: &[&str]| {
+        matches!(pair, ["->", _]) || matches!(pair, [state, "when"] if *state == "*" || cursor.is_name(state))
+    };
+    let has_data = statement.windows(2).any(is_data);
+    match statement {
         [] => {
             states(cursor);
-            cursor.keywords(&["states", "init", "final", "guard"]);
+            cursor.keywords(&["states", "init", "final", "guard", "var"]);
         }
         ["states", ..] => {}
+        [.., "->", _] if !statement.contains(&"{") => cursor.keywords(&["when", "with"]),
+        _ if has_data || statement[0] == "var" && !statement.contains(&"-") => {
+            data::suggest(cursor, environment, name, statement)
+        }
         ["init" | "final", ..] | [.., "->" | "," | ":"] => states(cursor),
         [.., "-"] | ["guard"] => {
             for window in body.windows(3) {
@@ -99,15 +125,49 @@ fn set(cursor: &mut Cursor<'_>) {
     cursor.symbols(&[PREDICATE]);
 }
 
-fn error(cursor: &mut Cursor<'_>, item: &[&str]) {
+/// Adds the completions in a `system` item.
+fn system(cursor: &mut Cursor<'_>, environment: &Environment<'_>, item: &[&str]) {
+    let bracket = item.iter().rposition(|&token| token == "[" || token == "]");
+    if let Some([.., component, "["]) = bracket.map(|position| &item[..=position]) {
+        return brackets(cursor, environment, component);
+    }
+    match item {
+        _ if item.contains(&"by") => cursor.symbols(&[LINK]),
+        ["system"] => {
+            cursor.symbols(&[PREDICATE, TYPE]);
+            cursor.keywords(&["many", "line", "ring", "star", "tree"]);
+        }
+        ["system", "line" | "ring" | "star" | "tree"] | [.., ","] => {
+            cursor.symbols(&[TYPE]);
+            cursor.keywords(&["many"]);
+        }
+        [.., "many"] => cursor.symbols(&[TYPE]),
+        _ => cursor.keywords(&["by"]),
+    }
+}
+
+/// Adds the completions in the square brackets after `component`.
+fn brackets(cursor: &mut Cursor<'_>, environment: &Environment<'_>, component: &str) {
+    if cursor.back(0) == "=" {
+        data::entities(cursor, environment, "");
+        cursor.keywords(&["true", "false", "none", "self", "any"]);
+    } else {
+        cursor.members(STATE, component);
+        cursor.members(FIELD, component);
+    }
+}
+
+/// Adds the completions in an `error`, an `invariant` or a `def`.
+fn condition(cursor: &mut Cursor<'_>, environment: &Environment<'_>, item: &[&str]) {
     let brace = item.iter().rposition(|&token| token == "{" || token == "}");
-    if let Some(open) = brace.filter(|&position| item[position] == "{") {
+    if let Some(open) = brace.filter(|&position| item[..=position].ends_with(&["wsks", "{"])) {
         return formula(cursor, &item[open..]);
     }
     match item {
-        ["error"] | ["error", _] => {}
-        [.., "#" | "."] => state(cursor),
-        [.., "=" | "&" | "|" | "!" | "("] => {
+        [_] | [_, _] | [_, _, "("] => {}
+        [.., "#"] | [.., "#" | "some", _, "."] => state(cursor),
+        [.., "=" | "&" | "|" | "!" | "(" | "=>"] => {
+            data::suggest(cursor, environment, "", item);
             cursor.symbols(&[ERROR]);
             cursor.keywords(&["deadlock", "wsks", "some"]);
         }
@@ -116,9 +176,10 @@ fn error(cursor: &mut Cursor<'_>, item: &[&str]) {
         }
         [.., "some"] => set(cursor),
         [.., "left" | "right"] => cursor.keywords(&["of"]),
-        [.., "within", _] | [.., "of" | "above" | "below" | "meets"] => cursor.keywords(&["some"]),
-        [.., "within"] => cursor.symbols(&[PREDICATE]),
-        _ => {}
+        [.., "within", _] | [.., "of" | "above" | "below" | "meets"] if item.contains(&"some") => {
+            cursor.keywords(&["some"])
+        }
+        _ => data::suggest(cursor, environment, "", item),
     }
 }
 
@@ -162,7 +223,7 @@ fn liveness(cursor: &mut Cursor<'_>, formula: &[&str]) {
 fn fairness(cursor: &mut Cursor<'_>, item: &[&str]) {
     match item {
         ["fair"] => cursor.keywords(&["weak", "strong"]),
-        ["fair", _] | ["unfair"] | [.., ","] => cursor.symbols(&[PORT, TYPE]),
+        ["fair", _] | ["unfair"] | [.., ","] => cursor.symbols(&[PORT, ACTION, TYPE]),
         [.., component, "."] => {
             cursor.symbols(&[PORT]);
             cursor.members(STATE, component);
@@ -214,12 +275,12 @@ impl<'a> Context<'a> {
     }
 }
 
-fn rule(cursor: &mut Cursor<'_>, item: &[&str]) {
+fn rule(cursor: &mut Cursor<'_>, environment: &Environment<'_>, item: &[&str]) {
     let context = Context::of(cursor, item);
     match context {
         Context { in_body: false, .. } | Context { in_new: true, .. } => {}
         _ if context.in_arguments() => variables(cursor, &context.variables),
-        Context { component: Some(component), .. } => cursor.members(STATE, component),
+        Context { component: Some(component), .. } => brackets(cursor, environment, component),
         Context { in_angles: true, in_forbid: true, .. } => state(cursor),
         Context { in_angles: true, .. } => interaction(cursor, &context.variables),
         Context { in_forbid: true, .. } => cursor.symbols(&[ERROR]),

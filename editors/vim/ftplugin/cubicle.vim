@@ -1,0 +1,3 @@
+" Comment syntax.
+setlocal commentstring=(*\ %s\ *)
+setlocal comments=s1:(*,mb:*,ex:*)
