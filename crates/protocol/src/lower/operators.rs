@@ -147,8 +147,15 @@ impl Scope<'_> {
         [left, right]: &[Expression; 2],
         span: Span,
     ) -> Lowering<ExprKind> {
-        let left = self.value(left)?;
-        let right = self.compatible(right, &left.ty)?;
+        // The meaning of `none` depends on the other operand.
+        let (left, right) = if left.is_word("none") {
+            let right = self.value(right)?;
+            (self.compatible(left, &right.ty)?, right)
+        } else {
+            let left = self.value(left)?;
+            let right = self.compatible(right, &left.ty)?;
+            (left, right)
+        };
         let ty = if left.ty.domain == Domain::Empty { &right.ty } else { &left.ty };
         let name = self.protocol.type_name(&Type { is_optional: false, ..ty.clone() });
         let help = match ty.domain {
