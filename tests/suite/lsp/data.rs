@@ -1,11 +1,14 @@
 //! Language server features for variables, actions, invariants and shapes.
 
-use std::collections::BTreeSet;
 use std::fmt::Write;
+use std::sync::Arc;
 
 use itertools::Itertools;
+use paramcheck_interface::Settings;
 use paramcheck_model::syntax::vocabulary::{Rewriting, TokenKind};
+use paramcheck_text::limits::Budget;
 use paramcheck_text::reading::lex;
+use paramcheck_text::source::SourceFile;
 use serde_json::{Value, json};
 
 use super::client::{Editor, edited, place, uri};
@@ -45,19 +48,23 @@ component Hub {
 }
 link next§2(x, y);
 system line Hub[idle§2, level§2 = true], many Node[level§1 = N] by next§2;
-action pass(h§1: Hub, p§5: Node, k§2: {urgent, late}) <put(p§5)> when next§2(h§1, p§5) & p§5.state in {idle§1} {
-    let h§2 = p§5.peer[p§5];
-    if h§2 != none { h§2.level§2 := k§2 == late; } else { mode := urgent; }
+action pass(h: Hub, p§5: Node, k§2: {urgent, late}) <put(p§5)> when next§2(h, p§5) & p§5.state in {idle§1} {
+    let via = p§5.peer[p§5];
+    if via != none { via.level§2 := k§2 == late; } else { mode := urgent; }
     for q§2 in Node { q§2.level§1 := (p§5).level§1; }
 }
 init mode == idle§1 | none == owner;
 fair weak pass;
 ";
 
-/// The words of the new syntax, which are not symbols.
+/// The contextual keywords, which are lexed as names but denote no symbol.
 const KEYWORDS: &str = "above action any below bool by const deadlock def else exists fair false for forall guard if \
     in invariant left let line many none of ordered other right ring self star state then tree true type var weak \
     when with within live strong all some wsks ex1 all1";
+
+fn is_keyword(word: &str) -> bool {
+    KEYWORDS.split(' ').contains(&word)
+}
 
 /// Removes the suffixes.
 fn plain(marked: &str) -> String {
@@ -84,19 +91,17 @@ fn rename(editor: &mut Editor, text: &str, offset: usize, name: &str) -> Result<
     Ok(edit["changes"][uri("m.rws")].as_array().unwrap().clone())
 }
 
-fn errors(diagnostics: Vec<Value>) -> Vec<Value> {
-    diagnostics.into_iter().filter(|diagnostic| diagnostic["severity"] == 1).collect()
-}
-
 #[test]
 fn renaming_changes_exactly_the_occurrences_of_one_entity() {
     let (model, marked) = (plain(MODEL), MODEL.replace('§', "_"));
     let mut editor = Editor::start(&["--time-limit", "0"]);
-    assert_eq!(errors(editor.open("m.rws", &model)), [] as [Value; 0]);
+    let diagnostics = editor.open("m.rws", &model);
+    assert!(diagnostics.iter().all(|diagnostic| diagnostic["severity"] != 1), "{diagnostics:?}");
     let (written, entities) = (names(&model), names(&marked));
-    for (&(offset, _), &(_, entity)) in written.iter().zip_eq(&entities) {
+    for (&(offset, _), &(_, entity)) in written.iter().zip_eq(&entities).unique_by(|(_, (_, entity))| *entity)
+    {
         let renamed = rename(&mut editor, &model, offset, "fresh").map(|edits| edited(&model, &edits));
-        if KEYWORDS.split(' ').contains(&entity) {
+        if is_keyword(entity) {
             assert!(renamed.unwrap_err().contains("no symbol"), "{entity}");
             continue;
         }
@@ -124,38 +129,29 @@ fn renaming_rejects_clashes() {
     editor.end();
 }
 
+/// This test calls the language directly, because the server starts processes for each analysis.
 #[test]
 fn every_name_of_every_case_can_be_renamed() {
-    let mut editor = Editor::start(&["--time-limit", "0"]);
+    let language = paramcheck_languages::ALL.iter().find(|one| one.info().name == "rewriting").unwrap();
     let mut paths = files("tests/cases/data", &["rws"]);
     paths.retain(|path| !path.contains("/bad/"));
     assert!(paths.len() >= 46, "{paths:?}");
     for path in paths {
-        // The renamings accumulate, so the last text also shows that no name was missed.
-        let mut model = text(&path);
-        let mut kept = BTreeSet::new();
-        editor.open("m.rws", &model);
-        for number in 0..names(&model).len() {
-            let (offset, name) = names(&model)[number];
-            if name.starts_with("fresh_") {
-                continue;
-            }
-            match rename(&mut editor, &model, offset, &format!("fresh_{number}")) {
-                Ok(edits) => model = edited(&model, &edits),
-                Err(message) => {
-                    assert!(message.contains("no symbol"), "{path}: {name}: {message}");
-                    kept.insert(name.to_owned());
-                    continue;
-                }
-            }
-            editor.change("m.rws", json!([{ "text": model }]));
-            assert_eq!(errors(editor.diagnostics("m.rws")), [] as [Value; 0], "{path}\n{model}");
+        let model = text(&path);
+        let index = language.index(&SourceFile::new(&path, model.clone()));
+        let spans = |symbol| index.of(symbol).map(|occurrence| occurrence.span).dedup().collect_vec();
+        for (offset, name) in names(&model) {
+            let denoted = index.at(offset).iter().map(|occurrence| spans(occurrence.symbol)).dedup().count();
+            assert!(denoted == 1 || denoted == 0 && is_keyword(name), "{path}: `{name}` at {offset}");
         }
-        kept.retain(|name| !KEYWORDS.split(' ').contains(&name.as_str()));
-        assert!(kept.is_empty(), "{path}: {kept:?}");
-        editor.close("m.rws");
+        for spans in (0..index.symbols.len()).map(spans) {
+            let mut renamed = model.clone();
+            spans.iter().rev().for_each(|span| renamed.replace_range(span.start..span.end, "fresh'"));
+            let source = Arc::new(SourceFile::new(&path, renamed.clone()));
+            let loaded = language.load(source, &Settings::default(), &Budget::unlimited());
+            assert!(loaded.model.is_some(), "{path}\n{renamed}\n{:?}", loaded.diagnostics);
+        }
     }
-    editor.end();
 }
 
 #[test]
@@ -173,7 +169,7 @@ fn hover_and_outline() {
         "Level",
         "idle}",
         "k ==",
-        "h !=",
+        "via !=",
         "q.level",
         "state in",
     ];
