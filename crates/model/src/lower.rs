@@ -62,7 +62,7 @@ mod tests;
 pub use constants::Constants;
 pub use error::{lower_error, lower_formula};
 pub use live::lower_live;
-pub use plain::{is_protocol, plain_error};
+pub use plain::{is_protocol, named_invariant, plain_error};
 pub use property::lower_property;
 pub use shape::expand_shape;
 
@@ -95,6 +95,10 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
         );
         return failed(error.help("check the model with `paramcheck FILE`"));
     }
+    if !plain::has_abbreviations(model) {
+        return lower_expanded(model);
+    }
+    let warnings = plain::named_invariants(model);
     let mut model = match expand_shape(model) {
         Ok(model) => model,
         Err(error) => return failed(error),
@@ -110,6 +114,8 @@ pub fn lower_with(model: &ast::Model, constants: &Constants) -> Lowered {
         let (named, errors): (_, Vec<_>) =
             system.errors.iter().cloned().partition(|error| definitions.contains(&error.name));
         (system.definitions, system.errors) = (named, errors.into_iter().collect());
+        lowered.diagnostics.extend(warnings);
+        lowered.diagnostics.sort_by_key(Diagnostic::span);
     }
     lowered
 }

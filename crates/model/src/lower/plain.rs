@@ -3,6 +3,12 @@
 //! Such a model stays a [`System`](crate::system::System), so all engines apply to it. A model that cannot be
 //! reduced is a *protocol*, and is lowered by the crate `protocol`.
 
+use itertools::Itertools;
+use paramcheck_text::diagnostic::Diagnostic;
+use paramcheck_text::diagnostic::codes::protocol::NAMED_INVARIANT;
+use paramcheck_text::reading::Ident;
+use rustc_hash::FxHashSet;
+
 use super::constants::Constants;
 use crate::syntax::ast::data::{Arithmetic, Behavior, Expression, Kind, Operator, Safety, SafetyKind};
 use crate::syntax::ast::{
@@ -12,8 +18,15 @@ use crate::syntax::ast::{
 /// The maximum size of a count with constant factors, or of a formula with `<=>`, after expansion.
 const MAX_REPEATED: usize = 1_000;
 
+/// The maximum number of nodes that expansion adds to all conditions together.
+const MAX_ADDED: usize = 1_000_000;
+
 /// Whether `model` has variables, guards or actions, or a condition that only a protocol can have.
 pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
+    let added = |body| expanded_size(body, constants).saturating_sub(size(body));
+    if conditions(model).map(added).fold(0, usize::saturating_add) > MAX_ADDED {
+        return true;
+    }
     model.items.iter().any(|item| match item {
         Item::Type(_) | Item::Variables(_) | Item::Action(_) | Item::Initial(_) => true,
         Item::Component(component) => component.items.iter().any(|item| match item {
@@ -29,6 +42,39 @@ pub fn is_protocol(model: &Model, constants: &Constants) -> bool {
         Item::Definition(_) | Item::Safety(_) => as_error(item, constants).is_none(),
         _ => false,
     })
+}
+
+/// Whether `model` has a shape or a condition to expand. Without rules, `system T;` can be a shape.
+pub(super) fn has_abbreviations(model: &Model) -> bool {
+    let has = |is_wanted: fn(&Item) -> bool| model.items.iter().any(is_wanted);
+    has(|item| matches!(item, Item::Shape(_) | Item::Safety(_) | Item::Definition(_)))
+        || has(|item| matches!(item, Item::System(_))) && !has(|item| matches!(item, Item::Rule(_)))
+}
+
+/// Returns the bodies of the properties and definitions.
+fn conditions(model: &Model) -> impl Iterator<Item = &Expression> {
+    model.items.iter().filter_map(|item| match item {
+        Item::Safety(safety) => Some(&safety.body),
+        Item::Definition(definition) => Some(&definition.body),
+        _ => None,
+    })
+}
+
+/// Returns a warning for each use of an invariant's name in a condition.
+pub(super) fn named_invariants(model: &Model) -> Vec<Diagnostic> {
+    let invariants = model.items.iter().filter_map(|item| match item {
+        Item::Safety(Safety { kind: SafetyKind::Invariant, name, .. }) => Some(&name.text),
+        _ => None,
+    });
+    let invariants: FxHashSet<_> = invariants.collect();
+    let used = conditions(model).flat_map(Expression::names);
+    used.filter(|name| invariants.contains(&name.text)).map(named_invariant).collect()
+}
+
+/// Builds the warning for a condition that uses the `name` of an invariant.
+pub fn named_invariant(name: &Ident) -> Diagnostic {
+    let message = format!("`{}` is true in the states that violate this invariant", name.text);
+    Diagnostic::new(&NAMED_INVARIANT, message, name.span, "").help("to reuse a condition, name it with `def`")
 }
 
 /// Converts a property or a `def` to an `error` item, if that is possible.
@@ -76,7 +122,7 @@ fn condition(expression: &Expression, constants: &Constants) -> Option<ErrorExpr
             not(condition(&operands[0], constants)?),
             condition(&operands[1], constants)?,
         ]),
-        Kind::Binary(Operator::Iff, operands) if expanded_size(expression) <= MAX_REPEATED => {
+        Kind::Binary(Operator::Iff, operands) if expanded_size(expression, constants) <= MAX_REPEATED => {
             let both = all(&operands[..])?;
             ErrorExpression::Or(vec![ErrorExpression::And(both.clone()), not(ErrorExpression::Or(both))])
         }
@@ -92,10 +138,24 @@ fn condition(expression: &Expression, constants: &Constants) -> Option<ErrorExpr
     })
 }
 
-/// The number of nodes of an expression once each `<=>` has doubled its operands.
-fn expanded_size(expression: &Expression) -> usize {
-    let factor = if matches!(expression.kind, Kind::Binary(Operator::Iff, _)) { 2 } else { 1 };
-    expression.operands().into_iter().map(expanded_size).fold(1, usize::saturating_add).saturating_mul(factor)
+/// The number of nodes of an expression.
+fn size(expression: &Expression) -> usize {
+    1 + expression.operands().into_iter().map(size).sum::<usize>()
+}
+
+/// An upper bound on the number of nodes once `<=>` and constant factors have repeated their operands.
+fn expanded_size(expression: &Expression, constants: &Constants) -> usize {
+    let factor = match &expression.kind {
+        Kind::Binary(Operator::Iff, _) => 2,
+        Kind::Binary(Operator::Arithmetic(Arithmetic::Multiply), operands) => {
+            let values = operands.iter().filter_map(|operand| constants.value(operand).ok());
+            // A product of two constants is not expanded.
+            values.exactly_one().map_or(1, |value| usize::try_from(value).unwrap_or(1).max(1))
+        }
+        _ => 1,
+    };
+    let operands = expression.operands().into_iter().map(|operand| expanded_size(operand, constants));
+    operands.fold(1, usize::saturating_add).saturating_mul(factor)
 }
 
 /// Flattens a sum of counts with positive constant factors.

@@ -12,6 +12,9 @@ use paramcheck_text::source::Span;
 use crate::syntax::ast::data::{Part, Shape, Topology};
 use crate::syntax::ast::{Atom, Body, Interaction, Item, Link, Model, PortAtom, Rule};
 
+/// The maximum number of parts, and of links, in a shape. The size of the rules is their product.
+const MAX_PARTS: usize = 100;
+
 /// Returns `model` with the rules of its shape, if it has one. The shape stays in the result, before its rules.
 /// `system T;` counts as a shape if `T` is a component type and the model has no rules.
 ///
@@ -73,6 +76,10 @@ impl<'a> Builder<'a> {
             };
             let help = "a shape generates all the rules, so remove one of the two";
             return Err(invalid(message, span, help).label(shape.span, "the shape is declared here"));
+        }
+        if shape.parts.len().max(shape.links.len()) > MAX_PARTS {
+            let message = format!("a shape can have at most {MAX_PARTS} parts and {MAX_PARTS} links");
+            return Err(invalid(message, shape.span, "use `many`, or describe this architecture with rules"));
         }
         if let Some(part) = shape.parts.iter().find(|part| !types.contains(&part.name.text)) {
             let help = match nearest(&part.name.text, types.iter().map(String::as_str)) {

@@ -8,7 +8,8 @@
 //! bodies), `error` (error formulas), `wsks` (formulas over components), `structure` (relations and
 //! arrangements), `quantified_interaction` (`all`, `some`, `guard`), `live` (`live`, `fair`, `unfair`) and
 //! `property` (LTL). `data` parses variables, actions and shapes, and
-//! `expression` their expressions. `input` contains the shared helpers.
+//! `expression` their expressions. `input` contains the shared helpers, and `hints` the help
+//! for the syntax of other languages.
 //!
 //! Small, unambiguous mistakes, such as `=` for `<-` or a missing `)`, are reported and then parsed as
 //! intended, so that later errors are found in the same run. The tree of a text with errors is therefore a
@@ -29,6 +30,7 @@ mod body;
 mod data;
 mod error;
 mod expression;
+mod hints;
 mod input;
 mod item;
 mod live;
@@ -90,7 +92,7 @@ pub fn parse_safety(text: &str, kind: SafetyKind) -> (Option<Safety>, Vec<Diagno
     reading::single(Rewriting, text, |input| data::single_safety(kind, input))
 }
 
-/// Whether an error condition that is given separately has a quantifier or an arrow, so that it needs
+/// Whether an error condition that is given separately has a quantifier, an arrow or a product, so that it needs
 /// [`parse_safety`].
 pub fn exceeds_counts(text: &str) -> bool {
     reading::read(Rewriting, text, |input| data::exceeds_counts(input.advance())).value
@@ -109,12 +111,14 @@ pub fn parse_property(text: &str) -> (Option<PropertyDefinition>, Vec<Diagnostic
     reading::single(Rewriting, text, property::single_property)
 }
 
-/// Skips to the point where parsing resumes after an error.
+/// Skips to the point where parsing resumes after an error. Blocks are skipped as a whole.
 fn next_item(mut input: Input<'_>) -> Input<'_> {
+    let mut open = 0;
     while !input.is_at_end() && !item::begins_item(input) {
         let is_end = input.at(Symbol::Semicolon) || input.at(Symbol::RightBrace);
+        open += i64::from(input.at(Symbol::LeftBrace)) - i64::from(input.at(Symbol::RightBrace));
         input = input.advance();
-        if is_end {
+        if is_end && open <= 0 && !input.at(Symbol::LeftBrace) {
             break;
         }
     }

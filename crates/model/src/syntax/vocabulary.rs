@@ -31,7 +31,17 @@ impl Vocabulary for Rewriting {
         unclosed_bracket: &codes::UNCLOSED_BRACKET,
         too_many: &codes::TOO_MANY,
     };
-    const FOREIGN: &'static [(&'static str, &'static str)] = &[("::=", ARROW), (":-", ARROW)];
+    const FOREIGN: &'static [(&'static str, &'static str)] = &[
+        ("::=", ARROW),
+        (":-", ARROW),
+        ("==>", "write `=>` for implication, or `when guard { … }` for a guarded command"),
+        ("/\\", "write `&`"),
+        ("\\/", "write `|`"),
+        ("/=", "write `!=`"),
+        ("\\A", "write `forall i in Proc: …`"),
+        ("\\E", "write `exists i in Proc: …`"),
+        ("\\in", "write `in`"),
+    ];
     const HAS_PRIMES: bool = true;
 
     fn hint(unreadable: &str) -> Option<&'static str> {
@@ -49,11 +59,12 @@ impl Vocabulary for Rewriting {
             '∈' => "write `in`",
             '∉' => "write `notin`",
             '⊆' => "write `sub`",
-            '∃' => "write `ex1` or `ex2` inside `wsks { … }`, or use a count such as `#busy >= 1`",
-            '∀' => "write `all1` or `all2` inside `wsks { … }`, or use a count such as `#busy == 0`",
+            '∃' => "write `exists i in Proc: …`, or `ex1` or `ex2` inside `wsks { … }`",
+            '∀' => "write `forall i in Proc: …`, or `all1` or `all2` inside `wsks { … }`",
             '\u{2010}'..='\u{2015}' | '\u{2212}' => "write the dash as `-`",
             '\u{2018}' | '\u{2019}' | '\u{2032}' => "write the prime as `'`",
-            '/' | '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
+            '/' => "there is no division; comments begin with `//`, or are enclosed in `/*` and `*/`",
+            '\\' => "comments begin with `//`, or are enclosed in `/*` and `*/`",
             _ => return None,
         })
     }

@@ -1,6 +1,7 @@
 //! Resolves the names in expressions, and expands definitions. The typing of operators is in `operators`.
 
 use itertools::Itertools;
+use paramcheck_model::lower::named_invariant;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::lower_formula;
@@ -271,13 +272,7 @@ impl<'a> Scope<'a> {
                 if safety.kind == SafetyKind::Error {
                     return Ok(body);
                 }
-                let message = format!("`{}` is true in the states that violate this invariant", name.text);
-                let warning = Diagnostic::new(&codes::NAMED_INVARIANT, message, name.span, "");
-                self.warnings.extend(
-                    self.expanding
-                        .is_empty()
-                        .then(|| warning.help("to reuse a condition, name it with `def`")),
-                );
+                self.warnings.extend(self.expanding.is_empty().then(|| named_invariant(name)));
                 Ok(body.negated())
             }
         }

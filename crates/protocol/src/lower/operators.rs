@@ -130,6 +130,9 @@ impl Scope<'_> {
                     (Domain::Enumeration(_), Domain::Bool) => {
                         "compare it with a variable, as in `p.state == idle`".to_owned()
                     }
+                    (Domain::Range { .. }, Domain::Enumeration(values)) if values.len() == 1 => {
+                        "to count the components in a state, write `#` before it".to_owned()
+                    }
                     (Domain::Empty, _) => {
                         "only references and opaque or ordered values can be `none`".to_owned()
                     }

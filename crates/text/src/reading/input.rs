@@ -73,6 +73,18 @@ enum Problem {
     Diagnosed(Box<Diagnostic>),
 }
 
+impl<'a, V: Vocabulary> SyntaxError<'a, V> {
+    /// Changes the diagnostic of the error. `change` also gets the position at which parsing stopped.
+    #[must_use]
+    pub fn amended(self, change: impl FnOnce(Input<'a, V>, Diagnostic) -> Diagnostic) -> Self {
+        let diagnostic = match self.what {
+            Problem::Diagnosed(diagnostic) => *diagnostic,
+            Problem::Expected(what) => self.at.mismatch(V::CODES.unexpected, what),
+        };
+        SyntaxError { at: self.at, what: Problem::Diagnosed(Box::new(change(self.at, diagnostic))) }
+    }
+}
+
 impl<'a, V: Vocabulary> ParseError<Input<'a, V>> for SyntaxError<'a, V> {
     fn from_error_kind(at: Input<'a, V>, _: ErrorKind) -> Self {
         SyntaxError { at, what: Problem::Expected("something else") }

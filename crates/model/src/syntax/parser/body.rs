@@ -43,6 +43,7 @@ pub(crate) fn body(input: Input<'_>) -> ParseResult<'_, Body> {
             TokenKind::Name if is_foreign_binder(input) => {
                 return input.fail(foreign_binder(input));
             }
+            TokenKind::Name if is_loop(input) => return input.fail(loop_in_rule(input)),
             TokenKind::Symbol(Symbol::LeftAngle) => (Stage::Interactions, stage >= Stage::Interactions),
             TokenKind::Keyword(Keyword::Forbid) => (Stage::Forbids, stage > Stage::Forbids),
             TokenKind::Name | TokenKind::Symbol(Symbol::LeftParen) if !has_atoms => (Stage::Atoms, false),
@@ -134,6 +135,17 @@ fn foreign_binder(input: Input<'_>) -> Diagnostic {
             "expected `new`",
         )
         .help(format!("write `new {} . …`", shortened(variable)))
+}
+
+/// Whether `for i` or `forall i` comes next.
+fn is_loop(input: Input<'_>) -> bool {
+    matches!(input.word(), "for" | "forall" | "foreach") && input.peek_at(1).kind == TokenKind::Name
+}
+
+fn loop_in_rule(input: Input<'_>) -> Diagnostic {
+    input.diagnose(&codes::UNEXPECTED, "a rule cannot contain a loop", "").help(
+        "for any number of components, use a shape such as `system ring many Node by next;`, or a recursive rule",
+    )
 }
 
 /// Parses `new x, y .`, or several binders in a row (`ν x ν y .`).
@@ -245,6 +257,11 @@ fn interaction(mut input: Input<'_>) -> ParseResult<'_, Interaction> {
 pub(super) fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     let start = input.peek().span;
     let (input, (qualifier, name)) = qualified("a port with its variable, such as `out(x)`").parse(input)?;
+    if let Some(owner) = qualifier.as_ref().filter(|_| !input.at(Symbol::LeftParen)) {
+        let help = format!("write `{}({})`", shortened(&name.text), shortened(&owner.text));
+        let message = "a port takes its component as an argument";
+        return input.fail(Diagnostic::new(&codes::UNEXPECTED, message, input.span_from(start), "").help(help));
+    }
     let (input, arguments) = cut(arguments("a variable")).parse(input)?;
     Ok((input, PortAtom { qualifier, name, arguments, span: input.span_from(start) }))
 }

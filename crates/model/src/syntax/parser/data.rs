@@ -12,7 +12,7 @@ use super::body::port_atom;
 use super::expression::{begins_quantifier, binder, expression, target, type_of, within_limit};
 use super::input::{Input, ParseResult, list, name, names, semicolon, symbol};
 use super::item::{begins_item, equals};
-use super::wsks;
+use super::{hints, wsks};
 use crate::syntax::ast::data::{
     Action, Behavior, Block, Declared, Definition, Expression, Initial, InitialValue, Parameters, Part,
     Safety, SafetyKind, Shape, Statement, StatementKind, Topology, TypeBody, TypeDefinition, Variables,
@@ -29,7 +29,7 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
             "def" => {
                 after.at(Symbol::Equal) || after.at(Symbol::LeftParen) && after.is_ahead(2, Symbol::Colon)
             }
-            "type" => after.at(Symbol::Equal) || after.at(Symbol::Semicolon) || after.at_word("ordered"),
+            "type" => matches!([after.word(), after.advance().word()], ["=" | ";", _] | ["ordered", ";"]),
             "action" => after.at(Symbol::LeftParen) && input.peek().starts_line,
             _ => false,
         }
@@ -38,7 +38,8 @@ pub(super) fn begins_declaration(input: Input<'_>) -> bool {
 /// Whether the item that starts here is parsed by [`declaration`], rather than as a rule.
 pub(super) fn is_declaration(input: Input<'_>) -> bool {
     matches!(input.word(), "const" | "invariant" | "def" | "type" | "action" | "var")
-        && matches!(input.peek_at(1).kind, TokenKind::Name | TokenKind::Keyword(_))
+        && !input.is_ahead(1, Symbol::LeftParen)
+        && !input.is_ahead(1, Symbol::LeftArrow)
 }
 
 /// Whether a declaration of variables starts here.
@@ -51,28 +52,35 @@ pub(super) fn begins_variables(input: Input<'_>) -> bool {
 /// Whether the text from here on declares a name that expressions can use. In other texts, an error condition is
 /// parsed by the grammar of counts, which has more specific diagnostics.
 pub(super) fn declares_names(input: Input<'_>) -> bool {
-    let declares = |input: Input<'_>| {
-        let is_item_start = input.position() == 0 || matches!(input.slice(input.previous()), ";" | "{" | "}");
-        is_item_start && is_declaration(input) && !input.is_ahead(2, Symbol::LeftBrace)
+    let declares = |input: Input<'_>| match input.slice(input.previous()) {
+        // A `wsks` formula can start with any name.
+        "{" => begins_variables(input) && input.peek_at(2).kind != TokenKind::Name,
+        // After `;`, a transition can start with any name.
+        "" | ";" | "}" => is_declaration(input) && input.peek_at(1).kind == TokenKind::Name,
+        _ => false,
     };
     !input.skip_to(declares).is_at_end()
 }
 
-/// Whether the condition that starts here has a quantifier or an arrow, which the grammar of counts lacks.
+/// Whether the condition that starts here has a quantifier, an arrow or a product, which the grammar of counts
+/// lacks.
 pub(super) fn exceeds_counts(mut input: Input<'_>) -> bool {
-    while !input.is_at_end() && !input.at(Symbol::Semicolon) {
-        // `#busy => 2` is a misspelled `>=`.
-        let is_implication = input.at(Symbol::FatArrow) && input.peek_at(1).kind != TokenKind::Number;
-        if is_implication || input.at(Symbol::DoubleArrow) || begins_quantifier(input) {
+    while !input.is_at_end() && !matches!(input.word(), ";" | "}") && !begins_item(input) {
+        let is_before_number = input.peek_at(1).kind == TokenKind::Number;
+        let exceeds = match input.word() {
+            // `#busy => 2` is a misspelled `>=`.
+            "=>" => !is_before_number,
+            "<=>" => true,
+            "*" => is_before_number || input.is_ahead(1, Symbol::Hash),
+            _ => begins_quantifier(input),
+        };
+        if exceeds {
             return true;
         }
         if wsks::begins(input) {
-            input = input.skip_to(|input| input.at(Symbol::RightBrace) || begins_item(input));
-        } else if begins_item(input) {
-            break;
-        } else {
-            input = input.advance();
+            input = input.skip_to(|input| input.at(Symbol::RightBrace) || begins_item(input.advance()));
         }
+        input = input.advance();
     }
     false
 }
@@ -91,6 +99,12 @@ pub(super) fn declaration(input: Input<'_>) -> ParseResult<'_, Item> {
     Ok((semicolon(input)?.0, item))
 }
 
+/// Parses `error NAME = e;`.
+pub(super) fn error(input: Input<'_>) -> ParseResult<'_, Item> {
+    let (input, safety) = safety(SafetyKind::Error, input.peek().span, input.advance())?;
+    Ok((semicolon(input)?.0, Item::Safety(safety)))
+}
+
 /// Parses `init e;`.
 pub(super) fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
     let (rest, condition) = expression(input.advance())?;
@@ -98,7 +112,7 @@ pub(super) fn initial(input: Input<'_>) -> ParseResult<'_, Initial> {
 }
 
 /// Parses `NAME = e`, after the keyword at `start`.
-pub(super) fn safety(kind: SafetyKind, start: Span, input: Input<'_>) -> ParseResult<'_, Safety> {
+fn safety(kind: SafetyKind, start: Span, input: Input<'_>) -> ParseResult<'_, Safety> {
     let (input, name) = name("a name for the property").parse(input)?;
     let (input, ()) = equals("a property").parse(input)?;
     let (input, body) = expression(input)?;
@@ -177,9 +191,21 @@ fn parameters(input: Input<'_>) -> ParseResult<'_, Parameters> {
 /// Parses parameters in parentheses. The list may be empty.
 fn parameter_list(input: Input<'_>) -> ParseResult<'_, Vec<Parameters>> {
     let (input, open) = symbol(Symbol::LeftParen, "`(` and the parameters, or `()`").parse(input)?;
-    let (input, all) =
-        if input.at(Symbol::RightParen) { (input, Vec::new()) } else { list(input, parameters)? };
+    let (mut input, mut all) = (input, Vec::new());
+    while all.is_empty() && !input.at(Symbol::RightParen) || is_semicolon_for_comma(input) {
+        if is_semicolon_for_comma(input) {
+            input.report(input.misspelled(&codes::WRONG_SEPARATOR, ","));
+        }
+        let (rest, more) = list(input.skip(Symbol::Semicolon), parameters)?;
+        all.extend(more);
+        input = rest;
+    }
     Ok((input.close(open, Symbol::RightParen)?.0, all))
+}
+
+/// Whether a `;` separates parameters here, as in Murphi.
+fn is_semicolon_for_comma(input: Input<'_>) -> bool {
+    input.at(Symbol::Semicolon) && (input.is_ahead(2, Symbol::Colon) || input.is_ahead(2, Symbol::Comma))
 }
 
 fn action(start: Input<'_>) -> ParseResult<'_, Action> {
@@ -217,7 +243,8 @@ pub(super) fn behavior(input: Input<'_>) -> ParseResult<'_, Behavior> {
 
 /// Whether `word` continues a statement, rather than naming the source of a transition after a missing `;`.
 fn is_clause(input: Input<'_>, word: &str) -> bool {
-    input.at_word(word) && !input.is_ahead(1, Symbol::RightArrow) && !input.is_ahead(3, Symbol::RightArrow)
+    let has_port = input.is_ahead(1, Symbol::Dash) && input.is_ahead(3, Symbol::RightArrow);
+    input.at_word(word) && !input.is_ahead(1, Symbol::RightArrow) && !has_port
 }
 
 /// Parses an optional `when e`.
@@ -257,7 +284,7 @@ fn block(input: Input<'_>, depth: usize) -> ParseResult<'_, Block> {
                 input = rest;
             }
             Err(error) => {
-                input.recover(error);
+                input.recover(hints::add(error, hints::in_block(input.word())));
                 input = end_of_block(input);
             }
         }
@@ -299,14 +326,16 @@ fn statement(input: Input<'_>, depth: usize) -> ParseResult<'_, Statement> {
 }
 
 fn assignment(input: Input<'_>) -> ParseResult<'_, StatementKind> {
+    if begins_quantifier(input) {
+        return input.expected("a statement");
+    }
     let (input, target) = target(input)?;
     if input.at(Symbol::Equal) || input.at(Symbol::LeftArrow) {
         input.report(
             input.misspelled(&codes::WRONG_EQUALS, ":=").help("assign with `:=`, and compare with `==`"),
         );
     } else if !input.at(Symbol::Assign) {
-        let help = "a block contains assignments such as `n := n + 1;`, and `let`, `if` and `for`";
-        return input.fail(input.mismatch(&codes::UNEXPECTED, "`:=`").help(help));
+        return input.expected("`:=`");
     }
     let (input, value) = expression(input.advance())?;
     Ok((input, StatementKind::Assign(Box::new([target, value]))))
@@ -345,15 +374,17 @@ pub(super) fn start(open: Input<'_>) -> ParseResult<'_, Start> {
     }
     let mut input = open.advance();
     loop {
-        if input.is_ahead(1, Symbol::Equal) {
+        if input.is_ahead(1, Symbol::Equal) || input.is_ahead(1, Symbol::Assign) {
             let (rest, name) = name("a variable").parse(input)?;
-            let (rest, value) = expression(rest.advance())?;
+            let (rest, value) = expression(equals("an initial value").parse(rest)?.0)?;
             start.values.push(InitialValue { name, value });
             input = rest;
-        } else if input.at(Symbol::Star) && states.is_empty() {
+        } else if input.at(Symbol::Star) && states.is_empty() && start.states.is_none() {
             start.states = Some(StateSet::All(input.peek().span));
             input = input.advance();
-        } else if start.states.is_none() {
+        } else if start.states.is_some() {
+            return input.expected("an initial value such as `n = 0`, or `]`");
+        } else {
             let (rest, state) = cut(name("a state or `*`")).parse(input)?;
             states.push(state);
             input = rest;
@@ -395,9 +426,7 @@ pub(super) fn shape(start: Input<'_>) -> ParseResult<'_, Shape> {
         false => (input, Vec::new()),
     };
     if input.kind() == TokenKind::Name && !input.peek().starts_line {
-        let help = "write `system many Proc;` or `system ring many Node by next;`; the shapes are `line`, \
-                    `ring`, `star` and `tree`";
-        return input.fail(input.mismatch(&codes::UNEXPECTED, "`,`, `by` or `;`").help(help));
+        return input.expected("`,`, `by` or `;`");
     }
     let span = input.span_from(start.peek().span);
     Ok((semicolon(input)?.0, Shape { topology: named.unwrap_or(Topology::Clique), parts, links, span }))

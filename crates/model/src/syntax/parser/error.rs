@@ -194,7 +194,7 @@ pub(super) fn temporal(input: Input<'_>) -> Diagnostic {
     let message = format!("temporal operator `{}` cannot be used in an error condition", input.slice(span));
     let help = match is_always {
         true => {
-            "describe the states that must be unreachable: `error two_busy = #busy >= 2;` \
+            "remove it: `invariant mutex = #busy <= 1;` holds always, and `error crowd = #busy >= 2;` never \
              (docs/guides/modeling.md)"
         }
         false => {
@@ -347,7 +347,7 @@ fn bound(input: Input<'_>) -> ParseResult<'_, u64> {
         ),
         TokenKind::Symbol(Symbol::Hash) | TokenKind::Name => input.fail(
             wrong_comparison(input, "a count can only be compared with a number", token.span)
-                .help("counts cannot be compared with each other or with variables"),
+                .help("to name a number, declare `const N = 3;`; no name denotes the size of the instance"),
         ),
         _ => input.expected("a number"),
     }

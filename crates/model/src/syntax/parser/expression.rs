@@ -11,7 +11,7 @@ use paramcheck_text::source::Span;
 use super::error::{is_temporal, is_word_not, temporal, wrong_connective};
 use super::input::{Input, ParseResult, name, names, symbol};
 use super::item::{begins_item, qualified};
-use super::{structure, wsks};
+use super::{hints, structure, wsks};
 use crate::syntax::ast::data::{Arithmetic, Binder, Expression, Kind, Operator, Quantifier, Type};
 use crate::syntax::ast::quantified_interaction::Side;
 use crate::syntax::ast::structure::Relation;
@@ -20,6 +20,9 @@ use crate::syntax::vocabulary::{Keyword, Symbol, TokenKind};
 
 /// The maximum depth of an expression or a block.
 pub(super) const MAX_DEPTH: usize = 100;
+
+/// The maximum number of tokens in the first argument of `next+(x, y)`, which keeps parsing linear.
+const MAX_LOOKAHEAD: usize = 100;
 
 /// The precedence levels, from loose to tight.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -179,7 +182,7 @@ fn check_operator<'a>(input: Input<'a>, left: &Expression, level: Level) -> Pars
     Ok((input, ()))
 }
 
-/// Rejects `<=>` next to another arrow. The input is at the first arrow.
+/// Rejects `<=>` next to another arrow, and `=>` in place of `>=`. The input is at the first arrow.
 fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -> ParseResult<'a, ()> {
     match (operator, &right.kind) {
         (Operator::Iff, Kind::Binary(Operator::Implies | Operator::Iff, _))
@@ -188,6 +191,7 @@ fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -
                 input.diagnose(&codes::MIXED_ARROWS, "`<=>` next to another arrow is ambiguous", "");
             input.fail(diagnostic.help("add parentheses"))
         }
+        (Operator::Implies, Kind::Number(_)) => input.fail(input.misspelled(&codes::WRONG_COMPARISON, ">=").help("`=>` is implication")),
         _ => Ok((input, ())),
     }
 }
@@ -223,16 +227,20 @@ fn prefixed(input: Input<'_>, depth: usize) -> ParseResult<'_, Expression> {
         }
         word @ ("forall" | "exists") if rest.kind() == TokenKind::Name && infix(rest).is_none() => {
             let quantifier = if word == "forall" { Quantifier::Forall } else { Quantifier::Exists };
-            let (rest, binder) = binder(rest, depth)?;
-            let (rest, _) =
-                cut(symbol(Symbol::Colon, "`:` before the body of the quantifier")).parse(rest)?;
+            let colon = symbol(Symbol::Colon, "`:` before the body of the quantifier");
+            let (rest, (binder, _)) = (|input| binder(input, depth), colon)
+                .parse(rest)
+                .map_err(|error| hints::add(error, Some(hints::QUANTIFIER)))?;
             let (rest, body) = climb(rest, Level::Arrow, depth + binder.names.len())?;
             (rest, Kind::Quantified(quantifier, Box::new(binder), Box::new(body)))
         }
         "if" if begins_operand(rest) => {
             let (rest, condition) = climb(rest, Level::Arrow, depth)?;
-            let (rest, then) = climb(after_word(rest, "then", "`then`")?.0, Level::Arrow, depth)?;
-            let (rest, otherwise) = climb(after_word(rest, "else", "`else`")?.0, Level::Arrow, depth)?;
+            let hinted = |error| hints::add(error, Some(hints::CONDITIONAL));
+            let (rest, ()) = after_word(rest, "then", "`then`").map_err(hinted)?;
+            let (rest, then) = climb(rest, Level::Arrow, depth)?;
+            let (rest, ()) = after_word(rest, "else", "`else`").map_err(hinted)?;
+            let (rest, otherwise) = climb(rest, Level::Arrow, depth)?;
             (rest, Kind::If(Box::new([condition, then, otherwise])))
         }
         _ => return postfixed(input, depth),
@@ -314,7 +322,7 @@ fn has_several_arguments(mut input: Input<'_>) -> bool {
     if !input.at(Symbol::LeftParen) {
         return false;
     }
-    loop {
+    for _ in 0..MAX_LOOKAHEAD {
         match input.word() {
             "(" | "[" | "{" => open += 1,
             ")" | "]" | "}" => open -= 1,
@@ -323,9 +331,10 @@ fn has_several_arguments(mut input: Input<'_>) -> bool {
         }
         input = input.advance();
         if open == 0 || input.is_at_end() || input.at(Symbol::Semicolon) || begins_quantifier(input) {
-            return false;
+            break;
         }
     }
+    false
 }
 
 /// Parses a nonempty list of expressions. The input is at the opening bracket.

@@ -9,8 +9,7 @@ use super::input::{
     Input, ParseResult, SyntaxError, arguments, keyword, list, name, names, semicolon, symbol,
 };
 use super::quantified_interaction::{begins_guard, guard};
-use super::{Conditions, data, live};
-use crate::syntax::ast::data::SafetyKind;
+use super::{Conditions, data, hints, live};
 use crate::syntax::ast::{
     Component, ComponentItem, CountTerm, Critical, Item, Link, Rule, StateSet, SystemDeclaration, Transition,
 };
@@ -31,27 +30,26 @@ pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Opt
             if grammar == Conditions::Expressions
                 || data::exceeds_counts(input.advance().advance().advance()) =>
         {
-            let (input, safety) = data::safety(SafetyKind::Error, input.peek().span, input.advance())?;
-            Ok((semicolon(input)?.0, Some(Item::Safety(safety))))
+            with_hint(input, data::error(input))
         }
         TokenKind::Keyword(Keyword::Error) => definition.map(|error| Some(Item::Error(error))).parse(input),
         TokenKind::Keyword(Keyword::Critical) => {
             critical.map(|critical| Some(Item::Critical(critical))).parse(input)
         }
         TokenKind::Keyword(Keyword::System) if data::begins_shape(input) => {
-            data::shape.map(|shape| Some(Item::Shape(shape))).parse(input)
+            with_hint(input, data::shape.map(Item::Shape).parse(input))
         }
         TokenKind::Keyword(Keyword::Init)
             if grammar == Conditions::Expressions || data::exceeds_counts(input) =>
         {
-            data::initial.map(|initial| Some(Item::Initial(initial))).parse(input)
+            with_hint(input, data::initial.map(Item::Initial).parse(input))
         }
-        TokenKind::Keyword(Keyword::System) => system.map(|system| Some(Item::System(system))).parse(input),
+        TokenKind::Keyword(Keyword::System) => with_hint(input, system.map(Item::System).parse(input)),
         TokenKind::Name if is_component_with_other_word(input) => {
             input.report(unknown(input, "item", &["component"]));
             component_after(input.peek().span, input.advance())
         }
-        TokenKind::Name if data::is_declaration(input) => data::declaration.map(Some).parse(input),
+        TokenKind::Name if data::is_declaration(input) => with_hint(input, data::declaration(input)),
         TokenKind::Name if live::is_item(input) => live::item.map(Some).parse(input),
         TokenKind::Name => rule.map(|rule| Some(Item::Rule(rule))).parse(input),
         TokenKind::Symbol(Symbol::Semicolon) => Ok((input.advance(), None)),
@@ -70,18 +68,22 @@ pub(super) fn item(input: Input<'_>, grammar: Conditions) -> ParseResult<'_, Opt
         ),
         TokenKind::Symbol(Symbol::Hash | Symbol::Percent) => comment(input),
         TokenKind::Symbol(Symbol::Dash) if input.advance().at(Symbol::Dash) => comment(input),
-        _ => input.expected("a rule, `component`, `link`, `error`, `critical`, `live`, `fair` or `system`"),
+        _ => input.expected("a rule, or an item such as `component`, `var`, `action` or `invariant`"),
     }
+}
+
+/// Adds the syntax of the item that starts at `start` to an error.
+fn with_hint<'a>(start: Input<'a>, result: ParseResult<'a, Item>) -> ParseResult<'a, Option<Item>> {
+    let (rest, item) = result.map_err(|error| hints::add(error, hints::construct(start.word())))?;
+    Ok((rest, Some(item)))
 }
 
 /// Reports a comment in the syntax of another language, and skips to the end of its line.
 fn comment(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
     let message = format!("expected an item, found {}", input.found());
-    input.report(
-        input
-            .diagnose(&codes::UNEXPECTED, message, "")
-            .help("comments begin with `//`, or are enclosed in `/*` and `*/`"),
-    );
+    let help = hints::construct("const").filter(|_| input.advance().at_word("define"));
+    let help = help.unwrap_or("comments begin with `//`, or are enclosed in `/*` and `*/`");
+    input.report(input.diagnose(&codes::UNEXPECTED, message, "").help(help));
     Ok((input.advance().skip_to(|input| input.peek().starts_line), None))
 }
 
@@ -116,6 +118,7 @@ fn is_component_with_other_word(input: Input<'_>) -> bool {
     input.peek_at(1).kind == TokenKind::Name
         && input.is_ahead(2, Symbol::LeftBrace)
         && !input.at_word("action")
+        && !input.is_ahead(4, Symbol::Comma)
 }
 
 fn component(input: Input<'_>) -> ParseResult<'_, Option<Item>> {
@@ -147,7 +150,11 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
             break;
         }
         if input.is_at_end() || (begins_item(input) && !is_misused) {
-            input.report(input.unclosed(open, Symbol::RightBrace));
+            let unclosed = input.unclosed(open, Symbol::RightBrace);
+            input.report(match data::begins_declaration(input) {
+                true => unclosed.help(format!("`{}` is allowed only outside the components", input.word())),
+                false => unclosed,
+            });
             break;
         }
         if input.at(Symbol::Semicolon) {
@@ -159,7 +166,7 @@ fn component_after(start: Span, input: Input<'_>) -> ParseResult<'_, Option<Item
                 items.push(item);
                 rest
             }
-            Err(error) => recover_statement(input, error),
+            Err(error) => recover_statement(input, hints::add(error, hints::in_component(input.word()))),
         };
     }
     let span = input.span_from(start);
@@ -218,7 +225,7 @@ fn statement(input: Input<'_>) -> ParseResult<'_, ComponentItem> {
         TokenKind::Name | TokenKind::Symbol(Symbol::Star) => {
             transition.map(ComponentItem::Transition).parse(input)?
         }
-        _ => return input.expected("`states`, `init`, `final`, a transition or `}`"),
+        _ => return input.expected("`states`, `init`, `final`, `var`, a transition or `}`"),
     };
     let has_block =
         matches!(&item, ComponentItem::Transition(transition) if transition.behavior.block.is_some());
@@ -347,8 +354,11 @@ fn transition_arrow<'a>(statement: Input<'a>, input: Input<'a>) -> ParseResult<'
         return Ok((input.advance().advance(), Some(port)));
     }
     let missing = malformed("missing arrow after the port", input.gap(), &label);
-    if input.at(Symbol::LeftParen) || input.at(Symbol::Not) {
-        return input.fail(missing.help("ports carry no data and have no direction; use one port per value"));
+    if input.at(Symbol::LeftParen) || input.at(Symbol::Not) || input.at(Symbol::Optional) {
+        let help = "ports carry no data and have no direction; move data with an action that has ports: \
+            `action send(p, q: Node) <out(p) in(q)> { q.value := p.value; }`";
+        let message = format!("unexpected {} after the port", input.found());
+        return input.fail(malformed(message, input.peek().span, &label).help(help));
     }
     if input.kind() == TokenKind::Name && !input.peek().starts_line {
         input.report(missing);
@@ -381,20 +391,22 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         .or(synonym.filter(|word| candidates.contains(word)));
     let diagnostic =
         Diagnostic::new(&codes::UNKNOWN_ITEM, format!("unknown {what} {}", start.found()), token.span, "");
+    if let Some(help) = hints::construct(&lower).filter(|_| !candidates.contains(&lower.as_str()) || text == lower)
+        && synonym.is_none_or(|word| !candidates.contains(&word))
+    {
+        return diagnostic.help(help);
+    }
     match nearest {
-        None if ["invariant", "safety", "always", "never"].contains(&lower.as_str()) => diagnostic.help(
-            "state a safety property as an error condition that must be unreachable: \
-             `error two_busy = #busy >= 2;`",
-        ),
         Some(nearest) => diagnostic.help(format!("did you mean `{nearest}`?")),
-        None if ["var", "const", "bool", "int", "byte"].contains(&lower.as_str()) => diagnostic.help(
-            "rewriting systems have no data variables; encode the values as states \
-             (docs/guides/modeling.md)",
+        None if lower == "rule" => diagnostic.help(
+            "write a guarded command as `action enter(i: Proc) when … { … }`, and a rewriting rule as \
+             `Chain(x, y) <- …`",
         ),
         None if what == "item" => diagnostic
             .help("a rule begins with a predicate and its parameters in parentheses: `Chain(x, y) <- …`"),
         None => diagnostic.help(
-            "a component contains `states …;`, `init …;`, `final …;` and transitions `from -port-> to;`",
+            "a component contains `states …;`, `init …;`, `final …;`, `var …;` and transitions \
+             `from -port-> to when … { … }`",
         ),
     }
 }
@@ -417,6 +429,7 @@ fn rule(input: Input<'_>) -> ParseResult<'_, Rule> {
         (input, Vec::new())
     } else {
         let words = ["component", "link", "error", "critical", "system", "live", "fair", "unfair"];
+        let words = [&words[..], &["action", "invariant", "const"]].concat();
         return input.fail(unknown(item, "item", &words));
     };
     let (input, ()) = rule_arrow(input)?;

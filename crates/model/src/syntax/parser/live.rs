@@ -131,7 +131,10 @@ fn misplaced(input: Input<'_>) -> Option<&'static str> {
             "`~> some t` requires `true` on the left; for a property of each \
              component, write `s ~> t`"
         }
-        "eventually" if next.word() == "always" => FORMS,
+        "eventually" if next.word() == "always" => {
+            "write `always eventually some t` if that suffices; otherwise check an LTL property for selected \
+             sizes: `--ltl 'p = F G #t >= 1' --size 3`"
+        }
         "eventually" | "F" | "AF" => {
             "write `eventually some t` if some component must reach `t`, or `s ~> t` if \
              each component in `s` must"

@@ -118,11 +118,12 @@ fn quantified(input: Input<'_>, quantifier: Quantifier) -> Option<Diagnostic> {
     let token = input.peek();
     let message = match input.word() {
         "some" => "`some` requires a relation, as in `some a left of some b`".to_owned(),
+        "forall" | "exists" => format!("{} requires a name and `in` with a type", input.found()),
         _ => format!("{} cannot be used in an error condition", input.found()),
     };
     Some(
         Diagnostic::new(&codes::UNEXPECTED, message, token.span, "expected a count such as `#busy`")
-            .help(help + "; for quantified variables, use `wsks { … }`"),
+            .help(help + "; or quantify, as in `exists p in Proc: p.state == busy`"),
     )
 }
 
