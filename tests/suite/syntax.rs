@@ -10,6 +10,7 @@ use paramcheck_text::diagnostic::codes;
 use paramcheck_text::diagnostic::render::render;
 use paramcheck_text::source::SourceFile;
 
+mod data;
 mod generate;
 mod properties;
 mod same_tree;
@@ -25,12 +26,20 @@ fn corpus() -> &'static [(PathBuf, String)] {
 fn read_corpus() -> Vec<(PathBuf, String)> {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/cases");
     let mut files = Vec::new();
-    for folder in
-        ["table1", "more", "classic", "bad", "collectives", "collectives/bad", "structure", "liveness"]
-    {
+    for folder in [
+        "table1",
+        "more",
+        "classic",
+        "bad",
+        "collectives",
+        "collectives/bad",
+        "structure",
+        "liveness",
+        "data",
+    ] {
         for entry in std::fs::read_dir(root.join(folder)).unwrap() {
             let path = entry.unwrap().path();
-            if path.extension().is_some_and(|extension| extension == "rs") {
+            if path.extension().is_some_and(|extension| extension == "rs" || extension == "rws") {
                 let text = std::fs::read_to_string(&path).unwrap();
                 files.push((path, text));
             }

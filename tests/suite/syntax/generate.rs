@@ -22,6 +22,8 @@ use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
 
+mod data;
+
 const NOWHERE: Span = Span { start: 0, end: 0 };
 
 fn identifier(text: impl Into<String>) -> Ident {
@@ -127,18 +129,22 @@ fn count_term() -> impl Strategy<Value = CountTerm> {
     (option::of(name()), name()).prop_map(|(component, state)| CountTerm { component, state, span: NOWHERE })
 }
 
-fn expression() -> impl Strategy<Value = ErrorExpression> {
-    let comparison = prop::sample::select(vec![
+fn comparison() -> impl Strategy<Value = Comparison> {
+    prop::sample::select(vec![
         Comparison::AtLeast,
         Comparison::AtMost,
         Comparison::Greater,
         Comparison::Less,
         Comparison::Equal,
         Comparison::NotEqual,
-    ]);
-    let count = (vec(count_term(), 1..8), comparison, any::<u64>()).prop_map(|(terms, comparison, bound)| {
-        ErrorExpression::Count(Count { terms, comparison, bound, span: NOWHERE })
-    });
+    ])
+}
+
+fn expression() -> impl Strategy<Value = ErrorExpression> {
+    let count =
+        (vec(count_term(), 1..8), comparison(), any::<u64>()).prop_map(|(terms, comparison, bound)| {
+            ErrorExpression::Count(Count { terms, comparison, bound, span: NOWHERE })
+        });
     let leaf = prop_oneof![
         1 => Just(ErrorExpression::Deadlock(NOWHERE)),
         1 => Just(ErrorExpression::Name(identifier("critical"))),
@@ -293,7 +299,7 @@ fn fairness() -> BoxedStrategy<FairnessDeclaration> {
         .boxed()
 }
 
-/// A model.
+/// A model, with or without data.
 pub(super) fn model() -> impl Strategy<Value = Model> {
-    vec(item(), 0..6).prop_map(|items| Model { items })
+    prop_oneof![vec(item(), 0..6).prop_map(|items| Model { items }), data::model()]
 }

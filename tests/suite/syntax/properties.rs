@@ -73,6 +73,8 @@ fn word() -> impl Strategy<Value = String> {
         3 => select(keywords).prop_map(str::to_owned),
         4 => select(vec!["a", "Node", "deadlock", "wsks", "ν", "νx", "x'", "0", "7", "99999999999999999999"])
             .prop_map(str::to_owned),
+        3 => select(vec!["var", "const", "type", "def", "action", "invariant", "when", "with", "if", "then", "else", "for", "forall", "many", "by"])
+            .prop_map(str::to_owned),
         2 => select(vec!["\n", "// c\n", "/* c */", "/*", "*/", "$", ":=", "2x", "wsks {", "ex1 x", "all2", "in", "sub", "\u{feff}", "é"])
             .prop_map(str::to_owned),
     ]
@@ -138,7 +140,7 @@ fn respelled(text: &str, gaps: &[u8]) -> String {
 proptest! {
     // The environment variable PROPTEST_CASES requests more cases.
     #![proptest_config(ProptestConfig {
-        cases: count(32, 400) as u32,
+        cases: count(64, 800) as u32,
         failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
         ..ProptestConfig::default()
     })]
@@ -243,8 +245,26 @@ fn large_monotonous_texts_are_read() {
         "νy ",
         "states a b ",
         "component A { states ",
+        "init } ",
+        "init a+(( } ",
+        "action a() { if b { ",
+        "action a() { n := } ",
+        "var a[",
+        "system many P[a = ",
     ];
-    for prefix in every(2, 1, ["error e = ", "", "error e = wsks {", "component A { ", "A() <- "]) {
+    for prefix in every(
+        2,
+        1,
+        [
+            "error e = ",
+            "invariant e = ",
+            "action a() { ",
+            "",
+            "error e = wsks {",
+            "component A { ",
+            "A() <- ",
+        ],
+    ) {
         for pattern in [
             "(",
             "!",
@@ -263,6 +283,12 @@ fn large_monotonous_texts_are_read() {
             "x in y & (",
             "x = y <=> (",
             "!ex2 X: (",
+            "if a { ",
+            "if a then b else ",
+            "forall i in 0..",
+            "a + ",
+            "-",
+            "a.",
         ] {
             parse(&format!("{prefix}{}", pattern.repeat(10_000)));
         }

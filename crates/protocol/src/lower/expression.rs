@@ -1,10 +1,10 @@
 //! Resolves the names in expressions, and expands definitions. The typing of operators is in `operators`.
 
 use itertools::Itertools;
-use paramcheck_model::lower::named_invariant;
 use paramcheck_model::component::TypeId;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_model::lower::lower_formula;
+use paramcheck_model::lower::named_invariant;
 use paramcheck_model::syntax::ast::data::{Binder, Definition, Expression, Kind};
 use paramcheck_model::syntax::ast::{Comparison, Count, ErrorExpression};
 use paramcheck_text::diagnostic::Diagnostic;

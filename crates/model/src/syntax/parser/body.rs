@@ -260,7 +260,8 @@ pub(super) fn port_atom(input: Input<'_>) -> ParseResult<'_, PortAtom> {
     if let Some(owner) = qualifier.as_ref().filter(|_| !input.at(Symbol::LeftParen)) {
         let help = format!("write `{}({})`", shortened(&name.text), shortened(&owner.text));
         let message = "a port takes its component as an argument";
-        return input.fail(Diagnostic::new(&codes::UNEXPECTED, message, input.span_from(start), "").help(help));
+        return input
+            .fail(Diagnostic::new(&codes::UNEXPECTED, message, input.span_from(start), "").help(help));
     }
     let (input, arguments) = cut(arguments("a variable")).parse(input)?;
     Ok((input, PortAtom { qualifier, name, arguments, span: input.span_from(start) }))

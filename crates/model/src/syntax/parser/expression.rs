@@ -6,6 +6,7 @@
 use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::diagnostic::codes::syntax as codes;
+use paramcheck_text::reading::Spelled;
 use paramcheck_text::source::Span;
 
 use super::error::{is_temporal, is_word_not, temporal, wrong_connective};
@@ -138,14 +139,15 @@ fn infix(input: Input<'_>) -> Option<(Level, Infix, Input<'_>)> {
     let compare = |comparison| (Level::Comparison, Infix::Binary(Operator::Compare(comparison)), rest);
     let related = |relation, rest| (Level::Comparison, Infix::Binary(Operator::Related(relation)), rest);
     let arithmetic = |level, operator| (level, Infix::Binary(Operator::Arithmetic(operator)), rest);
-    Some(match input.word() {
+    let word = if let TokenKind::Symbol(symbol) = input.kind() { symbol.spelling() } else { input.word() };
+    Some(match word {
         "=>" => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
         "->" if !rest.is_at_end() => (Level::Arrow, Infix::Binary(Operator::Implies), rest),
         "<=>" => (Level::Arrow, Infix::Binary(Operator::Iff), rest),
         "|" | "||" | "or" => (Level::Or, Infix::Or, rest),
         "&" | "&&" | "and" => (Level::And, Infix::And, rest),
         "==" | "=" => compare(Comparison::Equal),
-        "!=" | "~=" => compare(Comparison::NotEqual),
+        "!=" => compare(Comparison::NotEqual),
         "<" => compare(Comparison::Less),
         "<=" => compare(Comparison::AtMost),
         ">" => compare(Comparison::Greater),
@@ -191,7 +193,9 @@ fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -
                 input.diagnose(&codes::MIXED_ARROWS, "`<=>` next to another arrow is ambiguous", "");
             input.fail(diagnostic.help("add parentheses"))
         }
-        (Operator::Implies, Kind::Number(_)) => input.fail(input.misspelled(&codes::WRONG_COMPARISON, ">=").help("`=>` is implication")),
+        (Operator::Implies, Kind::Number(_)) => {
+            input.fail(input.misspelled(&codes::WRONG_COMPARISON, ">=").help("`=>` is implication"))
+        }
         _ => Ok((input, ())),
     }
 }

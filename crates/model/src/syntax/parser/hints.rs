@@ -90,8 +90,10 @@ pub(super) fn in_block(word: &str) -> Option<&'static str> {
 fn operator(at: Input<'_>) -> Option<&'static str> {
     Some(match [at.slice(at.previous()), at.word(), at.advance().word()] {
         [":=", "?" | "." | "*", _] => "write `any` for an arbitrary value",
+        [_, "?", ";"] => "only a variable can be optional: `var owner: Proc? = none;`",
         [_, "?", _] | ["IF" | "case" | "CASE", ..] => CONDITIONAL,
-        ["<", ">", _] | [_, "#", _] => "write `!=` for inequality",
+        ["<", ">", _] => "write `!=` for inequality",
+        [_, "#", _] if at.peek().span.end < at.peek_at(1).span.start => "write `!=` for inequality",
         [_, "<-", ">"] => "write `<=>` for equivalence",
         [_, "<-", _] => "`<-` is the arrow of a rule; write `n < -1` with a space",
         [_, "implies", _] => "write `=>` for implication",

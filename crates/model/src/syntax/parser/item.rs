@@ -391,7 +391,8 @@ fn unknown(start: Input<'_>, what: &str, candidates: &[&'static str]) -> Diagnos
         .or(synonym.filter(|word| candidates.contains(word)));
     let diagnostic =
         Diagnostic::new(&codes::UNKNOWN_ITEM, format!("unknown {what} {}", start.found()), token.span, "");
-    if let Some(help) = hints::construct(&lower).filter(|_| !candidates.contains(&lower.as_str()) || text == lower)
+    if let Some(help) =
+        hints::construct(&lower).filter(|_| !candidates.contains(&lower.as_str()) || text == lower)
         && synonym.is_none_or(|word| !candidates.contains(&word))
     {
         return diagnostic.help(help);

@@ -312,15 +312,20 @@ fn unsupported_constructs_in_an_error_get_one_diagnostic() {
 }
 
 #[test]
-fn data_in_a_component_gets_a_hint() {
-    for (statement, hint) in [
-        ("var n: 0..3;", "no data variables"),
-        ("a -p-> a when n > 0;", "encode the condition"),
-        ("a -p(v)-> a;", "ports carry no data"),
-    ] {
-        let found = parse(&format!("component N {{ states a; {statement} }}")).diagnostics;
-        assert!(found[0].help.as_ref().is_some_and(|help| help.contains(hint)), "{found:?}");
-    }
+fn data_in_a_component_is_parsed_or_gets_a_hint() {
+    let component = |statement| format!("component N {{ states a; {statement} }}");
+    assert!(codes(&component("var n: 0..3 = 0; a -p-> a when n > 0;")).is_empty());
+    let found = parse(&component("a -p(v)-> a;")).diagnostics;
+    assert!(found[0].help.as_ref().is_some_and(|help| help.contains("ports carry no data")), "{found:?}");
+}
+
+#[test]
+fn slips_around_guards_and_parameters_are_repaired() {
+    let meant = "component N { a -> a when b; a -> a; }";
+    repaired("component N { a -> a when b\n a -> a; }", &["E0111"], meant);
+    repaired("action a(i: P; j: Q);", &["E0119"], "action a(i: P, j: Q);");
+    repaired("system many P[n := 1];", &["E0110"], "system many P[n = 1];");
+    assert_eq!(read("system\nring\nmany\nP\nby\nnext;"), "system ring many P by next;\n");
 }
 
 #[test]

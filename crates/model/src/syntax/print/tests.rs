@@ -2,7 +2,9 @@
 
 use pretty_assertions::assert_eq;
 
-use super::format;
+use super::{format, one_line, statement};
+use crate::syntax::ast::Item;
+use crate::syntax::parse;
 
 #[track_caller]
 fn formats_to(text: &str, expected: &str) {
@@ -107,4 +109,88 @@ fn long_lists_are_filled() {
     let formatted = format(&format!("error e = deadlock & #{sum} >= 2 | a;")).unwrap();
     assert!(formatted.lines().all(|line| line.chars().count() <= 80));
     assert_eq!(formatted.lines().count(), 5, "{formatted}");
+}
+
+#[test]
+fn short_blocks_stay_on_one_line() {
+    formats_to(
+        "action a(){x:=1;let y=2;z:=y;}action b();action c(){}action d(){w:=0;x:=1;y:=2;z:=3;}\
+         action e(){if x{y:=1;}else{}\n\n\nfor j in other P{j.x[0,1]:=-1;}}action f();",
+        "\
+action a() { x := 1; let y = 2; z := y; }
+action b();
+action c() {}
+
+action d() {
+    w := 0;
+    x := 1;
+    y := 2;
+    z := 3;
+}
+
+action e() {
+    if x { y := 1; } else {}
+
+    for j in other P { j.x[0, 1] := -1; }
+}
+
+action f();
+",
+    );
+}
+
+#[test]
+fn long_guards_and_formulas_are_broken_before_their_operators() {
+    let text = "\
+link child(p, c);
+system tree Node[idle, root = true, right = M, granted = M, wanted = M],
+    many Node by child;
+
+action give(p, c: Node) <send(p) receive(c)>
+    when child(p, c) & c.wanted > c.granted & c.down == empty & !c.answered
+        & p.right >= c.wanted
+        & forall d in other Node: child(p, d) => compatible(c.wanted, d.granted)
+{
+    c.down :=
+        if c.wanted == shared then grantShared
+        else if c.wanted == exclusive then grantExclusive
+        else empty;
+}
+
+invariant coherent = forall x, y in Node:
+    x != y & !(x above y) & !(x below y) & x.right in {shared, exclusive}
+    => compatible(x.right, y.right);
+";
+    formats_to(&text.replace('\n', " "), text);
+}
+
+#[test]
+fn comments_in_guards_and_blocks_keep_their_place() {
+    let text = "\
+component P {
+    guard free: idle when !locked; // free
+    idle -> busy // enter
+        when a // first
+            // second
+            & b
+    { // open
+        if a { x := 1; } // then
+        else { x := 2; }
+
+        // last
+    }
+}
+";
+    let expected = text.replace("if a { x := 1; } //", "if a {\n            x := 1;\n        } //");
+    formats_to(text, &expected.replace("{ x := 2; }", "{\n            x := 2;\n        }"));
+}
+
+#[test]
+fn expressions_and_statements_print_on_one_line() {
+    let guard = vec!["p.waiting[i, j] != none"; 8].join(" & ");
+    let transition = format!("a -> b when {guard} {{ if x {{ y := 1; }} }}");
+    let model = parse(&format!("invariant e = {guard}; component C {{ {transition} }}")).model;
+    let [Item::Safety(safety), Item::Component(component)] = &model.items[..] else { panic!("{model:?}") };
+    assert_eq!(one_line(&safety.body), guard);
+    assert_eq!(statement(&component.items[0]), transition);
 }
