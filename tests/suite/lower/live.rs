@@ -83,7 +83,7 @@ fn a_mistake_gives_one_message_that_helps() {
         ("live a = open;", "E0133", "the supported forms are"),
         ("live a = eventually open;", "E0133", "eventually some t"),
         ("live a = always eventually #open >= 1;", "E0133", "states, not counts"),
-        ("live a = eventually always some open;", "E0133", "the supported forms are"),
+        ("live a = eventually always some open;", "E0133", "LTL property"),
         ("live a = open ~> shut | idle;", "E0133", "commas"),
         ("live a = open ~> idle ~> shut;", "E0133", "cannot be combined"),
         ("live a = true ~> shut;", "E0204", "true ~> some t"),

@@ -119,7 +119,7 @@ fn statements_and_operators_of_other_languages_get_a_fix() {
         ("b := n <> 1", ">", "`!=`"),
         ("b := b <-> b", "<-", "`<=>`"),
         ("b := forall i: P do b end", ":", "`forall i, j in Proc: …`"),
-        ("b := n => 2", "=>", "implication"),
+        ("b := n => 2", "=>", "`>=`"),
     ] {
         assert_fix(&std::format!("action a() {{ {statement}; }}"), caret, fix);
     }

@@ -194,7 +194,7 @@ fn parameter_list(input: Input<'_>) -> ParseResult<'_, Vec<Parameters>> {
     let (mut input, mut all) = (input, Vec::new());
     while all.is_empty() && !input.at(Symbol::RightParen) || is_semicolon_for_comma(input) {
         if is_semicolon_for_comma(input) {
-            input.report(input.misspelled(&codes::WRONG_SEPARATOR, ","));
+            input.report(input.mismatch(&codes::UNEXPECTED, "`,` between the parameters"));
         }
         let (rest, more) = list(input.skip(Symbol::Semicolon), parameters)?;
         all.extend(more);

@@ -345,10 +345,17 @@ fn bound(input: Input<'_>) -> ParseResult<'_, u64> {
             wrong_comparison(input, "a bound cannot be negative", token.span)
                 .help("compare with a nonnegative integer"),
         ),
-        TokenKind::Symbol(Symbol::Hash) | TokenKind::Name => input.fail(
-            wrong_comparison(input, "a count can only be compared with a number", token.span)
-                .help("to name a number, declare `const N = 3;`; no name denotes the size of the instance"),
-        ),
+        TokenKind::Symbol(Symbol::Hash) | TokenKind::Name => {
+            let help = match token.kind {
+                TokenKind::Name => {
+                    "to name a number, declare `const N = 3;`; no name denotes the size of the instance"
+                }
+                _ => "compare each count with a number, as in `#busy >= 2 & #idle < 2`",
+            };
+            input.fail(
+                wrong_comparison(input, "a count can only be compared with a number", token.span).help(help),
+            )
+        }
         _ => input.expected("a number"),
     }
 }

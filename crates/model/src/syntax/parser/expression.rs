@@ -6,7 +6,6 @@
 use nom::Parser;
 use nom::combinator::cut;
 use paramcheck_text::diagnostic::codes::syntax as codes;
-use paramcheck_text::reading::Spelled;
 use paramcheck_text::source::Span;
 
 use super::error::{is_temporal, is_word_not, temporal, wrong_connective};
@@ -194,7 +193,9 @@ fn check_arrows<'a>(input: Input<'a>, operator: &Operator, right: &Expression) -
             input.fail(diagnostic.help("add parentheses"))
         }
         (Operator::Implies, Kind::Number(_)) => {
-            input.fail(input.misspelled(&codes::WRONG_COMPARISON, ">=").help("`=>` is implication"))
+            let diagnostic =
+                input.diagnose(&codes::WRONG_COMPARISON, "`=>` is not a comparison operator", "");
+            input.fail(diagnostic.help("write `>=`"))
         }
         _ => Ok((input, ())),
     }

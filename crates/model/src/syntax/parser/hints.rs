@@ -19,15 +19,15 @@ const CONSTRUCTS: [(&str, &str); 10] = [
     ),
     (
         "def predicate function inline",
-        "name an expression outside the components, as in `def waits(i: Proc) = i.flag & turn != i;`",
+        "a definition is a top-level item such as `def waits(i: Proc) = i.flag & turn != i;`",
     ),
     (
         "action transition ruleset",
-        "write an action outside the components, as in `action enter(i: Proc) when !i.flag { i.flag := true; }`",
+        "an action is a top-level item such as `action enter(i: Proc) when !i.flag { i.flag := true; }`",
     ),
     (
         "invariant safety always never unsafe",
-        "state a safety property outside the components, as in `invariant mutex = #busy <= 1;` or \
+        "a safety property is a top-level item such as `invariant mutex = #busy <= 1;` or \
          `error crowd = #busy >= 2;`",
     ),
     (

@@ -323,7 +323,7 @@ fn data_in_a_component_is_parsed_or_gets_a_hint() {
 fn slips_around_guards_and_parameters_are_repaired() {
     let meant = "component N { a -> a when b; a -> a; }";
     repaired("component N { a -> a when b\n a -> a; }", &["E0111"], meant);
-    repaired("action a(i: P; j: Q);", &["E0119"], "action a(i: P, j: Q);");
+    repaired("action a(i: P; j: Q);", &["E0110"], "action a(i: P, j: Q);");
     repaired("system many P[n := 1];", &["E0110"], "system many P[n = 1];");
     assert_eq!(read("system\nring\nmany\nP\nby\nnext;"), "system ring many P by next;\n");
 }
