@@ -164,13 +164,16 @@ pub fn error_condition(
 
 /// Returns the condition that every component is in a final state.
 pub fn is_final(instance: &Instance<'_>) -> Expression {
-    all(instance.net.components().indices().filter_map(|component| {
+    all(instance.net.components().indices().map(|component| {
         let states = &instance.protocol.architecture.types[instance.type_of(component)].states;
-        let slot = slot_variable(instance.state_slot(component)?);
-        Some(any(instance
+        let Some(slot) = instance.state_slot(component).map(slot_variable) else {
+            // A type without states has one in the architecture.
+            return if states.iter().all(|state| state.is_final) { TRUE } else { FALSE };
+        };
+        any(instance
             .state_values(component, |state| states[state].is_final)
             .into_iter()
-            .map(|value| is(slot, value))))
+            .map(|value| is(slot, value)))
     }))
 }
 

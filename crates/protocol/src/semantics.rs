@@ -369,12 +369,13 @@ impl<'a> Interpreter<'a> {
         Ok(writes)
     }
 
-    /// Whether every component is in a final state. A type without states is always final.
+    /// Whether every component is in a final state. A type without states is final if the model uses
+    /// `final` at all.
     pub fn is_final(&self, state: &State) -> bool {
         let protocol = self.instance.protocol;
         self.instance.marking(state).enumerate().all(|(component, &own)| {
             let ty = self.instance.type_of(component);
-            protocol.states[ty].is_none() || protocol.architecture.types[ty].states[own].is_final
+            protocol.architecture.types[ty].states[own].is_final
         })
     }
 
