@@ -17,6 +17,7 @@ mod suite {
     mod components;
     mod conformance;
     mod crosscheck;
+    mod cubicle;
     mod emulation;
     #[cfg(feature = "mona")]
     mod engines;

@@ -184,7 +184,8 @@ macro_rules! languages {
         #[test]
         fn every_language_is_covered() {
             let names: Vec<_> = ALL.iter().map(|language| language.info().name).collect();
-            assert_eq!(names, [$(stringify!($language)),*]);
+            // Cubicle has no formatter, and its outputs are those of rewriting systems.
+            assert_eq!(names, [$(stringify!($language),)* "cubicle"]);
         }
     };
 }

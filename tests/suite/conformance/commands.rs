@@ -80,7 +80,8 @@ fn every_command_works(program: &Path, path: &str, scope: &[&str]) {
     let file = desk.folder.join("expected.toml");
     fs::write(&file, format!("[{model:?}]\n{name:?} = \"proved\"\n")).unwrap();
     desk.run(&["test", "."], "", 1);
-    assert!(!desk.run(&["fmt", model], "", 0).is_empty());
+    let has_formatter = !model.ends_with(".cub");
+    assert_eq!(desk.run(&["fmt", model], "", if has_formatter { 0 } else { 2 }).is_empty(), !has_formatter);
     assert!(desk.run(&["report", model, "--as", "markdown"], "", 0).replace('\\', "").contains(name));
 
     let request = json!({ "model": { "name": model, "text": text } }).to_string();
@@ -131,6 +132,11 @@ fn labs() {
 #[test]
 fn rcheck() {
     every_command_works(program(), "examples/rcheck/alarm.rcp", &[]);
+}
+
+#[test]
+fn cubicle() {
+    every_command_works(program(), "tests/cases/cubicle/futurebus.cub", &["--size", "2"]);
 }
 
 #[test]
