@@ -69,6 +69,9 @@ impl Arguments {
             let nets = count.nets.as_deref().map(text::decimal).unwrap_or_default();
             vec![count.size.to_string(), text::decimal(&count.instances), nets]
         }));
+        if found.counts.iter().all(|count| count.nets.is_none()) {
+            rows.iter_mut().for_each(|row| row.truncate(2));
+        }
         let mut lines = table(&rows, 3);
         for (size, listed) in &found.listed.iter().chunk_by(|instance| instance.size) {
             for (number, instance) in (1..).zip(listed) {

@@ -11,7 +11,7 @@ use paramcheck_driver::{violated, with_simulator};
 use paramcheck_interface::{
     About, Bug, Enabled, Event, Failure, Halt, Mismatch, Model, Picture, Selection, Simulator, Step, Trace,
 };
-use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, palette};
+use paramcheck_picture::{ChartStyle, MAX_STEPS, chart, key, palette};
 use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 use paramcheck_text::random::Random;
@@ -104,14 +104,16 @@ pub struct Run {
     pub frames: Vec<Frame>,
 }
 
-/// The box of an agent in a picture.
+/// The part of a picture that shows a variable: the box of an agent for its control state, or else a row in that box.
 #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct PaintedBox {
-    /// The index of the agent's control state in the trace's variables.
+    /// The index into the trace's variables.
     pub variable: usize,
     /// The picture key.
     pub key: String,
+    /// The picture key of the agent's box.
+    pub owner: String,
     /// The color of each value.
     pub fills: BTreeMap<String, &'static str>,
 }
@@ -303,16 +305,17 @@ impl Player<'_> {
                 violated: self.violated()?,
             });
         }
-        let boxes = trace.variables.iter().enumerate().filter(|(_, declared)| declared.name.is_none());
-        let boxes = boxes.filter_map(|(variable, declared)| {
+        let boxes = trace.variables.iter().enumerate().filter_map(|(variable, declared)| {
+            let owner = declared.key.clone()?;
+            let key = if declared.name.is_some() { key::value(variable) } else { owner.clone() };
             let fills = declared
                 .colors
                 .iter()
                 .enumerate()
                 .map(|(index, value)| (value.clone(), palette::state(index)));
-            Some(PaintedBox { variable, key: declared.key.clone()?, fills: fills.collect() })
+            Some(PaintedBox { variable, key, owner, fills: fills.collect() })
         });
-        let about = About { is_animated: true, ..About::default() };
+        let about = About { is_animated: true, trace: Some(&trace), ..About::default() };
         let pictures = self.subject.pictures(self.system, about, self.budget).take(ANIMATED_PICTURES);
         let style = ChartStyle { is_full: trace.steps.len() <= MAX_STEPS, is_animated: true };
         let pictures =

@@ -1,5 +1,6 @@
 //! Loads the model of a request, and implements the calls `model` and `draw`, which check no properties.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use schemars::JsonSchema;
@@ -85,6 +86,8 @@ pub struct Overview {
     pub title: Option<String>,
     /// The declared parameters, including those without a value.
     pub parameters: Vec<String>,
+    /// The constants, with their values. They can be overridden like parameters.
+    pub constants: BTreeMap<String, i64>,
     /// The schedules of the language.
     pub schedules: &'static [Schedule],
     /// The options of the language.
@@ -164,7 +167,7 @@ impl LoadResult {
         // Load without a deadline: properties can be reported as unknown only once there is a model. The
         // supervisor still enforces the time limit.
         let budget = &Budget { deadline: None, ..budget.clone() };
-        let Loaded { model, mut diagnostics, parameters } =
+        let Loaded { model, mut diagnostics, parameters, constants } =
             driver::load(languages, language, Arc::clone(&source), &text.settings, budget);
         if model.is_none() && !diagnostics.iter().any(Diagnostic::is_error) {
             budget.check()?;
@@ -183,6 +186,7 @@ impl LoadResult {
                 .collect(),
             title: model.as_ref().map(|model| model.summary().title),
             parameters,
+            constants,
             schedules: info.schedules,
             options: options
                 .map(|option| OfferedOption { name: option.name, help: option.help, values: option.values })

@@ -1,6 +1,7 @@
 //! The interface of a modeling language: a description of its capabilities, and the operations on its source
 //! text.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use paramcheck_text::diagnostic::Diagnostic;
@@ -48,8 +49,10 @@ pub struct Loaded {
     pub model: Option<Box<dyn Model>>,
     /// Errors and warnings.
     pub diagnostics: Vec<Diagnostic>,
-    /// The parameters that the model declares, including those without a value.
+    /// The parameters that the settings must give, including those without a value.
     pub parameters: Vec<String>,
+    /// The constants, with their values. The settings may override them like parameters.
+    pub constants: BTreeMap<String, i64>,
 }
 
 /// The capabilities of a language. The driver rejects any setting or option that is not declared here.

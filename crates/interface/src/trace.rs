@@ -199,6 +199,8 @@ pub enum Form {
     /// All participants synchronize.
     #[default]
     Rendezvous,
+    /// A named action, with any number of participants. The chart shows its label.
+    Action,
     /// The first participant acts on its own.
     Local,
     /// The first participant sends a message to the others.

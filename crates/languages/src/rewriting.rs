@@ -124,10 +124,13 @@ fn load_syntax(
     settings: &Settings,
     dialect: Dialect,
 ) -> Loaded {
-    let name = |item: &Item| {
-        if let Item::Constant(constant) = item { Some(constant.name.text.clone()) } else { None }
+    let constants = Constants::of(syntax, &settings.parameters);
+    let value = |item: &Item| {
+        let Item::Constant(constant) = item else { return None };
+        Some((constant.name.text.clone(), constants.as_ref().ok()?.get(&constant.name.text)?))
     };
-    let (model, diagnostics) = match Constants::of(syntax, &settings.parameters) {
+    let values = syntax.items.iter().filter_map(value).collect();
+    let (model, diagnostics) = match constants {
         Ok(constants) if is_protocol(syntax, &constants) => {
             let (model, diagnostics) = ProtocolModel::load(source, syntax, constants, settings, dialect);
             (model.map(|model| Box::new(model) as Box<dyn Model>), diagnostics)
@@ -138,7 +141,7 @@ fn load_syntax(
         }
         Err(diagnostics) => (None, diagnostics),
     };
-    Loaded { model, diagnostics, parameters: syntax.items.iter().filter_map(name).collect() }
+    Loaded { model, diagnostics, parameters: Vec::new(), constants: values }
 }
 
 impl Language for Rewriting {

@@ -44,6 +44,8 @@ pub struct Automaton {
     pub transitions: Vec<Transition>,
     /// The meanings of abbreviated labels.
     pub legend: Vec<LegendEntry>,
+    /// Paragraphs below the automaton, such as the declarations of its variables.
+    pub notes: Vec<String>,
 }
 
 /// A state of an automaton.
@@ -64,7 +66,7 @@ pub struct Transition {
     pub from: usize,
     /// The index of the target state.
     pub to: usize,
-    /// The label of the arrow.
+    /// The label of the arrow. It may have several lines.
     pub label: String,
 }
 
@@ -133,10 +135,8 @@ impl Arrow<'_> {
     /// Returns the lines of the arrow's label: three names per line, or one per line if any contains a space.
     fn lines(&self) -> Vec<String> {
         let per_line = if self.labels.iter().any(|label| label.contains(' ')) { 1 } else { 3 };
-        self.labels
-            .chunks(per_line)
-            .map(|line| line.iter().copied().map(font::shortened).join(", "))
-            .collect()
+        let lines = self.labels.iter().flat_map(|label| label.split('\n')).map(font::shortened);
+        lines.chunks(per_line).into_iter().map(|mut line| line.join(", ")).collect()
     }
 }
 
@@ -204,6 +204,11 @@ impl Automaton {
             canvas.text(label, at, Anchor::Start, LEGEND);
             canvas.abbreviation(&font::truncated(meaning, 120), meaning, at + indent, Anchor::Start, LEGEND);
             at.y += 17.0;
+        }
+        for (number, line) in self.notes.iter().flat_map(|note| font::wrapped(note).into_iter().enumerate()) {
+            let indent = point(if number == 0 { 0.0 } else { 18.0 }, 0.0);
+            canvas.text(&font::truncated(&line, 140), at + indent, Anchor::Start, LEGEND);
+            at.y += 15.0;
         }
         canvas
     }

@@ -166,7 +166,8 @@ impl Canvas {
         ));
     }
 
-    pub(crate) fn arrowhead(&mut self, tip: Point, direction: Point, color: &str) {
+    /// Draws an arrowhead that points in `direction`, a unit vector.
+    pub fn arrowhead(&mut self, tip: Point, direction: Point, color: &str) {
         let (back, side) = (tip - direction * 8.0, direction.perpendicular() * 3.2);
         let points = [tip, back + side, tip - direction * 6.2, back - side].map(coordinates).join(" ");
         self.element(&format!("<polygon points=\"{points}\" fill=\"{color}\"/>"));
@@ -192,9 +193,9 @@ impl Canvas {
         self.text_with("", text, at, anchor, font);
     }
 
-    /// Writes the centered name of a state, which a script may replace.
-    pub fn state(&mut self, text: &str, at: Point, font: Font) {
-        self.text_with("class=\"state\" ", text, at, Anchor::Middle, font);
+    /// Writes the name of a state or a value, which a script may replace.
+    pub fn state(&mut self, text: &str, at: Point, anchor: Anchor, font: Font) {
+        self.text_with("class=\"state\" ", text, at, anchor, font);
     }
 
     fn text_with(&mut self, attributes: &str, text: &str, at: Point, anchor: Anchor, font: Font) {

@@ -32,6 +32,8 @@ const MAX_SMALL_SYSTEM: usize = 4;
 const MAX_WITH_IDLE: usize = 24;
 /// The maximum length of a note or a label, in characters.
 const MAX_LINE: usize = 140;
+/// The maximum number of lines for the changes that one step makes to one agent.
+const MAX_CHANGES: usize = 8;
 
 /// The options of [`chart`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -125,8 +127,8 @@ struct Lifeline {
 }
 
 struct LocalState {
-    /// The changed values, as text.
-    text: String,
+    /// The changed values, as text. There is at least one line.
+    lines: Vec<String>,
     color: usize,
 }
 
@@ -137,6 +139,8 @@ struct Row<'a> {
     event: Option<&'a Event>,
     /// The participants, the initiator first, then the other agents whose variables change.
     moves: Vec<Move<'a>>,
+    /// The number of lines by which the longest text exceeds one line.
+    extra_lines: usize,
 }
 
 struct Move<'a> {
@@ -205,6 +209,19 @@ impl<'a> Reader<'a> {
         [control, data].iter().filter(|part| !part.is_empty()).map(|part| part.join(", ")).join(": ")
     }
 
+    /// Like [`Reader::describe`], but gives each variable its own line if one line would be too long.
+    fn lines(&self, agent: usize, filter: impl Fn(usize) -> bool) -> Vec<String> {
+        let text = self.describe(agent, &filter);
+        if text.chars().count() <= font::MAX_NAME {
+            return vec![text];
+        }
+        let visible = |&variable: &usize| filter(variable) && !self.trace.variables[variable].internal;
+        let variables = self.agents[agent].variables.iter().copied().filter(visible).collect_vec();
+        let (first, rest) = variables.split_at(variables.len().min(MAX_CHANGES) - 1);
+        let line = |group: &[usize]| self.describe(agent, |variable| group.binary_search(&variable).is_ok());
+        first.chunks(1).chain([rest]).map(line).collect()
+    }
+
     /// Returns the palette index of an agent's current control state.
     fn color(&mut self, agent: usize) -> usize {
         let control = self.agents[agent].variables.iter().find(|&&variable| self.is_control(variable));
@@ -219,7 +236,8 @@ impl<'a> Reader<'a> {
     /// Creates an agent's lifeline, starting in the current state.
     fn lifeline(&mut self, agent: usize) -> Lifeline {
         let Agent { name, shape, .. } = self.agents[agent];
-        let name = if name.is_empty() { "environment" } else { name }.to_owned();
+        let global = if self.trace.instance.is_some() { "shared" } else { "environment" };
+        let name = if name.is_empty() { global } else { name }.to_owned();
         let (mut text, mut note) = (self.describe(agent, |_| true), None);
         let data = self.describe(agent, |variable| !self.is_control(variable));
         if text.chars().count() > font::MAX_NAME && !data.is_empty() {
@@ -229,7 +247,7 @@ impl<'a> Reader<'a> {
         Lifeline {
             name,
             shape,
-            initial: LocalState { text, color: self.color(agent) },
+            initial: LocalState { lines: vec![text], color: self.color(agent) },
             note,
             witness_state: None,
         }
@@ -253,14 +271,16 @@ impl<'a> Reader<'a> {
         for (name, action) in participants.chain(owners).unique_by(|&(name, _)| name) {
             let agent = self.index[name.as_str()];
             let has_changed = |variable: usize| old_values.contains_key(&variable);
-            let target =
-                self.agents[agent].variables.iter().copied().any(has_changed).then(|| LocalState {
-                    text: self.describe(agent, has_changed),
-                    color: self.color(agent),
-                });
+            let target = self.agents[agent]
+                .variables
+                .iter()
+                .copied()
+                .any(has_changed)
+                .then(|| LocalState { lines: self.lines(agent, has_changed), color: self.color(agent) });
             moves.push(Move { agent, action, target });
         }
-        Row { steps, event, moves }
+        let extra_lines = moves.iter().flat_map(|step| &step.target).map(|state| state.lines.len() - 1).max();
+        Row { steps, event, moves, extra_lines: extra_lines.unwrap_or(0) }
     }
 }
 
@@ -272,7 +292,7 @@ fn order(lifelines: &[Lifeline], rows: &[Row<'_>], style: &ChartStyle) -> Result
     let shows_all = lifelines.len() <= if style.is_animated { MAX_WITH_IDLE } else { MAX_SMALL_SYSTEM };
     let is_wanted = |agent: &usize| {
         let Lifeline { witness_state, initial, note, .. } = &lifelines[*agent];
-        witness_state.is_some() || (shows_all && (!initial.text.is_empty() || note.is_some()))
+        witness_state.is_some() || (shows_all && (!initial.lines[0].is_empty() || note.is_some()))
     };
     let idle = (0..lifelines.len()).filter(|agent| !shown.contains(agent)).filter(is_wanted).collect_vec();
     if shown.len() + idle.len() <= MAX_WITH_IDLE {

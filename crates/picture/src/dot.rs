@@ -36,6 +36,9 @@ pub(crate) fn automata(title: &str, automata: &[Automaton]) -> String {
             let entry = automaton.legend.iter().find(|entry| entry.label == *label);
             graph.edge(node(*from), node(*to), &[("label", entry.map_or(label, |entry| &entry.meaning))]);
         }
+        if !automaton.notes.is_empty() {
+            graph.note(format_args!("n{number}"), &automaton.notes, &[("shape", "plain"), ("style", "")]);
+        }
         graph.end_cluster();
     }
     graph.finish()

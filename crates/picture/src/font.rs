@@ -17,7 +17,7 @@ const WIDTHS: [u16; 95] = [
 ];
 
 /// The maximum length of a name that is shown in full, in characters.
-pub(crate) const MAX_NAME: usize = 32;
+pub const MAX_NAME: usize = 32;
 
 /// The style of a text.
 #[derive(Clone, Copy, Debug)]

@@ -18,6 +18,11 @@ pub fn edge(automaton: usize, from: usize, to: usize) -> String {
     format!("edge-{automaton}-{from}-{to}")
 }
 
+/// Returns the key of the row that shows a variable, given its index in a trace.
+pub fn value(variable: usize) -> String {
+    format!("value-{variable}")
+}
+
 /// Returns the keys of a row in a sequence chart. `positions` count from 0, but keys count from 1.
 pub(crate) fn steps(positions: Range<usize>) -> String {
     positions.map(|position| format!("step-{}", position + 1)).join(" ")

@@ -105,7 +105,7 @@ impl Labels {
     }
 
     /// Places a label near the middle of a curve.
-    pub(crate) fn at_middle(&mut self, curve: Curve, lines: &[String], outward: Point) {
+    pub fn at_middle(&mut self, curve: Curve, lines: &[String], outward: Point) {
         let positions =
             [(0.5, 0.0), (0.42, 0.6), (0.58, 0.6), (0.34, 1.5), (0.66, 1.5), (0.25, 3.0), (0.75, 3.0)];
         self.placed.extend(self.best(lines, beside(curve, lines, outward, &positions)));

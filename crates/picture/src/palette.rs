@@ -8,6 +8,10 @@ pub const FAINT: &str = "#5f6368";
 pub const WHITE: &str = "#ffffff";
 /// The color of highlights.
 pub const MARK: &str = "#d55e00";
+/// The background of a value that has just changed.
+pub const CHANGED: &str = "#ffe45c";
+/// The color of the arrows that show references.
+pub const REFERENCE: &str = "#0072b2";
 /// Strong colors for frames that must be distinguishable from each other.
 pub const FRAMES: [&str; 6] = [MARK, "#0072b2", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"];
 

@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 
 use itertools::Itertools;
 use paramcheck_model::component::{PortId, StateId, TypeId};
-use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net};
+use paramcheck_nets::instance::net::{ComponentId, Marking, Move, Net, NetTransition};
 use paramcheck_nets::instance::structure::{Relations, Signature};
 use paramcheck_text::define_index;
 use paramcheck_text::graph::reachable;
@@ -307,6 +307,26 @@ impl<'a> Instance<'a> {
             states.values.iter().position(|own| *own == value)
         };
         self.net.components().indices().map(|component| StateId::new(of(component).unwrap_or(0))).collect()
+    }
+
+    /// Returns the name and the arguments of each link that holds, in a fixed order.
+    pub fn linked(&self) -> impl Iterator<Item = (&'a str, &[ComponentId])> {
+        self.protocol.links.iter().zip(&self.links).flat_map(|(link, tuples)| {
+            tuples.iter().sorted().map(|tuple| (link.name.as_str(), tuple.as_slice()))
+        })
+    }
+
+    /// Whether a transition of the net encodes a link or initial values, rather than an interaction.
+    pub fn is_marker(&self, transition: &NetTransition) -> bool {
+        transition.moves.iter().any(|taken| {
+            let ty = &self.protocol.architecture.types[self.type_of(taken.component)];
+            ty.transitions[taken.transition].port.is_some_and(|port| self.protocol.is_marker(port))
+        })
+    }
+
+    /// Formats a link with its arguments, as in `next(Node#1, Node#2)`.
+    pub fn link_name(&self, link: &str, arguments: &[ComponentId]) -> String {
+        format!("{link}({})", arguments.iter().map(|id| &self.net.components()[*id].name).format(", "))
     }
 
     /// Whether `relation` holds for these components.

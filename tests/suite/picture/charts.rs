@@ -42,7 +42,7 @@ pub(super) fn check_chart(name: &str, trace: &Trace) -> usize {
         let shapes = ["circle", "rect", "polygon"]
             .map(|tag| row.children().filter(|node| node.has_tag_name(tag)).count());
         let expected = match step.event.form {
-            Form::Rendezvous => [agents.len(), 0, 0],
+            Form::Rendezvous | Form::Action => [agents.len(), 0, 0],
             Form::Local => [0, 1, agents.len() - 1],
             Form::Message | Form::Broadcast => [1, 0, agents.len() - 1],
         };

@@ -15,12 +15,12 @@ interface Props {
   onModel: (model: ModelText) => void;
 }
 
-/** The parameters, schedule, fairness and language options of a model. */
+/** The parameters, constants, schedule, fairness and language options of a model. */
 export function SettingsView({ model, about, onModel }: Props) {
   const { parameters = {}, options = {}, schedule = "any", fairness } = model.settings ?? {};
   const set = (change: Settings) => onModel({ ...model, settings: { ...model.settings, ...change } });
   // A parameter deleted from the model keeps its field, so that its value can be cleared.
-  const names = new Set([...about.parameters, ...Object.keys(parameters)]);
+  const names = new Set([...about.parameters, ...Object.keys(about.constants), ...Object.keys(parameters)]);
   return (
     <div class="row settings">
       {[...names].map((name) => (
@@ -29,6 +29,7 @@ export function SettingsView({ model, about, onModel }: Props) {
           <input
             aria-label={`Parameter ${name}`}
             type="number"
+            placeholder={about.constants[name]?.toString()}
             value={parameters[name] ?? ""}
             onInput={({ currentTarget: { valueAsNumber: value } }) =>
               set({

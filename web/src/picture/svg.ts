@@ -3,9 +3,9 @@ import DOMPurify from "dompurify";
 
 /** The picture keys to highlight, by CSS class. */
 export type Marks = Partial<Record<(typeof MARKS)[number], string[]>>;
-const MARKS = ["lit", "here", "witness", "pending", "enabled", "pointed"] as const;
+const MARKS = ["lit", "here", "changed", "witness", "pending", "enabled", "pointed"] as const;
 
-/** The content of the box with this key. */
+/** The content of the box or the row with this key. */
 export interface Paint {
   key: string;
   owner: string;
@@ -71,6 +71,6 @@ export function serialize(svg: SVGSVGElement): string {
       copies[index]?.setAttribute(name, style.getPropertyValue(name));
     }
   });
-  copy.querySelectorAll(".halo").forEach((halo) => halo.remove());
+  copy.querySelectorAll(".halo, .reference[data-key]:not(.is-here)").forEach((hidden) => hidden.remove());
   return new XMLSerializer().serializeToString(copy);
 }

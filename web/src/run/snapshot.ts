@@ -43,7 +43,10 @@ export function snapshotOf(run: Run, position: number): Snapshot {
     marks: {
       lit: frame.keys,
       here: frame.locations,
-      witness: paints.filter(({ owner }) => witnesses?.includes(owner)).map(({ key }) => key),
+      witness: boxes
+        .filter(({ variable }) => witnesses?.includes(trace.variables[variable]!.agent))
+        .map(({ owner }) => owner),
+      changed: boxes.filter(({ variable }) => before.has(variable)).map(({ key }) => key),
     },
     paints,
   };

@@ -34,7 +34,7 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
         _ => &[],
     });
     let parameters = externs.map(|name| plain_name(&name.text)).collect();
-    let mut loaded = Loaded { model: None, diagnostics: parsed.diagnostics, parameters };
+    let mut loaded = Loaded { diagnostics: parsed.diagnostics, parameters, ..Loaded::default() };
     if loaded.diagnostics.iter().any(Diagnostic::is_error) {
         return loaded;
     }

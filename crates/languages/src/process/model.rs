@@ -78,7 +78,7 @@ pub(super) fn load(
         }
         Some(Box::new(model) as Box<dyn Model>)
     });
-    Loaded { model, diagnostics, parameters: Vec::new() }
+    Loaded { model, diagnostics, ..Loaded::default() }
 }
 
 impl ProcessModel {

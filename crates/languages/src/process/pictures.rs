@@ -226,6 +226,7 @@ impl Part {
             initial: vec![0],
             transitions: self.transitions.clone(),
             legend: Vec::new(),
+            notes: Vec::new(),
         }
     }
 }

@@ -45,7 +45,7 @@ pub(super) fn load(source: Arc<SourceFile>, settings: &Settings) -> Loaded {
         model.add_error(Goal::Fault, "a runtime error, such as an assignment out of range", faults);
         Box::new(model) as Box<dyn Model>
     });
-    Loaded { model, diagnostics, parameters: Vec::new() }
+    Loaded { model, diagnostics, ..Loaded::default() }
 }
 
 impl RcheckModel {

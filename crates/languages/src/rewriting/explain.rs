@@ -77,16 +77,16 @@ impl Explainer<'_> {
     /// The instance with the states of an invariant highlighted.
     fn invariant_picture(&self, instance: &Instance, title: &str, weights: &[Vec<i64>]) -> Option<Picture> {
         self.picture("proof", title, || {
-            let (tree, net) = (&instance.tree, &instance.net);
-            pictures::invariant(Scene { system: self.system, tree, net, marking: &net.initial() }, weights)
+            let net = &instance.net;
+            pictures::invariant(Scene::new(self.system, net, &net.initial()), weights)
         })
     }
 
     /// The initial state of an instance, for an explanation that has only remarks.
     fn initial_picture(&self, instance: &Instance) -> Option<Picture> {
         self.picture("architecture", "The instance", || {
-            let (tree, net) = (&instance.tree, &instance.net);
-            pictures::framed(Scene { system: self.system, tree, net, marking: &net.initial() }, &[])
+            let net = &instance.net;
+            pictures::framed(Scene::new(self.system, net, &net.initial()), &[])
         })
     }
 
@@ -104,8 +104,7 @@ impl Explainer<'_> {
         let Some(potential_counterexample) = &unresolved.potential_counterexample else {
             return Explanation::default();
         };
-        let (system, tree, net) =
-            (self.system, &potential_counterexample.tree, &potential_counterexample.net);
+        let (system, net) = (self.system, &potential_counterexample.net);
         let remark = format!(
             "potential counterexample: the state {} satisfies `{}`, and no invariant found excludes it",
             words::marking(system, net, &potential_counterexample.marking),
@@ -115,7 +114,7 @@ impl Explainer<'_> {
         let differing = nearest.as_ref().map_or(&[][..], |nearest| &nearest.differing);
         let picture = |title, marking: &Marking| {
             self.picture("architecture", title, || {
-                pictures::framed(Scene { system, tree, net, marking }, differing)
+                pictures::framed(Scene::new(system, net, marking), differing)
             })
         };
         let reachable = nearest

@@ -168,13 +168,13 @@ impl Model for InstanceModel {
 
     fn draw(&self, picture: &str, about: &About<'_>, budget: &Budget) -> Result<String, Failure> {
         let (system, instance) = (&self.core.system, self.one(budget)?);
-        let Instance { tree, net, marking } = &*instance;
+        let Instance { net, marking, .. } = &*instance;
         let marking = &marking.clone().unwrap_or_else(|| net.initial());
         let error = match about.properties.first().map(|&id| self.core.get(id)).transpose()? {
             Some((_, Goal::Error(error))) => Some(error),
             _ => None,
         };
-        pictures::draw(picture, system, Some(Scene { system, tree, net, marking }), error, about, budget)
+        pictures::draw(picture, system, Some(Scene::new(system, net, marking)), error, about, budget)
     }
 }
 

@@ -166,7 +166,7 @@ fn limit(system: &System, limit: &Limit, is_spurious: bool) -> Detail {
     if steps.len() > MAX_RECURRING {
         lines.push(format!("  and {} more", steps.len() - MAX_RECURRING));
     }
-    let scene = Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking };
+    let scene = Scene::new(system, &net, &limit.marking);
     let mut detail =
         potential_counterexample(scene, is_spurious.then_some("the property holds in this instance"), &lines);
     detail.value["starving"] = json!(starving);

@@ -108,7 +108,7 @@ impl Family for AllSizes {
     }
 
     fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        instance::list(&self.core, selection, limit, budget)
+        instance::list(&self.core, None, selection, limit, budget)
     }
 
     fn sizes(&self, max_size: usize, budget: &Budget) -> Result<Vec<usize>, Failure> {
@@ -116,7 +116,7 @@ impl Family for AllSizes {
     }
 
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        instance::grow(&self.core, partial, budget)
+        instance::grow(&self.core.system, &self.core.source.text, partial, budget)
     }
 
     fn certificate(&self, result: &CheckResult) -> Option<String> {

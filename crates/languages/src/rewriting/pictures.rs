@@ -2,13 +2,15 @@
 //!
 //! [`architecture`] draws an instance in a state, with the annotations of a [`View`]. [`evidence`] builds on
 //! it to show invariants and potential counterexamples. [`tree`] draws the derivation of an instance.
-//! Architectures and trees omit the middle of long [`repetitions`].
+//! Architectures and trees omit the middle of long [`repetitions`]. The instance of a protocol also has a
+//! [`valuation`].
 
 mod architecture;
 mod dot;
 mod evidence;
 mod repetitions;
 mod tree;
+mod valuation;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -29,6 +31,7 @@ use paramcheck_text::index::Idx;
 use paramcheck_text::limits::Budget;
 
 pub(super) use evidence::{framed, invariant, limit, witnesses};
+pub(super) use valuation::{Pointer, Valuation};
 
 const ARCHITECTURE: Output = Output::new(
     "architecture",
@@ -46,6 +49,9 @@ const LIMIT: Output = Output::new(
 /// The pictures that [`draw`] supports.
 pub(super) const PICTURES: &[Output] = &[ARCHITECTURE, automata::OUTPUT, TREE, PROOF, LIMIT];
 
+/// The heading and the key of the box of the shared variables.
+pub(super) const SHARED: &str = "shared";
+
 /// An instance in one state.
 #[derive(Clone, Copy)]
 pub(super) struct Scene<'a> {
@@ -53,16 +59,32 @@ pub(super) struct Scene<'a> {
     pub tree: &'a RewritingTree,
     pub net: &'a Net,
     pub marking: &'a Marking,
+    /// The variables, if the system is the architecture of a protocol.
+    pub valuation: Option<&'a Valuation<'a>>,
 }
 
 impl<'a> Scene<'a> {
+    /// An instance without variables.
+    pub(super) fn new(system: &'a System, net: &'a Net, marking: &'a Marking) -> Self {
+        Scene { system, tree: net.tree(), net, marking, valuation: None }
+    }
+
     fn type_of(self, component: ComponentId) -> &'a ComponentType {
         &self.system.types[self.net.components()[component].component_type]
     }
 
+    /// The name of a component's state; empty if its type has no states.
     fn state_name(self, component: ComponentId) -> &'a str {
-        &self.type_of(component).states[self.marking[component]].name
+        match self.valuation {
+            Some(valuation) => valuation.state_name(component),
+            None => &self.type_of(component).states[self.marking[component]].name,
+        }
     }
+}
+
+/// Formats `name: state`, or only the name if there is no state.
+fn with_state(name: &str, state: &str) -> String {
+    if state.is_empty() { name.to_owned() } else { format!("{name}: {state}") }
 }
 
 /// The annotations of an architecture, and its level of detail.
@@ -106,8 +128,11 @@ pub(super) fn draw(
         scene.ok_or_else(|| Failure::invalid(format!("the picture `{picture}` shows an instance"), help))
     };
     match picture {
-        "tree" if about.as_dot => Ok(dot::tree(instance()?)),
-        "tree" => Ok(tree::draw(instance()?, about.is_full)?),
+        "tree" => {
+            let (scene, initial) = (instance()?, instance()?.net.initial());
+            let scene = if scene.valuation.is_some() { scene } else { Scene { marking: &initial, ..scene } };
+            Ok(if about.as_dot { dot::tree(scene) } else { tree::draw(scene, about.is_full)? })
+        }
         "architecture" => draw_state(instance()?, error, about),
         "proof" | "limit" if about.as_dot => {
             Err(Failure::unsupported(format!("the picture `{picture}` has no DOT format"), "omit `--as dot`"))
@@ -123,7 +148,8 @@ pub(super) fn draw(
     }
 }
 
-fn automaton(system: &System, component_type: &ComponentType) -> Automaton {
+/// The automaton of a component type.
+pub(super) fn automaton(system: &System, component_type: &ComponentType) -> Automaton {
     let states = component_type.states.iter().map(|state| State {
         name: state.name.clone(),
         tooltip: state.name.clone(),
@@ -139,7 +165,7 @@ fn automaton(system: &System, component_type: &ComponentType) -> Automaton {
         states: states.collect(),
         initial: component_type.initial.iter().map(|state| state.index()).collect(),
         transitions: transitions.collect(),
-        legend: Vec::new(),
+        ..Automaton::default()
     }
 }
 
@@ -148,10 +174,11 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     let is_full = about.is_full || about.is_animated;
     let mut view = View { is_full, is_animated: about.is_animated, ..View::default() };
     let mut marking = scene.marking.clone();
-    if let Some(trace) = about.trace {
-        let length = trace.steps.len();
-        let position = about.step.unwrap_or(length).min(length);
-        marking = marking_after(scene, trace, position)?;
+    if let Some(trace) = about.trace.filter(|_| !about.is_animated) {
+        let (length, position) = (trace.steps.len(), position(trace, about));
+        if scene.valuation.is_none() {
+            marking = marking_after(scene, trace, position)?;
+        }
         view.caption.extend(about.step.map(|_| match trace.steps[..position].last() {
             None => format!("the initial state, before {}", plural(length, "step")),
             Some(step) => format!("after step {position} of {length}: {}", step.event.label),
@@ -173,6 +200,11 @@ fn draw_state(scene: Scene<'_>, error: Option<&NamedError>, about: &About<'_>) -
     Ok(architecture::draw(scene, &view)?)
 }
 
+/// The number of steps after which the state of a trace is drawn.
+fn position(trace: &Trace, about: &About<'_>) -> usize {
+    if about.is_animated { 0 } else { about.step.unwrap_or(usize::MAX).min(trace.steps.len()) }
+}
+
 /// The state after `steps` steps of a trace of this instance. The first variables of the trace are the
 /// components.
 fn marking_after(scene: Scene<'_>, trace: &Trace, steps: usize) -> Result<Marking, Bug> {
@@ -188,12 +220,12 @@ pub(super) fn component_key(id: ComponentId) -> String {
 }
 
 /// The key of the line that represents all interactions among these components.
-fn interaction_key(participants: impl Iterator<Item = ComponentId>) -> String {
+pub(super) fn interaction_key(participants: impl Iterator<Item = ComponentId>) -> String {
     format!("interaction-{}", participants.map(Idx::index).sorted().join("-"))
 }
 
 /// The key of the table row of a quantified interaction at a tree node.
-fn quantified_key(node: usize, interaction: InteractionId) -> String {
+pub(super) fn quantified_key(node: usize, interaction: InteractionId) -> String {
     format!("collective-{node}-{}", interaction.index())
 }
 
@@ -202,10 +234,11 @@ pub(super) fn colors(system: &System, component_type: TypeId) -> Arc<[String]> {
     system.types[component_type].states.iter().map(|state| state.name.clone()).collect()
 }
 
-/// The keys of the automaton states that at least one component is in.
-pub(super) fn locations(net: &Net, marking: &Marking) -> Vec<String> {
+/// The keys of the automaton states that at least one component is in. Nameless states are not drawn.
+pub(super) fn locations(system: &System, net: &Net, marking: &Marking) -> Vec<String> {
     let states = net.components().iter().map(|component| component.component_type).zip(marking);
-    states.unique().map(|(component_type, state)| key::state(component_type.index(), state.index())).collect()
+    let states = states.unique().filter(|(ty, state)| !system.types[*ty].states[**state].name.is_empty());
+    states.map(|(component_type, state)| key::state(component_type.index(), state.index())).collect()
 }
 
 /// Sets the keys and handles of the event of `step`.

@@ -208,7 +208,7 @@ fn ltl_property(ltl: Ltl) -> (Property, Goal) {
     (Property::new(&ltl.name, Kind::Ltl, &ltl.text, Inclusion::Default), Goal::Temporal(Temporal::Ltl(ltl)))
 }
 
-fn not_built(reason: NotBuilt) -> Failure {
+pub(super) fn not_built(reason: NotBuilt) -> Failure {
     match reason {
         NotBuilt::Stopped(stop) => stop.into(),
         NotBuilt::TooLarge(_) => {
@@ -311,11 +311,12 @@ impl Family for ProtocolModel {
     }
 
     fn instances(&self, selection: &Selection, limit: usize, budget: &Budget) -> Result<Instances, Failure> {
-        instance::list(&self.core, selection, limit, budget) // PICTURES: describe links and actions, not markers
+        instance::list(&self.core, Some(&self.protocol), selection, limit, budget)
     }
 
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        instance::grow(&self.core, partial, budget) // PICTURES: the texts of a shape's rules
+        let text = &self.core.source.text;
+        instance::grow(&self.core.system, text, partial, budget)
     }
 
     fn certificate(&self, _: &CheckResult) -> Option<String> {

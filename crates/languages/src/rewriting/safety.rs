@@ -181,10 +181,10 @@ fn not_final(system: &System, net: &Net, marking: &Marking) -> Option<String> {
 fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
     let mut details =
         Vec::from_iter(unresolved.subformula.iter().map(|text| Detail::new("subformula", text)));
-    for (position, PotentialCounterexample { tree, net, marking, reach }) in
+    for (position, PotentialCounterexample { net, marking, reach, .. }) in
         unresolved.potential_counterexample.iter().chain(&unresolved.others).enumerate()
     {
-        let (scene, lines) = (Scene { system, tree, net, marking }, [words::marking(system, net, marking)]);
+        let (scene, lines) = (Scene::new(system, net, marking), [words::marking(system, net, marking)]);
         let spurious = (*reach == Reach::Unreached).then_some("this state is unreachable");
         details
             .push(Detail { is_verbose: position > 0, ..potential_counterexample(scene, spurious, &lines) });
@@ -201,7 +201,7 @@ fn unknown_details(system: &System, unresolved: &Unresolved) -> Vec<Detail> {
 /// The detail for a state that no invariant excludes. `lines` describe the state, and `spurious` is the
 /// reason why it is not a real counterexample, if that is known.
 pub(super) fn potential_counterexample(scene: Scene<'_>, spurious: Option<&str>, lines: &[String]) -> Detail {
-    let Scene { system, tree, net, marking } = scene;
+    let Scene { system, tree, net, marking, .. } = scene;
     let status =
         spurious.map_or("not explored completely".to_owned(), |reason| format!("spurious: {reason}"));
     let text = format!("with {} ({status})\n{}", sizes::of_tree(system, tree), lines.join("\n"));

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 use paramcheck_interface::{End, Event, Form};
 
-use super::{Chart, Lifeline, MAX_LINE, Move, Row, violation};
+use super::{Chart, Lifeline, LocalState, MAX_LINE, Move, Row, violation};
 use crate::canvas::{Anchor, Canvas, corner_radius};
 use crate::font::{self, Font};
 use crate::geometry::{Area, Curve, Point, point};
@@ -11,6 +11,8 @@ use crate::palette::{self, FAINT, INK, MARK, WHITE};
 use crate::{key, plural};
 
 const ROW_HEIGHT: f64 = 44.0;
+/// The distance between the lines of a text.
+const LEADING: f64 = 12.5;
 /// Half the height of the band that represents omitted steps.
 const BAND: f64 = 11.0;
 /// Half the width of a lifeline.
@@ -20,11 +22,6 @@ const INDENT: f64 = LIFELINE + 4.0;
 const STATE: Font = Font::LABEL.colored(FAINT);
 const MARKED: Font = Font::plain(11.5).bold().colored(MARK);
 const NUMBER: Font = Font::plain(12.0).bold();
-
-/// Returns the y coordinate of a row.
-fn row_y(row: usize) -> f64 {
-    ROW_HEIGHT * (row + 1) as f64
-}
 
 /// The box at the top of each lifeline, by agent; absent for agents that are not drawn.
 type Heads = [Option<Area>];
@@ -40,8 +37,8 @@ impl Chart<'_> {
         }
         for (number, row) in self.rows.iter().enumerate() {
             match row.event {
-                Some(event) => self.draw_step(&mut canvas, &heads, row, event, row_y(number)),
-                None => self.draw_band(&mut canvas, &heads, row, row_y(number)),
+                Some(event) => self.draw_step(&mut canvas, &heads, row, event, self.row_y(number)),
+                None => self.draw_band(&mut canvas, &heads, row, self.row_y(number)),
             }
         }
         if let End::Loop { from } = self.trace.end {
@@ -57,8 +54,14 @@ impl Chart<'_> {
         canvas.finish(&format!("A trace of {}", plural(self.trace.steps.len(), "step")))
     }
 
+    /// Returns the y coordinate of a row.
+    fn row_y(&self, row: usize) -> f64 {
+        let extra_lines: usize = self.rows[..row].iter().map(|row| row.extra_lines).sum();
+        ROW_HEIGHT * (row + 1) as f64 + LEADING * extra_lines as f64
+    }
+
     fn bottom(&self) -> f64 {
-        row_y(self.rows.len()) - 8.0
+        self.row_y(self.rows.len()) - 8.0
     }
 
     /// Lays out the lifelines from left to right, starting at x = 0, with room for labels to the right of
@@ -70,8 +73,11 @@ impl Chart<'_> {
             let Lifeline { name, initial, .. } = &self.lifelines[agent];
             let half = Font::HEADING.name_width(name) / 2.0 + 9.0;
             let moves = || self.rows.iter().flat_map(|row| &row.moves).filter(|step| step.agent == agent);
-            let states =
-                moves().flat_map(|step| &step.target).chain([initial]).map(|state| state.text.as_str());
+            let states = moves()
+                .flat_map(|step| &step.target)
+                .chain([initial])
+                .flat_map(|state| &state.lines)
+                .map(String::as_str);
             let widest = STATE.max_width(states.chain(moves().map(|step| step.action)).map(font::shortened));
             heads[agent] = Some(Area { center: point(left + half, -18.0), half: point(half, 12.0) });
             left += half + half.max(widest + INDENT + 2.0) + 16.0;
@@ -89,15 +95,15 @@ impl Chart<'_> {
         canvas.begin("life", name);
         canvas.rectangle(head, radius, WHITE, 1.3);
         canvas.name(name, head.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
-        canvas.name(&initial.text, point(x + INDENT, 10.0), Anchor::Start, STATE);
+        draw_state(canvas, initial, point(x + INDENT, 10.0));
         let (mut color, mut top) = (initial.color, head.bottom());
         for (number, row) in self.rows.iter().enumerate() {
             let target =
                 row.moves.iter().find(|step| step.agent == agent).and_then(|step| step.target.as_ref());
             let next = target.map_or(color, |state| state.color);
             if next != color {
-                canvas.rectangle(segment(top, row_y(number)), 0.0, palette::state(color), 0.9);
-                (color, top) = (next, row_y(number));
+                canvas.rectangle(segment(top, self.row_y(number)), 0.0, palette::state(color), 0.9);
+                (color, top) = (next, self.row_y(number));
             }
         }
         let bottom = self.bottom();
@@ -120,7 +126,7 @@ impl Chart<'_> {
         canvas.text(&font::truncated(message(event), MAX_LINE / 2), at, Anchor::End, Font::NOTE);
         let moves = positioned(heads, row);
         let xs = moves.iter().map(|&(x, _)| x).collect_vec();
-        if let (Form::Rendezvous, itertools::MinMaxResult::MinMax(&left, &right)) =
+        if let (Form::Rendezvous | Form::Action, itertools::MinMaxResult::MinMax(&left, &right)) =
             (event.form, xs.iter().minmax())
         {
             canvas.line(Curve::straight(point(left, y), point(right, y)), 1.6, INK);
@@ -130,12 +136,12 @@ impl Chart<'_> {
                 (Form::Local, 0) => {
                     canvas.rectangle(Area::new(point(x, y), point(14.0, 11.0)), 1.5, WHITE, 1.4)
                 }
-                (Form::Rendezvous, _) | (_, 0) => canvas.disc(point(x, y), 4.4, INK),
+                (Form::Rendezvous | Form::Action, _) | (_, 0) => canvas.disc(point(x, y), 4.4, INK),
                 (form, _) => draw_arrow(canvas, &xs, point(x, y), form == Form::Broadcast),
             }
             canvas.name(step.action, point(x + INDENT, y - 5.0), Anchor::Start, Font::LABEL);
             if let Some(state) = &step.target {
-                canvas.name(&state.text, point(x + INDENT, y + 14.0), Anchor::Start, STATE);
+                draw_state(canvas, state, point(x + INDENT, y + 14.0));
             }
         }
         canvas.end();
@@ -154,7 +160,7 @@ impl Chart<'_> {
         canvas.text(&text, band.center + point(0.0, 4.3), Anchor::Middle, Font::HEADING);
         for (x, step) in positioned(heads, row) {
             if let Some(state) = &step.target {
-                canvas.name(&state.text, point(x + INDENT, y + BAND + 12.0), Anchor::Start, STATE);
+                draw_state(canvas, state, point(x + INDENT, y + BAND + 12.0));
             }
         }
         canvas.end();
@@ -163,7 +169,7 @@ impl Chart<'_> {
     /// Draws an arrow on the right, from the end of a lasso back to the start of its cycle.
     fn draw_loop(&self, canvas: &mut Canvas, from: usize) {
         let first = self.rows.partition_point(|row| row.steps.end <= from);
-        let [top, bottom] = [first, self.rows.len()].map(|row| row_y(row) - ROW_HEIGHT / 2.0);
+        let [top, bottom] = [first, self.rows.len()].map(|row| self.row_y(row) - ROW_HEIGHT / 2.0);
         let (left, near) = (canvas.bounds().left(), canvas.bounds().right() + 4.0);
         let far = near + 22.0;
         let (start, end) = (from.saturating_add(1), self.trace.steps.len());
@@ -177,11 +183,17 @@ impl Chart<'_> {
     }
 }
 
-/// Returns the payload of a message: its label without the participants and the sender's action, which the
-/// chart shows elsewhere.
+fn draw_state(canvas: &mut Canvas, state: &LocalState, at: Point) {
+    for (number, line) in state.lines.iter().enumerate() {
+        canvas.name(line, at + point(0.0, LEADING * number as f64), Anchor::Start, STATE);
+    }
+}
+
+/// Returns the text in the margin: the label of an action, or the payload of a message. The payload is the
+/// label without the participants and the sender's action, which the chart shows elsewhere.
 fn message(event: &Event) -> &str {
     let (Form::Message | Form::Broadcast, Some(sender)) = (event.form, event.participants.first()) else {
-        return "";
+        return if event.form == Form::Action { &event.label } else { "" };
     };
     let label = event.label.rsplit_once(" -> ").map_or(event.label.as_str(), |(sent, _)| sent);
     label.strip_prefix(&format!("{}: {}", sender.agent, sender.action)).unwrap_or(label).trim_start()

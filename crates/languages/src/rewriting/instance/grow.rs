@@ -21,7 +21,6 @@ use paramcheck_text::limits::Budget;
 
 use super::rules::WrittenRules;
 use super::select::MAX_SIZE;
-use crate::rewriting::loaded::Core;
 use crate::rewriting::pictures::component_key;
 
 /// The maximum depth of a partial tree. JSON parsers reject much deeper nesting.
@@ -29,13 +28,17 @@ const MAX_DEPTH: usize = 60;
 /// The maximum number of variants of a rule, one per choice of initial states.
 const MAX_VARIANTS: usize = 16;
 
-/// Implements [`paramcheck_interface::Family::grow`].
-pub(in crate::rewriting) fn grow(core: &Core, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-    let system = &core.system;
+/// Implements [`paramcheck_interface::Family::grow`] for the system with the source `text`.
+pub(in crate::rewriting) fn grow(
+    system: &System,
+    text: &str,
+    partial: &Growth,
+    budget: &Budget,
+) -> Result<Grown, Failure> {
     let mut builder = Builder {
         system,
         budget,
-        written: WrittenRules::new(&core.source.text),
+        written: WrittenRules::new(text),
         cheapest: cheapest(system),
         tree: RewritingTree { nodes: Vec::new() },
         pending: Vec::new(),

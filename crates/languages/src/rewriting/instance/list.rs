@@ -8,29 +8,43 @@ use paramcheck_model::tree::RewritingTree;
 use paramcheck_nets::instance::census::{self, census};
 use paramcheck_nets::instance::net::{ComponentId, Net};
 use paramcheck_nets::instance::path::Paths;
+use paramcheck_nets::instance::structure::Signature;
 use paramcheck_nets::instance::term::print_term;
+use paramcheck_protocol::instance as data;
+use paramcheck_protocol::model::Protocol;
 use paramcheck_text::limits::{Budget, Phase};
 use serde_json::json;
 
 use super::Instance;
 use super::select::{Selected, not_enumerated};
 use crate::rewriting::loaded::Core;
+use crate::rewriting::protocol::not_built;
 use crate::rewriting::{sizes, words};
 
 /// Implements [`paramcheck_interface::Family::instances`]. For a single instance, `limit` bounds the length
-/// of each list in its description.
+/// of each list in its description. If the system is the architecture of a `protocol`, its Petri nets are not
+/// described.
 pub(in crate::rewriting) fn list(
     core: &Core,
+    protocol: Option<&Protocol>,
     selection: &Selection,
     limit: usize,
     budget: &Budget,
 ) -> Result<Instances, Failure> {
     let system = &core.system;
+    let entry = |tree: &RewritingTree, net: &Net, class| {
+        let size = protocol.map(|_| Detail::new("size", sizes::of_net(system, net)));
+        let details = vec![size.unwrap_or_else(|| net_detail(system, net, class))];
+        Listed { instance: print_term(system, tree), size: net.components().len(), details }
+    };
     let sizes = match Selected::new(system, selection, budget)? {
         Selected::Sizes(sizes) => sizes,
         Selected::One(instance) => {
-            let mut listed = entry(system, &instance.tree, &instance.net, None);
-            listed.details.extend(parts(system, &instance, limit, budget));
+            let mut listed = entry(&instance.tree, &instance.net, None);
+            let data = protocol
+                .map(|protocol| data::Instance::new(protocol, &instance.net, &Signature::default(), budget));
+            let data = data.transpose().map_err(not_built)?;
+            listed.details.extend(parts(system, &instance, data.as_ref(), limit, budget));
             let count = SizeCount { size: listed.size, instances: "1".to_owned(), states: None, nets: None };
             let incomplete = budget.check().err().map(Unknown::from);
             return Ok(Instances { counts: vec![count], listed: vec![listed], incomplete });
@@ -39,34 +53,39 @@ pub(in crate::rewriting) fn list(
     let mut listed = Vec::new();
     let (counts, end) = census(system, sizes, budget, |tree, net, class| {
         if listed.len() < limit {
-            listed.push(entry(system, tree, net, class));
+            listed.push(entry(tree, net, class));
         }
     });
     Ok(Instances {
-        counts: counts.iter().map(count).collect(),
+        counts: counts.iter().map(|counted| count(counted, protocol.is_none())).collect(),
         listed,
         incomplete: end.err().map(not_enumerated),
     })
 }
 
-fn count(count: &census::SizeCount) -> SizeCount {
-    let nets = (count.nets.start() == count.nets.end()).then(|| count.nets.start().to_string());
+fn count(count: &census::SizeCount, has_nets: bool) -> SizeCount {
+    let nets = (has_nets && count.nets.start() == count.nets.end()).then(|| count.nets.start().to_string());
     SizeCount { size: count.size, instances: count.trees.to_string(), states: None, nets }
 }
 
-/// The list entry of an instance. `class` is the isomorphism class of its net among the nets of the same
-/// size.
-fn entry(system: &System, tree: &RewritingTree, net: &Net, class: Option<usize>) -> Listed {
+/// The summary of a net. `class` is its isomorphism class among the nets of the same size.
+fn net_detail(system: &System, net: &Net, class: Option<usize>) -> Detail {
     let (places, transitions) = (net.place_count(), net.transition_count());
     let mut text = format!("{}, {}", sizes::of_net(system, net), plural(transitions, "transition"));
     text.extend(class.map(|class| format!(", isomorphism class {class}")));
     let value = json!({ "places": places, "transitions": transitions, "class": class });
-    let details = vec![Detail::new("net", text).with_value(value)];
-    Listed { instance: print_term(system, tree), size: net.components().len(), details }
+    Detail::new("net", text).with_value(value)
 }
 
-/// The components, transitions and error patterns of an instance, one per line.
-fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) -> Vec<Detail> {
+/// The components, transitions and error patterns of an instance, one per line. The instance of a protocol,
+/// `data`, has links and interactions instead of transitions.
+fn parts(
+    system: &System,
+    instance: &Instance,
+    data: Option<&data::Instance<'_>>,
+    limit: usize,
+    budget: &Budget,
+) -> Vec<Detail> {
     budget.progress.enter(Phase::Listing);
     let net = &instance.net;
     let name = |id: ComponentId| &net.components()[id].name;
@@ -74,11 +93,26 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
         |id: ComponentId, state| &system.types[net.components()[id].component_type].states[state].name;
     let paths = Paths::new(system, &instance.tree);
     let mut components = net.components().enumerate().map(|(id, component)| {
-        format!("{} starts in {}, at {}", component.name, state(id, component.initial), paths.of(component))
+        let start = if data.is_some() {
+            String::new()
+        } else {
+            format!(" starts in {},", state(id, component.initial))
+        };
+        format!("{}{start} at {}", component.name, paths.of(component))
     });
-    let mut transitions = net.transitions().iter().map(|transition| {
+    let link_count = data.iter().flat_map(|data| &data.links).map(|tuples| tuples.len()).sum();
+    let mut links =
+        data.iter().flat_map(|data| data.linked().map(|(name, tuple)| data.link_name(name, tuple)));
+    let shown =
+        net.transitions().iter().filter(|transition| !data.is_some_and(|data| data.is_marker(transition)));
+    let mut transitions = shown.clone().map(|transition| {
         let (rule, label) = (&system.rules[transition.rule].label, net.step_name(system, transition));
-        format!("{rule}: {label}  ({})", words::moves(system, net, transition))
+        let moves = if data.is_some() {
+            String::new()
+        } else {
+            format!("  ({})", words::moves(system, net, transition))
+        };
+        format!("{rule}: {label}{moves}")
     });
     let mut quantified = net.quantified_interactions().iter().map(|quantified_interaction| {
         let mut participants =
@@ -106,7 +140,8 @@ fn parts(system: &System, instance: &Instance, limit: usize, budget: &Budget) ->
     };
     let sections = [
         section("components", net.components().len(), &mut components),
-        section("transitions", net.transitions().len(), &mut transitions),
+        section("links", link_count, &mut links),
+        section(if data.is_some() { "interactions" } else { "transitions" }, shown.count(), &mut transitions),
         section("quantified-interactions", net.quantified_interactions().len(), &mut quantified),
         section("error-patterns", net.patterns().len(), &mut patterns),
     ];

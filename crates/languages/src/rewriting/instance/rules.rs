@@ -1,12 +1,13 @@
 //! The source text of the rules of a rewriting system. A `System` has no source positions, so the text is
-//! parsed again.
+//! parsed again. The rules of a shape are printed, and have the positions of the parts of the shape.
 
 use std::iter::repeat_n;
 
 use itertools::Itertools;
+use paramcheck_model::lower::expand_shape;
 use paramcheck_model::rule::{InteractionId, Rule};
-use paramcheck_model::syntax::ast::{Body, ComponentItem, Interaction, Item, Transition};
-use paramcheck_model::syntax::parse;
+use paramcheck_model::syntax::ast::{self, Body, ComponentItem, Interaction, Item, Model, Transition};
+use paramcheck_model::syntax::{parse, print};
 use paramcheck_text::index::Idx;
 use paramcheck_text::line;
 use paramcheck_text::source::Span;
@@ -25,6 +26,8 @@ pub(super) struct WrittenRules<'a> {
 struct WrittenRule {
     head: String,
     body: Body,
+    /// The text of the whole rule, if a shape has generated it.
+    printed: Option<String>,
 }
 
 impl<'a> WrittenRules<'a> {
@@ -33,7 +36,10 @@ impl<'a> WrittenRules<'a> {
         let mut rules = FxHashMap::default();
         let mut link_sizes = FxHashMap::default();
         let mut internal: FxHashMap<_, Vec<_>> = FxHashMap::default();
-        for item in parse(text).model.items {
+        let written = parse(text).model;
+        let items = expand_shape(&written).unwrap_or(written).items;
+        let has_shape = items.iter().any(|item| matches!(item, Item::Shape(_)));
+        for item in items {
             if let Item::Link(link) = &item {
                 link_sizes.insert(link.name.text.clone(), link.interactions.len());
             }
@@ -45,14 +51,18 @@ impl<'a> WrittenRules<'a> {
                     }
                 }
             }
-            let Item::Rule(rule) = item else { continue };
-            let name = rule.head.text;
+            let Item::Rule(mut rule) = item else { continue };
+            let name = rule.head.text.clone();
             let head =
                 format!("{name}({})", rule.parameters.iter().map(|parameter| &parameter.text).join(", "));
             let count = counts.entry(name.clone()).or_default();
-            for body in rule.bodies {
+            for body in std::mem::take(&mut rule.bodies) {
+                let printed = has_shape.then(|| {
+                    let alone = Item::Rule(ast::Rule { bodies: vec![body.clone()], ..rule.clone() });
+                    print::print(&Model { items: vec![alone] }).trim_end_matches([';', '\n']).to_owned()
+                });
                 *count += 1;
-                rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body });
+                rules.insert(format!("{name}.{count}"), WrittenRule { head: head.clone(), body, printed });
             }
         }
         WrittenRules { text, rules, link_sizes, internal }
@@ -60,7 +70,10 @@ impl<'a> WrittenRules<'a> {
 
     /// The text of a rule, with its head and its original line breaks.
     pub(super) fn text(&self, rule: &Rule) -> Option<String> {
-        let WrittenRule { head, body } = self.rules.get(&rule.label)?;
+        let WrittenRule { head, body, printed } = self.rules.get(&rule.label)?;
+        if printed.is_some() {
+            return printed.clone();
+        }
         let body = self.text.get(body.span.start..body.span.end)?;
         Some(format!("{head} <- {}", line::split(body).map(str::trim).join("\n  ")))
     }

@@ -263,7 +263,7 @@ impl Semantics for Reference<'_> {
     }
 
     fn locations(&self, state: &Marking) -> Vec<String> {
-        pictures::locations(self.instance.net, state)
+        pictures::locations(self.instance.system, self.instance.net, state)
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Marking>, Halt> {

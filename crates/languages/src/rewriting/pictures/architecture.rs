@@ -5,6 +5,9 @@
 //! end. Enabled wires are thick. Internal transitions are not shown, and quantified interactions appear in a
 //! [`table`] below the boxes.
 //!
+//! In a protocol, a link is a labeled wire with an arrowhead at its last argument, and the boxes show
+//! [`variables`]. No wire is thick, because the architecture does not know the guards.
+//!
 //! [`diagram`] determines the boxes and wires, [`placement`] positions them, and [`boxes`] draws the
 //! components.
 
@@ -12,6 +15,7 @@ mod boxes;
 mod diagram;
 mod placement;
 mod table;
+mod variables;
 
 use paramcheck_driver::text::plural;
 use paramcheck_picture::canvas::{Anchor, Canvas, corner_radius};
@@ -33,16 +37,31 @@ pub(super) use diagram::links;
 pub(super) const HELP: &str = "omit `--full`, draw a smaller instance, or write the picture for Graphviz with `--as dot`, which has no limit";
 const COMPONENTS: Bound = Bound { things: "components", max: MAX_COMPONENTS, help: HELP };
 const LINE_ENDS: Bound = Bound { things: "line endpoints", max: 300, help: HELP };
+const VARIABLES: Bound = Bound { things: "variables", max: 2_000, help: HELP };
+/// The distances by which the middle of a line may deviate from the straight line, in order of preference.
+const BENDS: [f64; 11] = [0.0, 22.0, -22.0, 45.0, -45.0, 75.0, -75.0, 110.0, -110.0, 160.0, -160.0];
 
 pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     let diagram = Diagram::new(scene, view);
     COMPONENTS.check(diagram.boxes.len())?;
     LINE_ENDS.check(diagram.wires.iter().map(|wire| wire.ends.len()).sum())?;
+    VARIABLES.check(
+        diagram
+            .boxes
+            .iter()
+            .map(|item| &item.rows)
+            .chain([&diagram.shared])
+            .map(|rows| rows.slots.len())
+            .sum(),
+    )?;
     let mut table = Table::new(&diagram)?;
     let sizes: Vec<Point> = diagram.boxes.iter().map(|item| diagram.box_size(item)).collect();
     let placement = match &mut table {
         Some(table) if diagram.wires.is_empty() => {
             Placement { areas: table.replace_headings(&sizes), junctions: Vec::new() }
+        }
+        None if diagram.wires.is_empty() && scene.valuation.is_some() => {
+            Placement::unconnected(&diagram, sizes)
         }
         _ => Placement::new(&diagram, sizes),
     };
@@ -51,6 +70,7 @@ pub(super) fn draw(scene: Scene<'_>, view: &View) -> Result<String, TooLarge> {
     for (item, &area) in diagram.boxes.iter().zip(&placement.areas) {
         diagram.draw_box(&mut canvas, item, area);
     }
+    diagram.draw_shared_and_references(&mut canvas, &placement.areas);
     labels.draw(&mut canvas);
     if let Some(table) = &table {
         table.draw(&mut canvas);
@@ -85,7 +105,7 @@ fn route(diagram: &Diagram<'_>, Placement { areas, junctions }: &Placement) -> V
         for ends in pairs {
             let [from, to] = ends.map(|end| areas[end]);
             let (mut least, mut best) = (f64::INFINITY, Curve::straight(from.center, to.center));
-            for bend in [0.0_f64, 22.0, -22.0, 45.0, -45.0, 75.0, -75.0, 110.0, -110.0, 160.0, -160.0] {
+            for bend in BENDS {
                 if bend.abs() / 50.0 >= least {
                     break;
                 }
@@ -135,6 +155,15 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
             }
             canvas.line(curve, width, INK);
             for (end, curve) in [(from, curve), (to, curve.reversed())] {
+                let names = wire.links.iter().filter(|(_, last)| *last == end).map(|(name, _)| name.clone());
+                let (names, middle) = (names.collect::<Vec<_>>(), curve.at(0.5) - center);
+                if !names.is_empty() {
+                    canvas.arrowhead(curve.from, curve.direction(0.0) * -1.0, INK);
+                    match wire.links.len() - names.len() {
+                        0 => labels.at_middle(curve, &names, middle.unit() * -1.0),
+                        _ => labels.at_start(curve, &names, middle.unit() * -1.0),
+                    }
+                }
                 let ports = wire
                     .ends
                     .iter()
@@ -145,7 +174,7 @@ fn draw_wires(canvas: &mut Canvas, diagram: &Diagram<'_>, placement: &Placement)
                     labels.beyond(areas[to].center, curve.direction(1.0), ports);
                 } else {
                     // A label prefers the side that faces away from the other lines and from the center.
-                    let outward = (curve.at(0.5) - center).unit() * 0.4 - (fans[end] - curve.direction(0.0));
+                    let outward = middle.unit() * 0.4 - (fans[end] - curve.direction(0.0));
                     labels.at_start(curve, ports, outward);
                 }
             }
@@ -163,7 +192,8 @@ fn draw_state_legend(canvas: &mut Canvas, Scene { system, net, .. }: Scene<'_>) 
     let Point { x: left, mut y } = canvas.below(30.0);
     let right = canvas.bounds().right().max(left + 260.0);
     for (id, component_type) in system.types.enumerate() {
-        if !net.components().iter().any(|component| component.component_type == id) {
+        let has_states = component_type.states.iter().any(|state| !state.name.is_empty());
+        if !has_states || !net.components().iter().any(|component| component.component_type == id) {
             continue;
         }
         canvas.begin("legend", "");

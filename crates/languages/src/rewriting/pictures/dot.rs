@@ -9,8 +9,8 @@ use paramcheck_picture::palette;
 use paramcheck_text::dot::Graph;
 use paramcheck_text::index::Idx;
 
-use super::Scene;
 use super::architecture::links;
+use super::{SHARED, Scene, Valuation, with_state};
 use crate::rewriting::words;
 
 /// The architecture, for `neato`, `fdp` or `circo`. A quantified interaction is a diamond.
@@ -22,10 +22,29 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
     graph.defaults("node", &BOX);
     graph.defaults("edge", &[FONT, ("fontsize", "10"), ("len", "2")]);
     for (id, component) in net.components().enumerate() {
-        let label = format!("{}\n{}", component.name, scene.state_name(id));
+        let state = Some(scene.state_name(id).to_owned()).filter(|state| !state.is_empty());
+        let label = [component.name.clone()].into_iter().chain(state).chain(rows(scene, Some(id))).join("\n");
         graph.node(node(id), &[("label", &label), ("fillcolor", palette::state(marking[id].index()))]);
     }
-    for (number, link) in links(scene).iter().enumerate() {
+    if let Some(Valuation { instance, pointers, .. }) = scene.valuation {
+        if rows(scene, None).next().is_some() {
+            let label = format!("{SHARED}\n{}", rows(scene, None).join("\n"));
+            graph.node(SHARED, &[("label", &label), ("style", "solid")]);
+        }
+        for pointer in pointers {
+            let (from, name) = (instance.slots[pointer.slot].owner, instance.element_name(pointer.slot));
+            let style =
+                [("label", &*name), ("style", "dashed"), ("dir", "forward"), ("color", palette::REFERENCE)];
+            graph.edge(from.map_or(SHARED.to_owned(), node), node(pointer.target), &style);
+        }
+        // A link with more than two arguments is a path through them.
+        for (name, arguments) in instance.linked() {
+            for (&from, &to) in arguments.iter().tuple_windows() {
+                graph.edge(node(from), node(to), &[("label", name), ("dir", "forward")]);
+            }
+        }
+    }
+    for (number, link) in links(scene).iter().filter(|link| !link.ports.is_empty()).enumerate() {
         let ports = |end: usize| link.ports.iter().map(|ports| ports[end]).join("\n");
         let tooltip = link.descriptions.join("\n");
         if let [first, second] = link.participants[..] {
@@ -58,6 +77,20 @@ pub(super) fn architecture(scene: Scene<'_>) -> String {
     graph.finish()
 }
 
+/// The unary links and the variables of a component, or the shared variables. A star marks a changed value.
+fn rows(scene: Scene<'_>, owner: Option<ComponentId>) -> impl Iterator<Item = String> {
+    scene.valuation.into_iter().flat_map(move |valuation @ Valuation { instance, values, changed, .. }| {
+        let links = instance.protocol.links.iter().zip(&instance.links);
+        let links = links
+            .filter(move |(_, tuples)| tuples.contains(owner.as_slice()))
+            .map(|(link, _)| link.name.clone());
+        links.chain(valuation.slots(owner).iter().map(|slot| {
+            let mark = if changed.contains(slot) { " *" } else { "" };
+            format!("{} = {}{mark}", instance.element_name(*slot), values[*slot])
+        }))
+    })
+}
+
 pub(super) fn tree(scene: Scene<'_>) -> String {
     let Scene { system, tree, net, .. } = scene;
     let mut graph = Graph::directed(system.name(), "");
@@ -65,8 +98,7 @@ pub(super) fn tree(scene: Scene<'_>) -> String {
     graph.defaults("edge", &[("dir", "none")]);
     let mut labels = tree.nodes.iter().map(|node| system.rules[node.rule].label.clone()).collect_vec();
     for (id, component) in net.components().enumerate() {
-        let state = &scene.type_of(id).states[component.initial].name;
-        labels[component.node] += &format!("\n{}: {state}", component.name);
+        labels[component.node] += &format!("\n{}", with_state(&component.name, scene.state_name(id)));
     }
     for (index, (node, label)) in tree.nodes.iter().zip(labels).enumerate() {
         graph.node(format_args!("n{index}"), &[("label", &label)]);

@@ -146,7 +146,7 @@ pub(in crate::rewriting) fn limit(
     }
     let future = format!("repeated forever: {}", steps.join("; "));
     view.caption.push(if steps.is_empty() { "the run ends here".to_owned() } else { future });
-    architecture::draw(Scene { system, tree: &limit.tree, net: &net, marking: &limit.marking }, &view)
+    architecture::draw(Scene::new(system, &net, &limit.marking), &view)
 }
 
 fn required_result<'a>(about: &About<'a>) -> Result<&'a CheckResult, Failure> {
@@ -251,11 +251,12 @@ fn parse_numbers(text: &str) -> Result<(usize, usize), Failure> {
 
 fn draw_members(
     system: &System,
-    Instance { tree, net, .. }: &Instance,
+    Instance { net, .. }: &Instance,
     members: &[Member<'_>],
     total: usize,
 ) -> Result<String, Failure> {
-    let scene = Scene { system, tree, net, marking: &net.initial() };
+    let initial = net.initial();
+    let scene = Scene::new(system, net, &initial);
     let mut view = View::default();
     for (color, Member { number, family, weights }) in members.iter().enumerate() {
         let mut entry = format!("invariant {number} of {total} ({})", family.kind);

@@ -2,6 +2,8 @@
 //!
 //! A repetition is a downward path on which all nodes apply the same rule and have identical side branches.
 
+use std::hash::Hash;
+
 use paramcheck_model::tree::RewritingTree;
 use rustc_hash::FxHashMap;
 
@@ -13,7 +15,10 @@ const MIN_OMITTED: usize = 3;
 /// Finds the nodes to omit: the middle of each long repetition, with its side branches. For each node,
 /// returns the id of the repetition that omits it, if any. Nodes with different `signature`s are never
 /// considered identical.
-pub(super) fn omitted(tree: &RewritingTree, signature: impl Fn(usize) -> Vec<usize>) -> Vec<Option<usize>> {
+pub(super) fn omitted<S: Eq + Hash>(
+    tree: &RewritingTree,
+    signature: impl Fn(usize) -> S,
+) -> Vec<Option<usize>> {
     let nodes = &tree.nodes;
     let mut sizes = vec![1_usize; nodes.len()];
     // The child on which a path continues: the root of the largest subtree that starts with the same rule.

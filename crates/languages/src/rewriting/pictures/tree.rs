@@ -11,7 +11,7 @@ use paramcheck_picture::{Bound, TooLarge};
 use paramcheck_text::index::Idx;
 
 use super::repetitions::{self, ellipsis};
-use super::{Scene, architecture, component_key};
+use super::{Scene, architecture, component_key, with_state};
 
 const NODES: Bound = Bound { things: "nodes in the tree", max: 500, help: architecture::HELP };
 /// A tree with at most this number of nodes is always drawn in full.
@@ -39,6 +39,7 @@ struct Row {
     full: String,
 }
 
+/// Draws the tree of a scene in its initial state.
 pub(super) fn draw(scene: Scene<'_>, is_full: bool) -> Result<String, TooLarge> {
     let boxes = boxes(scene, is_full);
     NODES.check(boxes.len())?;
@@ -62,9 +63,7 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
     let groups = if is_full || tree.nodes.len() <= MAX_UNABRIDGED {
         vec![None; tree.nodes.len()]
     } else {
-        repetitions::omitted(tree, |node| {
-            tree.nodes[node].initial.iter().map(|state| state.index()).collect()
-        })
+        repetitions::omitted(tree, |node| &tree.nodes[node].initial)
     };
     let (boxes, box_of) = repetitions::into_boxes(groups.into_iter());
     let node_box = |(index, nodes): (usize, Vec<usize>)| {
@@ -74,14 +73,10 @@ fn boxes(scene: Scene<'_>, is_full: bool) -> Vec<NodeBox<'_>> {
         let rows = atoms.filter_map(|(position, atom)| {
             let id = net.component_at(nodes[0], position)?;
             let component = &net.components()[id];
-            let state = &scene.type_of(id).states[component.initial].name;
-            let names = [&component.name, &rule.variables[atom.variable].name, state];
-            let text = |[name, variable, state]: [String; 3]| format!("{name}({variable}): {state}");
-            Some(Row {
-                id,
-                shown: text(names.map(|name| font::shortened(name))),
-                full: text(names.map(String::clone)),
-            })
+            let names = [&component.name, &rule.variables[atom.variable].name, scene.state_name(id)];
+            let text =
+                |[name, variable, state]: [String; 3]| with_state(&format!("{name}({variable})"), &state);
+            Some(Row { id, shown: text(names.map(font::shortened)), full: text(names.map(str::to_owned)) })
         });
         NodeBox {
             rule: &rule.label,
@@ -149,7 +144,7 @@ impl NodeBox<'_> {
             let center = point(area.center.x, area.top() + HEAD + ROW * (number as f64 + 0.5));
             let chip = Area::new(center, point(area.half.x * 2.0 - 8.0, ROW - 4.0));
             let radius = corner_radius(component.component_type.index(), chip);
-            canvas.rectangle(chip, radius, palette::state(component.initial.index()), 0.8);
+            canvas.rectangle(chip, radius, palette::state(scene.marking[*id].index()), 0.8);
             canvas.abbreviation(shown, full, center + point(0.0, 4.0), Anchor::Middle, NAME);
         }
         canvas.end();

@@ -13,7 +13,7 @@ use paramcheck_interface::{
 use paramcheck_model::syntax::vocabulary::Rewriting;
 use paramcheck_nets::instance::net::ComponentId;
 use paramcheck_nets::instance::term::print_term;
-use paramcheck_protocol::instance::{Instance, SlotId, State};
+use paramcheck_protocol::instance::{Instance, SlotId, State, component};
 use paramcheck_protocol::model::Domain;
 use paramcheck_protocol::semantics::{self, Fault, Interpreter, Origin, Step, UNSET};
 use paramcheck_text::index::Idx;
@@ -25,7 +25,7 @@ use paramcheck_verdict::protocol::{Counterexample, Violation, violates};
 use super::temporal::Temporal;
 use super::{Goal, ProtocolModel};
 use crate::concrete::fault_position;
-use crate::rewriting::pictures;
+use crate::rewriting::pictures::{self, Pointer};
 
 /// The maximum number of initial values that are offered for one variable.
 const MAX_OFFERED: usize = 1_000;
@@ -207,7 +207,7 @@ impl Semantics for Reference<'_> {
                 agent: slot.owner.map(|owner| self.name(owner)).unwrap_or_default(),
                 name: (!is_state).then(|| instance.element_name(id)),
                 internal: false,
-                key: slot.owner.map(pictures::component_key),
+                key: Some(slot.owner.map_or(pictures::SHARED.to_owned(), pictures::component_key)),
                 colors: slot
                     .owner
                     .filter(|_| is_state)
@@ -244,20 +244,33 @@ impl Semantics for Reference<'_> {
                 .map(|own| &protocol.architecture.ports[own.port]);
             Participant { agent: self.name(component), action: port.cloned().unwrap_or_default() }
         };
-        Event {
+        let form = match action {
+            Some(action) if action.arrow.is_none() => Form::Action,
+            _ if components.len() <= 1 => Form::Local,
+            _ => Form::Rendezvous,
+        };
+        let mut event = Event {
             label: self.instance.step_name(&from.values, step),
             participants: components.iter().map(participant).collect(),
-            form: if components.len() <= 1 { Form::Local } else { Form::Rendezvous },
+            form,
             span: action
                 .map(|action| action.span)
                 .or(step.moves.first().map(|(_, own)| protocol.port_transitions[*own].span)),
-            keys: components.iter().copied().map(pictures::component_key).collect(),
-            handles: components.iter().copied().take(1).map(pictures::component_key).collect(),
-        }
+            ..Event::default()
+        };
+        super::pictures::highlight(self.instance, &from.values, step, &components, &mut event);
+        event
     }
 
     fn locations(&self, state: &Concrete) -> Vec<String> {
-        pictures::locations(self.instance.net, &self.instance.marking(&state.values))
+        let instance = self.instance;
+        let mut keys =
+            pictures::locations(&self.model.core.system, instance.net, &instance.marking(&state.values));
+        let pointer = |(slot, &value): (SlotId, &i64)| {
+            instance.slot_type(slot).component().and_then(|_| Pointer::new(instance, slot, component(value)?))
+        };
+        keys.extend(state.values.enumerate().filter_map(pointer).map(Pointer::key));
+        keys
     }
 
     fn initial(&mut self, chosen: &[Option<Value>]) -> Result<Start<Concrete>, Halt> {

@@ -10,7 +10,7 @@ use paramcheck_text::index::Idx;
 
 use super::diagram::{ComponentBox, Diagram};
 use crate::rewriting::pictures::repetitions::ellipsis;
-use crate::rewriting::pictures::{Chip, component_key};
+use crate::rewriting::pictures::{Chip, component_key, with_state};
 
 const STATE: Font = Font::plain(11.5);
 const SMALL: Font = Font::plain(10.5);
@@ -18,6 +18,8 @@ const SMALL: Font = Font::plain(10.5);
 const HEIGHT: f64 = 38.0;
 /// The height of a line of small text.
 const SMALL_LINE: f64 = 13.0;
+/// The height of the line with the state.
+const STATE_LINE: f64 = 15.0;
 const CHIP_GAP: f64 = 4.0;
 
 impl Diagram<'_> {
@@ -34,7 +36,8 @@ impl Diagram<'_> {
         let width = name.max(STATE.max_width(states)).max(SMALL.max_width(&item.shared_labels)).max(chips);
         let height =
             HEIGHT + SMALL_LINE * item.shared_labels.len() as f64 + if chips > 0.0 { 19.0 } else { 0.0 };
-        point((width + 18.0).max(56.0), height)
+        let unused = if self.scene.state_name(item.component).is_empty() { STATE_LINE } else { 0.0 };
+        point((width.max(item.rows.size().x) + 18.0).max(56.0), height - unused + item.rows.size().y)
     }
 
     /// The name of a state as it appears in a box. Names are not shortened for the web page, which writes
@@ -49,7 +52,7 @@ impl Diagram<'_> {
             item.omitted.iter().map(|&id| (self.scene.type_of(id).name.as_str(), self.scene.state_name(id)));
         pairs
             .unique()
-            .map(|(name, state)| format!("{}: {}", font::shortened(name), font::shortened(state)))
+            .map(|(name, state)| with_state(&font::shortened(name), &font::shortened(state)))
             .join(", ")
     }
 
@@ -66,8 +69,7 @@ impl Diagram<'_> {
 
     pub(super) fn draw_box(&self, canvas: &mut Canvas, item: &ComponentBox, area: Area) {
         let (scene, id) = (self.scene, item.component);
-        let describe =
-            |&id: &ComponentId| format!("{}: {}", scene.net.components()[id].name, scene.state_name(id));
+        let describe = |&id: &ComponentId| with_state(&scene.net.components()[id].name, scene.state_name(id));
         if !item.omitted.is_empty() {
             canvas.begin("left-out", &item.omitted.iter().map(describe).join("\n"));
             canvas.framed(area, 12.0, WHITE, 1.0, FAINT);
@@ -84,7 +86,8 @@ impl Diagram<'_> {
         let component = &scene.net.components()[id];
         let tooltip = if self.view.is_animated { component.name.clone() } else { describe(&id) };
         canvas.begin_keyed("component", &component_key(id), &tooltip);
-        let radius = corner_radius(component.component_type.index(), area);
+        let max_radius = if item.rows.slots.is_empty() { f64::INFINITY } else { 15.0 };
+        let radius = corner_radius(component.component_type.index(), area).min(max_radius);
         canvas.rectangle(area, radius, palette::state(scene.marking[id].index()), 1.3);
         if self.view.marked.contains(&id) {
             canvas.begin("marked", "");
@@ -93,8 +96,11 @@ impl Diagram<'_> {
         }
         let mut at = point(area.center.x, area.top() + 16.0);
         canvas.name(&component.name, at, Anchor::Middle, Font::HEADING);
-        at.y += 15.0;
-        canvas.state(&self.state_text(scene.state_name(id)), at, STATE);
+        if !scene.state_name(id).is_empty() {
+            at.y += STATE_LINE;
+            canvas.state(&self.state_text(scene.state_name(id)), at, Anchor::Middle, STATE);
+        }
+        item.rows.draw(canvas, self, area);
         for label in &item.shared_labels {
             at.y += SMALL_LINE;
             canvas.text(label, at, Anchor::Middle, SMALL.colored(FAINT));

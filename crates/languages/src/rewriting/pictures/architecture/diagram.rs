@@ -11,6 +11,7 @@ use paramcheck_picture::font;
 use paramcheck_text::index::Idx;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::variables::Rows;
 use crate::rewriting::pictures::{Scene, View, repetitions};
 
 /// An instance with at most this number of components is always drawn in full.
@@ -20,37 +21,52 @@ const MAX_REPEATED_LABELS: usize = 9;
 /// The lower maximum that applies if several boxes exceed it, because their wires then cross.
 const MAX_REPEATED_LABELS_AT_HUBS: usize = 2;
 
-/// All interactions among the same components.
+/// All interactions and links among the same components.
 #[derive(Default)]
 pub(in crate::rewriting::pictures) struct Link<'a> {
     /// The components, in ascending order.
     pub participants: Vec<ComponentId>,
     /// For each interaction, the port of each participant.
     pub ports: Vec<Vec<&'a str>>,
-    /// The text of each interaction.
+    /// The name and the last argument of each link of a protocol.
+    relations: Vec<(&'a str, ComponentId)>,
+    /// The text of each link and interaction.
     pub descriptions: Vec<String>,
     is_enabled: bool,
 }
 
-/// The interactions of an instance, grouped by their participants.
+/// The interactions and links of an instance, grouped by their participants.
 pub(in crate::rewriting::pictures) fn links(scene: Scene<'_>) -> Vec<Link<'_>> {
     let Scene { system, net, marking, .. } = scene;
     let mut positions: FxHashMap<Vec<ComponentId>, usize> = FxHashMap::default();
     let mut links: Vec<Link<'_>> = Vec::new();
-    for (id, transition) in
-        net.transitions().enumerate().filter(|(_, transition)| transition.interaction.is_some())
-    {
+    let mut position = |links: &mut Vec<_>, participants: Vec<ComponentId>| {
+        *positions.entry(participants.clone()).or_insert_with(|| {
+            links.push(Link { participants, ..Link::default() });
+            links.len() - 1
+        })
+    };
+    let protocol = scene.valuation.map(|valuation| valuation.instance);
+    if let Some(instance) = protocol {
+        for (name, arguments) in instance.linked() {
+            let position = position(&mut links, arguments.iter().copied().sorted().collect());
+            links[position].relations.extend(arguments.last().map(|&last| (name, last)));
+            links[position].descriptions.push(instance.link_name(name, arguments));
+        }
+    }
+    for (id, transition) in net.transitions().enumerate() {
+        if transition.interaction.is_none() || protocol.is_some_and(|instance| instance.is_marker(transition))
+        {
+            continue;
+        }
         let ends = transition.moves.iter().map(|part| {
             let port = scene.type_of(part.component).transitions[part.transition].port;
             (part.component, port.map_or("", |port| system.ports[port].as_str()))
         });
         let (participants, ports): (Vec<_>, Vec<_>) = ends.sorted().unzip();
-        let position = *positions.entry(participants.clone()).or_insert_with(|| {
-            links.push(Link { participants, ..Link::default() });
-            links.len() - 1
-        });
+        let position = position(&mut links, participants);
         let link = &mut links[position];
-        link.is_enabled |= net.is_enabled(id, marking);
+        link.is_enabled |= protocol.is_none() && net.is_enabled(id, marking);
         // An interaction has several transitions if one of its ports labels several transitions.
         if !link.ports.contains(&ports) {
             link.ports.push(ports);
@@ -66,8 +82,9 @@ pub(super) struct ComponentBox {
     /// The component, or the first of the omitted ones.
     pub component: ComponentId,
     pub omitted: Vec<ComponentId>,
-    /// The labels that many wires share, written once inside the box, as in `lock ×12`.
+    /// The unary links, and the labels that many wires share, as in `lock ×12`.
     pub shared_labels: Vec<String>,
+    pub rows: Rows,
 }
 
 #[derive(Default)]
@@ -76,6 +93,8 @@ pub(super) struct Wire {
     pub ends: Vec<usize>,
     /// The lines of the label at each end.
     pub ports: Vec<Vec<String>>,
+    /// The name of each link, with the box of its last argument.
+    pub links: Vec<(String, usize)>,
     pub tooltip: String,
     pub is_enabled: bool,
     /// Whether the wire summarizes the interactions with omitted components.
@@ -89,20 +108,28 @@ pub(super) struct Diagram<'a> {
     /// The box of each component.
     pub box_of: Vec<usize>,
     pub wires: Vec<Wire>,
+    /// The shared variables.
+    pub shared: Rows,
 }
 
 impl<'a> Diagram<'a> {
     pub(super) fn new(scene: Scene<'a>, view: &'a View) -> Self {
-        let Scene { tree, net, marking, .. } = scene;
+        let Scene { tree, net, marking, valuation, .. } = scene;
         let mut groups = vec![None; tree.nodes.len()];
         if !view.is_full && net.components().len() > MAX_UNABRIDGED {
+            let targets =
+                valuation.iter().flat_map(|valuation| &valuation.pointers).map(|pointer| &pointer.target);
             let annotated: FxHashSet<_> =
-                view.chips.iter().map(|chip| &chip.component).chain(&view.marked).collect();
+                view.chips.iter().map(|chip| &chip.component).chain(&view.marked).chain(targets).collect();
             groups = repetitions::omitted(tree, |node| {
                 let own = (0..tree.nodes[node].initial.len()).filter_map(|atom| net.component_at(node, atom));
                 // An annotated component differs from all others, so it is never omitted.
                 let identity = |id: ComponentId| if annotated.contains(&id) { id.index() + 1 } else { 0 };
-                own.flat_map(|id| [identity(id), marking[id].index()]).collect()
+                let values = |id| {
+                    valuation
+                        .map(|own| own.slots(Some(id)).iter().map(|slot| &own.values[*slot]).collect_vec())
+                };
+                own.map(|id| (identity(id), marking[id], values(id))).collect_vec()
             });
         }
         let group_of = |id: ComponentId| groups[net.components()[id].node];
@@ -110,9 +137,11 @@ impl<'a> Diagram<'a> {
         let boxes = members.into_iter().map(|members| {
             let component = ComponentId::new(members[0]);
             let omitted = members.into_iter().map(ComponentId::new).filter(|&id| group_of(id).is_some());
-            ComponentBox { component, omitted: omitted.collect(), shared_labels: Vec::new() }
+            let rows = Rows::new(valuation.filter(|_| group_of(component).is_none()), Some(component), view);
+            ComponentBox { component, omitted: omitted.collect(), shared_labels: Vec::new(), rows }
         });
-        let mut diagram = Diagram { scene, view, boxes: boxes.collect(), box_of, wires: Vec::new() };
+        let shared = Rows::new(valuation, None, view);
+        let mut diagram = Diagram { scene, view, boxes: boxes.collect(), box_of, wires: Vec::new(), shared };
         diagram.add_wires();
         diagram.share_labels();
         diagram
@@ -124,6 +153,15 @@ impl<'a> Diagram<'a> {
         for link in links(self.scene) {
             let ends = link.participants.iter().map(|id| self.box_of[id.index()]).collect_vec();
             if ends.iter().all(|&end| self.boxes[end].omitted.is_empty()) {
+                let relation =
+                    |&(name, last): &(&str, ComponentId)| (font::shortened(name), self.box_of[last.index()]);
+                let mut links = link.relations.iter().map(relation).collect_vec();
+                if let [only] = ends[..] {
+                    self.boxes[only].shared_labels.extend(links.drain(..).map(|(name, _)| name));
+                    if link.ports.is_empty() {
+                        continue;
+                    }
+                }
                 let label = |end: usize| {
                     let ports = link.ports.iter().map(|ports| ports[end]);
                     let count = if ports.clone().all_equal() { 1 } else { link.ports.len() };
@@ -133,6 +171,7 @@ impl<'a> Diagram<'a> {
                 self.wires.push(Wire {
                     ends,
                     ports,
+                    links,
                     tooltip,
                     is_enabled: link.is_enabled,
                     is_summary: false,
@@ -147,7 +186,8 @@ impl<'a> Diagram<'a> {
                 });
                 *count += link.ports.len();
                 self.wires[*position].is_enabled |= link.is_enabled;
-                self.wires[*position].tooltip = plural(*count, "interaction");
+                self.wires[*position].tooltip =
+                    if *count > 0 { plural(*count, "interaction") } else { String::new() };
             }
         }
     }
@@ -158,7 +198,7 @@ impl<'a> Diagram<'a> {
         for (&end, ports) in self.wires.iter().flat_map(|wire| wire.ends.iter().zip(&wire.ports)) {
             *counts.entry((end, ports.clone())).or_default() += 1;
         }
-        counts.retain(|_, count| *count > MAX_REPEATED_LABELS_AT_HUBS);
+        counts.retain(|(_, ports), count| !ports.is_empty() && *count > MAX_REPEATED_LABELS_AT_HUBS);
         if counts.keys().map(|(end, _)| end).all_equal() {
             counts.retain(|_, count| *count > MAX_REPEATED_LABELS);
         }

@@ -19,7 +19,7 @@ pub(super) struct Placement {
 }
 
 fn label_width(wire: &Wire) -> f64 {
-    Font::LABEL.max_width(wire.ports.iter().flatten())
+    Font::LABEL.max_width(wire.ports.iter().flatten().chain(wire.links.iter().map(|(name, _)| name)))
 }
 
 impl Placement {
@@ -42,6 +42,28 @@ impl Placement {
             }
         }
         Placement { areas: whole.areas(&best_layout(diagram, &boxes, &whole)), junctions }
+    }
+
+    /// Places boxes that have no wires. They are on a circle if they can refer to each other, so that the arrows
+    /// have room. Otherwise, they are in rows.
+    pub(super) fn unconnected(diagram: &Diagram<'_>, sizes: Vec<Point>) -> Self {
+        const MAX_WIDTH: f64 = 1_000.0;
+        let count = sizes.len();
+        let edges = (0..count).map(|from| Edge { from, to: (from + 1) % count, gap: GAP }).collect();
+        let ring = Graph { sizes, edges };
+        let mut slots = diagram.boxes.iter().flat_map(|item| &item.rows.slots);
+        let has_references = diagram.scene.valuation.is_some_and(|valuation| {
+            slots.any(|slot| valuation.instance.slot_type(*slot).component().is_some())
+        });
+        let step = ring.max_size() + point(GAP, GAP) * if has_references { 1.0 } else { 0.5 };
+        let columns = count.div_ceil((step.x * count as f64 / MAX_WIDTH).ceil().max(1.0) as usize);
+        let cell = |index: usize| point(step.x * (index % columns) as f64, step.y * (index / columns) as f64);
+        let rows = (0..count).map(cell).collect_vec();
+        let circle = has_references.then(|| layout::circle(&ring, &rows, GAP * 0.5)).flatten();
+        Placement {
+            areas: ring.areas(&circle.map_or(rows, |circle| circle.positions)),
+            junctions: Vec::new(),
+        }
     }
 }
 

@@ -88,7 +88,9 @@ impl Table {
                         rule.label,
                         print_interaction(system, rule, &rule.interactions[roles.interaction])
                     ),
-                    is_enabled: !view.is_animated && roles.enabled(marking).count() > 0,
+                    is_enabled: !view.is_animated
+                        && diagram.scene.valuation.is_none()
+                        && roles.enabled(marking).count() > 0,
                     lines: lines(system, quantified_interaction, |member| columns[box_of(member)]),
                 },
             )
