@@ -27,6 +27,7 @@ mod charts;
 mod evidence;
 mod labels;
 mod processes;
+mod protocols;
 mod renderers;
 
 /// The text of a file, by its path in the repository.

@@ -747,7 +747,9 @@ export type Run = {
     fills: Record<string, string>;
     /** The picture key. */
     key: string;
-    /** The index of the agent's control state in the trace's variables. */
+    /** The picture key of the agent's box. */
+    owner: string;
+    /** The index into the trace's variables. */
     variable: number;
   }>;
   /** One frame for the initial state, and one for each step. */

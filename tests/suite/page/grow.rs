@@ -87,3 +87,16 @@ fn wrong_and_huge_trees_are_rejected() {
         assert!(rejection.to_string().contains(part), "{rejection}");
     }
 }
+
+#[test]
+fn shapes_offer_their_generated_rules() {
+    for name in ["data/shapes-ring.rws", "data/tree-msi.rws", "cubicle/mutex.cub"] {
+        let model = read(&format!("tests/cases/{name}"));
+        let mut result = grow(&model, Growth::default()).unwrap();
+        let smallest = result.size;
+        for round in 0..7 {
+            result = grow(&model, click(&result.root, round < 3)).unwrap();
+        }
+        assert!(result.is_complete && result.size > smallest, "{name}");
+    }
+}

@@ -228,3 +228,42 @@ fn hostile_requests_are_rejected() {
         rejected(StepRequest { instance: InstanceChoice { size, tree }, ..request(&models[0]) });
     }
 }
+
+#[test]
+fn runs_of_protocols_fit_their_pictures() {
+    let mut references = 0;
+    for name in [
+        "data/mcs.rws",
+        "data/german.rws",
+        "data/shapes-star.rws",
+        "data/fifo-ports.rws",
+        "cubicle/germanish.cub",
+    ] {
+        let model = read(&format!("tests/cases/{name}"));
+        let run = step(&StepRequest { instance: of_size(3), ..random(&model, 20) }).run.unwrap();
+        assert!(
+            run.pictures.iter().all(|picture| picture.svg.is_some()) && !run.trace.steps.is_empty(),
+            "{name}"
+        );
+        assert_eq!(run.boxes.len(), run.trace.variables.len(), "{name}");
+        let drawn = keys(&run.pictures);
+        let used =
+            run.frames.iter().flat_map(|frame| frame.keys.iter().chain(&frame.locations)).collect_vec();
+        references += used.iter().filter(|key| key.starts_with("reference")).count();
+        let painted = run.boxes.iter().flat_map(|painted| [&painted.key, &painted.owner]);
+        assert_eq!(used.into_iter().chain(painted).find(|key| !drawn.contains(key)), None, "{name}");
+    }
+    assert!(references > 0);
+}
+
+#[test]
+fn the_steps_of_a_shape_point_to_its_line() {
+    let run = step(&random(&read("tests/cases/data/shapes-ring.rws"), 1)).run.unwrap();
+    assert_eq!(run.frames[1].line, Some(11));
+}
+
+#[test]
+fn constants_are_optional_parameters() {
+    let about = call("model", json!({ "model": read("tests/cases/data/semaphore.rws") })).unwrap();
+    assert_eq!((&about["parameters"], &about["constants"]), (&json!([]), &json!({ "PERMITS": 3 })));
+}

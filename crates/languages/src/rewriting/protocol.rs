@@ -315,7 +315,12 @@ impl Family for ProtocolModel {
     }
 
     fn grow(&self, partial: &Growth, budget: &Budget) -> Result<Grown, Failure> {
-        let text = &self.core.source.text;
+        // The rules of an imported model come from the shape in its translation.
+        let text = if self.dialect.is_imported {
+            &cubicle::translation(&self.core.source)?
+        } else {
+            &self.core.source.text
+        };
         instance::grow(&self.core.system, text, partial, budget)
     }
 
