@@ -138,9 +138,10 @@ impl Instance {
     }
 }
 
-/// The examples of rewriting systems, each with a small instance. The short mode takes a sample.
+/// The examples of rewriting systems without variables, each with a small instance. The short mode takes a sample.
 fn examples() -> impl Iterator<Item = (String, Family, Instance)> {
-    let paths = example_paths(&["rws"]);
+    let mut paths = example_paths(&["rws"]);
+    paths.retain(|path| paramcheck_model::lower::load(&read(path)).system.is_some());
     assert!(paths.len() > 40);
     scale::every(7, 1, paths).map(|path| {
         let family = Family::new(&read(&path));

@@ -646,6 +646,8 @@ export type Outcome = {
 
 /** An overview of a model. */
 export type Overview = {
+  /** The constants, with their values. They can be overridden like parameters. */
+  constants: Record<string, number>;
   /** Errors and warnings. A very long list is truncated. */
   diagnostics: Array<DiagnosticReport>;
   /** Whether the model has instances of different sizes. */

@@ -123,7 +123,7 @@ impl Explainer<'_> {
         let pictures = picture("The potential counterexample", &potential_counterexample.marking)
             .into_iter()
             .chain(reachable);
-        Explanation { pictures: pictures.collect(), ..self.within(tree, vec![remark]) }
+        Explanation { pictures: pictures.collect(), ..self.within(net.tree(), vec![remark]) }
     }
 
     fn liveness(&self, verdict: &LivenessVerdict, chosen: Option<Instance>) -> Result<Explanation, Failure> {

@@ -43,7 +43,7 @@ use paramcheck_verdict::verifiers::{EXPLICIT, engine_names};
 use super::checker::DIRECT;
 use super::instance::{self, Selected};
 use super::loaded::{Core, lower_any_kind, redefinition, well_formed};
-use super::{Dialect, model};
+use super::{Dialect, cubicle, model};
 use semantics::Reference;
 use temporal::Temporal;
 
