@@ -58,7 +58,8 @@ export function Simulator({
 
   const marks = { enabled: (matching ?? enabled).flatMap((step) => step.handles), pointed: pointed?.keys };
   const size =
-    simulation.instance?.size ?? (run && new Set(run.trace.variables.flatMap(({ agent }) => agent || [])).size);
+    simulation.instance?.size ??
+    (run && new Set(run.trace.variables.flatMap(({ agent }) => agent || [])).size);
   const choices = (
     <Loaded from={here} doing="Computing the enabled steps">
       {(response) => (

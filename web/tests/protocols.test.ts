@@ -1,0 +1,80 @@
+/** Models with variables: their values and references follow the run, and their constants are optional. */
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Page } from "playwright-core";
+import { count, open, press, property, see, settled, shoot, show, slider, upload } from "./support/actions";
+import { LONG_TIME_LIMIT, read, run, SCRATCH } from "./support/program";
+import { scenario, server } from "./support/session";
+
+/** A stack of at most `DEPTH` items. It overflows only if `DEPTH` is below 2. */
+const STACK = `
+const DEPTH = 1;
+var top: Item? = none;
+var height: 0..DEPTH = 0;
+component Item {
+  var below: Item? = none;
+  var pushed: bool = false;
+  var color: {red, green} = any;
+}
+action push(i: Item) when !i.pushed { i.pushed := true; i.below := top; top := i; height := height + 1; }
+system Item, Item;
+invariant flat = forall i in Item: i.below == none;
+`;
+
+const texts = (page: Page, selector: string) =>
+  page.locator(`.of-architecture ${selector}`).allTextContents();
+const arrows = (page: Page) => texts(page, ".reference:visible title");
+
+scenario("the variables of a protocol follow its runs", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "stack.rws", STACK);
+  await property(page, "fault", "violated").waitFor();
+  assert.equal(await page.getByLabel("Parameter DEPTH").getAttribute("placeholder"), "1");
+  await page.getByLabel("Parameter DEPTH").fill("2");
+  await property(page, "fault", "proved").waitFor();
+
+  await open(page, "flat", "violated");
+  assert.deepEqual(await texts(page, ".shared .state"), ["none", "0"]);
+  assert.deepEqual(await arrows(page), []);
+  await slider(page, "Step").press("End");
+  await see(page, ".player", "step 2 of 2");
+  assert.deepEqual(await texts(page, ".shared .is-changed .state"), ["Item#2", "2"]);
+  assert.deepEqual(await arrows(page), ["top", "Item#2.below"]);
+  assert.equal(await count(page, ".of-architecture .component.is-witness"), 1);
+  await shoot(page, "protocol-violated");
+
+  await press(page, "Open in simulator");
+  await press(page, "Restart");
+  for (const color of ["green", "red"]) {
+    await see(page, ".choices", "Choose an initial value");
+    await page.locator(".choices li button", { hasText: color }).click();
+    await settled(page);
+  }
+  await page.locator("[data-key=component-0]").first().click();
+  await see(page, ".last-step", "push(Item#1)");
+  assert.deepEqual(await texts(page, "[data-key=component-0] .state"), ["none", "true", "green"]);
+  assert.deepEqual(await arrows(page), ["top"]);
+  await shoot(page, "protocol-simulator");
+
+  await show(page, "Cross-check");
+  await see(page, ".notice", "No result contradicts another.");
+});
+
+scenario("a Cubicle file can be simulated, and a report shows the variables of a run", async (page) => {
+  await page.goto(server.address);
+  await upload(page, "Open a file", "mutex.cub", read("tests/cases/cubicle/mutex.cub"));
+  await see(page, ".of-architecture .value");
+  await show(page, "Simulate");
+  await press(page, "Random walk");
+  await see(page, ".of-architecture .is-changed");
+
+  const report = join(SCRATCH, "mcs.html");
+  run("report", ...LONG_TIME_LIMIT, "tests/cases/data/mcs-no-wait.rws", "--output", report);
+  await page.goto(pathToFileURL(report).href);
+  await open(page, "fault", "violated");
+  await slider(page, "Step").press("End");
+  await see(page, ".violation", "Runtime error");
+  assert.deepEqual(await arrows(page), ["tail", "Thread#2.before"]);
+  await shoot(page, "protocol-report");
+});
