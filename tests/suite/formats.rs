@@ -25,10 +25,10 @@ use super::support::scale::{every, fixed_and_fresh_seeds, is_sampled};
 use super::support::{case, errors, random, seeds, system, with_quantified_interactions};
 
 mod hostile;
-mod nusmv;
+pub(super) mod nusmv;
 mod petri;
 mod rcheck;
-mod spin;
+pub(super) mod spin;
 
 /// The folders of the corpus.
 const FOLDERS: [&str; 4] = ["examples", "tests/cases/table1", "tests/cases/more", "tests/cases/classic"];

@@ -131,7 +131,7 @@ fn load_syntax(
     };
     let values = syntax.items.iter().filter_map(value).collect();
     let (model, diagnostics) = match constants {
-        Ok(constants) if is_protocol(syntax, &constants) => {
+        Ok(constants) if dialect.is_imported || is_protocol(syntax, &constants) => {
             let (model, diagnostics) = ProtocolModel::load(source, syntax, constants, settings, dialect);
             (model.map(|model| Box::new(model) as Box<dyn Model>), diagnostics)
         }

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use itertools::Itertools;
 use paramcheck_model::error::ErrorFormula;
 use paramcheck_nets::instance::term::parse_term;
 use paramcheck_nets_export::emit::promela;
@@ -57,28 +58,46 @@ impl Verifier {
     }
 }
 
+/// Spin's results for an exported instance.
+pub(crate) struct Found {
+    pub(crate) states: usize,
+    pub(crate) deadlocks: usize,
+    /// The name of each property that has a claim, and whether it is violated.
+    pub(crate) violated: Vec<(String, bool)>,
+}
+
+/// Explores an exported instance, and checks the claims that its header lists.
+pub(crate) fn run(text: &str) -> Found {
+    let mut verifier = Verifier::new(text);
+    verifier.compile("plain", &["-DNOCLAIM"]);
+    let (states, deadlocks) = verifier.run("plain", &["-c0"]);
+    let names = text.lines().filter_map(|line| line.strip_prefix(" * To check whether `")?.split('`').next());
+    let claims = text.lines().filter_map(|line| line.split(" -ltl ").nth(1)?.strip_suffix(" FILE"));
+    let mut violated = Vec::new();
+    for (name, claim) in names.zip_eq(claims) {
+        if violated.is_empty() {
+            verifier.compile("claims", &[]);
+        }
+        let (visited, errors) = verifier.run("claims", &["-N", claim]);
+        assert!(errors > 0 || visited == states, "{name}: {visited} of {states} states\n{text}");
+        violated.push((name.to_owned(), errors > 0));
+    }
+    Found { states, deadlocks, violated }
+}
+
 pub(super) fn check(explored: &Explored) {
     let name = &explored.name;
     let text = promela(&explored.instance()).unwrap();
-    let mut verifier = Verifier::new(&text);
-    verifier.compile("plain", &["-DNOCLAIM"]);
-    let found = verifier.run("plain", &["-c0"]);
-    assert_eq!(found, (explored.states, explored.reached[0]), "{name}: states, deadlocks\n{text}");
-    if explored.errors.len() > 1 {
-        verifier.compile("claims", &[]);
-    }
-    // Take the names of the claims from the exported text.
-    let mut claims = text.lines().filter_map(|line| line.split(" -ltl ").nth(1)?.strip_suffix(" FILE"));
-    for (error, reached) in explored.errors.iter().zip(&explored.reached) {
-        if error.formula == ErrorFormula::Deadlock {
-            continue;
-        }
-        let (states, errors) = verifier.run("claims", &["-N", claims.next().unwrap()]);
-        assert_eq!(errors > 0, *reached > 0, "{name}: {}\n{text}", error.name);
-        if errors == 0 {
-            assert_eq!(states, explored.states, "{name}: {}\n{text}", error.name);
-        }
-    }
+    let Found { states, deadlocks, violated } = run(&text);
+    assert_eq!((states, deadlocks), (explored.states, explored.reached[0]), "{name}\n{text}");
+    let errors = explored.errors.iter().zip(&explored.reached);
+    let claimed = errors.filter(|(error, _)| error.formula != ErrorFormula::Deadlock);
+    let expected = claimed.map(|(_, reached)| *reached > 0).collect_vec();
+    assert_eq!(
+        violated.into_iter().map(|(_, is_violated)| is_violated).collect_vec(),
+        expected,
+        "{name}\n{text}"
+    );
 }
 
 /// Runs the commands in the header comment verbatim, and returns Spin's output for each.
