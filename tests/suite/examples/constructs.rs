@@ -111,6 +111,12 @@ pub(super) const ALL: &[&str] = &[
     "fair weak",
     "fair strong",
     "unfair",
+    "shape",
+    "const",
+    "type",
+    "var",
+    "action",
+    "property with an expression",
 ];
 
 /// Returns the constructs that `text` uses.
@@ -140,7 +146,13 @@ pub(super) fn of(text: &str) -> BTreeSet<&'static str> {
                 found.note(true, paramcheck_model::live::print::declaration(fair.strength))
             }
             Item::System(_) => found.note(true, "system P"),
-            _ => {}
+            Item::Shape(_) => found.note(true, "shape"),
+            Item::Constant(_) => found.note(true, "const"),
+            Item::Type(_) => found.note(true, "type"),
+            Item::Variables(_) => found.note(true, "var"),
+            Item::Action(_) => found.note(true, "action"),
+            Item::Safety(_) => found.note(true, "property with an expression"),
+            Item::Definition(_) | Item::Initial(_) => {}
         }
     }
     found.note(critical >= 1, "critical");
@@ -381,7 +393,9 @@ impl Found {
     }
 
     fn ownership(&mut self, text: &str) {
-        let system = lower(&parse(text).model).system.expect("examples have no errors");
+        let system = (lower(&parse(text).model).system)
+            .or_else(|| Some(paramcheck_protocol::lower::load(text).protocol?.architecture))
+            .expect("examples have no errors");
         for parameter in system.predicates.iter().flat_map(|predicate| &predicate.parameters) {
             self.note(parameter.ownership == Ownership::Borrowed, "borrowed parameter");
             self.note(parameter.ownership == Ownership::Owned, "owned parameter");

@@ -3,8 +3,8 @@
 
 use std::fmt;
 
-use super::WsksName;
 use super::quantified_interaction::Side;
+use super::wsks::WsksName;
 use paramcheck_text::reading::Ident;
 use paramcheck_text::source::Span;
 
