@@ -393,7 +393,7 @@ impl Found {
     }
 
     fn ownership(&mut self, text: &str) {
-        let system = (lower(&parse(text).model).system)
+        let system = (lower(&parse(text).model).system.map(std::sync::Arc::new))
             .or_else(|| Some(paramcheck_protocol::lower::load(text).protocol?.architecture))
             .expect("examples have no errors");
         for parameter in system.predicates.iter().flat_map(|predicate| &predicate.parameters) {
