@@ -46,6 +46,7 @@ mod suite {
     mod phases;
     mod picture;
     mod processes;
+    mod protocols;
     mod rankings;
     mod rcheck;
     mod record;

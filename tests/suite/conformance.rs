@@ -5,7 +5,7 @@
 
 mod commands;
 mod outputs;
-mod traces;
+pub(super) mod traces;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -86,7 +86,7 @@ fn conforms(entry: &Entry) {
     assert_eq!(names, listed.iter().map(|result| &result.property).collect_vec(), "{name}");
     for (result, expectation) in found.into_iter().zip(listed) {
         compare_result(&format!("{name}: {}", expectation.property), result, expectation);
-        result.trace().into_iter().for_each(|trace| traces::examine(entry, trace));
+        result.trace().into_iter().for_each(|trace| traces::examine(&entry.source, trace));
     }
     if scale::is_long() && case.position == 0 && !entry.is_slow() {
         let one_per_verdict = results.iter().unique_by(|result| result.verdict().name());

@@ -134,7 +134,7 @@ fn a_wrong_atom_gives_one_message_and_no_consequences() {
 }
 
 /// The indented lines that follow `heading` in an explanation.
-fn example(explanation: &str, heading: &str) -> String {
+pub(super) fn example(explanation: &str, heading: &str) -> String {
     let (_, rest) = explanation.split_once(heading).unwrap();
     let lines = rest.lines().skip(2).take_while(|line| line.starts_with("    "));
     lines.map(|line| format!("{}\n", line.trim_start())).collect()

@@ -23,6 +23,9 @@ use paramcheck_text::limits::Budget;
 pub use logic::{all, any, not};
 use terms::{Grounder, Term};
 
+/// The maximum depth of the value of a `let`, in which earlier ones are expanded. It bounds the recursion.
+const MAX_LET_DEPTH: usize = 400;
+
 /// A step for one choice of component parameters.
 #[derive(Clone, Debug)]
 pub struct Command {
@@ -293,6 +296,10 @@ impl Grounder<'_> {
                     let ty = &instance.protocol.variables[place.variable].ty;
                     let value = match value {
                         Some(value) => self.checked(value, ty)?,
+                        // No state has a slot of a type without values, so the place has a fault.
+                        None if ty.sort().is_none() && instance.values(ty).next().is_none() => {
+                            Term::total(FALSE)
+                        }
                         None => {
                             let path = self.copy(path)?;
                             Term::total(self.choose(Values::of(instance, ty), path))
@@ -307,6 +314,9 @@ impl Grounder<'_> {
                 }
                 Statement::Let(local, value) => {
                     let Term { value, fault } = self.term(value)?;
+                    if is_deeper(&value, MAX_LET_DEPTH) {
+                        return Err(NotBuilt::TooLarge("nested operations in a `let`"));
+                    }
                     self.bind(local.id, value);
                     faults.push(fault);
                 }
@@ -345,6 +355,10 @@ impl Grounder<'_> {
         self.choices.push(Choice { values, is_needed });
         variable(VariableId::new(self.slots.len() + self.choices.len() - 1))
     }
+}
+
+fn is_deeper(expression: &Expression, depth: usize) -> bool {
+    depth == 0 || expression.operands().iter().any(|operand| is_deeper(operand, depth - 1))
 }
 
 /// Builds a conditional effect, and folds a constant condition.

@@ -47,7 +47,7 @@ impl Counterexample {
 
     /// Returns the last state.
     pub fn last(&self) -> &State {
-        self.states().last().unwrap_or(&self.initial)
+        self.steps.iter().rev().find_map(|step| step.target.as_ref().ok()).unwrap_or(&self.initial)
     }
 }
 
@@ -219,10 +219,19 @@ pub fn lift(
                 found.steps.len() + 1
             ))));
         };
-        state = step.target.clone().unwrap_or(state);
         found.steps.push(step);
+        if is_crowded(&interpreter.known(found.last())) {
+            found = renumbered(interpreter, found);
+        }
+        state = found.last().clone();
     }
     Ok(Ok(renumbered(interpreter, found)))
+}
+
+/// Whether some values are so close that there may soon be no room for a new one between them.
+fn is_crowded(known: &Known) -> bool {
+    let gaps = |values: &Vec<i64>| [0].iter().chain(values).copied().sorted().dedup().tuple_windows();
+    known.iter().flat_map(gaps).any(|(below, above)| above - below < UNIT >> 8)
 }
 
 /// Numbers opaque values by their first appearance in the run, and ordered values by their rank in the whole run.

@@ -1,18 +1,21 @@
 //! Every counterexample survives a JSON round trip, and can be replayed, stepped through and drawn. Forged
 //! variants do not replay.
 
-use paramcheck::{Budget, Trace};
+use std::sync::Arc;
+
+use paramcheck::{Budget, Model, SourceFile, Trace};
 use paramcheck_driver::{ReplayError, Replayed, prepare, replay_on, with_simulator};
 use paramcheck_interface::{Change, End, Truth, Value};
+use paramcheck_languages::ALL;
 use paramcheck_picture::{ChartStyle, chart};
 
-use super::load;
-use crate::suite::support::corpus::Entry;
-
-pub(super) fn examine(entry: &Entry, found: &Trace) {
-    let (budget, name) = (&Budget::unlimited(), format!("{}: {:?}", entry.name(), found.property));
+/// Replays, steps through and draws a counterexample of the model in `source`. Returns the model of its instance.
+pub(crate) fn replay(source: &Arc<SourceFile>, found: &Trace) -> Box<dyn Model> {
+    let (budget, name) = (&Budget::unlimited(), format!("{}: {:?}", source.name, found.property));
     let trace: Trace = serde_json::from_str(&serde_json::to_string(found).unwrap()).unwrap();
-    let model = prepare(load(entry, &entry.source, &trace.settings), &trace, budget).unwrap();
+    let language = paramcheck::language_of(ALL, &source.name, None).unwrap();
+    let loaded = paramcheck::load(ALL, language, Arc::clone(source), &trace.settings, budget);
+    let model = prepare(loaded.model.unwrap(), &trace, budget).unwrap();
     let Replayed { trace: replayed, truth } =
         replay_on(&*model, &trace, budget).unwrap_or_else(|error| panic!("{name}: {error:?}"));
     assert_eq!(truth, Some(Truth::Violated), "{name}");
@@ -26,8 +29,14 @@ pub(super) fn examine(entry: &Entry, found: &Trace) {
     })
     .unwrap();
     roxmltree::Document::parse(&chart(&replayed, &ChartStyle::default()).unwrap()).unwrap();
-    for (forgery, forged) in forgeries(&trace) {
-        let result = replay_on(&*model, &forged, budget);
+    model
+}
+
+/// Like [`replay`], and checks that forged variants are rejected.
+pub(crate) fn examine(source: &Arc<SourceFile>, trace: &Trace) {
+    let (model, name) = (replay(source, trace), format!("{}: {:?}", source.name, trace.property));
+    for (forgery, forged) in forgeries(trace) {
+        let result = replay_on(&*model, &forged, &Budget::unlimited());
         assert!(matches!(result, Err(ReplayError::Invalid { .. })), "{name}: {forgery}: {result:?}");
     }
 }

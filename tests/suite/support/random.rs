@@ -15,6 +15,7 @@ use paramcheck_model::lower::load;
 use paramcheck_model::system::System;
 
 pub(crate) mod live;
+pub(crate) mod protocol;
 pub(crate) mod quantified_interaction;
 pub(crate) mod structure;
 

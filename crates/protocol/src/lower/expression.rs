@@ -248,7 +248,11 @@ impl<'a> Scope<'a> {
             }
             (_, Some(named)) => {
                 self.only_in_properties(span)?;
-                self.named_condition(name, named)
+                // Unlike a definition, a property means the same everywhere, so `other` ignores the names here.
+                let outer = (std::mem::take(&mut self.bindings), std::mem::take(&mut self.hidden));
+                let condition = self.named_condition(name, named);
+                (self.bindings, self.hidden) = outer;
+                condition
             }
             (_, None) => Err(self.unknown(name)),
         }

@@ -101,7 +101,9 @@ impl Checker for Sweep<'_> {
         let covered = tasks.iter().filter_map(|task| task.limit.as_ref()).map(|(_, size)| size - 1).min();
         let components =
             covered.map_or_else(|| selected.components(system), |size| sizes::up_to(system, size));
-        if !totals.has_initial_state && covered.is_none_or(|size| allowance.is_some() && size >= smallest) {
+        let is_complete = covered.is_none() || tasks.iter().any(Task::is_open);
+        let is_representative = is_complete || allowance.is_some() && covered >= Some(smallest);
+        if !totals.has_initial_state && totals.instances > 0 && is_representative {
             return Err(model.no_initial_state(&components));
         }
         // A search that ends at its last counterexample may not have tried every action.
@@ -115,7 +117,9 @@ impl Checker for Sweep<'_> {
                 return result;
             }
             let mut result = match &task.limit {
-                None if is_exhaustive => self.result(&task, exhaustive(&totals).into()),
+                None if is_exhaustive && totals.has_initial_state => {
+                    self.result(&task, exhaustive(&totals).into())
+                }
                 _ if is_typed(&task) && totals.has_initial_state => {
                     self.result(&task, Proof::new("by the types", CheckedBy::None).into())
                 }
@@ -281,10 +285,11 @@ impl<'a> Sweep<'a> {
             Some((limit, size)) => (limit.clone(), size - 1),
             None => (Unknown::state_limit(0), last),
         };
-        if is_bounded && unknown.reason == Reason::StateLimit {
+        // If not even the smallest instances were searched, the limit is what the user needs to know.
+        let covered = Some(covered).filter(|size| *size >= first);
+        if is_bounded && covered.is_some() && unknown.reason == Reason::StateLimit {
             unknown = Unknown::new(Reason::Inconclusive, "not proved");
         }
-        let covered = Some(covered).filter(|size| *size >= first);
         unknown.text.extend(
             covered.map(|size| {
                 format!("; no counterexample with {}", sizes::up_to(&self.model.core.system, size))

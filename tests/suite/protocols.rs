@@ -1,0 +1,62 @@
+//! Protocols, that is, rewriting systems with variables. The models with known results are in `tests/cases/data`.
+
+mod diagnostics;
+mod differential;
+mod known;
+mod limits;
+mod meaning;
+mod shapes;
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use paramcheck::{Budget, CheckResult, Failure, Model, Options, Selection, Settings, SourceFile};
+use paramcheck_driver::check_with_defaults;
+use paramcheck_interface::StateSpace;
+use paramcheck_languages::ALL;
+use paramcheck_model::system::System;
+use paramcheck_nets::instance::enumerate::trees;
+use paramcheck_nets::instance::net::Net;
+use paramcheck_nets::instance::unfold::unfold;
+
+fn source(text: &str) -> Arc<SourceFile> {
+    Arc::new(SourceFile::new("model.rws", text))
+}
+
+fn try_load(source: &Arc<SourceFile>) -> paramcheck::Loaded {
+    let language = paramcheck::language_of(ALL, &source.name, None).unwrap();
+    paramcheck::load(ALL, language, Arc::clone(source), &Settings::default(), &Budget::unlimited())
+}
+
+/// The model for all sizes of a valid text.
+fn load(source: &Arc<SourceFile>) -> Box<dyn Model> {
+    let loaded = try_load(source);
+    loaded.model.unwrap_or_else(|| panic!("{}: {:#?}\n{}", source.name, loaded.diagnostics, source.text))
+}
+
+/// The model of the instances with these sizes.
+fn sized(model: &dyn Model, sizes: RangeInclusive<usize>) -> Result<Box<dyn Model>, Failure> {
+    model.family().unwrap().select(&Selection::Sizes(sizes), None, &Budget::unlimited())
+}
+
+/// The results for the default properties. `max_states` limits each search.
+fn check(model: &mut dyn Model, max_states: Option<usize>) -> Result<Vec<CheckResult>, Failure> {
+    let (properties, options) = (paramcheck::select(model, &[]).properties, Options::default());
+    check_with_defaults(model, &properties, &Options { max_states, ..options }, &Budget::unlimited())
+}
+
+/// The number of reachable states, summed over the instances of one size.
+fn count_states(model: &dyn Model, size: usize) -> u64 {
+    let (mut count, options) = (0, Options { reduction: Some("none"), ..Options::default() });
+    let add = &mut |space: StateSpace| {
+        assert_eq!(space.incomplete, None);
+        count += space.states.parse::<u64>().unwrap();
+    };
+    sized(model, size..=size).unwrap().explore(&options, &Budget::unlimited(), add).unwrap();
+    count
+}
+
+/// The instances of one size.
+fn nets(system: &System, size: usize) -> impl Iterator<Item = Net> {
+    trees(system, size).map(|tree| unfold(system, &tree))
+}

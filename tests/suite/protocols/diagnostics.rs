@@ -1,0 +1,55 @@
+//! The errors and warnings about protocols.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+use paramcheck::{Diagnostic, Failure, SourceFile};
+use paramcheck_text::diagnostic::codes;
+use paramcheck_text::diagnostic::render::render;
+
+use super::{check, source, try_load};
+use crate::suite::lower::example;
+use crate::suite::support::corpus;
+
+/// The diagnostics of loading a model, followed by those of checking it.
+fn diagnostics(source: &Arc<SourceFile>) -> Vec<Diagnostic> {
+    let loaded = try_load(source);
+    let checked = match loaded.model.map(|mut model| check(&mut *model, Some(2_000))) {
+        None => Vec::new(),
+        Some(Err(Failure::Input(error))) => vec![error],
+        Some(results) => results.unwrap().into_iter().flat_map(|result| result.warnings).collect(),
+    };
+    [loaded.diagnostics, checked].concat()
+}
+
+#[test]
+fn each_bad_model_gets_its_diagnostic() {
+    let folder = "tests/cases/data/bad";
+    let report = corpus::models(folder).into_iter().map(|name| {
+        let source = Arc::new(SourceFile::new(&name, corpus::read(&format!("{folder}/{name}")).text));
+        let all = diagnostics(&source);
+        assert_eq!(
+            all.iter().filter(|it| it.is_error()).count(),
+            usize::from(name.starts_with("bad-")),
+            "{name}"
+        );
+        // The models share their declarations, and leave some of the variables unused.
+        let is_unused =
+            |code| [&codes::protocol::NEVER_READ, &codes::protocol::NEVER_ASSIGNED].contains(&code);
+        all.iter().filter(|it| !is_unused(it.code)).map(|it| render(&source, it) + "\n\n").join("")
+    });
+    insta::assert_snapshot!("bad_protocols", report.collect::<String>());
+}
+
+#[test]
+fn every_code_is_given_by_its_wrong_example_and_not_by_its_right_one() {
+    let mut wrong = Vec::new();
+    for code in codes::protocol::ALL {
+        for (heading, expected) in [("Wrong:", &[code.id][..]), ("Right:", &[])] {
+            let found = diagnostics(&source(&example(code.explanation, heading)));
+            let found = found.iter().map(|diagnostic| diagnostic.code.id).collect_vec();
+            wrong.extend((found != expected).then(|| format!("{} {heading} {found:?}", code.id)));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}

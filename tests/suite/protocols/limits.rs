@@ -1,0 +1,107 @@
+//! Huge and deeply nested protocols end in a diagnostic or at a limit. No test sets a time limit.
+
+use itertools::Itertools;
+
+use crate::suite::cli::run_with;
+
+const HEADER: &str =
+    "component P { states a, b; init a; a -> b; var on: bool = false; var next: P = self; } system many P;\n";
+
+/// Asserts the exit code for the model with these further items, and a part of what it prints.
+#[track_caller]
+fn assert_ends(items: &str, code: i32, part: &str) {
+    let arguments = ["-", "--language", "rewriting", "--quiet", "--size", "2", "--max-states", "1000"];
+    let run = run_with(&arguments, format!("{HEADER}{items}"));
+    let printed = run.errors + &run.output;
+    assert!(run.code == code && printed.contains(part), "{}: {printed:.2000}", run.code);
+}
+
+fn names(prefix: &str, count: usize) -> String {
+    (0..count).map(|number| format!("{prefix}{number}")).join(", ")
+}
+
+/// `count` items, each of which is built from the numbers of the previous one and of itself.
+fn chain(count: usize, item: impl Fn(usize, usize) -> String) -> String {
+    (0..count).map(|previous| item(previous, previous + 1)).join("\n")
+}
+
+#[test]
+fn huge_arrays_and_numbers_are_rejected() {
+    assert_ends("var m[0..999999]: bool = false;", 2, "the array `m` is too large");
+    assert_ends("var m[0..999, 0..999]: bool = false;", 2, "the array `m` is too large");
+    assert_ends("var m, n, o[0..65535], q[0..65535]: bool = false;", 3, "too many variables");
+    assert_ends("var n: 0..2000000000 = 0; action s() when n * n * n == 0;", 2, "can exceed 2^61");
+    assert_ends("var n: 0..1 = 0; action s() when n + 9223372036854775807 == 0;", 2, "can exceed 2^61");
+    assert_ends("var n: 0..99999999999 = 0;", 2, "is too large");
+}
+
+#[test]
+fn deep_nesting_is_rejected() {
+    let repeated = |text: &str| text.repeat(5_000);
+    let guards = [
+        repeated("(") + "true" + &repeated(")"),
+        repeated("!") + "p.on",
+        format!("p{}.on", repeated(".next")),
+        format!("0{} == 0", repeated(" + 1")),
+        repeated("if p.on then p.on else ") + "true",
+    ];
+    let blocks = [repeated("if p.on { ") + &repeated("}"), repeated("if p.on { } else ") + "{ }"];
+    let bodies = guards
+        .map(|guard| format!("when {guard};"))
+        .into_iter()
+        .chain(blocks.map(|it| format!("{{ {it} }}")));
+    bodies.for_each(|body| assert_ends(&format!("action s(p: P) {body}"), 2, "nested more than 100 levels"));
+}
+
+#[test]
+fn exponential_definitions_are_rejected() {
+    let message = "too large once its definitions are expanded";
+    let definitions = chain(60, |last, next| format!("def d{next}(p: P) = d{last}(p) & d{last}(p);"));
+    assert_ends(&format!("def d0(p: P) = p.on; {definitions}"), 2, message);
+    let (calls, ends) = ("twice(".repeat(60), ")".repeat(60));
+    assert_ends(&format!("def twice(x: bool) = x & x; action s(p: P) when {calls}p.on{ends};"), 2, message);
+    let aliases = chain(250, |last, next| format!("def d{next} = d{last};"));
+    assert_ends(&format!("def d0 = true; {aliases}"), 2, message);
+}
+
+#[test]
+fn exponential_and_deep_lets_end_at_a_limit() {
+    let doubling = chain(100, |last, next| format!("let x{next} = x{last} <=> !x{last};"));
+    assert_ends(
+        &format!("action s(p: P) {{ let x0 = p.on; {doubling} p.on := x100; }}"),
+        3,
+        "too many cases",
+    );
+    let deep = chain(190, |last, next| format!("let x{next} = (x{last}{}) % 2;", " + n".repeat(80)));
+    let items = format!("var n: 0..1 = any; action s() {{ let x0 = n; {deep} n := x190; }}");
+    assert_ends(&items, 3, "too many nested operations");
+}
+
+#[test]
+fn very_wide_steps_end_in_a_diagnostic_or_at_a_limit() {
+    assert_ends(&format!("action s({}: P);", names("p", 5_000)), 2, "more than 200 names");
+    assert_ends(&format!("action s(p: P) {{ {} }}", "p.on := true;\n".repeat(2_001)), 2, "2000 assignments");
+    assert_ends(&format!("action s({}: P);", names("p", 150)), 3, "too many cases");
+    assert_ends(&format!("action s({}: bool) when b149 != b149;", names("b", 150)), 3, "too many steps");
+    assert_ends("action s() { for i in 0..2000000000 { } }", 3, "too many cases");
+}
+
+#[test]
+fn huge_choices_end_at_a_limit() {
+    assert_ends("var n: -2000000000..2000000000 = any;", 3, "too many initial states");
+    assert_ends("var n: 0..2000000000 = 0; action s() { n := any; }", 3, "unknown");
+}
+
+#[test]
+fn a_limit_in_the_smallest_instance_is_named_for_all_sizes() {
+    let text = format!("{HEADER}var m[0..65535], n[0..65535]: bool = false; action s();");
+    let run = run_with(&["-", "--language", "rewriting", "--quiet"], text);
+    assert!(run.code == 3 && run.output.contains("too many variables"), "{run:?}");
+}
+
+#[test]
+fn instances_that_are_too_large_to_search_are_not_said_to_lack_initial_states() {
+    let text = format!("component P {{ var on: bool = any; }} system {};", ["P"; 1_001].join(", "));
+    let run = run_with(&["-", "--language", "rewriting", "--quiet"], text);
+    assert!(run.code == 3 && !run.output.contains("proved  "), "{run:?}");
+}
