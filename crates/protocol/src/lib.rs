@@ -10,5 +10,6 @@
 pub mod instance;
 pub mod lower;
 pub mod model;
+pub mod product;
 pub mod semantics;
 pub mod temporal;

@@ -244,24 +244,29 @@ impl Protocol {
 
     /// Whether the types leave room for a fault in some step. If not, the property `fault` holds for all sizes.
     pub fn can_fault(&self) -> bool {
-        let is_unsafe = |place: &Place| {
-            let mut indices = self.variables[place.variable].indices.iter().zip(&place.indices);
-            place.owner.as_ref().is_some_and(|owner| owner.ty.is_optional)
-                || indices.any(|(ty, index)| !ty.includes(&index.ty))
-        };
         let mut can_fault = false;
-        self.visit(&mut |expression| {
-            can_fault |= matches!(&expression.kind, ExprKind::Read(place) if is_unsafe(place))
-        });
+        self.visit(&mut |expression| can_fault |= self.is_unsafe_read(expression));
         for body in self.bodies() {
-            Statement::visit(&body.block, &mut |statement| {
-                if let Statement::Assign { place, value } = statement {
-                    let ty = &self.variables[place.variable].ty;
-                    can_fault |=
-                        is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty));
-                }
-            });
+            Statement::visit(&body.block, &mut |statement| can_fault |= self.is_unsafe_assignment(statement));
         }
         can_fault
+    }
+
+    /// Whether `expression` is a read that can have a fault even if its operands have none.
+    pub(crate) fn is_unsafe_read(&self, expression: &Expr) -> bool {
+        matches!(&expression.kind, ExprKind::Read(place) if self.is_unsafe(place))
+    }
+
+    /// Whether `statement` is an assignment that can have a fault even if its expressions have none.
+    pub(crate) fn is_unsafe_assignment(&self, statement: &Statement) -> bool {
+        let Statement::Assign { place, value } = statement else { return false };
+        let ty = &self.variables[place.variable].ty;
+        self.is_unsafe(place) || value.as_ref().is_some_and(|value| !ty.includes(&value.ty))
+    }
+
+    fn is_unsafe(&self, place: &Place) -> bool {
+        let mut indices = self.variables[place.variable].indices.iter().zip(&place.indices);
+        place.owner.as_ref().is_some_and(|owner| owner.ty.is_optional)
+            || indices.any(|(ty, index)| !ty.includes(&index.ty))
     }
 }
